@@ -25,6 +25,7 @@ pkg-config command -v pkg-config
 libcriterion-dev pkg-config --exists criterion
 libsodium-dev pkg-config --exists libsodium
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
+liburing-dev pkg-config --exists liburing
 libedit-dev pkg-config --exists libedit
 prometheus command -v promtool
 prometheus-redis-exporter command -v prometheus-redis-exporter

@@ -22,6 +22,7 @@ struct bzs_stream {
     int fd;            /**< -1 in tests without a socket */
     uint16_t interest; /**< the events that the loop waits for, as epoll(7) names them */
     bool has_ended;    /**< the peer sends no more */
+    bool sends_much;   /**< what was received last did not fit the room for short input */
 };
 
 /** One way. */

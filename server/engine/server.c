@@ -27,7 +27,7 @@ static void make_run_id(char run_id[41]) {
 }
 
 unsigned bzs_server_allow_clients(unsigned wanted, unsigned worker_count) {
-    rlim_t own = OWN_DESCRIPTORS + 2 * worker_count;
+    rlim_t own = OWN_DESCRIPTORS + 3 * worker_count;
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted + own)
         return wanted;

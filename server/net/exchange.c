@@ -43,7 +43,7 @@ void bzs_exchange_events(struct bzs_loop *loop, struct bzs_connection *connectio
 
 void bzs_exchange_last(struct bzs_loop *loop, struct bzs_connection *connection) {
     if (!has_run(connection) && wants_input(connection))
-        bzs_intake_receive(loop, connection);
+        bzs_intake_receive_now(loop, connection);
     connection->stream.has_ended = true;
     bzs_link_append(&loop->turn, &connection->turn);
 }
@@ -65,21 +65,19 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
         parts[i].iov_len = parts[i].iov_len < left ? parts[i].iov_len : left;
         left -= parts[i].iov_len;
     }
-    return connection->stream.transport->send(&connection->stream, parts, count);
+    ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
+    return sent >= 0 ? sent : -errno;
 }
 
-static void send_output(struct bzs_worker *worker, struct bzs_connection *connection) {
+/** Takes note of how much was sent, or of an errno below 0. */
+static void note_sent(struct bzs_worker *worker, struct bzs_connection *connection, ssize_t sent) {
     struct bzs_session *session = &connection->session;
-    size_t sendable = bzs_connection_sendable(connection);
-    if (sendable == 0 || session->close_now)
-        return;
-    ssize_t sent = send_parts(connection, sendable);
     if (sent > 0) {
         bzs_reply_consume(&connection->reply, (size_t)sent);
         bzs_counter_add(&worker->counters.output_bytes, (uint64_t)sent);
         bzs_counter_add(&worker->counters.writes, 1);
         atomic_store_explicit(&session->last_ms, worker->tick_ms, memory_order_relaxed);
-    } else if (sent < 0 && errno != EAGAIN && errno != EINTR) {
+    } else if (sent < 0 && sent != -EAGAIN && sent != -EINTR) {
         session->close_now = true;
     }
     if (!session->authenticated && bzs_reply_pending(&connection->reply) > UNAUTHENTICATED_OUTPUT_MAX) {
@@ -88,6 +86,29 @@ static void send_output(struct bzs_worker *worker, struct bzs_connection *connec
                 session->address);
         session->close_now = true;
     }
+}
+
+/** Sends what may leave: together what is in one piece, the rest one by one. */
+static void send_output(struct bzs_loop *loop, struct bzs_connection *const *connections, size_t count) {
+    struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
+    size_t together = 0;
+    for (size_t i = 0; i < count; i++) {
+        struct bzs_connection *connection = connections[i];
+        const struct bzs_reply *reply = &connection->reply;
+        bzs_connection_publish(connection); /* who has read an answer finds what it says in CLIENT LIST */
+        size_t sendable = bzs_connection_sendable(connection);
+        if (sendable == 0 || connection->session.close_now)
+            continue;
+        if (reply->values == NULL && sendable <= SEND_SIZE && bzs_ring_takes(&connection->stream))
+            transfers[together++] =
+                (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
+        else
+            note_sent(&loop->worker, connection, send_parts(connection, sendable));
+    }
+    bzs_ring_transfer(loop->ring, BZS_SEND, transfers, together);
+    for (size_t i = 0; i < together; i++)
+        note_sent(&loop->worker, BZS_LINK_OWNER(transfers[i].stream, struct bzs_connection, stream),
+                  transfers[i].result);
 }
 
 /**
@@ -138,10 +159,10 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
     connection->stream.interest = (uint16_t)interest;
 }
 
-void bzs_exchange_finish(struct bzs_loop *loop, struct bzs_connection *connection) {
+/** Decides what a connection waits for next, or closes it. */
+static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
-    bzs_connection_publish(connection); /* who has read an answer finds what it says in CLIENT LIST */
-    send_output(&loop->worker, connection);
+    bzs_link_remove(&connection->turn);
     if (bzs_reply_pending(&connection->reply) > 0)
         bzs_delivery_drop_if_over(connection);
     bzs_reply_give_back(&connection->reply, &loop->buffers);
@@ -158,4 +179,17 @@ void bzs_exchange_finish(struct bzs_loop *loop, struct bzs_connection *connectio
     bzs_connection_publish_output(connection);
     if (connection->commands_left && !bzs_connection_is_paused(connection))
         bzs_link_append(&loop->leftovers, &connection->turn);
+}
+
+void bzs_exchange_finish(struct bzs_loop *loop) {
+    while (!bzs_link_is_alone(&loop->turn)) {
+        struct bzs_connection *connections[BZS_TRANSFERS_MAX];
+        size_t count = 0;
+        for (struct bzs_link *link = loop->turn.next; link != &loop->turn && count < BZS_TRANSFERS_MAX;
+             link = link->next)
+            connections[count++] = BZS_LINK_OWNER(link, struct bzs_connection, turn);
+        send_output(loop, connections, count);
+        for (size_t i = 0; i < count; i++)
+            conclude(loop, connections[i]);
+    }
 }

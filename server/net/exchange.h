@@ -16,7 +16,7 @@ void bzs_exchange_events(struct bzs_loop *loop, struct bzs_connection *connectio
 /** Receives once more what has arrived: the loop ends. */
 void bzs_exchange_last(struct bzs_loop *loop, struct bzs_connection *connection);
 
-/** Ends the turn of a connection: sends what may leave and decides what it waits for next. */
-void bzs_exchange_finish(struct bzs_loop *loop, struct bzs_connection *connection);
+/** Ends the turn of all its connections: sends what may leave and decides what each waits for next. */
+void bzs_exchange_finish(struct bzs_loop *loop);
 
 #endif

@@ -7,8 +7,10 @@
 #include "engine/shared.h"
 #include "net/settle.h"
 
-/** Fewer keys are not worth a look ahead. */
-enum { KEYS_MIN = 4 };
+enum {
+    KEYS_MIN = 4,            /* fewer are not worth a look ahead */
+    FEW_COMMANDS_SIZE = 512, /* longer input knows enough keys by itself */
+};
 
 /** Runs the commands that came and those left over, as many as one turn allows. */
 static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *data, size_t size) {
@@ -25,56 +27,70 @@ static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *
     bzs_link_append(&loop->turn, &connection->turn);
 }
 
-/** Keeps short input until others' has come, too; a long one knows enough keys by itself. */
-static void take(struct bzs_loop *loop, struct bzs_connection *connection, char *data, size_t size) {
-    struct bzs_intake *intake = &loop->intake;
-    if (size > BZS_ARRIVAL_SIZE_MAX) {
-        run(loop, connection, data, size);
-        return;
-    }
-    intake->arrivals[intake->count++] = (struct bzs_arrival){connection, data, size};
-    intake->used += size;
-    if (intake->count == BZS_ARRIVALS_MAX)
-        bzs_intake_run(loop);
+static struct bzs_connection *connection_of(const struct bzs_transfer *transfer) {
+    return BZS_LINK_OWNER(transfer->stream, struct bzs_connection, stream);
 }
 
-void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection) {
-    struct bzs_stream *stream = &connection->stream;
-    struct bzs_worker *worker = &loop->worker;
-    size_t room_size;
-    char *data = loop->read_buffer + loop->intake.used;
-    char *room = bzs_connection_room(connection, &room_size);
-    ssize_t size = room != NULL ? stream->transport->receive(stream, room, room_size)
-                                : stream->transport->receive(stream, data, BZS_READ_SIZE);
+/** Takes note of how a transfer went; returns whether something came. */
+static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *transfer) {
+    struct bzs_session *session = &connection_of(transfer)->session;
+    ssize_t size = transfer->result;
     if (size > 0) {
         bzs_counter_add(&worker->counters.input_bytes, (uint64_t)size);
         bzs_counter_add(&worker->counters.reads, 1);
-        atomic_store_explicit(&connection->session.last_ms, worker->tick_ms, memory_order_relaxed);
-        if (room != NULL) {
-            bzs_input_received(&connection->input, (size_t)size);
-            run(loop, connection, NULL, 0);
-        } else {
-            take(loop, connection, data, (size_t)size);
-        }
+        atomic_store_explicit(&session->last_ms, worker->tick_ms, memory_order_relaxed);
+        transfer->stream->sends_much = (size_t)size >= BZS_SHORT_READ_SIZE;
     } else if (size == 0) {
-        stream->has_ended = true;
-    } else if (errno != EAGAIN && errno != EINTR) {
-        connection->session.close_now = true;
+        transfer->stream->has_ended = true;
+    } else if (size != -EAGAIN && size != -EINTR) {
+        session->close_now = true;
     }
+    return size > 0;
+}
+
+void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_transfer transfer = {&connection->stream, {loop->read_buffer, BZS_READ_SIZE}, 0};
+    size_t room_size;
+    char *room = bzs_connection_room(connection, &room_size);
+    if (room != NULL)
+        transfer.bytes = (struct iovec){room, room_size};
+    bzs_ring_transfer(NULL, BZS_RECEIVE, &transfer, 1);
+    if (!note_received(&loop->worker, &transfer))
+        return;
+    if (room != NULL) {
+        bzs_input_received(&connection->input, (size_t)transfer.result);
+        run(loop, connection, NULL, 0);
+    } else {
+        run(loop, connection, loop->read_buffer, (size_t)transfer.result);
+    }
+}
+
+void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_intake *intake = &loop->intake;
+    struct bzs_stream *stream = &connection->stream;
+    if (stream->sends_much || !bzs_ring_takes(stream)) {
+        bzs_intake_receive_now(loop, connection);
+        return;
+    }
+    char *room = loop->read_buffer + BZS_READ_SIZE + intake->count * BZS_SHORT_READ_SIZE;
+    intake->transfers[intake->count++] = (struct bzs_transfer){stream, {room, BZS_SHORT_READ_SIZE}, 0};
+    if (intake->count == BZS_TRANSFERS_MAX)
+        bzs_intake_run(loop);
 }
 
 /** Starts loading what the first command of each connection needs, of those that use the same keyspace. */
 static void load_ahead(const struct bzs_intake *intake) {
-    const void *keys[BZS_ARRIVALS_MAX];
-    size_t sizes[BZS_ARRIVALS_MAX];
+    const void *keys[BZS_TRANSFERS_MAX];
+    size_t sizes[BZS_TRANSFERS_MAX];
     size_t count = 0;
-    blitzdb *db = intake->arrivals[0].connection->session.db;
+    blitzdb *db = connection_of(&intake->transfers[0])->session.db;
     for (size_t i = 0; i < intake->count; i++) {
-        const struct bzs_arrival *arrival = &intake->arrivals[i];
-        const struct bzs_session *session = &arrival->connection->session;
+        const struct bzs_transfer *transfer = &intake->transfers[i];
+        const struct bzs_session *session = &connection_of(transfer)->session;
         struct bzs_slice key;
-        if (session->authenticated && session->db == db &&
-            bzs_resp_peek_key(arrival->data, arrival->size, &key)) {
+        if (transfer->result > 0 && transfer->result <= FEW_COMMANDS_SIZE && session->authenticated &&
+            session->db == db &&
+            bzs_resp_peek_key(transfer->bytes.iov_base, (size_t)transfer->result, &key)) {
             keys[count] = key.data;
             sizes[count++] = key.size;
         }
@@ -85,12 +101,19 @@ static void load_ahead(const struct bzs_intake *intake) {
 
 void bzs_intake_run(struct bzs_loop *loop) {
     struct bzs_intake *intake = &loop->intake;
+    if (intake->count == 1) { /* nobody to share the call with: the whole buffer is its own */
+        intake->count = 0;
+        bzs_intake_receive_now(loop, connection_of(&intake->transfers[0]));
+    }
+    bzs_ring_transfer(loop->ring, BZS_RECEIVE, intake->transfers, intake->count);
     if (intake->count >= KEYS_MIN)
         load_ahead(intake);
-    for (size_t i = 0; i < intake->count; i++)
-        run(loop, intake->arrivals[i].connection, intake->arrivals[i].data, intake->arrivals[i].size);
+    for (size_t i = 0; i < intake->count; i++) {
+        const struct bzs_transfer *transfer = &intake->transfers[i];
+        if (note_received(&loop->worker, transfer))
+            run(loop, connection_of(transfer), transfer->bytes.iov_base, (size_t)transfer->result);
+    }
     intake->count = 0;
-    intake->used = 0;
 }
 
 void bzs_intake_run_leftovers(struct bzs_loop *loop, struct bzs_connection *connection) {

@@ -3,8 +3,8 @@
  * @brief From the sockets to the commands: what is received in a turn of a loop, and run.
  *
  * Connections that send one command and wait for its answer come in crowds. So short input of several
- * connections is received before any of it is run, and the memory that its keys need is loaded meanwhile for
- * all of them together.
+ * connections is received in one system call, before any of it is run, and the memory that its keys need is
+ * loaded meanwhile for all of them together.
  *
  * Only for the loop's own thread.
  */
@@ -16,7 +16,10 @@
 /** Receives what has arrived. It has run at the latest when bzs_intake_run() returns. */
 void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection);
 
-/** Runs what has been received. */
+/** The same at once, with all the room that one turn has for a connection. */
+void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connection);
+
+/** Receives and runs what waits for that. */
 void bzs_intake_run(struct bzs_loop *loop);
 
 /** Goes on with commands that were left over. */

@@ -27,9 +27,10 @@ bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_
     bzs_link_init(&loop->held);
     bzs_link_init(&loop->mailed);
     loop->turn_ms = loop->worker.tick_ms;
-    loop->read_buffer = malloc(BZS_READ_SIZE + (size_t)BZS_ARRIVALS_MAX * BZS_ARRIVAL_SIZE_MAX);
+    loop->read_buffer = malloc(BZS_READ_SIZE + BZS_TRANSFERS_MAX * BZS_SHORT_READ_SIZE);
     loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     loop->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    loop->ring = server->config->uses_uring ? bzs_ring_create() : NULL;
     return loop->read_buffer != NULL && account != NULL && loop->epoll_fd >= 0 && loop->wake_fd >= 0 &&
            bzs_loop_watch(loop, loop->wake_fd, EPOLLIN, loop);
 }
@@ -45,6 +46,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)
         close(loop->wake_fd);
+    bzs_ring_destroy(loop->ring);
     free(loop->read_buffer);
     bzs_reply_pool_deinit(&loop->buffers);
     bzs_mail_deinit(&loop->mail);

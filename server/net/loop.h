@@ -19,6 +19,7 @@
 
 #include "base/link.h"
 #include "connection/connection.h"
+#include "connection/ring.h"
 #include "engine/worker.h"
 #include "protocol/resp_batch.h"
 
@@ -26,22 +27,14 @@ struct bzs_entrance;
 
 /** Most that is received from one connection in one turn. */
 #define BZS_READ_SIZE ((size_t)64 * 1024)
-/** Connections whose input is received before it is run, and how short it has to be. */
-#define BZS_ARRIVALS_MAX 64
-#define BZS_ARRIVAL_SIZE_MAX 512
+/** The room for short input: a page, and a line so that not all of them meet in the same sets of the cache.
+ */
+#define BZS_SHORT_READ_SIZE ((size_t)4096 + 64)
 
-/** Input of one connection that has been received, but not run. */
-struct bzs_arrival {
-    struct bzs_connection *connection;
-    char *data;
-    size_t size;
-};
-
-/** All of it; see net/intake.h. */
+/** Connections whose short input is received together; see net/intake.h. */
 struct bzs_intake {
     size_t count;
-    size_t used; /**< bytes of the read buffer */
-    struct bzs_arrival arrivals[BZS_ARRIVALS_MAX];
+    struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
 };
 
 /** One loop. */
@@ -52,12 +45,13 @@ struct bzs_loop {
     struct bzs_entrance *entrance; /**< where connections come in */
     int epoll_fd;
     int wake_fd;       /**< eventfd */
-    char *read_buffer; /**< where what arrives goes first: ::BZS_READ_SIZE bytes behind those of `intake` */
+    char *read_buffer; /**< where what arrives goes first: ::BZS_READ_SIZE bytes, then those of `intake` */
+    struct bzs_ring *ring; /**< NULL: a system call for each socket */
     pthread_t thread;
     bool has_thread;
 
     /* Only for the own thread */
-    struct bzs_intake intake;      /**< what was received and is not yet run */
+    struct bzs_intake intake;      /**< who has input that is not yet received */
     struct bzs_resp_batch batch;   /**< the commands being run */
     struct bzs_reply_pool buffers; /**< of connections that have nothing to say at the moment */
     unsigned settings_seen;        /**< settings_epoch of the server that its sessions follow */

@@ -45,7 +45,6 @@ static void begin_stop(struct bzs_loop *loop) {
     pthread_mutex_unlock(&worker->sessions_mutex);
     for (struct bzs_link *link = worker->sessions.next; link != &worker->sessions; link = link->next)
         bzs_exchange_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
-    bzs_intake_run(loop);
 }
 
 /** The earlier of two moments to wait for, as milliseconds from now. */
@@ -106,11 +105,7 @@ static void finish(struct bzs_loop *loop, bool is_drained) {
     bzs_settle(loop, is_drained);
     bzs_delivery_answer_calls(loop); /* what this turn's own commands had to tell */
     bzs_delivery_finish_too(loop);
-    while (!bzs_link_is_alone(&loop->turn)) {
-        struct bzs_connection *connection = first_of(&loop->turn);
-        bzs_link_remove(&connection->turn);
-        bzs_exchange_finish(loop, connection);
-    }
+    bzs_exchange_finish(loop);
 }
 
 static void turn(struct bzs_loop *loop) {

@@ -31,6 +31,8 @@ const struct bzs_setting bzs_settings[] = {
      "connections that may wait to be accepted", BZS_FIXED},
     {"tcp-keepalive", BZS_NUMBER, AT(tcp_keepalive), 0, INT32_MAX, NULL, "300", NULL, "SECONDS",
      "silence before a peer is probed; 0: never", BZS_CHANGES},
+    {"io-uring", BZS_CHOICE, AT(uses_uring), 0, 0, yes_no, "yes", NULL, "yes|no",
+     "serve many sockets by one system call, where the kernel offers it", BZS_FIXED},
     {"timeout", BZS_NUMBER, AT(timeout_s), 0, INT32_MAX, NULL, "0", NULL, "SECONDS",
      "idle time before a client is closed; 0: never", BZS_CHANGES},
     {"maxclients", BZS_NUMBER, AT(clients_max), 1, 1000000, NULL, "10000", NULL, "NUMBER",
