@@ -17,6 +17,7 @@ struct reading_many {
     struct bzd_shard_set shards;
     int64_t now_ms; /**< one moment for all of them; 0: nobody asked yet */
     struct bzd_probe probes[PROBES_MAX];
+    struct bzd_rwlock *locks[PROBES_MAX]; /**< if `holds_each` */
     uint64_t on_stack[PROBES_MAX];
 };
 
@@ -39,14 +40,9 @@ static struct bzd_shard *shard_of(const struct reading_many *many, size_t i) {
     return store->shard_at[bzd_store_shard_index(store, many->hashes[i])];
 }
 
-/** Begins the look-up of a key whose shard is locked. */
-static inline void begin_probe(struct reading_many *many, size_t i, const struct bzd_shard *shard) {
-    bzd_probe_begin(&many->probes[i % PROBES_MAX], &shard->table, many->hashes[i]);
-}
-
 static void release_each(struct reading_many *many, size_t count) {
     for (size_t i = 0; i < count; i++)
-        bzd_rwlock_read_release(&shard_of(many, i)->lock);
+        bzd_rwlock_read_release(many->locks[i]);
 }
 
 /**
@@ -55,31 +51,36 @@ static void release_each(struct reading_many *many, size_t count) {
  * nor the repetition. False: one could not be had at once; none is held.
  */
 static inline __attribute__((always_inline)) bool
-try_each(struct reading_many *many, uint64_t (*hash)(const struct reading_many *, size_t)) {
-    for (size_t i = 0; i < many->count; i++) {
-        many->hashes[i] = hash(many, i);
-        struct bzd_shard *shard = shard_of(many, i);
+try_each(struct reading_many *many,
+         uint64_t (*hash_of)(const struct reading_many *, const struct bzd_lane *, size_t)) {
+    const struct bzd_lane *lane = &many->core->lanes->of[many->keyspace];
+    struct bzd_shard *const *shards = many->core->store.shard_at;
+    const uint32_t shard_mask = many->core->store.shard_count - 1;
+    for (size_t i = 0, count = many->count; i < count; i++) {
+        uint64_t hash = many->on_stack[i] = hash_of(many, lane, i);
+        struct bzd_shard *shard = shards[bzd_shard_bits(hash) & shard_mask];
         if (__builtin_expect(!bzd_rwlock_read_try(&shard->lock), 0)) {
             release_each(many, i);
             return false;
         }
-        begin_probe(many, i, shard);
+        many->locks[i] = &shard->lock;
+        bzd_probe_begin(&many->probes[i], &shard->table, hash);
     }
     return true;
 }
 
-static inline uint64_t hash_any(const struct reading_many *many, size_t i) {
+static inline uint64_t hash_any(const struct reading_many *many, const struct bzd_lane *lane, size_t i) {
+    (void)lane;
     return bzd_store_hash(&many->core->store, many->keyspace, key_of(many, i));
 }
 
 #if BZD_HAS_BLOCKS
-BZD_WITH_AES static inline __attribute__((always_inline)) uint64_t hash_name(const struct reading_many *many,
-                                                                             size_t i) {
+BZD_WITH_AES static inline __attribute__((always_inline)) uint64_t
+hash_name(const struct reading_many *many, const struct bzd_lane *lane, size_t i) {
     size_t size = many->key_sizes[i];
-    if (size - BZD_HASH_NAME_MIN > BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN)
-        return hash_any(many, i);
-    const struct bzd_name_key *key = &many->core->lanes->of[many->keyspace].name_key;
-    return bzd_block_low(bzd_hash_name(key, bzd_block_load_ends(many->keys[i], size), size));
+    if (__builtin_expect(size - BZD_HASH_NAME_MIN > BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN, 0))
+        return hash_any(many, lane, i);
+    return bzd_block_low(bzd_hash_name(&lane->name_key, bzd_block_load_ends(many->keys[i], size), size));
 }
 
 BZD_WITH_AES static bool try_names(struct reading_many *many) {
@@ -99,7 +100,7 @@ static bool try_lock_many(struct reading_many *many) {
 static size_t begin_probes(struct reading_many *many, size_t begin) {
     size_t end = many->count - begin < PROBES_MAX ? many->count : begin + PROBES_MAX;
     for (size_t i = begin; i < end; i++)
-        begin_probe(many, i, shard_of(many, i));
+        bzd_probe_begin(&many->probes[i - begin], &shard_of(many, i)->table, many->hashes[i]);
     return end;
 }
 
@@ -108,7 +109,7 @@ static size_t begin_probes(struct reading_many *many, size_t begin) {
 static blitzdb_status wait_for_many(struct reading_many *many) {
     memset(&many->shards, 0, sizeof many->shards);
     for (size_t i = 0; i < many->count; i++) {
-        many->hashes[i] = hash_any(many, i);
+        many->hashes[i] = hash_any(many, NULL, i);
         bzd_shard_set_add(&many->shards, bzd_store_shard_index(&many->core->store, many->hashes[i]));
     }
     if (many->db->section == NULL)
@@ -197,6 +198,24 @@ static inline __attribute__((always_inline)) const uint8_t *find_one_of(struct r
     return block;
 }
 
+/** The entry of a key if it is the probe's first candidate, and a small string without an expiry. */
+static inline const uint8_t *find_plain(const struct bzd_probe *probe, unsigned keyspace,
+                                        struct bzd_slice key) {
+    const uint8_t *block = probe->block;
+    bool is_it = block != NULL && block[0] == keyspace &&
+                 bzd_slice_equal(key, bzd_slice_of(block + BZD_ENTRY_SMALL_HEADER, block[1]));
+    return __builtin_expect(is_it, 1) ? block : NULL;
+}
+
+/** Ends the look-up of any key, and copies what fits. */
+static __attribute__((noinline)) blitzdb_status copy_one_of(struct reading_many *many, size_t i, void *buffer,
+                                                            size_t buffer_size, size_t *value_size_out) {
+    const uint8_t *block = find_one_of(many, i);
+    if (block == NULL)
+        return BLITZDB_NOT_FOUND;
+    return bzd_copy_value(bzd_entry_value(block), buffer, buffer_size, value_size_out);
+}
+
 static void read_many_end(struct reading_many *many) {
     unlock_many(many);
     free_hashes(many);
@@ -255,14 +274,19 @@ blitzdb_status blitzdb_mget(blitzdb *db, size_t count, const void *const keys[],
     blitzdb_status status = read_many_begin(&many, db, count, keys, key_sizes);
     if (status != BLITZDB_OK)
         return status;
+    const bool tracks_use = atomic_load_explicit(&db->core->tracks_use, memory_order_relaxed);
     for (size_t i = 0, begun = 0; i < count; i++) {
         if (i == begun)
             begun = probe_some(&many, begun);
-        const uint8_t *block = find_one_of(&many, i);
-        statuses_out[i] = BLITZDB_NOT_FOUND;
-        if (block != NULL)
-            statuses_out[i] =
-                bzd_copy_value(bzd_entry_value(block), buffers[i], buffer_sizes[i], &value_sizes_out[i]);
+        struct bzd_slice key = bzd_slice_of(keys[i], key_sizes[i]);
+        const uint8_t *block = find_plain(&many.probes[i % PROBES_MAX], many.keyspace, key);
+        if (__builtin_expect(block == NULL || tracks_use || block[2] > buffer_sizes[i], 0)) {
+            statuses_out[i] = copy_one_of(&many, i, buffers[i], buffer_sizes[i], &value_sizes_out[i]);
+            continue;
+        }
+        bzd_copy_short(buffers[i], block + BZD_ENTRY_SMALL_HEADER + key.size, block[2]);
+        value_sizes_out[i] = block[2];
+        statuses_out[i] = BLITZDB_OK;
     }
     read_many_end(&many);
     return BLITZDB_OK;

@@ -62,12 +62,8 @@ BZD_WITH_AES static INLINE bool is_key(const struct look *look, const uint8_t *f
 
 static const _Alignas(64) struct bzd_bucket empty_bucket;
 
-/** The bucket of a hash, chosen without a branch: half of them would be foreseen wrongly. */
 static INLINE const struct bzd_bucket *bucket_of(const struct bzd_table *table, uint32_t hash) {
-    uint32_t index = hash & table->bucket_mask;
-    uint32_t lower = hash & table->bucket_mask >> 1;
-    __asm__("" : "+r"(lower)); /* known in any case */
-    index = index < table->bucket_count ? index : lower;
+    uint32_t index = bzd_table_bucket_of(table, hash);
     if (LIKELY(index >= BZD_PLACES_LARGE))
         return bzd_places_at_large(&table->buckets, index, sizeof(struct bzd_bucket));
     return table->bucket_count > 0 ? bzd_bucket_at(table, index) : &empty_bucket;
@@ -88,25 +84,6 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     return is_it ? block : NULL;
 }
 
-/** Copies with addresses that come from branches, which are foreseen, and not from the size, which is
- * awaited. */
-BZD_WITH_AES static INLINE void copy(uint8_t *to, const uint8_t *from, size_t size) {
-    for (; LIKELY(size >= 64); to += 64, from += 64) {
-        for (size_t i = 0; i < 64; i += 16)
-            bzd_block_store(to + i, bzd_block_load(from + i));
-        size -= 64;
-        if (size == 0)
-            return;
-    }
-    for (size_t part = 32; part > 0; part /= 2)
-        if ((size & part) != 0) {
-            memcpy(to, from, part);
-            to += part;
-            from += part;
-            __asm__("" : "+r"(to), "+r"(from));
-        }
-}
-
 BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                               size_t buffer_size, size_t *value_size_out) {
     blitzdb *volatile kept_db = db; /* for the general call: in memory, because there are too few registers */
@@ -124,7 +101,7 @@ BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size
         if (LIKELY(block != NULL) && LIKELY(block[2] <= buffer_size) &&
             LIKELY(!atomic_load_explicit(&lane->tracks_use, memory_order_relaxed))) {
             *value_size_out = block[2];
-            copy(buffer, block + BZD_ENTRY_SMALL_HEADER + key_size, block[2]);
+            bzd_copy_short(buffer, block + BZD_ENTRY_SMALL_HEADER + key_size, block[2]);
             bzd_rwlock_read_release(&shard->lock);
             return BLITZDB_OK;
         }
@@ -154,11 +131,15 @@ BZD_WITH_AES static blitzdb_status get_by_long_key(blitzdb *db, const void *key,
     return get(db, key, key_size, buffer, buffer_size, value_size_out);
 }
 
-/** Appends the record of a SET; false: it could not be taken. */
-static bool append(const blitzdb *db, unsigned keyspace, struct bzd_slice key, struct bzd_slice value,
-                   uint64_t *position_out) {
-    struct bzd_record record = {.type = BZD_RECORD_SET, .keyspace = keyspace, .key = key, .value = value};
-    return bzd_journal_append(db, &record, position_out) == BLITZDB_OK;
+/** Appends the record of a SET; returns the position behind it, or 0 if that takes more than a copy. */
+static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd_slice key,
+                              struct bzd_slice value) {
+    size_t size = bzd_record_short_set_size(key.size, value.size);
+    uint8_t *to = bzd_log_append_try(log, size);
+    if (!LIKELY(to != NULL))
+        return 0;
+    bzd_record_encode_short_set(to, keyspace, key, value);
+    return bzd_log_append_end(log, size, 1);
 }
 
 /**
@@ -171,25 +152,30 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
     const void *volatile kept_key = key;
     const struct bzd_lane *lane = atomic_load_explicit(&db->lane, memory_order_relaxed);
     struct bzd_shard *const *shards = lane->shards;
-    if (!LIKELY(shards != NULL) || (has_log && !LIKELY(bzd_journal_admit(db->core) == BLITZDB_OK)))
+    if (!LIKELY(shards != NULL) || (has_log && !LIKELY(bzd_log_is_ready(&db->core->log))))
         goto general;
     struct look look = begin(db, lane, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_write_try(&shard->lock)))
         goto general;
-    const struct bzd_core *core = kept_db->core;
+    struct bzd_core *core = kept_db->core;
     if (LIKELY(atomic_load_explicit(&kept_db->lane, memory_order_relaxed) == lane) &&
         LIKELY(core->logging == has_log) && LIKELY(shard->watchers == NULL) &&
         LIKELY(atomic_load_explicit(&core->memory_limit, memory_order_relaxed) == 0)) {
         uint8_t *block = find(&look, lane->keyspace, kept_key, key_size);
         uint64_t position = 0;
-        if (LIKELY(block != NULL) && LIKELY(block[2] == value_size) &&
-            (!has_log || LIKELY(append(kept_db, lane->keyspace, bzd_slice_of(kept_key, key_size),
-                                       bzd_slice_of(value, value_size), &position)))) {
-            copy(block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
+        bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
+        __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
+        if (fits && has_log)
+            position = append(&core->log, lane->keyspace, bzd_slice_of(kept_key, key_size),
+                              bzd_slice_of(value, value_size));
+        if (fits && (!has_log || LIKELY(position != 0))) {
+            bzd_copy_short(block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
             bzd_shard_count_write(shard);
             bzd_rwlock_write_release(&shard->lock);
-            return has_log ? bzd_journal_settle(kept_db->core, position, kept_db->durability) : BLITZDB_OK;
+            if (!has_log || LIKELY(bzd_journal_is_settled(kept_db, position)))
+                return BLITZDB_OK;
+            return bzd_journal_settle(core, position, kept_db->durability);
         }
         const struct bzd_spot spot = {shard, lane->keyspace, bzd_block_low(look.hash)};
         return bzd_set_locked(kept_db, &spot, bzd_slice_of(kept_key, key_size),
@@ -200,9 +186,11 @@ general:
     return bzd_set_any(kept_db, kept_key, key_size, value, value_size);
 }
 
-/** With a log there is so much to do that one function serves all keys. */
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
+    if (LIKELY(is_name(key_size))) /* compiled for each kind of key */
+        return set_over(db, key, key_size, value, value_size, true);
+    SAY(is_long(key_size));
     return set_over(db, key, key_size, value, value_size, true);
 }
 

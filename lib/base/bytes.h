@@ -54,6 +54,28 @@ static inline bool bzd_slice_equal(struct bzd_slice a, struct bzd_slice b) {
     return a.size == 0 || memcmp(a.data, b.data, a.size) == 0;
 }
 
+/** Copies up to some hundred bytes with addresses that come from branches, which are foreseen, and not from
+ * the size, which may have yet to arrive from memory. */
+static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, const uint8_t *from,
+                                                                 size_t size) {
+    for (; __builtin_expect(size >= 64, 1); to += 64, from += 64) {
+        memcpy(to, from, 64);
+        size -= 64;
+        if (__builtin_expect(size == 0, 1))
+            return;
+    }
+#pragma GCC unroll 6
+    for (unsigned bit = 0; bit < 6; bit++) {
+        const size_t part = 32u >> bit;
+        if ((size & part) != 0) {
+            memcpy(to, from, part);
+            to += part;
+            from += part;
+            __asm__("" : "+r"(to), "+r"(from));
+        }
+    }
+}
+
 void bzd_buffer_init(struct bzd_buffer *buffer, const blitzdb_env *env);
 void bzd_buffer_deinit(struct bzd_buffer *buffer);
 

@@ -1,9 +1,8 @@
 #include "log/log.h"
 
 enum {
-    RELIEVE_BYTES = 64 * 1024, /* a writer that sees this much waiting writes it out */
-    KEEP_BYTES = 1024 * 1024,  /* capacity a buffer keeps when it is emptied */
-    GATHER_YIELDS = 16,        /* how often a leader gives way before it looks at what was collected */
+    KEEP_BYTES = 1024 * 1024, /* capacity a buffer keeps when it is emptied */
+    GATHER_YIELDS = 16,       /* how often a leader gives way before it looks at what was collected */
 };
 
 static blitzdb_status status_of(const struct bzd_log *log) {
@@ -88,17 +87,9 @@ blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, siz
         return status;
     }
     log->collecting.size += header;
-    atomic_fetch_add_explicit(&log->position, header, memory_order_release);
+    atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
     *to_out = log->collecting.data + log->collecting.size;
     return BLITZDB_OK;
-}
-
-uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint32_t records) {
-    log->collecting.size += size;
-    log->collecting_records += records;
-    uint64_t position = atomic_fetch_add_explicit(&log->position, size, memory_order_release) + size;
-    bzd_mutex_release(&log->mutex);
-    return position;
 }
 
 uint64_t bzd_log_group_start(struct bzd_log *log) {
@@ -347,24 +338,16 @@ blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position) {
 
 /* ---- What the database asks for ---- */
 
-/** Bytes that wait to be written. */
-static uint64_t waiting_bytes(const struct bzd_log *log) {
-    uint64_t written = load(&log->written);
-    uint64_t position = load(&log->position);
-    return position > written ? position - written : 0; /* the two were not read at one moment */
-}
-
 blitzdb_status bzd_log_admit(struct bzd_log *log) {
-    blitzdb_status status = status_of(log);
-    if (status == BLITZDB_LOG_FAILED)
-        return status;
-    if (status == BLITZDB_OK && waiting_bytes(log) <= log->buffer_limit)
+    if (bzd_log_is_ready(log))
         return BLITZDB_OK;
+    if (status_of(log) == BLITZDB_LOG_FAILED)
+        return BLITZDB_LOG_FAILED;
     return bzd_log_write_out(log, atomic_load_explicit(&log->position, memory_order_acquire));
 }
 
 void bzd_log_relieve(struct bzd_log *log) {
-    if (waiting_bytes(log) < RELIEVE_BYTES)
+    if (!bzd_log_wants_relief(log, load(&log->position)))
         return;
     blitzdb_error error = {0};
     int cancel = bzd_cancel_disable();

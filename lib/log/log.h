@@ -79,10 +79,44 @@ void bzd_log_deinit(struct bzd_log *log);
  */
 blitzdb_status bzd_log_admit(struct bzd_log *log);
 
+/** Bytes before a position that wait to be written; below 0 if the log is written beyond it. */
+static inline int64_t bzd_log_waiting_bytes(const struct bzd_log *log, uint64_t position) {
+    return (int64_t)(position - atomic_load_explicit(&log->written, memory_order_relaxed));
+}
+
+/** Whether bzd_log_admit() has nothing to wait for. */
+static inline bool bzd_log_is_ready(const struct bzd_log *log) {
+    int64_t waiting = bzd_log_waiting_bytes(log, atomic_load_explicit(&log->position, memory_order_relaxed));
+    return atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK &&
+           ((uint64_t)waiting <= log->buffer_limit || waiting < 0);
+}
+
 /** Opens the collecting buffer for `size` bytes of one record (or one batch) and holds the log's mutex. */
 blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out);
-/** Ends it; `records` counts a batch's bracket and all it holds. Returns the position behind the record. */
-uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint32_t records);
+
+/** The same if a group is begun and has the room; NULL: it is not that simple, and the mutex is not held. */
+static inline uint8_t *bzd_log_append_try(struct bzd_log *log, size_t size) {
+    const struct bzd_buffer *buffer = &log->collecting;
+    bzd_mutex_acquire(&log->mutex);
+    size_t end = buffer->size + log->promised + size;
+    if (__builtin_expect(buffer->size > 0 && end <= buffer->capacity && end <= BZD_WAL_PAYLOAD_MAX &&
+                             atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK,
+                         1))
+        return buffer->data + buffer->size;
+    bzd_mutex_release(&log->mutex);
+    return NULL;
+}
+
+/** Ends either; `records` counts a batch's bracket and all it holds. Returns the position behind the record.
+ */
+static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint32_t records) {
+    uint64_t position = atomic_load_explicit(&log->position, memory_order_relaxed) + size;
+    log->collecting.size += size;
+    log->collecting_records += records;
+    atomic_store_explicit(&log->position, position, memory_order_release);
+    bzd_mutex_release(&log->mutex);
+    return position;
+}
 
 /**
  * Keeps room for `size` more bytes of a record that is being put together, so that its append cannot fail for
@@ -98,6 +132,10 @@ uint64_t bzd_log_group_start(struct bzd_log *log);
 /** Waits until the log is with the operating system, or on disk, up to a position. */
 blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position);
 blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position);
+/** Whether so much waits before a position that a writer should hand it to the system. */
+static inline bool bzd_log_wants_relief(const struct bzd_log *log, uint64_t position) {
+    return bzd_log_waiting_bytes(log, position) >= 64 * 1024;
+}
 /** Writes out if much is waiting and nobody else does; does not wait for others. */
 void bzd_log_relieve(struct bzd_log *log);
 

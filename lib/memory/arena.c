@@ -183,6 +183,7 @@ static blitzdb_status alloc_large(struct bzd_arena *arena, size_t size, bzd_ref 
 blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {
     memset(arena, 0, sizeof *arena);
     arena->env = env;
+    arena->lender = arena;
     arena->page_parts = (uint32_t)(bzd_page_size() / BZD_PAGE_SIZE);
     return bzd_mutex_init(&arena->mutex);
 }

@@ -54,7 +54,8 @@ enum bzd_region_use {
 struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
-    uint32_t page_parts; /**< pages of 4 KiB in one of the system: 1, 4 or 16 */
+    struct bzd_arena *lender; /**< of the shelves of its tables: itself, unless its owner names another */
+    uint32_t page_parts;      /**< pages of 4 KiB in one of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases; /**< addresses of the regions, by index */
     uint8_t apart[64];       /**< what every look-up reads is in no line that is written all the time */

@@ -15,7 +15,7 @@ enum {
      * which it lets a process have 65530; those without a gap between them count as one. */
     ALIGNED_MAX = 4096,
     /* The next region is made ready when no other has so much room: time enough for some million new keys a
-     * second. What is lent fills up slowly. After one that was useless, writers are slow as well. */
+     * second. After one that was useless, writers are taken to be slow. */
     READY_ROOM = BZD_REGION_SPANS / 4,
     READY_ROOM_SLOW = BZD_REGION_SPANS / 16,
     READY_TRIMS = 10, /* it is given back after so many calls without a new run: a second or so */
@@ -460,8 +460,7 @@ static void discard_tail(struct bzd_arena *arena, struct bzd_region *region, uns
 static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use) {
     if (!next_is_huge(arena) || arena->empty_region_count > 0)
         return false;
-    bool is_slow = use == BZD_REGION_LENT || arena->ready_was_useless;
-    unsigned enough = is_slow ? READY_ROOM_SLOW : READY_ROOM;
+    unsigned enough = arena->ready_was_useless ? READY_ROOM_SLOW : READY_ROOM;
     for (unsigned room = enough; room <= BZD_REGION_SPANS; room++)
         if (arena->regions_by_room[use][room] != 0)
             return false;

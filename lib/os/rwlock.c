@@ -1,7 +1,5 @@
 #include "os/rwlock.h"
 
-#include "base/invariant.h"
-
 /* A lock is held for less than the time it takes to sleep and to be woken: so wait a few microseconds first.
  * If that was not enough, the holder has lost its processor, and others have to sleep for it to get one: to
  * yield would let them run on for all of their time. */
@@ -86,10 +84,4 @@ void bzd_rwlock_write_wait(struct bzd_rwlock *lock) {
     lock->writer = bzd_thread_id();
     lock->write_held = true;
 #endif
-}
-
-void bzd_rwlock_assert_write_held(const struct bzd_rwlock *lock) {
-    BZD_ASSERT(lock->write_held);
-    BZD_ASSERT(lock->writer == bzd_thread_id());
-    (void)lock;
 }

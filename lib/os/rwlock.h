@@ -50,7 +50,11 @@ void bzd_rwlock_write_wait(struct bzd_rwlock *lock);
 void bzd_rwlock_wake(struct bzd_rwlock *lock);
 
 /** Asserts that this thread holds the lock for writing. */
-void bzd_rwlock_assert_write_held(const struct bzd_rwlock *lock);
+static inline void bzd_rwlock_assert_write_held(const struct bzd_rwlock *lock) {
+    BZD_ASSERT(lock->write_held);
+    BZD_ASSERT(lock->writer == bzd_thread_id());
+    (void)lock;
+}
 
 static inline void bzd_rwlock_read_release(struct bzd_rwlock *lock) {
     uint32_t before = atomic_fetch_sub_explicit(&lock->state, 1, memory_order_release);

@@ -107,10 +107,6 @@ bool bzd_shard_has_expiring(const struct bzd_shard *shard) {
     return false;
 }
 
-void bzd_shard_count_write(struct bzd_shard *shard) {
-    add(&shard->writes, 1);
-}
-
 void bzd_shard_count_expired(struct bzd_shard *shard) {
     add(&shard->expired, 1);
 }

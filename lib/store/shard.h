@@ -29,8 +29,10 @@ struct bzd_noted_table {
 };
 
 struct bzd_shard {
-    /* the lock and what a look-up needs of the table are one cache line */
+    /* the lock, what a look-up needs of the table and what every write counts are one cache line */
     _Alignas(64) struct bzd_rwlock lock;
+    _Atomic uint64_t
+        writes; /**< changes by callers, not by expiry, eviction or recovery; read without the lock */
     /* guarded by `lock` */
     struct bzd_table table;
     struct bzd_arena *arena;
@@ -53,7 +55,6 @@ struct bzd_shard {
     _Atomic uint64_t expiring[BLITZDB_KEYSPACES];
     _Atomic uint64_t entry_bytes;
     _Atomic uint64_t table_bytes;
-    _Atomic uint64_t writes; /**< changes by callers; not by expiry, eviction or recovery */
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
     _Atomic uint32_t drain_done; /**< the last drain of the arena for which every entry was looked at */
@@ -81,8 +82,12 @@ void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, st
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
 /** True if any entry has an expiry. No lock. */
 bool bzd_shard_has_expiring(const struct bzd_shard *shard);
-/** Counts a caller's change, an expired or an evicted entry. */
-void bzd_shard_count_write(struct bzd_shard *shard);
+/** Counts a caller's change. */
+static inline void bzd_shard_count_write(struct bzd_shard *shard) {
+    uint64_t writes = atomic_load_explicit(&shard->writes, memory_order_relaxed);
+    atomic_store_explicit(&shard->writes, writes + 1, memory_order_relaxed);
+}
+/** Counts an expired or an evicted entry. */
 void bzd_shard_count_expired(struct bzd_shard *shard);
 void bzd_shard_count_evicted(struct bzd_shard *shard);
 /** Moves an entry of which its arena says that it should move; false: lack of memory, which is harmless. */

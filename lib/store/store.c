@@ -47,7 +47,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
     unsigned arenas = 0;
     blitzdb_status status = BLITZDB_OK;
     while (arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK)
-        arenas++;
+        store->arenas[arenas++].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
     if (status == BLITZDB_OK)
         status = create_shards(store);
     if (status != BLITZDB_OK)

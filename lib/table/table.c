@@ -49,12 +49,17 @@ static inline void probe_entry(struct bzd_probe *probe, bzd_ref ref) {
     __builtin_prefetch(probe->block + probe->table->entry_reach);
 }
 
-static inline void probe_bucket(struct bzd_probe *probe) {
+/** Returns whether the chain has to be followed. */
+static inline bool probe_bucket(struct bzd_probe *probe) {
     unsigned match = bzd_bucket_match(probe->bucket, bzd_tag_of(probe->hash));
-    if (match != 0)
+    if (__builtin_expect(match != 0, 1)) {
         probe_entry(probe, bzd_bucket_ref(probe->bucket, (unsigned)__builtin_ctz(match)));
-    else if (probe->bucket->overflow != 0)
-        __builtin_prefetch(bzd_overflow_at(probe->table, probe->bucket->overflow));
+        return false;
+    }
+    if (probe->bucket->overflow == 0)
+        return false;
+    __builtin_prefetch(bzd_overflow_at(probe->table, probe->bucket->overflow));
+    return true;
 }
 
 /** Follows the chain of a bucket that has no candidate of its own. */
@@ -71,12 +76,13 @@ static void probe_chain(struct bzd_probe *probe) {
 }
 
 void bzd_probe_entries(struct bzd_probe *probes, size_t count) {
+    BZD_ASSERT(count <= 64);
+    uint64_t chains = 0;
     for (size_t i = 0; i < count; i++)
-        if (probes[i].bucket != NULL)
-            probe_bucket(&probes[i]);
-    for (size_t i = 0; i < count; i++)
-        if (probes[i].ref == 0 && probes[i].bucket != NULL && probes[i].bucket->overflow != 0)
-            probe_chain(&probes[i]);
+        if (probes[i].bucket != NULL && probe_bucket(&probes[i]))
+            chains |= (uint64_t)1 << i;
+    for (; chains != 0; chains &= chains - 1)
+        probe_chain(&probes[__builtin_ctzll(chains)]);
 }
 
 /* -- Places in a pile ------------------------------------------------------------------------------ */
@@ -207,8 +213,8 @@ void bzd_table_init(struct bzd_table *table, const blitzdb_env *env, struct bzd_
     table->env = env;
     table->arena = arena;
     table->hash_key = hash_key;
-    bzd_places_init(&table->buckets, env, arena, sizeof(struct bzd_bucket));
-    bzd_places_init(&table->overflow, env, arena, sizeof(struct bzd_overflow));
+    bzd_places_init(&table->buckets, env, arena->lender, sizeof(struct bzd_bucket));
+    bzd_places_init(&table->overflow, env, arena->lender, sizeof(struct bzd_overflow));
 }
 
 void bzd_table_deinit(struct bzd_table *table) {

@@ -212,10 +212,11 @@ static inline unsigned bzd_level_of(uint32_t count) {
     return 31u - (unsigned)__builtin_clz(count);
 }
 
-/** The bucket a hash belongs to; the table has one. */
+/** The bucket a hash belongs to; the table has one. By arithmetic: of a condition compilers make a branch,
+ * which is foreseen wrongly for up to half of the keys. */
 static inline uint32_t bzd_table_bucket_of(const struct bzd_table *table, uint64_t hash) {
-    uint32_t index = (uint32_t)hash & table->bucket_mask;
-    return index < table->bucket_count ? index : index & table->bucket_mask >> 1;
+    bool is_beyond = ((uint32_t)hash & table->bucket_mask) >= table->bucket_count;
+    return (uint32_t)hash & table->bucket_mask >> is_beyond;
 }
 
 /* -- Piles --------------------------------------------------------------------------------------- */

@@ -50,6 +50,7 @@ static inline void bzd_probe_begin(struct bzd_probe *probe, const struct bzd_tab
     probe->table = table;
     probe->hash = hash;
     probe->ref = 0;
+    probe->block = NULL;
     probe->bucket = NULL;
     if (table->bucket_count == 0)
         return;
@@ -57,8 +58,8 @@ static inline void bzd_probe_begin(struct bzd_probe *probe, const struct bzd_tab
     __builtin_prefetch(probe->bucket);
 }
 
-/** Takes look-ups that have begun to the point where only keys remain to be compared: all entries are loaded
- * at the same time. */
+/** Takes up to 64 look-ups that have begun to the point where only keys remain to be compared: all entries
+ * are loaded at the same time. */
 void bzd_probe_entries(struct bzd_probe *probes, size_t count);
 
 /** Ends one of them as bzd_table_look_up() does. */

@@ -97,6 +97,8 @@ static inline void *bzd_places_at_large(const struct bzd_places *places, uint32_
 
 /** Address of a place; `place_size` is the array's, given again so that the compiler knows it. */
 static inline void *bzd_places_at(const struct bzd_places *places, uint32_t index, size_t place_size) {
+    if (__builtin_expect(index >= BZD_PLACES_LARGE, 1))
+        return bzd_places_at_large(places, index, place_size);
     uint32_t shelf = bzd_places_shelf_of(index);
     return places->shelves[shelf].base + (index - bzd_places_shelf_begin(shelf)) * place_size;
 }

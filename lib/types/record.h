@@ -53,4 +53,26 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 /** Reads the next record; false: not valid, the cursor is of no more use. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
 
+/* A SET whose key and value have up to 255 bytes each, inline for the short path. */
+
+static inline size_t bzd_record_short_set_size(size_t key_size, size_t value_size) {
+    return 4 + key_size + (key_size >> 7) + value_size + (value_size >> 7);
+}
+
+static inline __attribute__((always_inline)) uint8_t *bzd_record_put_short(uint8_t *to,
+                                                                           struct bzd_slice bytes) {
+    *to++ = (uint8_t)bytes.size; /* from 128 on, its top bit says that the varint goes on */
+    if (bytes.size >= 0x80)
+        *to++ = 1;
+    bzd_copy_short(to, (const uint8_t *)bytes.data, bytes.size);
+    return to + bytes.size;
+}
+
+static inline __attribute__((always_inline)) void
+bzd_record_encode_short_set(uint8_t *to, unsigned keyspace, struct bzd_slice key, struct bzd_slice value) {
+    to[0] = BZD_RECORD_SET;
+    to[1] = (uint8_t)keyspace;
+    (void)bzd_record_put_short(bzd_record_put_short(to + 2, key), value);
+}
+
 #endif

@@ -38,6 +38,13 @@ blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t 
  * database's. */
 blitzdb_status bzd_journal_settle(struct bzd_core *core, uint64_t position, unsigned durability);
 
+/** True if that has nothing to do for a write through this handle: the thread syncs it in time. */
+static inline bool bzd_journal_is_settled(const blitzdb *db, uint64_t position) {
+    const struct bzd_core *core = db->core;
+    return core->has_thread && core->durability == BLITZDB_DURABILITY_INTERVAL &&
+           db->durability != BLITZDB_DURABILITY_ALWAYS && !bzd_log_wants_relief(&core->log, position);
+}
+
 /** Syncs the log if something waits for that and the interval is over. */
 blitzdb_status bzd_journal_sync_if_due(struct bzd_core *core);
 

@@ -1,5 +1,5 @@
-/* Calls that ought to be short, so often: instructions get|set|mget|new|del|batch COUNT. The script beside it
- * counts. */
+/* Calls that ought to be short, so often: instructions get|set|mget|new|del|batch COUNT [DIR]. The script
+ * beside it counts. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -69,7 +69,10 @@ static const struct {
 
 int main(int argc, char **argv) {
     blitzdb *db;
-    if (argc != 3 || blitzdb_open(NULL, NULL, &db) != BLITZDB_OK)
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    if (argc > 3)
+        options.background = BLITZDB_BACKGROUND_THREAD;
+    if (argc < 3 || blitzdb_open(argv[3], &options, &db) != BLITZDB_OK)
         return 2;
     size_t call = 0;
     while (strcmp(calls[call].name, argv[1]) != 0)

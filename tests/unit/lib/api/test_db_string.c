@@ -47,11 +47,20 @@ static void invent_keys(struct rng *rng, struct expected *keys) {
     }
 }
 
+/** As blitzdb_get(), by the call for many keys. */
+static blitzdb_status get_among_many(blitzdb *handle, const void *key, size_t key_size, void *buffer,
+                                     size_t room, size_t *size_out) {
+    blitzdb_status status;
+    cr_assert_eq(blitzdb_mget(handle, 1, &key, &key_size, &buffer, &room, size_out, &status), BLITZDB_OK);
+    return status;
+}
+
 static void check_get(blitzdb *handle, const struct expected *key, size_t room) {
     char buffer[VALUE_MAX + 1];
     size_t size = 12345;
     memset(buffer, '#', sizeof buffer);
-    blitzdb_status status = blitzdb_get(handle, key->key, key->key_size, buffer, room, &size);
+    blitzdb_status status =
+        (room % 2 == 0 ? blitzdb_get : get_among_many)(handle, key->key, key->key_size, buffer, room, &size);
     if (!key->is_there) {
         cr_assert_eq(status, BLITZDB_NOT_FOUND);
         return;
@@ -80,7 +89,8 @@ static void remove_key(blitzdb *handle, struct expected *key) {
     key->is_there = false;
 }
 
-static void use_at_random(void) {
+/** Returns what all keys have in the end. */
+static const struct expected *use_at_random(void) {
     static struct expected keys[KEYS_MAX];
     uint64_t seed = rng_seed(NULL);
     fprintf(stderr, "db_string: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
@@ -96,6 +106,7 @@ static void use_at_random(void) {
         else
             check_get(db, key, rng_below(&rng, VALUE_MAX));
     }
+    return keys;
 }
 
 /* Keys and values of every size. */
@@ -103,10 +114,30 @@ Test(db_string, agrees_with_a_model) {
     use_at_random();
 }
 
+/* What the short path has logged is read back as any record is. */
 Test(db_string, agrees_with_a_model_and_logs) {
     blitzdb_options options = fixture_options();
     fixture_reopen(&options);
-    use_at_random();
+    const struct expected *keys = use_at_random();
+
+    fixture_reopen(&options);
+
+    for (size_t i = 0; i < KEYS_MAX; i++)
+        check_get(db, &keys[i], VALUE_MAX);
+}
+
+/* The thread's syncs are not enough for a handle that asks for more. */
+Test(db_string, syncs_for_a_handle_that_always_does) {
+    blitzdb_options options = fixture_options();
+    options.background = BLITZDB_BACKGROUND_THREAD;
+    fixture_reopen(&options);
+    blitzdb *always;
+    cr_assert_eq(blitzdb_with_durability(db, BLITZDB_DURABILITY_ALWAYS, &always), BLITZDB_OK);
+    cr_assert_eq(set_text(db, "session:1", "old"), BLITZDB_OK);
+
+    cr_assert_eq(set_text(always, "session:1", "new"), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_durable_position(db), blitzdb_log_position(db));
 }
 
 /* Under a memory limit entries are marked as used, and values of the same size are written over. */
