@@ -76,8 +76,11 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     const struct bzd_table *table = &look->shard->table;
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
     uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
-    if (!LIKELY(match != 0))
+    if (!LIKELY(match != 0)) {
+        if (bucket->overflow != 0) /* for the general call, which looks there */
+            __builtin_prefetch(bzd_overflow_at(table, bucket->overflow));
         return NULL;
+    }
     uint8_t *block = bzd_arena_at(table->arena, bzd_bucket_ref(bucket, (size_t)__builtin_ctzll(match)));
     bool is_it = LIKELY(block[0] == (uint8_t)keyspace) && LIKELY(block[1] == (uint8_t)key_size) &&
                  LIKELY(is_key(look, block + BZD_ENTRY_SMALL_HEADER, key, key_size));
@@ -166,6 +169,10 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
+        if (fits) { /* a store asks for its line only when all before it is done */
+            __builtin_prefetch(block + (key_size + value_size) / 2);
+            __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
+        }
         if (fits && has_log)
             position = append(&core->log, lane->keyspace, bzd_slice_of(kept_key, key_size),
                               bzd_slice_of(value, value_size));

@@ -500,6 +500,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         arena->ready[arena->ready_count++] = region;
         arena->ready_trims = 0;
         bzd_arena_count(&arena->held_bytes, bzd_region_ready_size());
+        arena->wants_region = false; /* whoever asked meanwhile meant this one */
     }
     bzd_mutex_release(&arena->mutex);
     if (!is_kept)
