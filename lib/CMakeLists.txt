@@ -6,6 +6,7 @@ set(folders
     base
     os
     memory
+    pages
     types
     table
     store
@@ -14,6 +15,7 @@ set(folders
     recovery
     check
     write
+    collections
     api)
 
 # Compiled once; the shared and the static library are made of the same objects.

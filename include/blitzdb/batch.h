@@ -220,6 +220,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_absent(blitzdb_
  * @retval BLITZDB_OK everything is done.
  * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NOT_FOUND, BLITZDB_NOT_A_NUMBER, BLITZDB_OUT_OF_RANGE as the
  * single call would; nothing was changed.
+ * @common_type
  * @retval BLITZDB_TOO_LARGE the batch's log record would exceed 2 GiB; nothing was changed, make two of it.
  * @common_room
  * @common_log

@@ -57,6 +57,14 @@
 #include <blitzdb/status.h>  /* what a call answers, and what to do about it */
 #include <blitzdb/write.h>   /* set, del, increment, append, conditions */
 
+/* Collections. */
+#include <blitzdb/collection.h> /* what all have in common: many elements, ranges, walks */
+#include <blitzdb/hash.h>       /* fields with values */
+#include <blitzdb/list.h>       /* elements in a row */
+#include <blitzdb/set.h>        /* different members */
+#include <blitzdb/sorted_set.h> /* members in the order of their scores */
+#include <blitzdb/value.h>      /* frozen views, copies, unions */
+
 /* Now and then: more than one key, more than one moment. */
 #include <blitzdb/batch.h>       /* changes done together or not at all */
 #include <blitzdb/expiry.h>      /* keys that end by themselves */

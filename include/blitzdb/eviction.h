@@ -63,7 +63,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_memory_limit(blitzdb *d
 /** What blitzdb_inspect() tells about one key. */
 typedef struct blitzdb_key_info {
     size_t struct_size;    /**< sizeof(blitzdb_key_info) as the caller compiled it */
-    uint64_t value_size;   /**< bytes of the value */
+    uint64_t value_size;   /**< bytes of a string, elements of a collection */
     uint64_t memory_bytes; /**< memory of the entry as the memory limit counts it: header, key and value,
                               rounded to a block. Its place in the table, some 10 bytes, is not in it */
     int64_t expire_at_ms;  /**< Unix time in milliseconds, 0: it does not expire */

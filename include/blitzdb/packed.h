@@ -39,7 +39,7 @@ extern "C" {
  * @param[out] buffer receives the packed values in the order of their keys; may be NULL if `buffer_size` is
  * 0.
  * @param[in] buffer_size room in bytes.
- * @param[out] value_sizes_out one size per key; ::BLITZDB_PACKED_ABSENT if there is no such key.
+ * @param[out] value_sizes_out one size per key; ::BLITZDB_PACKED_ABSENT if it holds no string.
  * @param[out] size_out bytes of all values together, also when they did not fit.
  * @retval BLITZDB_OK all keys were looked up.
  * @retval BLITZDB_BUFFER_TOO_SMALL only the sizes were filled in; call again with at least `*size_out` bytes.

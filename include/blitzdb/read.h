@@ -26,6 +26,7 @@ extern "C" {
  * @retval BLITZDB_OK the whole value was copied.
  * @retval BLITZDB_BUFFER_TOO_SMALL a part was copied; call again with at least `*value_size_out` bytes.
  * @retval BLITZDB_NOT_FOUND no such key.
+ * @common_type
  * @common_key
  * @any_thread
  * @par Complexity
@@ -61,6 +62,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_exists(blitzdb *db, const v
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
+ * @common_type
  * @common_key
  * @par Ownership
  * release `*value_out` with blitzdb_free().
@@ -81,7 +83,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_alloc(blitzdb *db, cons
  * `count` is 0.
  * @param[out] buffers,buffer_sizes one buffer per key; a buffer may be NULL if its size is 0.
  * @param[out] value_sizes_out full size of each value found.
- * @param[out] statuses_out per key ::BLITZDB_OK, ::BLITZDB_NOT_FOUND or ::BLITZDB_BUFFER_TOO_SMALL.
+ * @param[out] statuses_out per key ::BLITZDB_OK, ::BLITZDB_NOT_FOUND, ::BLITZDB_BUFFER_TOO_SMALL or
+ * ::BLITZDB_WRONG_TYPE.
  * @retval BLITZDB_OK all keys were looked up; see `statuses_out`.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys).
  * @common_key
@@ -100,9 +103,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_mget(blitzdb *db, size_t co
 /** One value seen in place, inside a callback. */
 typedef struct blitzdb_view_entry {
     size_t index;         /**< which of the keys of the call */
-    const void *value;    /**< the bytes, valid during the callback only; NULL if the key does not exist */
+    const void *value;    /**< the bytes, valid during the callback only; NULL if the key holds no string */
     size_t value_size;    /**< their number */
     int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    uint32_t type;        /**< ::blitzdb_type; ::BLITZDB_TYPE_NONE if the key does not exist */
 } blitzdb_view_entry;
 
 /**
@@ -155,6 +159,7 @@ typedef struct blitzdb_pinned blitzdb_pinned;
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
+ * @common_type
  * @common_key
  * @par Ownership
  * release `*pinned_out` with blitzdb_unpin() before the database is closed; from any thread.

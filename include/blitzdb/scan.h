@@ -24,7 +24,7 @@ typedef struct blitzdb_iterator blitzdb_iterator;
 typedef struct blitzdb_scan_entry {
     const void *key;      /**< key bytes */
     size_t key_size;      /**< their number */
-    const void *value;    /**< value bytes */
+    const void *value;    /**< value bytes; a collection has none, and blitzdb_type_of() tells it */
     size_t value_size;    /**< their number */
     int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
 } blitzdb_scan_entry;

@@ -55,6 +55,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_begin(blitzdb *db, cons
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND absent.
  * @retval BLITZDB_INVALID no such index, or a NULL; fix the call.
+ * @common_type
  * @retval BLITZDB_FORKED the transaction belongs to the parent process; leave it alone.
  * @par Ownership
  * the bytes stay the transaction's.

@@ -24,6 +24,16 @@ typedef struct blitzdb blitzdb;
 /** Keyspaces of a database, numbered from 0; see blitzdb_keyspace(). */
 #define BLITZDB_KEYSPACES 16
 
+/** What a key holds. The numbers stand in files as well. */
+enum blitzdb_type {
+    BLITZDB_TYPE_NONE = 0,       /**< nothing: it is absent */
+    BLITZDB_TYPE_STRING = 1,     /**< bytes */
+    BLITZDB_TYPE_HASH = 2,       /**< see hash.h */
+    BLITZDB_TYPE_SET = 3,        /**< see set.h */
+    BLITZDB_TYPE_SORTED_SET = 4, /**< see sorted_set.h */
+    BLITZDB_TYPE_LIST = 5,       /**< see list.h */
+};
+
 /** A key named in advance, for a transaction or a section. */
 typedef struct blitzdb_key {
     const void *data;  /**< key bytes; may be NULL if `size` is 0 */

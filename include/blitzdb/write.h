@@ -57,6 +57,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_del(blitzdb *db, const void
  * @retval BLITZDB_OK added; the value is the number in decimal.
  * @retval BLITZDB_NOT_A_NUMBER the value is not a decimal integer of 64 bits.
  * @retval BLITZDB_OUT_OF_RANGE the sum does not fit 64 bits.
+ * @common_type
  * @common_growth
  * @any_thread
  * @durability_of_handle
@@ -77,6 +78,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment(blitzdb *db, cons
  * @retval BLITZDB_OK added; the value is the shortest decimal text that gives the same double back.
  * @retval BLITZDB_NOT_A_NUMBER the value, or `delta`, is not a finite number.
  * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
+ * @common_type
  * @common_growth
  * @any_thread
  * @durability_of_handle
@@ -97,6 +99,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_double(blitzdb *d
  * @param[out] value_size_out the new size; may be NULL.
  * @retval BLITZDB_OK appended.
  * @retval BLITZDB_TOO_LARGE key or data above 512 MiB, or the value would exceed that; nothing was changed.
+ * @common_type
  * @common_room
  * @common_log
  * @common_call
@@ -149,6 +152,7 @@ typedef struct blitzdb_set_options {
  * @retval BLITZDB_OK set.
  * @retval BLITZDB_CONDITION_FAILED the condition did not hold; `old_value_out` is filled all the same.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; fix the call.
+ * @common_type
  * @common_growth
  * @par Ownership
  * what `old_value_out` receives is yours: release it with blitzdb_free().

@@ -10,6 +10,9 @@ target_sources(
             db_write.c
             db_batch.c
             db_txn.c
+            db_value.c
+            db_derive.c
+            db_combine.c
             db_section.c
             db_scan.c
             db_keyspace.c

@@ -1,6 +1,7 @@
 /** Atomic batches: changes are kept in a list until commit makes one transaction of them. */
 #include <blitzdb/packed.h>
 
+#include "collections/request.h"
 #include "write/admit.h"
 #include "write/change.h"
 #include "write/distinct.h"
@@ -13,6 +14,7 @@ enum operation_kind {
     OPERATION_EXPIRE_AT,
     OPERATION_CHECK_PRESENT,
     OPERATION_CHECK_ABSENT,
+    OPERATION_REQUEST, /**< to a collection */
 };
 
 /** One change. Bytes are named by their offset, because the buffer that holds them may move. */
@@ -22,8 +24,9 @@ struct operation {
     size_t key_at, key_size;
     size_t value_at, value_size;
     size_t expected_at;
-    blitzdb_set_options set; /**< of a set; `expected` is filled in at commit */
-    int64_t number;          /**< increment or expiry */
+    blitzdb_set_options set;     /**< of a set; `expected` is filled in at commit */
+    int64_t number;              /**< increment or expiry */
+    struct bzd_request *request; /**< owned */
 };
 
 struct blitzdb_batch {
@@ -31,7 +34,18 @@ struct blitzdb_batch {
     unsigned selected;
     struct bzd_buffer operations; /**< array of struct operation */
     struct bzd_buffer bytes;      /**< keys and values */
+    struct bzd_scope scope;       /**< its `batch` is NULL until the handle is asked for */
+    struct blitzdb handle;
 };
+
+static const struct operation *operation_at(const blitzdb_batch *batch, size_t index) {
+    return (const struct operation *)(const void *)batch->operations.data + index;
+}
+
+static void free_requests(const blitzdb_batch *batch) {
+    for (size_t i = 0; batch->scope.batch != NULL && i < blitzdb_batch_count(batch); i++)
+        bzd_free(&batch->db->core->env, operation_at(batch, i)->request);
+}
 
 blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out) {
     blitzdb_status status = bzd_enter(db);
@@ -55,6 +69,7 @@ void blitzdb_batch_destroy(blitzdb_batch *batch) {
     if (batch == NULL)
         return;
     const blitzdb_env *env = &batch->db->core->env;
+    free_requests(batch);
     bzd_buffer_deinit(&batch->operations);
     bzd_buffer_deinit(&batch->bytes);
     bzd_free(env, batch);
@@ -64,6 +79,7 @@ void blitzdb_batch_clear(blitzdb_batch *batch) {
     enum { KEEP_BYTES = 1 << 20 };
     if (batch == NULL)
         return;
+    free_requests(batch);
     bzd_buffer_clear(&batch->operations, KEEP_BYTES);
     bzd_buffer_clear(&batch->bytes, KEEP_BYTES);
 }
@@ -160,6 +176,26 @@ blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key,
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
 }
 
+static blitzdb_status add_request(blitzdb_batch *batch, struct bzd_slice key,
+                                  const struct bzd_request *request) {
+    const blitzdb_env *env = &batch->db->core->env;
+    struct operation operation = {.kind = OPERATION_REQUEST, .request = bzd_request_copy(request, env)};
+    if (operation.request == NULL)
+        return BLITZDB_NO_MEMORY;
+    blitzdb_status status = add(batch, &operation, key, bzd_slice_of(NULL, 0));
+    if (status != BLITZDB_OK)
+        bzd_free(env, operation.request);
+    return status;
+}
+
+blitzdb_status blitzdb_batch_handle(blitzdb_batch *batch, blitzdb **handle_out) {
+    if (batch == NULL || handle_out == NULL)
+        return BLITZDB_INVALID;
+    batch->scope = (struct bzd_scope){.batch = batch, .keep = add_request};
+    *handle_out = bzd_scope_handle(&batch->handle, batch->db->core, 0, &batch->scope);
+    return bzd_enter_any(*handle_out);
+}
+
 /** Cuts one string off packed ones; there may be no bytes as long as all are empty. */
 static struct bzd_slice take_packed(const uint8_t **at, uint32_t size) {
     struct bzd_slice taken = bzd_slice_of(*at, size);
@@ -211,10 +247,6 @@ blitzdb_status blitzdb_batch_del_packed(blitzdb_batch *batch, size_t count, cons
     return BLITZDB_OK;
 }
 
-static const struct operation *operation_at(const blitzdb_batch *batch, size_t index) {
-    return (const struct operation *)(const void *)batch->operations.data + index;
-}
-
 static struct bzd_slice bytes_at(const blitzdb_batch *batch, size_t at, size_t size) {
     return size == 0 ? bzd_slice_of(NULL, 0) : bzd_slice_of(batch->bytes.data + at, size);
 }
@@ -251,6 +283,8 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, const struct ope
                                  &value_size);
     case OPERATION_EXPIRE_AT:
         return run_expire_at(operation, txn, draft);
+    case OPERATION_REQUEST:
+        return bzd_request_stage(operation->request, txn, draft);
     case OPERATION_CHECK_PRESENT:
         return draft->present ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     case OPERATION_CHECK_ABSENT:
@@ -283,6 +317,8 @@ static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *d
     for (size_t i = 0; i < distinct->count; i++) {
         const struct operation *operation = operation_at(batch, i);
         struct bzd_draft *draft = bzd_distinct_draft(distinct, i);
+        if (operation->kind == OPERATION_REQUEST)
+            growth += bzd_request_growth(operation->request, operation->key_size);
         bool counts = operation->kind == OPERATION_INCREMENT;
         if (!counts && operation->kind != OPERATION_SET && operation->kind != OPERATION_APPEND)
             continue;

@@ -11,6 +11,7 @@
 #include "os/env_table.h"
 #include "os/lock.h"
 #include "os/path.h"
+#include "store/apply.h"
 
 /** Shards of the store a salvage fills; one thread uses it. */
 enum { SALVAGE_SHARDS = 16 };

@@ -125,8 +125,9 @@ struct draw {
 static void consider(void *user, bzd_ref ref) {
     struct draw *draw = user;
     struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(draw->shard->arena, ref), &entry);
-    if (bzd_entry_is_live(entry.expire_at_ms, draw->now_ms) && entry.keyspace == draw->keyspace &&
+    const uint8_t *block = bzd_arena_at(draw->shard->arena, ref);
+    bzd_entry_decode(block, &entry);
+    if (entry.keyspace == draw->keyspace && !bzd_shard_has_expired(draw->shard, block, draw->now_ms) &&
         bzd_random(draw->core) % ++draw->seen == 0)
         draw->ref = ref;
 }

@@ -11,17 +11,6 @@ struct reading {
     bzd_ref ref;          /**< its name */
 };
 
-/** Looks a key up in its locked shard; NULL: there is none. */
-static inline const uint8_t *find(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
-                                  bzd_ref *ref_out) {
-    const uint8_t *block;
-    bzd_ref ref = *ref_out = bzd_table_look_up(&spot->shard->table, spot->hash, spot->keyspace, key, &block);
-    if (ref == 0 || ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 && bzd_is_expired(block, bzd_clock_ms(db))))
-        return NULL;
-    bzd_touch(db->core, spot->shard, spot->hash, ref);
-    return block;
-}
-
 /** Checks a key and locks its shard; on failure nothing is locked. */
 static inline __attribute__((always_inline)) blitzdb_status lock_spot(const blitzdb *db, struct bzd_slice key,
                                                                       struct bzd_spot *spot_out) {
@@ -43,9 +32,11 @@ read_begin(blitzdb *db, const void *key, size_t key_size, struct reading *readin
         return status;
     reading->db = db;
     reading->shard = spot.shard;
-    reading->block = find(db, &spot, bytes, &reading->ref);
-    if (reading->block != NULL)
+    reading->ref = bzd_spot_find(db, &spot, bytes, &reading->block);
+    if (reading->ref != 0) {
+        bzd_touch(db->core, spot.shard, spot.hash, reading->ref);
         return BLITZDB_OK;
+    }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
     return BLITZDB_NOT_FOUND;
 }
@@ -54,12 +45,22 @@ static void read_end(struct reading *reading) {
     bzd_spot_unlock(reading->db, reading->shard, bzd_rwlock_read_release);
 }
 
+/** The same as read_begin() for a call that needs a string. */
+static inline __attribute__((always_inline)) blitzdb_status
+read_string_begin(blitzdb *db, const void *key, size_t key_size, struct reading *reading) {
+    blitzdb_status status = read_begin(db, key, key_size, reading);
+    if (status != BLITZDB_OK || bzd_entry_is_string(reading->block))
+        return status;
+    read_end(reading);
+    return BLITZDB_WRONG_TYPE;
+}
+
 blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                            size_t *value_size_out) {
     struct reading reading;
     if (!bzd_size_is_valid(buffer, buffer_size))
         return BLITZDB_INVALID;
-    blitzdb_status status = read_begin(db, key, key_size, &reading);
+    blitzdb_status status = read_string_begin(db, key, key_size, &reading);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_copy_value(bzd_entry_value(reading.block), buffer, buffer_size, value_size_out);
@@ -75,7 +76,7 @@ blitzdb_status blitzdb_get_alloc(blitzdb *db, const void *key, size_t key_size, 
     size_t room = 0;
     char *copy = NULL;
     for (;;) { /* memory is not asked for under the lock: learn the size, allocate, look again */
-        blitzdb_status status = read_begin(db, key, key_size, &reading);
+        blitzdb_status status = read_string_begin(db, key, key_size, &reading);
         if (status != BLITZDB_OK) {
             if (copy != NULL)
                 bzd_free(&db->core->env, copy);
@@ -132,7 +133,7 @@ static blitzdb_status get_pinned(blitzdb *db, const void *key, size_t key_size, 
         larger->db = db;
         larger->room = room;
         *pinned = larger;
-        blitzdb_status status = read_begin(db, key, key_size, &reading);
+        blitzdb_status status = read_string_begin(db, key, key_size, &reading);
         if (status != BLITZDB_OK)
             return status;
         status = pin_or_copy(larger, &reading, value_out, value_size_out);
@@ -195,14 +196,15 @@ blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size
 static blitzdb_status inspect(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                               blitzdb_key_info *info_out) {
     const uint8_t *block;
-    const struct bzd_table *table = &spot->shard->table;
-    bzd_ref ref = bzd_table_look_up(table, spot->hash, spot->keyspace, key, &block);
-    if (ref == 0 || bzd_is_expired(block, bzd_clock_ms(db)))
+    struct bzd_value value;
+    bzd_ref ref = bzd_spot_find(db, spot, key, &block);
+    if (ref == 0)
         return BLITZDB_NOT_FOUND;
-    info_out->value_size = bzd_entry_value(block).size;
-    info_out->memory_bytes = bzd_arena_block_size(bzd_entry_block_size(block));
+    bzd_shard_value(spot->shard, ref, &value);
+    info_out->value_size = bzd_entry_is_string(block) ? bzd_entry_value(block).size : bzd_value_count(&value);
+    info_out->memory_bytes = bzd_shard_memory_of(spot->shard, ref);
     info_out->expire_at_ms = bzd_entry_expire_at(block);
-    info_out->use = bzd_table_marks(table, spot->hash, ref);
+    info_out->use = bzd_table_marks(&spot->shard->table, spot->hash, ref);
     return BLITZDB_OK;
 }
 

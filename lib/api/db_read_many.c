@@ -181,10 +181,10 @@ static size_t probe_some(struct reading_many *many, size_t begin) {
 }
 
 /** Whether an entry is past its expiry at the moment of the call. */
-static bool is_expired_by_now(struct reading_many *many, const uint8_t *block) {
+static bool is_expired_by_now(struct reading_many *many, size_t i, const uint8_t *block) {
     if (many->now_ms == 0)
         many->now_ms = bzd_clock_ms(many->db);
-    return bzd_is_expired(block, many->now_ms);
+    return bzd_shard_has_expired(shard_of(many, i), block, many->now_ms);
 }
 
 /** Ends the look-up of a key; NULL: it is absent. */
@@ -192,7 +192,7 @@ static inline __attribute__((always_inline)) const uint8_t *find_one_of(struct r
     const struct bzd_probe *probe = &many->probes[i % PROBES_MAX];
     const uint8_t *block;
     bzd_ref ref = bzd_probe_finish(probe, many->keyspace, key_of(many, i), &block);
-    if (ref == 0 || ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 && is_expired_by_now(many, block)))
+    if (ref == 0 || (bzd_shard_may_expire(shard_of(many, i), block) && is_expired_by_now(many, i, block)))
         return NULL;
     bzd_touch(many->core, shard_of(many, i), probe->hash, ref);
     return block;
@@ -213,6 +213,8 @@ static __attribute__((noinline)) blitzdb_status copy_one_of(struct reading_many 
     const uint8_t *block = find_one_of(many, i);
     if (block == NULL)
         return BLITZDB_NOT_FOUND;
+    if (!bzd_entry_is_string(block))
+        return BLITZDB_WRONG_TYPE;
     return bzd_copy_value(bzd_entry_value(block), buffer, buffer_size, value_size_out);
 }
 

@@ -24,18 +24,19 @@ struct scanning {
 static void visit(void *user, bzd_ref ref) {
     struct scanning *scanning = user;
     struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(scanning->shard->arena, ref), &entry);
+    const uint8_t *block = bzd_arena_at(scanning->shard->arena, ref);
+    bzd_entry_decode(block, &entry);
     if (entry.keyspace != scanning->keyspace) {
         scanning->passed++;
         return;
     }
     scanning->seen++;
-    if (!bzd_entry_is_live(entry.expire_at_ms, scanning->now_ms))
+    if (bzd_shard_has_expired(scanning->shard, block, scanning->now_ms))
         return;
     if (scanning->has_pattern && !bzd_glob_match(scanning->pattern, entry.key))
         return;
-    blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data, entry.value.size,
-                                entry.expire_at_ms};
+    blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data,
+                                entry.collection == 0 ? entry.value.size : 0, entry.expire_at_ms};
     scanning->fn(scanning->user, &shown);
 }
 

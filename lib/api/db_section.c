@@ -28,7 +28,7 @@ static bool is_present(const blitzdb_watch *watch, int64_t now_ms) {
     const uint8_t *block;
     bzd_ref ref =
         bzd_table_look_up(&watch->shard->table, watch->watch.hash, watch->keyspace, key_of(watch), &block);
-    return ref != 0 && bzd_entry_is_live(bzd_entry_expire_at(block), now_ms);
+    return ref != 0 && !bzd_shard_has_expired(watch->shard, block, now_ms);
 }
 
 static bool is_marked(const blitzdb_watch *watch) {
@@ -94,9 +94,7 @@ static blitzdb_status check_options(const blitzdb_section_options *given, blitzd
     if (out->whole == 0 && out->key_count == 0 && out->watch_count == 0)
         return BLITZDB_INVALID;
     for (size_t i = 0; i < out->key_count; i++) {
-        blitzdb_status status = bzd_check_bytes(out->keys[i].data, out->keys[i].size);
-        if (status == BLITZDB_OK && out->keys[i].keyspace >= BLITZDB_KEYSPACES)
-            status = BLITZDB_INVALID;
+        blitzdb_status status = bzd_check_key(&out->keys[i]);
         if (status != BLITZDB_OK)
             return status;
     }
@@ -167,8 +165,6 @@ static blitzdb_status admit(struct bzd_section *section) {
     return status;
 }
 
-static const struct bzd_lane closed;
-
 static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
                             const blitzdb_section_options *options) {
     for (size_t i = 0; i < options->watch_count; i++)
@@ -179,7 +175,8 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     section->kind = options->kind;
     section->whole = options->whole != 0;
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        section->handles[i] = (struct blitzdb){db->core, i, BLITZDB_DURABILITY_DEFAULT, section, &closed};
+        section->handles[i] =
+            (struct blitzdb){db->core, i, BLITZDB_DURABILITY_DEFAULT, section, &bzd_lane_closed, NULL};
     bzd_buffer_init(&section->records, &db->core->env);
     blitzdb_status status = admit(section);
     return status == BLITZDB_OK ? lock(section, options) : status;

@@ -1,4 +1,5 @@
 /** Transactions over named keys: the public face of txn.h. */
+#include "collections/scope.h"
 #include "write/admit.h"
 #include "write/distinct.h"
 #include "write/evict.h"
@@ -8,14 +9,14 @@ struct blitzdb_txn {
     struct bzd_txn txn;
     struct bzd_distinct distinct;
     bool may_grow; /**< there was room at begin, or it could be made */
+    struct bzd_scope scope;
+    struct blitzdb handles[BLITZDB_KEYSPACES]; /**< filled in when they are asked for */
 };
 
 /** Checks the keys, finds the distinct ones and copies their bytes. */
 static blitzdb_status add_keys(blitzdb_txn *txn, const blitzdb_key *keys, size_t count) {
     for (size_t i = 0; i < count; i++) {
-        blitzdb_status status = bzd_check_bytes(keys[i].data, keys[i].size);
-        if (status == BLITZDB_OK && keys[i].keyspace >= BLITZDB_KEYSPACES)
-            status = BLITZDB_INVALID;
+        blitzdb_status status = bzd_check_key(&keys[i]);
         if (status != BLITZDB_OK)
             return status;
         bzd_distinct_add(&txn->distinct, keys[i].keyspace, bzd_slice_of(keys[i].data, keys[i].size));
@@ -61,6 +62,14 @@ static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_draft **d
     return bzd_enter(txn->txn.db);
 }
 
+blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn, unsigned keyspace, blitzdb **handle_out) {
+    if (txn == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
+        return BLITZDB_INVALID;
+    txn->scope = (struct bzd_scope){.txn = &txn->txn, .keys = &txn->distinct};
+    *handle_out = bzd_scope_handle(&txn->handles[keyspace], txn->txn.core, keyspace, &txn->scope);
+    return bzd_enter_any(*handle_out);
+}
+
 blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
                                int64_t *expire_at_ms_out) {
     struct bzd_draft *draft;
@@ -71,6 +80,8 @@ blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **valu
         return BLITZDB_INVALID;
     if (!draft->present)
         return BLITZDB_NOT_FOUND;
+    if (bzd_draft_is_collection(draft))
+        return BLITZDB_WRONG_TYPE;
     *value_out = draft->now.value.data;
     *value_size_out = draft->now.value.size;
     if (expire_at_ms_out != NULL)
@@ -114,25 +125,6 @@ blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index) {
     return BLITZDB_OK;
 }
 
-static size_t block_size(const struct bzd_draft *draft, bzd_ref ref) {
-    return ref == 0 ? 0 : bzd_entry_block_size(bzd_arena_at(draft->shard->arena, ref));
-}
-
-/** Tells whether the changes stay within the memory limit, or at least take no more than they free. */
-static bool fits(const struct bzd_txn *txn, bool may_grow) {
-    size_t taken = 0; /* counted as used already: the blocks are there */
-    size_t freed = 0;
-    for (size_t i = 0; i < txn->count; i++) {
-        const struct bzd_draft *draft = &txn->drafts[i];
-        taken += block_size(draft, draft->staged);
-        freed += draft->change != BZD_CHANGE_NONE ? block_size(draft, draft->old_ref) : 0;
-    }
-    if (taken <= freed || bzd_evict_has_room(txn->core, 0))
-        return true;
-    /* Room is made behind the commit, without the locks. */
-    return may_grow && bzd_evict_can_make_room(txn->core, taken);
-}
-
 static void release(blitzdb_txn *txn) {
     struct bzd_core *core = txn->txn.core;
     const blitzdb_env *env = &core->env;
@@ -149,7 +141,7 @@ blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability) {
         return status;
     if (durability > BLITZDB_DURABILITY_ALWAYS)
         status = BLITZDB_INVALID;
-    else if (!fits(&txn->txn, txn->may_grow))
+    else if (!bzd_txn_fits(&txn->txn, txn->may_grow))
         status = BLITZDB_MEMORY_LIMIT;
     if (status == BLITZDB_OK)
         status = bzd_txn_commit(&txn->txn, durability);

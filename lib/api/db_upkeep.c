@@ -123,11 +123,11 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
     }
     for (uint32_t i = 0; i < store->shard_count; i++) {
         const struct bzd_shard *shard = &store->shards[i];
-        stats->entry_bytes += atomic_load_explicit(&shard->entry_bytes, memory_order_relaxed);
         stats->table_bytes += atomic_load_explicit(&shard->table_bytes, memory_order_relaxed);
         stats->expired += atomic_load_explicit(&shard->expired, memory_order_relaxed);
         stats->evicted += atomic_load_explicit(&shard->evicted, memory_order_relaxed);
     }
+    stats->entry_bytes = bzd_store_data_bytes(store);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         stats->arena_bytes += atomic_load_explicit(&store->arenas[i].held_bytes, memory_order_relaxed);
 }

@@ -40,6 +40,8 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
 static blitzdb_status hand_out_old(const struct writing *writing, const blitzdb_set_options *options) {
     if (options->old_value_out == NULL)
         return BLITZDB_OK;
+    if (bzd_draft_is_collection(&writing->draft))
+        return BLITZDB_WRONG_TYPE;
     void *copy = NULL;
     size_t size = 0;
     if (writing->draft.present) {
@@ -264,7 +266,7 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
     const uint8_t *block;
     bzd_spot_lock_outside(db, name, bzd_rwlock_write_acquire, bzd_rwlock_write_release, &spot);
     bzd_ref ref = bzd_table_look_up(&spot.shard->table, spot.hash, spot.keyspace, name, &block);
-    bool may_have_expired = ref != 0 && (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
+    bool may_have_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block);
     if (ref == 0)
         status = BLITZDB_NOT_FOUND;
     else if (!may_have_expired)

@@ -54,6 +54,13 @@ static inline bool bzd_slice_equal(struct bzd_slice a, struct bzd_slice b) {
     return a.size == 0 || memcmp(a.data, b.data, a.size) == 0;
 }
 
+/** The order of bytes, as memcmp() tells it; a prefix comes first. */
+static inline int bzd_slice_compare(struct bzd_slice a, struct bzd_slice b) {
+    size_t size = a.size < b.size ? a.size : b.size;
+    int order = size > 0 ? memcmp(a.data, b.data, size) : 0;
+    return order != 0 ? order : (a.size > b.size) - (a.size < b.size);
+}
+
 /** Copies up to some hundred bytes with addresses that come from branches, which are foreseen, and not from
  * the size, which may have yet to arrive from memory. */
 static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, const uint8_t *from,
@@ -74,6 +81,17 @@ static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, co
             __asm__("" : "+r"(to), "+r"(from));
         }
     }
+}
+
+/** Copies what fits into a caller's buffer, and tells the whole size if that is wanted. */
+static inline blitzdb_status bzd_copy_value(struct bzd_slice value, void *buffer, size_t buffer_size,
+                                            size_t *value_size_out) {
+    size_t size = value.size < buffer_size ? value.size : buffer_size;
+    if (size > 0)
+        memcpy(buffer, value.data, size);
+    if (value_size_out != NULL)
+        *value_size_out = value.size;
+    return size == value.size ? BLITZDB_OK : BLITZDB_BUFFER_TOO_SMALL;
 }
 
 void bzd_buffer_init(struct bzd_buffer *buffer, const blitzdb_env *env);

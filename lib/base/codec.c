@@ -30,6 +30,13 @@ size_t bzd_varint_size(uint64_t number) {
     return size;
 }
 
+uint8_t *bzd_put_sized(uint8_t *to, struct bzd_slice bytes) {
+    to = bzd_put_varint(to, bytes.size);
+    if (bytes.size > 0)
+        memcpy(to, bytes.data, bytes.size);
+    return to + bytes.size;
+}
+
 struct bzd_cursor bzd_cursor_over(struct bzd_slice bytes) {
     const uint8_t *begin = bytes.data;
     /* NULL + 0 is undefined in C, and an empty slice may be NULL. */
@@ -78,4 +85,10 @@ uint64_t bzd_cursor_varint(struct bzd_cursor *cursor) {
 struct bzd_slice bzd_cursor_bytes(struct bzd_cursor *cursor, uint64_t size) {
     const uint8_t *at = take(cursor, size);
     return bzd_slice_of(at, at != NULL ? (size_t)size : 0);
+}
+
+struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most) {
+    uint64_t size = bzd_cursor_varint(cursor);
+    cursor->failed |= size > most;
+    return bzd_cursor_bytes(cursor, size);
 }

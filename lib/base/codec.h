@@ -33,10 +33,34 @@ static inline uint64_t bzd_load_u64(const uint8_t *from) {
     return (uint64_t)bzd_load_u32(from) | (uint64_t)bzd_load_u32(from + 4) << 32;
 }
 
+static inline uint64_t bzd_load_u48(const uint8_t *from) {
+    return (uint64_t)bzd_load_u32(from) | (uint64_t)bzd_load_u16(from + 4) << 32;
+}
+
+static inline uint8_t *bzd_put_u48(uint8_t *to, uint64_t number) {
+    for (unsigned i = 0; i < 6; i++)
+        to[i] = (uint8_t)(number >> 8 * i);
+    return to + 6;
+}
+
+static inline uint64_t bzd_bits_of_double(double number) {
+    uint64_t bits;
+    memcpy(&bits, &number, sizeof bits);
+    return bits;
+}
+
+static inline double bzd_double_of_bits(uint64_t bits) {
+    double number;
+    memcpy(&number, &bits, sizeof number);
+    return number;
+}
+
 /** Writes 1 to 10 bytes; returns the address behind them. */
 uint8_t *bzd_put_varint(uint8_t *to, uint64_t number);
 /** Bytes bzd_put_varint() would write. */
 size_t bzd_varint_size(uint64_t number);
+/** Writes the size of some bytes as a varint, and them. */
+uint8_t *bzd_put_sized(uint8_t *to, struct bzd_slice bytes);
 
 /** Reads forward through foreign bytes. */
 struct bzd_cursor {
@@ -51,6 +75,8 @@ uint8_t bzd_cursor_u8(struct bzd_cursor *cursor);
 uint64_t bzd_cursor_varint(struct bzd_cursor *cursor);
 /** The next `size` bytes, borrowed; empty if there are not so many. */
 struct bzd_slice bzd_cursor_bytes(struct bzd_cursor *cursor, uint64_t size);
+/** A size and so many bytes; fails the cursor if they are more than `most`. */
+struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most);
 /** Bytes left. */
 size_t bzd_cursor_left(const struct bzd_cursor *cursor);
 

@@ -172,8 +172,7 @@ static bool records_are_sound(const struct block *block) {
     uint32_t count = 0;
     for (; bzd_cursor_left(&cursor) > 0; count++) {
         struct bzd_record record;
-        if (!bzd_record_decode(&cursor, &record) ||
-            (record.type != BZD_RECORD_SET && record.type != BZD_RECORD_SET_EXPIRING))
+        if (!bzd_record_decode(&cursor, &record) || !bzd_record_fits_snapshot(record.type))
             return false;
     }
     return count == block->record_count;

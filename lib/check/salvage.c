@@ -24,19 +24,6 @@ blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, 
     return bzd_error_set(error, bzd_status_of_errno(failure), failure, "listing %s", dir);
 }
 
-static blitzdb_status add_shard(const struct bzd_shard *shard, struct bzd_snapshot_writer *writer,
-                                blitzdb_error *error) {
-    blitzdb_status status;
-    uint64_t cursor = 0;
-    do {
-        status = bzd_collect(writer, shard, &cursor);
-        if (status != BLITZDB_OK)
-            return bzd_error_set(error, status, 0, "collecting entries");
-        status = bzd_snapshot_writer_flush(writer, error);
-    } while (cursor != 0 && status == BLITZDB_OK);
-    return status;
-}
-
 static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, const uint8_t *database_id,
                                      blitzdb_error *error) {
     const blitzdb_env *env = store->env;
@@ -46,8 +33,8 @@ static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, c
     struct bzd_snapshot_writer writer;
     memset(&writer, 0, sizeof writer);
     blitzdb_status status = bzd_snapshot_writer_begin(&writer, env, dir, &info, error);
-    for (uint32_t i = 0; i < store->shard_count && status == BLITZDB_OK; i++)
-        status = add_shard(&store->shards[i], &writer, error);
+    if (status == BLITZDB_OK)
+        status = bzd_collect(&writer, store, NULL, NULL, error);
     if (status == BLITZDB_OK)
         status = bzd_snapshot_writer_finish(&writer, 0, error);
     bzd_snapshot_writer_deinit(&writer);

@@ -32,6 +32,7 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
     bzd_buffer_init(&log->group, log->env);
     log->taken = writer->position;
     atomic_init(&log->position, writer->position);
+    atomic_init(&log->format, 1);
     atomic_init(&log->written, writer->position);
     atomic_init(&log->durable, writer->durable);
     atomic_init(&log->last_sync_ns, log->env->monotonic_ns(log->env->user));
@@ -71,6 +72,12 @@ blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size) {
         log->promised += size;
     bzd_mutex_release(&log->mutex);
     return status;
+}
+
+void bzd_log_withdraw(struct bzd_log *log, size_t promised) {
+    bzd_mutex_acquire(&log->mutex);
+    log->promised -= promised;
+    bzd_mutex_release(&log->mutex);
 }
 
 blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out) {
@@ -119,6 +126,7 @@ static void take_group(struct bzd_log *log) {
     struct bzd_buffer empty = log->group;
     log->group = log->collecting;
     log->group_records = log->collecting_records;
+    log->writer.format = atomic_load_explicit(&log->format, memory_order_relaxed);
     log->collecting = empty;
     log->collecting_records = 0;
     log->taken = load(&log->position);
@@ -128,7 +136,7 @@ static void take_group(struct bzd_log *log) {
 static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     if (log->group.size == 0)
         return BLITZDB_OK;
-    log->rotating = bzd_wal_writer_needs_segment(&log->writer, log->group.size);
+    log->rotating = bzd_wal_writer_will_sync(&log->writer, log->group.size);
     while (log->rotating && log->syncing)
         bzd_condition_wait(&log->changed, &log->mutex);
     if (log->rotating && status_of(log) == BLITZDB_LOG_FAILED) { /* by that sync: it must not be repeated */

@@ -60,6 +60,7 @@ struct bzd_log {
     _Atomic uint64_t durable;
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
+    _Atomic uint32_t format; /**< see bzd_log_need_format() */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
 };
@@ -89,6 +90,13 @@ static inline bool bzd_log_is_ready(const struct bzd_log *log) {
     int64_t waiting = bzd_log_waiting_bytes(log, atomic_load_explicit(&log->position, memory_order_relaxed));
     return atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK &&
            ((uint64_t)waiting <= log->buffer_limit || waiting < 0);
+}
+
+/** Says before an append that the record is of a later format than 1; all files from then on say so. */
+static inline void bzd_log_need_format(struct bzd_log *log, uint32_t format) {
+    uint32_t before = atomic_load_explicit(&log->format, memory_order_relaxed);
+    while (before < format && !atomic_compare_exchange_weak(&log->format, &before, format))
+        continue;
 }
 
 /** Opens the collecting buffer for `size` bytes of one record (or one batch) and holds the log's mutex. */
@@ -123,6 +131,8 @@ static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint
  * lack of memory. NO_MEMORY, LOG_FAILED: it was not kept.
  */
 blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size);
+/** Ends a promise without a record. */
+void bzd_log_withdraw(struct bzd_log *log, size_t promised);
 /** As bzd_log_append_begin(), for a record of at most `promised` bytes; the promise is over, whatever the
  * answer. LOG_FAILED. */
 blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out);

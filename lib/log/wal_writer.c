@@ -22,7 +22,8 @@ enum {
 
 void bzd_wal_writer_init(struct bzd_wal_writer *writer, const blitzdb_env *env, const char *dir,
                          const uint8_t *database_id, uint64_t segment_limit) {
-    *writer = (struct bzd_wal_writer){.env = env, .dir = dir, .segment_limit = segment_limit};
+    *writer = (struct bzd_wal_writer){
+        .env = env, .dir = dir, .segment_limit = segment_limit, .format = 1, .segment_format = 1};
     memcpy(writer->database_id, database_id, BZD_DATABASE_ID_SIZE);
 }
 
@@ -99,7 +100,8 @@ static blitzdb_status write_header(struct bzd_wal_writer *writer, uint32_t flags
         return failed(writer->segment_start, failure, "no random bytes for its id", error);
 
     uint8_t header[BZD_WAL_SEGMENT_HEADER_SIZE] = BZD_WAL_MAGIC;
-    bzd_put_u32(header + 8, BZD_WAL_VERSION);
+    writer->segment_format = writer->format;
+    bzd_put_u32(header + 8, writer->format);
     bzd_put_u64(header + 16, writer->segment_id);
     bzd_put_u64(header + 24, writer->segment_start);
     memcpy(header + 32, writer->database_id, BZD_DATABASE_ID_SIZE);
@@ -307,11 +309,26 @@ static void complete_header(const struct bzd_wal_writer *writer, uint8_t *group,
 }
 
 /* An empty segment takes any group. */
-bool bzd_wal_writer_needs_segment(const struct bzd_wal_writer *writer, size_t size) {
+static bool needs_segment(const struct bzd_wal_writer *writer, size_t size) {
     if (writer->file == NULL)
         return true;
     uint64_t used = offset_of(writer, writer->position);
     return writer->position > writer->segment_start && used + size > writer->segment_limit;
+}
+
+bool bzd_wal_writer_will_sync(const struct bzd_wal_writer *writer, size_t size) {
+    return needs_segment(writer, size) || writer->segment_format < writer->format;
+}
+
+/** Makes older programs refuse the segment before it has a record that they would take for damage. One byte
+ * changes, which no checksum covers. */
+static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error *error) {
+    uint8_t format = (uint8_t)writer->format;
+    int failure = writer->env->write_at(writer->env->user, writer->file, &format, 1, 8);
+    if (failure != 0)
+        return failed(writer->segment_start, failure, "its format version cannot be written", error);
+    writer->segment_format = writer->format;
+    return bzd_wal_writer_sync(writer, error);
 }
 
 /**
@@ -353,11 +370,13 @@ static int write_or_make_room(const struct bzd_wal_writer *writer, const uint8_t
 blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *group, size_t size,
                                     uint32_t record_count, blitzdb_error *error) {
     BZD_ASSERT(size >= BZD_WAL_GROUP_HEADER_SIZE && size - BZD_WAL_GROUP_HEADER_SIZE <= BZD_WAL_PAYLOAD_MAX);
-    if (bzd_wal_writer_needs_segment(writer, size)) {
-        blitzdb_status status = bzd_wal_writer_begin_segment(writer, writer->position, error);
-        if (status != BLITZDB_OK)
-            return status;
-    }
+    blitzdb_status status = BLITZDB_OK;
+    if (needs_segment(writer, size))
+        status = bzd_wal_writer_begin_segment(writer, writer->position, error);
+    else if (writer->segment_format < writer->format)
+        status = raise_format(writer, error);
+    if (status != BLITZDB_OK)
+        return status;
 
     complete_header(writer, group, size, record_count);
     uint64_t offset = offset_of(writer, writer->position);

@@ -43,9 +43,11 @@ struct bzd_wal_writer {
     const blitzdb_env *env;
     const char *dir; /**< borrowed */
     uint8_t database_id[BZD_DATABASE_ID_SIZE];
-    uint64_t segment_limit; /**< bytes before the next segment is begun */
-    uint32_t prepare_bytes; /**< space prepared at once; 0, as after init: none */
-    blitzdb_file *file;     /**< NULL: no segment is open */
+    uint64_t segment_limit;  /**< bytes before the next segment is begun */
+    uint32_t prepare_bytes;  /**< space prepared at once; 0, as after init: none */
+    uint32_t format;         /**< that the next group needs; 1 after init */
+    uint32_t segment_format; /**< the header of the segment says at least this */
+    blitzdb_file *file;      /**< NULL: no segment is open */
     uint64_t segment_id;
     uint64_t segment_start;    /**< position of the segment's first group */
     uint64_t file_size;        /**< of the segment: behind the log's end are prepared bytes */
@@ -74,8 +76,9 @@ blitzdb_status bzd_wal_writer_begin_segment(struct bzd_wal_writer *writer, uint6
 blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct bzd_wal_tail *tail,
                                      blitzdb_error *error);
 
-/** Tells whether a group of `size` bytes, its header included, will begin a segment. */
-bool bzd_wal_writer_needs_segment(const struct bzd_wal_writer *writer, size_t size);
+/** Tells whether a group of `size` bytes, its header included, will begin a segment or raise its format: that
+ * syncs. */
+bool bzd_wal_writer_will_sync(const struct bzd_wal_writer *writer, size_t size);
 
 /**
  * Completes the header in the first BZD_WAL_GROUP_HEADER_SIZE bytes of `group` and writes it at the position.

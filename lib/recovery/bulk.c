@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
+#include "store/apply.h"
 #include "table/table_lookup.h"
 
 enum { TOGETHER = 32 }; /* records whose memory is loaded together */
@@ -29,7 +30,7 @@ void bzd_bulk_deinit(struct bzd_bulk *bulk) {
 }
 
 void bzd_bulk_add(struct bzd_bulk *bulk, const struct bzd_record *record) {
-    BZD_ASSERT(!bzd_bulk_is_full(bulk) && record->type < BZD_RECORD_BATCH);
+    BZD_ASSERT(!bzd_bulk_is_full(bulk) && bzd_record_stands_alone(record->type));
     struct bzd_bulk_item *item = &bulk->items[bulk->count++];
     item->hash = bzd_store_hash(bulk->store, record->keyspace, record->key);
     item->record = *record;
@@ -93,6 +94,7 @@ static blitzdb_status apply_to_shard(const struct bzd_bulk *bulk, uint32_t index
         begin += count;
     }
     bzd_rwlock_write_release(&shard->lock);
+    bzd_heap_collect_bytes(&bulk->store->heap, UINT64_MAX);
     return status;
 }
 

@@ -22,7 +22,7 @@ enum {
     BZD_BULK_PARTS = 8,  /**< parts it can be applied in: the shards with the same rest share an arena */
 };
 
-_Static_assert(BZD_BULK_PARTS % BZD_ARENAS == 0, "a part is within one arena");
+_Static_assert(BZD_BULK_PARTS % BZD_ENTRY_ARENAS == 0, "a part is within one arena");
 
 /** A record with the hash of its key. */
 struct bzd_bulk_item {

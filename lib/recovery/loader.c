@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "recovery/bulk.h"
+#include "store/apply.h"
 
 /** What the threads share. */
 struct loading {
@@ -11,7 +12,9 @@ struct loading {
     /* used by the thread that called only */
     struct bzd_progress *progress;
     struct bzd_mutex mutex;
+    struct bzd_condition passed;
     /* guarded by `mutex` */
+    struct worker *busy;             /**< a list of those that load a block, in the order of the blocks */
     struct bzd_snapshot_block block; /**< the newest one that was given out */
     bool has_begun;                  /**< one was */
     bool is_over; /**< no more are: the last one was, something failed, or nobody wants more */
@@ -29,6 +32,7 @@ struct worker {
     struct bzd_bulk bulk;
     struct bzd_buffer memory; /**< of a block */
     uint32_t number;          /**< 0: the thread that called */
+    struct worker *next_busy;
 };
 
 static blitzdb_status init_worker(struct worker *worker, struct loading *loading, uint32_t number) {
@@ -53,11 +57,20 @@ static void note_fault(struct loading *loading, uint32_t number, blitzdb_status 
     loading->error = *error;
 }
 
+/** Where a worker stands among the busy ones, or their end. The mutex is held. */
+static struct worker **busy_link(const struct worker *worker) {
+    struct worker **link = &worker->loading->busy;
+    while (*link != NULL && *link != worker)
+        link = &(*link)->next_busy;
+    return link;
+}
+
 /**
  * Takes the next block; false: there is none. The header is read under the mutex: it is short, and nobody
  * could do anything without it. No other lock is held.
  */
-static bool next_block(struct loading *loading, struct bzd_snapshot_block *block_out) {
+static bool next_block(struct worker *worker, struct bzd_snapshot_block *block_out) {
+    struct loading *loading = worker->loading;
     bzd_mutex_acquire(&loading->mutex);
     if (!loading->is_over) {
         const struct bzd_snapshot_block *before = loading->has_begun ? &loading->block : NULL;
@@ -71,6 +84,9 @@ static bool next_block(struct loading *loading, struct bzd_snapshot_block *block
             loading->is_over = true; /* it is not given out, but checked when all others are done */
     }
     bool found = !loading->is_over;
+    worker->next_busy = NULL;
+    if (found)
+        *busy_link(worker) = worker;
     *block_out = loading->block;
     bzd_mutex_release(&loading->mutex);
     return found;
@@ -87,8 +103,21 @@ static blitzdb_status apply(struct worker *worker) {
     return status;
 }
 
+/** The parts of a large collection need their order: waits until the blocks before are loaded, or have
+ * failed. */
+static blitzdb_status apply_in_turn(const struct worker *worker, const struct bzd_record *record) {
+    struct loading *loading = worker->loading;
+    bzd_mutex_acquire(&loading->mutex);
+    while (loading->busy != worker)
+        bzd_condition_wait(&loading->passed, &loading->mutex);
+    bzd_mutex_release(&loading->mutex);
+    return bzd_store_apply(loading->store, record);
+}
+
 static blitzdb_status take_record(void *user, const struct bzd_record *record) {
     struct worker *worker = user;
+    if (!bzd_record_stands_alone(record->type))
+        return apply_in_turn(worker, record);
     blitzdb_status status = BLITZDB_OK;
     if (bzd_bulk_is_full(&worker->bulk))
         status = apply(worker);
@@ -115,6 +144,8 @@ static void finish_block(struct worker *worker, const struct bzd_snapshot_block 
                          const blitzdb_error *error) {
     struct loading *loading = worker->loading;
     bzd_mutex_acquire(&loading->mutex);
+    *busy_link(worker) = worker->next_busy;
+    bzd_condition_signal_all(&loading->passed);
     loading->bytes_done += block->size;
     loading->records_done += block->record_count;
     uint64_t bytes_done = loading->bytes_done;
@@ -134,7 +165,7 @@ static void finish_block(struct worker *worker, const struct bzd_snapshot_block 
 static void work(void *argument) {
     struct worker *worker = argument;
     struct bzd_snapshot_block block;
-    while (next_block(worker->loading, &block)) {
+    while (next_block(worker, &block)) {
         blitzdb_error error = {0};
         blitzdb_status status = load_block(worker, &block, &error);
         finish_block(worker, &block, status, &error);
@@ -227,7 +258,11 @@ blitzdb_status bzd_loader_run(const struct bzd_snapshot_reader *reader, struct b
     blitzdb_status status = bzd_mutex_init(&loading.mutex);
     if (status != BLITZDB_OK)
         return status;
-    status = load(&loading, threads, info_out, error);
+    status = bzd_condition_init(&loading.passed);
+    if (status == BLITZDB_OK) {
+        status = load(&loading, threads, info_out, error);
+        bzd_condition_deinit(&loading.passed);
+    }
     bzd_mutex_deinit(&loading.mutex);
     return status;
 }

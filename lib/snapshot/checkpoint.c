@@ -24,10 +24,12 @@ void bzd_checkpoint_deinit(struct bzd_checkpoint *checkpoint) {
     bzd_pace_deinit(&checkpoint->pace);
 }
 
-/** Switches the log of a database without one on or off, between two writes. */
-static void set_logging(struct bzd_checkpoint *checkpoint, bool on) {
+/** Between two writes; the log of a database without one is off unless the window is open. */
+static void set_window(struct bzd_checkpoint *checkpoint, enum bzd_window window) {
     bzd_store_write_acquire_all(checkpoint->store);
-    *checkpoint->logging = on;
+    checkpoint->window = window;
+    if (checkpoint->window_only)
+        *checkpoint->logging = false;
     bzd_store_write_release_all(checkpoint->store);
 }
 
@@ -79,13 +81,18 @@ static blitzdb_status begin_window(struct attempt *attempt, blitzdb_error *error
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     struct bzd_store *store = checkpoint->store;
     blitzdb_status status = BLITZDB_OK;
+    set_window(checkpoint, BZD_WINDOW_OPENING);
     if (checkpoint->window_only)
         status = begin_log(attempt, error);
     else if (!attempt->frozen)
         status = end_group(checkpoint, error);
-    if (status != BLITZDB_OK)
+    if (status != BLITZDB_OK) {
+        set_window(checkpoint, BZD_WINDOW_CLOSED);
         return status;
+    }
     bzd_store_write_acquire_all(store);
+    checkpoint->window = BZD_WINDOW_OPEN;
+    checkpoint->windows++;
     /* Of a failed log the end is the start: what it refuses is not published, and what it took is. */
     attempt->info.start_position =
         attempt->frozen ? atomic_load_explicit(&checkpoint->log->position, memory_order_relaxed)
@@ -101,10 +108,9 @@ static blitzdb_status begin_window(struct attempt *attempt, blitzdb_error *error
 static blitzdb_status end_window(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     attempt->info.end_position = attempt->info.start_position;
+    set_window(checkpoint, BZD_WINDOW_CLOSED);
     if (attempt->frozen)
         return BLITZDB_OK;
-    if (checkpoint->window_only)
-        set_logging(checkpoint, false);
     uint64_t end = atomic_load_explicit(&checkpoint->log->position, memory_order_acquire);
     attempt->info.end_position = end;
     blitzdb_status status = atomic_load(&checkpoint->window_status);
@@ -123,30 +129,9 @@ static void note_progress(struct attempt *attempt) {
     atomic_store_explicit(&progress->bytes, writer->offset + writer->block.size, memory_order_relaxed);
 }
 
-/** Adds every entry of a shard; the read lock is given back after a few buckets, and when a block is full. */
-static blitzdb_status add_shard(struct attempt *attempt, struct bzd_shard *shard, blitzdb_error *error) {
-    blitzdb_status status;
-    uint64_t cursor = 0;
-    do {
-        bzd_rwlock_read_acquire(&shard->lock);
-        status = bzd_collect(&attempt->writer, shard, &cursor);
-        bzd_rwlock_read_release(&shard->lock);
-        if (status != BLITZDB_OK)
-            return bzd_error_set(error, status, 0, "collecting entries for a snapshot");
-        status = bzd_snapshot_writer_flush(&attempt->writer, error);
-        note_progress(attempt);
-        if (status == BLITZDB_OK)
-            status = pause_between(attempt, error);
-    } while (cursor != 0 && status == BLITZDB_OK);
-    return status;
-}
-
-static blitzdb_status add_all_shards(struct attempt *attempt, blitzdb_error *error) {
-    struct bzd_store *store = attempt->checkpoint->store;
-    blitzdb_status status = BLITZDB_OK;
-    for (uint32_t i = 0; i < store->shard_count && status == BLITZDB_OK; i++)
-        status = add_shard(attempt, &store->shards[i], error);
-    return status;
+static blitzdb_status pause_collecting(void *attempt, blitzdb_error *error) {
+    note_progress(attempt);
+    return pause_between(attempt, error);
 }
 
 /** Writes the file; the window is open and is closed whatever happens. */
@@ -155,7 +140,7 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
     const blitzdb_env *env = attempt->checkpoint->store->env;
     blitzdb_status status = bzd_snapshot_writer_begin(writer, env, attempt->dir, &attempt->info, error);
     if (status == BLITZDB_OK)
-        status = add_all_shards(attempt, error);
+        status = bzd_collect(writer, attempt->checkpoint->store, pause_collecting, attempt, error);
     blitzdb_status window_status = end_window(attempt, status == BLITZDB_OK ? error : NULL);
     if (status == BLITZDB_OK)
         status = window_status;
@@ -365,13 +350,11 @@ static void begin_progress(struct bzd_checkpoint *checkpoint, uint64_t began_ns)
     struct bzd_checkpoint_progress *progress = &checkpoint->progress;
     const struct bzd_store *store = checkpoint->store;
     uint64_t entries = 0;
-    uint64_t bytes = BZD_SNAPSHOT_HEADER_SIZE;
+    uint64_t bytes = BZD_SNAPSHOT_HEADER_SIZE + bzd_store_data_bytes(store);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         uint64_t expiring;
         entries += bzd_store_count(store, keyspace, &expiring);
     }
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        bytes += atomic_load_explicit(&store->shards[i].entry_bytes, memory_order_relaxed);
     atomic_store(&progress->entries, 0);
     atomic_store(&progress->entries_total, entries);
     atomic_store(&progress->bytes, 0);

@@ -32,6 +32,13 @@ enum bzd_checkpoint_state {
     BZD_CHECKPOINT_CANCELED, /**< runs, and is to end soon */
 };
 
+/** Where a record that is appended now stands, seen from the snapshot that is being written. */
+enum bzd_window {
+    BZD_WINDOW_CLOSED,  /**< whenever it is replayed, all keys are as they are now */
+    BZD_WINDOW_OPENING, /**< replay may begin right before it */
+    BZD_WINDOW_OPEN,    /**< replay begins where the window opened, and keys may be in a later state */
+};
+
 /** How far the running snapshot has come; the totals are estimates. */
 struct bzd_checkpoint_progress {
     _Atomic uint64_t began_ns; /**< monotonic */
@@ -48,6 +55,9 @@ struct bzd_checkpoint {
     const char *dir;  /**< NULL: memory only */
     bool window_only; /**< the log runs only while a snapshot is written */
     bool *logging;    /**< the database's switch, guarded by all shards' write locks */
+    /* guarded by all shards' write locks; read under any lock of one */
+    enum bzd_window window;
+    uint64_t windows; /**< opened so far */
     /* used by the snapshot that runs */
     struct bzd_manifest manifest; /**< as last published */
     uint64_t serial; /**< of the last attempt; never used again, as an unsynced MANIFEST may name it */

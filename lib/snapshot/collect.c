@@ -1,28 +1,121 @@
 #include "snapshot/collect.h"
 
-enum { BUCKETS_AT_ONCE = 32 };
+#include "base/alloc.h"
+#include "base/error.h"
 
-/** Carries a walk over one shard. */
+enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024 };
+
+/** A large collection that waits to be written. */
+struct frozen {
+    struct frozen *next;
+    struct bzd_value value;
+    struct bzd_record record;
+    uint8_t key[];
+};
+
 struct walk {
-    const struct bzd_shard *shard;
     struct bzd_snapshot_writer *writer;
+    bzd_collect_pause_fn pause;
+    void *user;
+    blitzdb_error *error;
+    struct bzd_shard *shard;
+    struct bzd_buffer edits;
+    struct frozen *waiting;
+    uint64_t frozen_count;
     blitzdb_status status;
 };
 
-static void add_entry(void *user, bzd_ref ref) {
-    struct walk *walk = user;
-    struct bzd_record record = bzd_shard_record_of(walk->shard, ref);
-    if (walk->status == BLITZDB_OK)
-        walk->status = bzd_snapshot_writer_add(walk->writer, &record);
+static blitzdb_status freeze(struct walk *walk, const struct bzd_value *value,
+                             const struct bzd_record *record) {
+    struct frozen *frozen = bzd_alloc(walk->edits.env, sizeof *frozen + record->key.size);
+    if (frozen == NULL)
+        return BLITZDB_NO_MEMORY;
+    *frozen = (struct frozen){walk->waiting, *value, *record};
+    frozen->record.key.data = memcpy(frozen->key, record->key.data, record->key.size);
+    frozen->record.number = ++walk->frozen_count;
+    bzd_value_retain(value);
+    walk->waiting = frozen;
+    return BLITZDB_OK;
 }
 
-blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, const struct bzd_shard *shard,
-                           uint64_t *cursor) {
-    struct walk walk = {shard, writer, BLITZDB_OK};
+static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry) {
+    struct bzd_record record = {
+        .type = entry->expire_at_ms == 0 ? BZD_RECORD_SET : BZD_RECORD_SET_EXPIRING,
+        .keyspace = entry->keyspace,
+        .key = entry->key,
+        .value = entry->value,
+        .expire_at_ms = entry->expire_at_ms,
+    };
+    if (entry->collection == 0)
+        return bzd_snapshot_writer_add(walk->writer, &record);
+    struct bzd_value value;
+    bzd_value_of_entry(&value, walk->shard->home, entry);
+    if (bzd_value_bytes(&value) > BZD_PART_BYTES)
+        return freeze(walk, &value, &record);
+    blitzdb_status status = bzd_record_whole(&value, &walk->edits, &record);
+    return status == BLITZDB_OK ? bzd_snapshot_writer_add(walk->writer, &record) : status;
+}
+
+static void visit(void *user, bzd_ref ref) {
+    struct walk *walk = user;
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(walk->shard->arena, ref), &entry);
+    if (walk->status == BLITZDB_OK)
+        walk->status = add_entry(walk, &entry);
+}
+
+/** Adds the entries of a few buckets; returns where to go on, 0: nowhere. */
+static uint64_t add_buckets(struct walk *walk, uint64_t cursor) {
+    const struct bzd_buffer *block = &walk->writer->block;
+    size_t enough = block->size + BYTES_AT_ONCE;
     unsigned buckets = 0;
-    do {
-        *cursor = bzd_table_scan(&shard->table, *cursor, add_entry, &walk);
-        buckets++;
-    } while (*cursor != 0 && buckets < BUCKETS_AT_ONCE && writer->block.size < BZD_SNAPSHOT_BLOCK_SIZE);
-    return walk.status;
+    bzd_rwlock_read_acquire(&walk->shard->lock);
+    do
+        cursor = bzd_table_scan(&walk->shard->table, cursor, visit, walk);
+    while (cursor != 0 && ++buckets < BUCKETS_AT_ONCE && block->size < enough &&
+           block->size < BZD_SNAPSHOT_BLOCK_SIZE);
+    bzd_rwlock_read_release(&walk->shard->lock);
+    return cursor;
+}
+
+static void end_piece(struct walk *walk) {
+    if (walk->status == BLITZDB_OK)
+        walk->status = bzd_snapshot_writer_flush(walk->writer, walk->error);
+    if (walk->status == BLITZDB_OK && walk->pause != NULL)
+        walk->status = walk->pause(walk->user, walk->error);
+}
+
+/** Writes the first of those that wait, unless something has failed, and lets it go. */
+static void add_frozen(struct walk *walk) {
+    struct frozen *frozen = walk->waiting;
+    for (uint64_t rank = 0; walk->status == BLITZDB_OK && rank < bzd_value_count(&frozen->value);) {
+        walk->status = bzd_record_next_part(&frozen->value, &rank, &walk->edits, &frozen->record);
+        if (walk->status == BLITZDB_OK)
+            walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
+        end_piece(walk);
+    }
+    bzd_record_adoption(&frozen->value, &frozen->record);
+    if (walk->status == BLITZDB_OK)
+        walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
+    walk->waiting = frozen->next;
+    bzd_value_release(&frozen->value);
+    bzd_free(walk->edits.env, frozen);
+}
+
+blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
+                           bzd_collect_pause_fn pause, void *user, blitzdb_error *error) {
+    struct walk walk = {.writer = writer, .pause = pause, .user = user, .error = error};
+    bzd_buffer_init(&walk.edits, store->env);
+    uint64_t cursor = 0;
+    for (uint32_t i = 0; i < store->shard_count && walk.status == BLITZDB_OK; i += cursor == 0) {
+        walk.shard = &store->shards[i];
+        cursor = add_buckets(&walk, cursor);
+        while (walk.waiting != NULL)
+            add_frozen(&walk);
+        end_piece(&walk);
+    }
+    bzd_buffer_deinit(&walk.edits);
+    if (walk.status != BLITZDB_OK)
+        return bzd_error_set(error, walk.status, 0, "collecting entries for a snapshot");
+    return BLITZDB_OK;
 }

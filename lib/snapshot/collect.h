@@ -1,21 +1,20 @@
 /**
  * @file
- * @brief Takes the entries of a shard into a snapshot, a few buckets at a time.
+ * @brief From the store to a snapshot's records: every entry, under short read locks.
+ *
+ * A large collection is frozen under the lock, and written in parts without it.
  */
 #ifndef BZD_COLLECT_H
 #define BZD_COLLECT_H
 
 #include "snapshot/snapshot_writer.h"
-#include "store/shard.h"
+#include "store/store.h"
 
-/**
- * Adds the entries of the next buckets, 32 at most or until they fill a block. Memory only, no I/O: the
- * caller holds the shard's lock, or is alone with it, and calls bzd_snapshot_writer_flush() afterwards
- * without it.
- * @param[in,out] cursor 0 at the start of a shard, and again behind its last bucket
- * @return BLITZDB_NO_MEMORY: the snapshot has to be given up.
- */
-blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, const struct bzd_shard *shard,
-                           uint64_t *cursor);
+/** Called between two short pieces of work, without a lock; anything but OK ends the snapshot. */
+typedef blitzdb_status (*bzd_collect_pause_fn)(void *user, blitzdb_error *error);
+
+/** Adds all entries, and has full blocks written on the way. `pause` may be NULL. */
+blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
+                           bzd_collect_pause_fn pause, void *user, blitzdb_error *error);
 
 #endif

@@ -11,7 +11,7 @@
  *
  *     offset size  what
  *     0      8     magic "BLITZSNP"
- *     8      4     format version, 1
+ *     8      4     format version: 1, or 2 if it holds a collection
  *     12     4     CRC-32C of bytes 16 to 63
  *     16     8     snapshot id, random: seeds the checksums of the blocks
  *     24     8     start position in the log
@@ -25,9 +25,10 @@
  *     4      4     payload size in bytes
  *     8      4     number of records in the payload; 0xFFFFFFFF: this is the last block
  *     12     4     block number
- *     16     ..    records of type SET and SET_EXPIRING (record.h), in no order
+ *     16     ..    records of type SET, SET_EXPIRING and MAKE (record.h), in no order; and for each
+ *                  large collection its PARTs in their order, then its ADOPT
  *
- * A payload above 1 MiB is thus one record, of at most 1 GiB + 32 bytes: key and value of 512 MiB each, and
+ * A payload above 1 MiB is thus one record, of at most 1 GiB + 64 bytes: key and value of 512 MiB each, and
  * what stands beside them. A size that is not possible is corruption and must not be believed, as the
  * checksum can be computed only when memory of that size was found.
  *
@@ -47,7 +48,7 @@
 #define BZD_SNAPSHOT_NAME_PREFIX "snapshot-"
 
 enum {
-    BZD_SNAPSHOT_VERSION = 1,
+    BZD_SNAPSHOT_VERSION = 2, /* the newest */
     BZD_SNAPSHOT_HEADER_SIZE = 64,
     BZD_SNAPSHOT_BLOCK_HEADER_SIZE = 16,
     BZD_SNAPSHOT_BLOCK_SIZE = 1 << 20,
@@ -62,6 +63,6 @@ enum {
 #define BZD_SNAPSHOT_LAST_BLOCK 0xFFFFFFFFu
 
 /** Most bytes of one record. */
-#define BZD_SNAPSHOT_RECORD_MAX ((UINT32_C(1) << 30) + 32)
+#define BZD_SNAPSHOT_RECORD_MAX ((UINT32_C(1) << 30) + 64)
 
 #endif

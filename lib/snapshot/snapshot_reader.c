@@ -149,8 +149,7 @@ blitzdb_status bzd_snapshot_reader_records(const struct bzd_snapshot_reader *rea
     uint32_t count = 0;
     for (; bzd_cursor_left(&cursor) > 0; count++) {
         struct bzd_record record;
-        if (!bzd_record_decode(&cursor, &record) ||
-            (record.type != BZD_RECORD_SET && record.type != BZD_RECORD_SET_EXPIRING))
+        if (!bzd_record_decode(&cursor, &record) || !bzd_record_fits_snapshot(record.type))
             return corrupt(reader, block->offset, "the checksum fits, but a record is not valid", error);
         blitzdb_status status = take(user, &record);
         if (status != BLITZDB_OK)

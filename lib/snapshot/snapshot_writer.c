@@ -21,7 +21,7 @@ static blitzdb_status write_header(struct bzd_snapshot_writer *writer, blitzdb_e
                              writer->file.name);
 
     uint8_t header[BZD_SNAPSHOT_HEADER_SIZE] = BZD_SNAPSHOT_MAGIC;
-    bzd_put_u32(header + 8, BZD_SNAPSHOT_VERSION);
+    bzd_put_u32(header + 8, writer->format);
     bzd_put_u64(header + 16, writer->snapshot_id);
     bzd_put_u64(header + 24, info->start_position);
     memcpy(header + 32, info->database_id, sizeof info->database_id);
@@ -36,7 +36,7 @@ static blitzdb_status write_header(struct bzd_snapshot_writer *writer, blitzdb_e
 blitzdb_status bzd_snapshot_writer_begin(struct bzd_snapshot_writer *writer, const blitzdb_env *env,
                                          const char *dir, const struct bzd_snapshot_info *info,
                                          blitzdb_error *error) {
-    *writer = (struct bzd_snapshot_writer){.info = *info};
+    *writer = (struct bzd_snapshot_writer){.info = *info, .format = 1};
     writer->info.record_count = 0;
     bzd_buffer_init(&writer->block, env);
     char name[BZD_NAME_MAX];
@@ -66,7 +66,9 @@ static blitzdb_status make_room(struct bzd_snapshot_writer *writer, size_t size)
 }
 
 blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const struct bzd_record *record) {
-    BZD_ASSERT(record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING);
+    BZD_ASSERT(bzd_record_fits_snapshot(record->type));
+    if (bzd_record_format(record->type) > writer->format)
+        writer->format = bzd_record_format(record->type);
     size_t size = bzd_record_size(record);
     blitzdb_status status = make_room(writer, size);
     if (status != BLITZDB_OK)
@@ -131,7 +133,11 @@ static blitzdb_status write_last_block(struct bzd_snapshot_writer *writer, uint6
 
 blitzdb_status bzd_snapshot_writer_finish(struct bzd_snapshot_writer *writer, uint64_t end_position,
                                           blitzdb_error *error) {
+    uint8_t format[4]; /* known only now; no checksum covers it */
+    bzd_put_u32(format, writer->format);
     blitzdb_status status = write_blocks(writer, error);
+    if (status == BLITZDB_OK && writer->format > 1)
+        status = bzd_temporary_write(&writer->file, format, sizeof format, 8, error);
     if (status == BLITZDB_OK)
         status = write_last_block(writer, end_position, error);
     if (status == BLITZDB_OK)

@@ -41,6 +41,7 @@ struct bzd_snapshot_writer {
     struct bzd_temporary file;
     struct bzd_buffer block; /**< blocks that were not written yet */
     size_t last_block;       /**< where in `block` the header of the last one is */
+    uint32_t format;         /**< the oldest that has all its records */
     uint64_t snapshot_id;
     uint64_t offset;        /**< in the file, where `block` goes */
     uint64_t synced;        /**< the file is on disk up to here */
@@ -52,7 +53,7 @@ struct bzd_snapshot_writer {
 blitzdb_status bzd_snapshot_writer_begin(struct bzd_snapshot_writer *writer, const blitzdb_env *env,
                                          const char *dir, const struct bzd_snapshot_info *info,
                                          blitzdb_error *error);
-/** Appends a SET or SET_EXPIRING record to the current block. Memory only, no I/O: callable under a lock. */
+/** Appends a record to the current block. Memory only, no I/O: callable under a lock. */
 blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const struct bzd_record *record);
 /** Writes out what was added once it fills a block; call it now and then, with no lock held. */
 blitzdb_status bzd_snapshot_writer_flush(struct bzd_snapshot_writer *writer, blitzdb_error *error);

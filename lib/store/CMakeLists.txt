@@ -4,5 +4,6 @@ target_sources(
     PRIVATE watch.c
             shard.c
             store.c
+            apply.c
             key_events.c
             victim.c)

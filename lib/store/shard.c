@@ -16,6 +16,71 @@ void bzd_shard_deinit(struct bzd_shard *shard) {
     bzd_rwlock_deinit(&shard->lock);
 }
 
+void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out) {
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+    bzd_value_of_entry(value_out, shard->home, &entry);
+}
+
+static void note_deadlines(struct bzd_shard *shard, const struct bzd_value *value) {
+    if (bzd_value_has_deadlines(value))
+        atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
+}
+
+static void write_value(uint8_t *block, struct bzd_slice value) {
+    struct bzd_slice present = bzd_entry_value(block);
+    BZD_ASSERT(present.size == value.size);
+    if (value.size > 0) /* the bytes may be those of the present value */
+        memmove(block + ((const uint8_t *)present.data - block), value.data, value.size);
+}
+
+void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
+    uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
+    bzd_rwlock_assert_write_held(&shard->lock);
+    write_value(bzd_arena_at(shard->arena, ref), bzd_value_anchor(value, anchor));
+    note_deadlines(shard, value);
+}
+
+uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_value value;
+    if (ref == 0)
+        return 0;
+    bzd_shard_value(shard, ref, &value);
+    return bzd_arena_block_size(bzd_entry_block_size(bzd_arena_at(shard->arena, ref))) +
+           bzd_value_bytes(&value);
+}
+
+bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms) {
+    struct bzd_entry entry;
+    struct bzd_value value;
+    bzd_entry_decode(block, &entry);
+    if (!bzd_entry_is_live(entry.expire_at_ms, now_ms))
+        return true;
+    if (entry.collection == 0 || !atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed))
+        return false;
+    bzd_value_of_entry(&value, shard->home, &entry);
+    return bzd_value_is_spent(&value, now_ms);
+}
+
+static void retain_value(struct bzd_shard *shard, const struct bzd_entry *entry) {
+    struct bzd_value value;
+    bzd_value_of_entry(&value, shard->home, entry);
+    bzd_value_retain(&value);
+    note_deadlines(shard, &value);
+}
+
+static void release_value(void *shard, bzd_ref ref) {
+    struct bzd_value value;
+    bzd_shard_value(shard, ref, &value);
+    bzd_value_release(&value);
+}
+
+static inline void free_block(struct bzd_shard *shard, bzd_ref ref, const uint8_t *block, size_t size) {
+    if (!bzd_entry_is_string(block))
+        release_value(shard, ref);
+    bzd_arena_free(shard->arena, ref, size);
+}
+
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry,
                                     bzd_ref *ref_out) {
     bzd_ref ref;
@@ -23,13 +88,17 @@ blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_en
     if (status != BLITZDB_OK)
         return status;
     bzd_entry_encode(bzd_arena_at(shard->arena, ref), entry);
+    if (entry->collection != 0)
+        retain_value(shard, entry);
     *ref_out = ref;
     return BLITZDB_OK;
 }
 
 void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
-    if (ref != 0)
-        bzd_arena_free(shard->arena, ref, bzd_entry_block_size(bzd_arena_at(shard->arena, ref)));
+    if (ref == 0)
+        return;
+    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+    free_block(shard, ref, block, bzd_entry_block_size(block));
 }
 
 /** Adds to a counter that only the holder of the write lock changes. */
@@ -44,6 +113,8 @@ static void count_entry(struct bzd_shard *shard, const uint8_t *block, size_t si
     add(&shard->keys[keyspace], sign);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0)
         add(&shard->expiring[keyspace], sign);
+    if (!bzd_entry_is_string(block))
+        shard->collections += sign;
     add(&shard->entry_bytes, sign * size);
 }
 
@@ -52,19 +123,7 @@ static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, (uint64_t)-1);
-    bzd_arena_free(shard->arena, ref, size);
-}
-
-struct bzd_record bzd_shard_record_of(const struct bzd_shard *shard, bzd_ref ref) {
-    struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
-    return (struct bzd_record){
-        .type = entry.expire_at_ms == 0 ? BZD_RECORD_SET : BZD_RECORD_SET_EXPIRING,
-        .keyspace = entry.keyspace,
-        .key = entry.key,
-        .value = entry.value,
-        .expire_at_ms = entry.expire_at_ms,
-    };
+    free_block(shard, ref, block, size);
 }
 
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
@@ -87,11 +146,7 @@ void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, st
     bzd_rwlock_assert_write_held(&shard->lock);
     if (shard->watchers != NULL)
         bzd_watchers_note_put(shard->watchers, hash);
-    uint8_t *block = bzd_arena_at(shard->arena, ref);
-    struct bzd_slice present = bzd_entry_value(block);
-    BZD_ASSERT(present.size == value.size);
-    if (value.size > 0) /* the bytes may be those of the present value */
-        memmove(block + ((const uint8_t *)present.data - block), value.data, value.size);
+    write_value(bzd_arena_at(shard->arena, ref), value);
 }
 
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
@@ -165,6 +220,10 @@ bool bzd_shard_maintain(struct bzd_shard *shard) {
 
 void bzd_shard_forget(struct bzd_shard *shard) {
     bzd_rwlock_assert_write_held(&shard->lock);
+    for (uint32_t bucket = 0; shard->collections > 0 && bucket < shard->table.bucket_count; bucket++)
+        bzd_table_visit_bucket(&shard->table, bucket, release_value, shard);
+    shard->collections = 0;
+    atomic_store_explicit(&shard->has_deadlines, false, memory_order_relaxed);
     bzd_table_deinit(&shard->table);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         atomic_store_explicit(&shard->keys[keyspace], 0, memory_order_relaxed);

@@ -17,8 +17,7 @@
 #include "os/rwlock.h"
 #include "store/watch.h"
 #include "table/table.h"
-#include "types/entry.h"
-#include "types/record.h"
+#include "types/value.h"
 
 /** What the memory of a table depends on, as of the last time that it was noted. */
 struct bzd_noted_table {
@@ -37,6 +36,8 @@ struct bzd_shard {
     struct bzd_table table;
     struct bzd_arena *arena;
     struct bzd_watchers *watchers; /**< who watches keys; NULL: nobody */
+    struct bzd_home home;          /**< of the pages that writes to its collections make */
+    uint64_t collections;          /**< entries that are no strings */
     uint32_t pending_inserts;      /**< of the transaction that holds the write lock */
     uint32_t sweep_bucket;         /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;           /**< entries it has seen */
@@ -58,6 +59,7 @@ struct bzd_shard {
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
     _Atomic uint32_t drain_done; /**< the last drain of the arena for which every entry was looked at */
+    _Atomic bool has_deadlines;  /**< elements of its collections may expire */
     _Atomic bool sweep_is_busy;  /**< the sweep should go on here at once */
 };
 
@@ -65,13 +67,27 @@ blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, s
                               const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim);
 void bzd_shard_deinit(struct bzd_shard *shard);
 
-/** Allocates and fills the block of an entry that is not in the table yet. */
+/** Allocates and fills the block of an entry that is not in the table yet; it is one more owner of a
+ * collection. */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */
 void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);
 
-/** The record that makes an entry; its slices point into the entry. */
-struct bzd_record bzd_shard_record_of(const struct bzd_shard *shard, bzd_ref ref);
+/** Borrows the value of an entry. */
+void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out);
+/** Tells an entry what has become of the collection that was borrowed from it. Nobody who watches is told. */
+void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
+/** The memory of an entry with all that it refers to. 0 is allowed. */
+uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
+
+/** Whether time can make an entry absent. */
+static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uint8_t *block) {
+    return (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ||
+           (!bzd_entry_is_string(block) && atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed));
+}
+
+/** Whether it has: the entry has expired, or all of its few elements have. */
+bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms);
 
 /** Publishes an entry in place of `old_ref` (0: the key is new and room is reserved); the old block is freed.
  */
@@ -94,7 +110,7 @@ void bzd_shard_count_evicted(struct bzd_shard *shard);
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
 /** Lets the table grow or shrink a step and notes its size; returns whether another step would do more. */
 bool bzd_shard_maintain(struct bzd_shard *shard);
-/** Forgets every entry without freeing the blocks: the arena is reset by the caller. */
+/** Forgets every entry without freeing its own block: the arena is reset by the caller. */
 void bzd_shard_forget(struct bzd_shard *shard);
 
 #endif

@@ -15,7 +15,7 @@ static blitzdb_status create_shards(struct bzd_store *store) {
     store->shard_at = (struct bzd_shard **)(void *)&store->shards[store->shard_count];
     for (uint32_t i = 0; i < store->shard_count; i++) {
         store->shard_at[i] = &store->shards[i];
-        struct bzd_arena *arena = &store->arenas[i % BZD_ARENAS];
+        struct bzd_arena *arena = &store->arenas[i % BZD_ENTRY_ARENAS];
         blitzdb_status status =
             bzd_shard_init(&store->shards[i], store->env, arena, &store->hash_key, &store->table_claim);
         if (status != BLITZDB_OK) {
@@ -24,11 +24,13 @@ static blitzdb_status create_shards(struct bzd_store *store) {
             bzd_free(store->env, store->shards_memory);
             return status;
         }
+        store->shards[i].home = (struct bzd_home){&store->heap, i % BZD_HEAP_ARENAS};
     }
     return BLITZDB_OK;
 }
 
-static void deinit_arenas(struct bzd_store *store, unsigned count) {
+static void deinit_memory(struct bzd_store *store, unsigned count) {
+    bzd_heap_deinit(&store->heap);
     while (count-- > 0)
         bzd_arena_deinit(&store->arenas[count]);
 }
@@ -45,21 +47,24 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
         return BLITZDB_IO;
     bzd_hash_key_init(&store->hash_key, &secret);
     unsigned arenas = 0;
-    blitzdb_status status = BLITZDB_OK;
+    blitzdb_status status = bzd_heap_init(&store->heap, store->arenas + BZD_ENTRY_ARENAS, &store->hash_key);
+    if (status != BLITZDB_OK)
+        return status;
     while (arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK)
         store->arenas[arenas++].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
     if (status == BLITZDB_OK)
         status = create_shards(store);
     if (status != BLITZDB_OK)
-        deinit_arenas(store, arenas);
+        deinit_memory(store, arenas);
     return status;
 }
 
 void bzd_store_deinit(struct bzd_store *store) {
+    bzd_store_clear_away(store);
     for (uint32_t i = 0; i < store->shard_count; i++)
         bzd_shard_deinit(&store->shards[i]);
     bzd_free(store->env, store->shards_memory);
-    deinit_arenas(store, BZD_ARENAS);
+    deinit_memory(store, BZD_ARENAS);
 }
 
 bool bzd_map_is_valid(uint64_t map) {
@@ -110,49 +115,19 @@ void bzd_store_write_release_all(struct bzd_store *store) {
         bzd_rwlock_write_release(&store->shards[i].lock);
 }
 
-/** Puts an entry in the place of the one with its key, or into the room there is for a new one. */
-static blitzdb_status put_entry(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref,
-                                const struct bzd_entry *entry) {
-    bzd_ref ref;
-    blitzdb_status status = bzd_shard_make_entry(shard, entry, &ref);
-    if (status == BLITZDB_OK)
-        bzd_shard_put(shard, hash, old_ref, ref);
-    return status;
+void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link) {
+    struct bzd_parts *parts = *link;
+    if (parts == NULL)
+        return;
+    *link = parts->next;
+    bzd_value_release(&parts->value);
+    bzd_free(store->env, parts);
 }
 
-/** EXPIRE_AT: the same entry with another expiry. */
-static blitzdb_status put_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, int64_t expire_at_ms) {
-    struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
-    entry.expire_at_ms = expire_at_ms;
-    return put_entry(shard, hash, ref, &entry);
-}
-
-blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
-                                        const struct bzd_record *record) {
-    bzd_ref ref = bzd_table_find(&shard->table, hash, record->keyspace, record->key);
-    if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING) {
-        struct bzd_entry entry = {record->keyspace, record->key, record->value, record->expire_at_ms};
-        return put_entry(shard, hash, ref, &entry);
-    }
-    if (ref == 0) /* EXPIRE_AT and DEL do nothing to an absent key */
-        return BLITZDB_OK;
-    if (record->type == BZD_RECORD_EXPIRE_AT)
-        return put_expiry(shard, hash, ref, record->expire_at_ms);
-    bzd_shard_remove(shard, hash, ref);
-    return BLITZDB_OK;
-}
-
-static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_record *record) {
-    uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
-    struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_rwlock_write_acquire(&shard->lock);
-    blitzdb_status status = bzd_table_reserve(&shard->table, 1);
-    if (status == BLITZDB_OK)
-        status = bzd_store_apply_to_shard(shard, hash, record);
-    bzd_shard_maintain(shard);
-    bzd_rwlock_write_release(&shard->lock);
-    return status;
+void bzd_store_clear_away(struct bzd_store *store) {
+    while (store->parts != NULL)
+        bzd_store_drop_parts(store, &store->parts);
+    bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
 }
 
 void bzd_store_expect(struct bzd_store *store, uint64_t entries) {
@@ -162,36 +137,6 @@ void bzd_store_expect(struct bzd_store *store, uint64_t entries) {
         bzd_table_expect(&shard->table, entries / store->shard_count);
         bzd_rwlock_write_release(&shard->lock);
     }
-}
-
-static void apply_to_all(struct bzd_store *store, const struct bzd_record *record) {
-    bzd_store_write_acquire_all(store);
-    if (record->type == BZD_RECORD_FLUSH)
-        bzd_store_flush(store, record->number);
-    else
-        atomic_store_explicit(&store->keyspace_map, record->number, memory_order_release);
-    bzd_store_write_release_all(store);
-}
-
-blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
-    switch (record->type) {
-    case BZD_RECORD_SET:
-    case BZD_RECORD_SET_EXPIRING:
-    case BZD_RECORD_DEL:
-    case BZD_RECORD_EXPIRE_AT:
-        return apply_to_key(store, record);
-    case BZD_RECORD_FLUSH:
-        apply_to_all(store, record);
-        return BLITZDB_OK;
-    case BZD_RECORD_MAP:
-        if (!bzd_map_is_valid(record->number))
-            return BLITZDB_CORRUPT;
-        apply_to_all(store, record);
-        return BLITZDB_OK;
-    case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
-        return BLITZDB_OK;
-    }
-    return BLITZDB_CORRUPT;
 }
 
 /** Collects the entries of one bucket that a flush removes. */
@@ -239,7 +184,7 @@ void bzd_store_flush(struct bzd_store *store, uint64_t keyspaces) {
             bzd_shard_forget(&store->shards[i]);
         else
             flush_shard(store, &store->shards[i], keyspaces);
-    for (unsigned i = 0; others == 0 && i < BZD_ARENAS; i++)
+    for (unsigned i = 0; others == 0 && i < BZD_ENTRY_ARENAS; i++)
         bzd_arena_reset(&store->arenas[i]);
 }
 
@@ -260,6 +205,15 @@ uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace
     if (expiring_out != NULL)
         *expiring_out = expiring;
     return keys;
+}
+
+uint64_t bzd_store_data_bytes(const struct bzd_store *store) {
+    uint64_t bytes = 0;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        bytes += atomic_load_explicit(&store->shards[i].entry_bytes, memory_order_relaxed);
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        bytes += atomic_load_explicit(&store->heap.arenas[i].used_bytes, memory_order_relaxed);
+    return bytes;
 }
 
 uint64_t bzd_store_count_writes(const struct bzd_store *store) {

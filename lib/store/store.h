@@ -18,7 +18,15 @@
 enum {
     BZD_SHARDS_MAX = 1024,
     BZD_SHARDS_DEFAULT = 128,
-    BZD_ARENAS = 4,
+    BZD_ENTRY_ARENAS = 4, /**< those of the heap follow */
+    BZD_ARENAS = BZD_ENTRY_ARENAS + BZD_HEAP_ARENAS,
+};
+
+/** A collection that PART records have built, and that waits for its key. */
+struct bzd_parts {
+    struct bzd_parts *next;
+    uint64_t number;
+    struct bzd_value value;
 };
 
 struct bzd_store {
@@ -32,6 +40,8 @@ struct bzd_store {
     /* atomic; changes under all write locks. Every call reads it: it stands apart from what calls write. */
     _Atomic uint64_t keyspace_map;
     struct bzd_arena arenas[BZD_ARENAS];
+    struct bzd_heap heap;
+    struct bzd_parts *parts; /**< a list, while records are applied; see apply.h */
     /* atomic; changes when a table grows or shrinks */
     _Atomic uint64_t table_claim; /**< bytes of all tables, and what they are about to take */
 };
@@ -112,13 +122,10 @@ void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set
 void bzd_store_write_acquire_all(struct bzd_store *store);
 void bzd_store_write_release_all(struct bzd_store *store);
 
-/** Applies a record as it was logged, taking the locks it needs. Fails with NO_MEMORY, or with CORRUPT
- * where its type or its map cannot be. */
-blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record);
-/** Applies a record about a key to its shard, which is locked for writing by the caller and has room for an
- * insert. The table is not resized: bzd_shard_maintain() follows. */
-blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
-                                        const struct bzd_record *record);
+/** Frees what a link of the list of parts points to, if anything. */
+void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
+/** Frees what no key has: parts, and all that the heap has dropped. No other thread uses the store. */
+void bzd_store_clear_away(struct bzd_store *store);
 /** Makes the tables ready for so many entries, as far as there is memory. No other thread uses the store. */
 void bzd_store_expect(struct bzd_store *store, uint64_t entries);
 /** Empties stored keyspaces given as a bit set. Every shard is locked for writing by the caller. */
@@ -130,6 +137,8 @@ void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned s
 
 /** Entries in a stored keyspace; expired ones that were not reclaimed included. No lock. */
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out);
+/** Bytes of entries, and of the blocks of collections. No lock. */
+uint64_t bzd_store_data_bytes(const struct bzd_store *store);
 /** Changes by callers since open. No lock. */
 uint64_t bzd_store_count_writes(const struct bzd_store *store);
 /** Bytes of entries, rounded to their blocks, of tables, and what the tables are about to take: what a write

@@ -2,5 +2,11 @@
 target_sources(
     blitzdb_internal
     PRIVATE entry.c
+            edit.c
+            type_hash.c
+            type_list.c
+            type_set.c
+            type_sorted_set.c
+            value.c
             record.c
             string.c)

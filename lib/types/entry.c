@@ -31,7 +31,7 @@ static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
 }
 
 size_t bzd_entry_size(const struct bzd_entry *entry) {
-    size_t header = 1u + width_sizes[width_class(entry)];
+    size_t header = 1u + (entry->collection != 0) + width_sizes[width_class(entry)];
     if (entry->expire_at_ms != 0)
         header += BZD_ENTRY_EXPIRY_SIZE;
     return header + entry->key.size + entry->value.size;
@@ -42,7 +42,8 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     BZD_ASSERT(entry->key.size <= UINT32_MAX);
     BZD_ASSERT(entry->value.size <= UINT32_MAX);
     BZD_ASSERT(entry->expire_at_ms >= 0 && entry->expire_at_ms <= BLITZDB_EXPIRE_MAX_MS);
-    if (entry->expire_at_ms == 0 && (entry->key.size | entry->value.size) <= UINT8_MAX) {
+    if (entry->expire_at_ms == 0 && entry->collection == 0 &&
+        (entry->key.size | entry->value.size) <= UINT8_MAX) {
         to[0] = (uint8_t)entry->keyspace; /* most entries are like that */
         to[1] = (uint8_t)entry->key.size;
         to[2] = (uint8_t)entry->value.size;
@@ -55,7 +56,9 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     unsigned flags = entry->keyspace | width << BZD_ENTRY_WIDTH_SHIFT;
     if (entry->expire_at_ms != 0)
         flags |= BZD_ENTRY_HAS_EXPIRY;
-    *to++ = (uint8_t)flags;
+    *to++ = (uint8_t)(flags | (unsigned)(entry->collection != 0) << BZD_ENTRY_TYPE_SHIFT);
+    if (entry->collection != 0)
+        *to++ = (uint8_t)entry->collection;
     to = put_number(to, entry->key.size, key_width);
     to = put_number(to, entry->value.size, width_sizes[width] - key_width);
     if (entry->expire_at_ms != 0)
@@ -88,6 +91,7 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     size_t key_size, value_size;
     const uint8_t *at = load_sizes(block, &key_size, &value_size);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
+    entry_out->collection = bzd_entry_is_string(block) ? 0 : block[1];
     entry_out->expire_at_ms = 0;
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
         entry_out->expire_at_ms = bzd_entry_load_expiry(at);

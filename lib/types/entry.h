@@ -5,7 +5,7 @@
  *
  *     offset  size  what
  *     0       1     flags: bits 0-3 keyspace, bit 4 has expiry, bits 5-6 width class, bit 7 has type byte
- *     1       0..1  type, only if bit 7 is set (kept for lists, hashes, sets); strings have none
+ *     1       0..1  type of a collection, only if bit 7 is set; its value is an anchor (value.h)
  *     ..      1..4  key size    by width class: 0: u8   1: u8    2: u8    3: u32
  *     ..      1..4  value size                  0: u8   1: u16   2: u32   3: u32
  *     ..      0..6  expiry, Unix time in milliseconds, 48 bits, only if bit 4 is set; one that does not fit
@@ -21,7 +21,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/bytes.h"
+#include <blitzdb/types.h>
+
+#include "base/codec.h"
 
 /** Parts of the flags byte. */
 enum {
@@ -41,7 +43,16 @@ struct bzd_entry {
     struct bzd_slice key;
     struct bzd_slice value;
     int64_t expire_at_ms; /**< 0: never */
+    unsigned collection;  /**< its ::blitzdb_type; 0: it is a string */
 };
+
+static inline unsigned bzd_entry_type(const struct bzd_entry *entry) {
+    return entry->collection != 0 ? entry->collection : BLITZDB_TYPE_STRING;
+}
+
+static inline bool bzd_entry_is_string(const uint8_t *block) {
+    return block[0] >> BZD_ENTRY_TYPE_SHIFT == 0;
+}
 
 /** True if an entry with this expiry (0: never) is still there at a moment. */
 static inline bool bzd_entry_is_live(int64_t expire_at_ms, int64_t now_ms) {
@@ -72,8 +83,7 @@ static inline const uint8_t *bzd_entry_small_key(const uint8_t *block) {
 
 /** Reads the expiry that begins here. */
 static inline int64_t bzd_entry_load_expiry(const uint8_t *from) {
-    return (int64_t)((uint64_t)from[0] | (uint64_t)from[1] << 8 | (uint64_t)from[2] << 16 |
-                     (uint64_t)from[3] << 24 | (uint64_t)from[4] << 32 | (uint64_t)from[5] << 40);
+    return (int64_t)bzd_load_u48(from);
 }
 
 /** Takes a block apart. */
@@ -84,6 +94,7 @@ static inline void bzd_entry_decode(const uint8_t *block, struct bzd_entry *entr
     }
     const uint8_t *key = bzd_entry_small_key(block);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
+    entry_out->collection = 0;
     entry_out->key = bzd_slice_of(key, block[1]);
     entry_out->value = bzd_slice_of(key + block[1], block[2]);
     entry_out->expire_at_ms = (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? bzd_entry_load_expiry(block + 3) : 0;
@@ -98,10 +109,10 @@ static inline struct bzd_slice bzd_entry_value(const uint8_t *block) {
     return entry.value;
 }
 
-/** Whether a value can be written over the present one: the entry has no expiry, and the sizes are the same.
- */
+/** Whether a value can be written over the present one: that is a string of its size, without an expiry. */
 static inline bool bzd_entry_can_take(const uint8_t *block, size_t value_size) {
-    return (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0 && bzd_entry_value(block).size == value_size;
+    return (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0 && bzd_entry_is_string(block) &&
+           bzd_entry_value(block).size == value_size;
 }
 
 /** Compares without taking the value apart. */

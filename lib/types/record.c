@@ -3,92 +3,143 @@
 #include <blitzdb/blitzdb.h>
 
 #include "base/invariant.h"
-#include "types/entry.h"
+#include "types/value.h"
 
-static bool has_value(enum bzd_record_type type) {
-    return type == BZD_RECORD_SET || type == BZD_RECORD_SET_EXPIRING;
-}
+/** What a record may have, in the order in which it is written. */
+enum {
+    HAS_KEY = 1,
+    HAS_TYPE = 2,
+    HAS_VERSION = 4,
+    HAS_NUMBER = 8,
+    HAS_COUNT = 16,
+    HAS_VALUE = 32,
+    HAS_EXPIRY = 64
+};
 
-static bool has_expiry(enum bzd_record_type type) {
-    return type == BZD_RECORD_SET_EXPIRING || type == BZD_RECORD_EXPIRE_AT;
-}
-
-/** BATCH, FLUSH and MAP hold one number; all others are about one key. */
-static bool is_number(enum bzd_record_type type) {
-    return type >= BZD_RECORD_BATCH;
-}
+static const uint8_t fields_of[] = {
+    [BZD_RECORD_SET] = HAS_KEY | HAS_VALUE,
+    [BZD_RECORD_SET_EXPIRING] = HAS_KEY | HAS_VALUE | HAS_EXPIRY,
+    [BZD_RECORD_DEL] = HAS_KEY,
+    [BZD_RECORD_EXPIRE_AT] = HAS_KEY | HAS_EXPIRY,
+    [BZD_RECORD_BATCH] = HAS_NUMBER,
+    [BZD_RECORD_FLUSH] = HAS_NUMBER,
+    [BZD_RECORD_MAP] = HAS_NUMBER,
+    [BZD_RECORD_MAKE] = HAS_KEY | HAS_TYPE | HAS_VERSION | HAS_VALUE | HAS_EXPIRY,
+    [BZD_RECORD_EDIT] = HAS_KEY | HAS_TYPE | HAS_VERSION | HAS_VALUE,
+    [BZD_RECORD_PART] = HAS_TYPE | HAS_NUMBER | HAS_COUNT | HAS_VALUE,
+    [BZD_RECORD_ADOPT] = HAS_KEY | HAS_VERSION | HAS_NUMBER | HAS_COUNT | HAS_EXPIRY,
+    [BZD_RECORD_COPY] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
+};
 
 size_t bzd_record_size(const struct bzd_record *record) {
-    if (is_number(record->type))
-        return 1 + bzd_varint_size(record->number);
-
-    size_t size = 2 + bzd_varint_size(record->key.size) + record->key.size;
-    if (has_value(record->type))
+    unsigned fields = fields_of[record->type];
+    size_t size = 1u + ((fields & HAS_TYPE) != 0);
+    if ((fields & HAS_KEY) != 0)
+        size += 1 + bzd_varint_size(record->key.size) + record->key.size;
+    if ((fields & HAS_VERSION) != 0)
+        size += bzd_varint_size(record->version);
+    if ((fields & HAS_NUMBER) != 0)
+        size += bzd_varint_size(record->number);
+    if ((fields & HAS_COUNT) != 0)
+        size += bzd_varint_size(record->count);
+    if ((fields & HAS_VALUE) != 0)
         size += bzd_varint_size(record->value.size) + record->value.size;
-    if (has_expiry(record->type))
+    if ((fields & HAS_EXPIRY) != 0)
         size += bzd_varint_size((uint64_t)record->expire_at_ms);
     return size;
 }
 
-static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
-    if (bytes.size < 0x80)
-        *to++ = (uint8_t)bytes.size; /* as nearly all are */
-    else
-        to = bzd_put_varint(to, bytes.size);
-    if (bytes.size > 0)
-        memcpy(to, bytes.data, bytes.size);
-    return to + bytes.size;
-}
-
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
+    unsigned fields = fields_of[record->type];
     *to++ = (uint8_t)record->type;
-    if (is_number(record->type))
-        return bzd_put_varint(to, record->number);
-
-    BZD_ASSERT(record->keyspace < BLITZDB_KEYSPACES);
-    *to++ = (uint8_t)record->keyspace;
-    to = put_bytes(to, record->key);
-    if (has_value(record->type))
-        to = put_bytes(to, record->value);
-    if (has_expiry(record->type))
+    if ((fields & HAS_KEY) != 0) {
+        BZD_ASSERT(record->keyspace < BLITZDB_KEYSPACES);
+        *to++ = (uint8_t)record->keyspace;
+        to = bzd_put_sized(to, record->key);
+    }
+    if ((fields & HAS_TYPE) != 0)
+        *to++ = (uint8_t)record->collection;
+    if ((fields & HAS_VERSION) != 0)
+        to = bzd_put_varint(to, record->version);
+    if ((fields & HAS_NUMBER) != 0)
+        to = bzd_put_varint(to, record->number);
+    if ((fields & HAS_COUNT) != 0)
+        to = bzd_put_varint(to, record->count);
+    if ((fields & HAS_VALUE) != 0)
+        to = bzd_put_sized(to, record->value);
+    if ((fields & HAS_EXPIRY) != 0)
         to = bzd_put_varint(to, (uint64_t)record->expire_at_ms);
     return to;
 }
 
-/** A size and so many bytes; fails the cursor above the limit. */
-static struct bzd_slice take_bytes(struct bzd_cursor *cursor) {
-    uint64_t size = bzd_cursor_varint(cursor);
-    if (size > BLITZDB_SIZE_MAX)
-        cursor->failed = true;
-    return bzd_cursor_bytes(cursor, size);
+/** A number if the record has it; fails the cursor above the limit. */
+static inline uint64_t take_number(struct bzd_cursor *cursor, unsigned has_it, uint64_t most) {
+    uint64_t number = has_it != 0 ? bzd_cursor_varint(cursor) : 0;
+    cursor->failed |= number > most;
+    return number;
 }
 
-static bool decode_key(struct bzd_cursor *cursor, struct bzd_record *record) {
-    record->keyspace = bzd_cursor_u8(cursor);
-    record->key = take_bytes(cursor);
-    if (has_value(record->type))
-        record->value = take_bytes(cursor);
-    uint64_t expiry = has_expiry(record->type) ? bzd_cursor_varint(cursor) : 0;
-    record->expire_at_ms = (int64_t)expiry;
-    return !cursor->failed && record->keyspace < BLITZDB_KEYSPACES &&
-           expiry <= (uint64_t)BLITZDB_EXPIRE_MAX_MS;
+static uint64_t greatest_number(enum bzd_record_type type) {
+    if (type == BZD_RECORD_FLUSH)
+        return (1u << BLITZDB_KEYSPACES) - 1;
+    return type == BZD_RECORD_COPY ? BLITZDB_KEYSPACES - 1 : UINT64_MAX;
 }
 
-static bool decode_number(struct bzd_cursor *cursor, struct bzd_record *record) {
-    record->number = bzd_cursor_varint(cursor);
-    bool names_unknown_keyspace =
-        record->type == BZD_RECORD_FLUSH && record->number >> BLITZDB_KEYSPACES != 0;
-    return !cursor->failed && !names_unknown_keyspace;
+static bool has_valid_edits(const struct bzd_record *record) {
+    const struct bzd_type *type = bzd_type_at(record->collection);
+    return type != NULL && bzd_edits_are_valid(type, record->value, record->type == BZD_RECORD_PART);
 }
 
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out) {
     uint8_t type = bzd_cursor_u8(cursor);
-    if (type < BZD_RECORD_SET || type > BZD_RECORD_MAP)
+    unsigned fields = type < sizeof fields_of ? fields_of[type] : 0;
+    if (fields == 0)
         return false;
-
     struct bzd_record record = {.type = (enum bzd_record_type)type};
-    bool valid = is_number(record.type) ? decode_number(cursor, &record) : decode_key(cursor, &record);
-    if (valid)
-        *record_out = record;
-    return valid;
+    bool has_edits = (fields & HAS_TYPE) != 0;
+    if ((fields & HAS_KEY) != 0) {
+        record.keyspace = bzd_cursor_u8(cursor);
+        record.key = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+    }
+    if (has_edits)
+        record.collection = bzd_cursor_u8(cursor);
+    record.version = take_number(cursor, fields & HAS_VERSION, BZD_VERSION_MAX);
+    record.number = take_number(cursor, fields & HAS_NUMBER, greatest_number(record.type));
+    record.count = (uint32_t)take_number(cursor, fields & HAS_COUNT, UINT32_MAX);
+    if ((fields & HAS_VALUE) != 0)
+        record.value = bzd_cursor_sized(cursor, has_edits ? UINT32_MAX : BLITZDB_SIZE_MAX);
+    record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
+    if (cursor->failed || record.keyspace >= BLITZDB_KEYSPACES || (has_edits && !has_valid_edits(&record)))
+        return false;
+    *record_out = record;
+    return true;
+}
+
+blitzdb_status bzd_record_whole(const struct bzd_value *value, struct bzd_buffer *edits,
+                                struct bzd_record *record) {
+    uint64_t rank = 0;
+    edits->size = 0;
+    blitzdb_status status = bzd_value_save(value, &rank, SIZE_MAX, edits);
+    record->type = BZD_RECORD_MAKE;
+    record->collection = value->type->number;
+    record->version = value->version;
+    record->value = bzd_slice_of(edits->data, edits->size);
+    return status;
+}
+
+blitzdb_status bzd_record_next_part(const struct bzd_value *value, uint64_t *rank, struct bzd_buffer *edits,
+                                    struct bzd_record *record) {
+    record->type = BZD_RECORD_PART;
+    record->collection = value->type->number;
+    record->count = (uint32_t)*rank;
+    edits->size = 0;
+    blitzdb_status status = bzd_value_save(value, rank, BZD_PART_BYTES, edits);
+    record->value = bzd_slice_of(edits->data, edits->size);
+    return status;
+}
+
+void bzd_record_adoption(const struct bzd_value *value, struct bzd_record *record) {
+    record->type = BZD_RECORD_ADOPT;
+    record->version = value->version;
+    record->count = (uint32_t)bzd_value_count(value);
 }

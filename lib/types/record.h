@@ -12,10 +12,24 @@
  *     6 FLUSH         v bit set of keyspaces to empty
  *     7 MAP           v keyspace map: four bits for each number a user selects, lowest first
  *
+ * Format 2 adds those of collections (t = ::blitzdb_type, a byte; edits: see edit.h; expiry 0: never):
+ *
+ *     8 MAKE          k  v key size  key  t  v version  v size  edits  v expiry
+ *     9 EDIT          k  v key size  key  t  v version  v size  edits
+ *     10 PART         t  v number  v elements before it  v size  edits (PUTs only)
+ *     11 ADOPT        k  v key size  key  v version  v number  v elements  v expiry
+ *     12 COPY         k  v key size  key  v keyspace of the source  v size  its key  v expiry
+ *
+ * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
+ * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
+ * So replay may begin before a snapshot. PARTs build a collection without a key, which ADOPT gives to one.
+ * COPY reads another key, and is therefore not written while a snapshot is (write/whole.h).
+ *
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit
  * (keys and values 512 MiB), the keyspace is below 16, a FLUSH names none above 15, and the expiry is at most
- * 2^47. What a map says and whether a batch is complete is for those to judge who know more than one record.
+ * 2^47, the version below 2^48, and the edits are such as their type takes. What a map says and whether a
+ * batch is complete is for those to judge who know more than one record.
  */
 #ifndef BZD_RECORD_H
 #define BZD_RECORD_H
@@ -34,6 +48,11 @@ enum bzd_record_type {
     BZD_RECORD_BATCH = 5,
     BZD_RECORD_FLUSH = 6,
     BZD_RECORD_MAP = 7,
+    BZD_RECORD_MAKE = 8,
+    BZD_RECORD_EDIT = 9,
+    BZD_RECORD_PART = 10,
+    BZD_RECORD_ADOPT = 11,
+    BZD_RECORD_COPY = 12,
 };
 
 /** A record taken apart; the slices are borrowed. */
@@ -41,10 +60,28 @@ struct bzd_record {
     enum bzd_record_type type;
     unsigned keyspace;
     struct bzd_slice key;
-    struct bzd_slice value;
-    int64_t expire_at_ms; /**< SET_EXPIRING and EXPIRE_AT */
-    uint64_t number;      /**< BATCH: count, FLUSH: bit set, MAP: map */
+    struct bzd_slice value; /**< or edits, or the key that is copied */
+    int64_t expire_at_ms;
+    uint64_t number; /**< BATCH: count, FLUSH: bit set, MAP: map, COPY: keyspace; or that of parts */
+    uint64_t version;
+    uint32_t count;      /**< of elements */
+    unsigned collection; /**< the ::blitzdb_type that the edits are for */
 };
+
+/** The oldest format that has a type of record. */
+static inline uint32_t bzd_record_format(enum bzd_record_type type) {
+    return type < BZD_RECORD_MAKE ? 1 : 2;
+}
+
+/** Whether it needs nothing but its own key, so that others can be applied beside it. */
+static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
+    return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT;
+}
+
+static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
+    return type <= BZD_RECORD_SET_EXPIRING || type == BZD_RECORD_MAKE || type == BZD_RECORD_PART ||
+           type == BZD_RECORD_ADOPT;
+}
 
 /** Bytes bzd_record_encode() writes. */
 size_t bzd_record_size(const struct bzd_record *record);
@@ -52,6 +89,18 @@ size_t bzd_record_size(const struct bzd_record *record);
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 /** Reads the next record; false: not valid, the cursor is of no more use. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
+
+/* These make the records of a collection that is not empty. Key, expiry and number are the caller's to fill
+ * in; `edits` is where their bytes go. NO_MEMORY. */
+
+struct bzd_value;
+
+blitzdb_status bzd_record_whole(const struct bzd_value *value, struct bzd_buffer *edits,
+                                struct bzd_record *record);
+/** `rank` is where it begins, and moves on. */
+blitzdb_status bzd_record_next_part(const struct bzd_value *value, uint64_t *rank, struct bzd_buffer *edits,
+                                    struct bzd_record *record);
+void bzd_record_adoption(const struct bzd_value *value, struct bzd_record *record);
 
 /* A SET whose key and value have up to 255 bytes each, inline for the short path. */
 

@@ -4,6 +4,10 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "types/type.h"
+
+const struct bzd_type bzd_type_string = {.name = "string", .number = BLITZDB_TYPE_STRING};
+
 blitzdb_status bzd_string_increment(const struct bzd_slice *value, int64_t delta,
                                     struct bzd_string_number *value_out, int64_t *sum_out) {
     int64_t number = 0;

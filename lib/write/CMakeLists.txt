@@ -9,6 +9,7 @@ target_sources(
             evict.c
             admit.c
             txn.c
+            whole.c
             distinct.c
             change.c
             expire.c

@@ -49,6 +49,8 @@ static bool condition_holds(const struct bzd_draft *draft, const blitzdb_set_opt
 
 blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                               const blitzdb_set_options *options) {
+    if (options->condition == BLITZDB_IF_EQUAL && bzd_draft_is_collection(draft))
+        return BLITZDB_WRONG_TYPE;
     if (!condition_holds(draft, options))
         return BLITZDB_CONDITION_FAILED;
     int64_t expire_at_ms = options->expire_at_ms;
@@ -75,6 +77,8 @@ static blitzdb_status replace(struct bzd_txn *txn, struct bzd_draft *draft, cons
 
 blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_draft *draft, int64_t delta,
                                     int64_t *result_out) {
+    if (bzd_draft_is_collection(draft))
+        return BLITZDB_WRONG_TYPE;
     struct bzd_string_number value;
     blitzdb_status status = bzd_string_increment(value_of(draft), delta, &value, result_out);
     return status == BLITZDB_OK ? replace(txn, draft, value.text, value.size) : status;
@@ -82,6 +86,8 @@ blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_draft *draft
 
 blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_draft *draft, double delta,
                                            double *result_out) {
+    if (bzd_draft_is_collection(draft))
+        return BLITZDB_WRONG_TYPE;
     struct bzd_string_number value;
     blitzdb_status status = bzd_string_increment_double(value_of(draft), delta, &value, result_out);
     return status == BLITZDB_OK ? replace(txn, draft, value.text, value.size) : status;
@@ -89,6 +95,8 @@ blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_draft
 
 blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice data,
                                  size_t *value_size_out) {
+    if (bzd_draft_is_collection(draft))
+        return BLITZDB_WRONG_TYPE;
     struct bzd_buffer value;
     bzd_buffer_init(&value, &txn->core->env);
     blitzdb_status status = bzd_string_append(value_of(draft), data, &value);
@@ -99,8 +107,7 @@ blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, s
     return status;
 }
 
-/** Tells whether flags of EXPIRE allow the change; without an expiry a key counts as living for ever. */
-static bool expiry_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags) {
+bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags) {
     if ((flags & BLITZDB_EXPIRE_IF_NONE) != 0 && present_ms != 0)
         return false;
     if ((flags & BLITZDB_EXPIRE_IF_SET) != 0 && present_ms == 0)
@@ -118,7 +125,7 @@ blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_draft *draft
         return BLITZDB_OUT_OF_RANGE;
     if (!draft->present)
         return BLITZDB_NOT_FOUND;
-    if (!expiry_allowed(draft->now.expire_at_ms, expire_at_ms, flags))
+    if (!bzd_expiry_is_allowed(draft->now.expire_at_ms, expire_at_ms, flags))
         return BLITZDB_CONDITION_FAILED;
     if (expire_at_ms <= 0)
         expire_at_ms = 1; /* long past; 0 would mean never */

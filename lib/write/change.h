@@ -14,6 +14,9 @@
 /** Checks set options on their own: INVALID or OUT_OF_RANGE. Completes missing fields with defaults. */
 blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_set_options *options_out);
 
+/** Tells whether flags of EXPIRE allow the change; without an expiry a key counts as living for ever. */
+bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags);
+
 /** Sets; the options were read. The old value is not handed out here. */
 blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                               const blitzdb_set_options *options);

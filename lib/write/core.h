@@ -27,16 +27,18 @@
 enum { BZD_DURABILITIES = BLITZDB_DURABILITY_ALWAYS + 1 };
 
 struct bzd_core;
+struct bzd_scope;
 struct bzd_section;
 
 /** A handle: one keyspace of a database, and how durable writes through it are. All handles live in the core,
- * but for those of a section. */
+ * but for those of a section or a scope. */
 struct blitzdb {
     struct bzd_core *core;
     unsigned keyspace;                   /**< as selected, not as stored */
     unsigned durability;                 /**< of writes that do not say; default: the database's */
     struct bzd_section *section;         /**< that calls through it are part of; NULL: none. See section.h. */
-    const struct bzd_lane *_Atomic lane; /**< closed for a section */
+    const struct bzd_lane *_Atomic lane; /**< closed for those */
+    const struct bzd_scope *scope;       /**< only calls on collections come through it; NULL: all do */
 };
 
 struct bzd_core {
@@ -69,6 +71,7 @@ struct bzd_core {
     _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
     _Atomic uint32_t sweep_shard;       /**< next shard to search for expired entries */
     _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see journal.c */
+    _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
     _Atomic uint64_t random;            /**< counter behind the choice of random keys */
     /* guarded by `wake_mutex` */
     struct bzd_mutex wake_mutex;
@@ -85,11 +88,16 @@ struct bzd_core {
  * the database yet. */
 void bzd_core_choose_lanes(struct bzd_core *core);
 
-/** Checks a handle; anything but OK must be returned as it is. */
-static inline blitzdb_status bzd_enter(const blitzdb *db) {
+/** Checks a handle of any kind; anything but OK must be returned as it is. */
+static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     if (db == NULL)
         return BLITZDB_INVALID;
     return db->core->lanes->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
+}
+
+/** The same for a call that no scope takes. */
+static inline blitzdb_status bzd_enter(const blitzdb *db) {
+    return db != NULL && db->scope != NULL ? BLITZDB_INVALID : bzd_enter_any(db);
 }
 
 static inline bool bzd_size_is_valid(const void *data, size_t size) {
@@ -101,6 +109,11 @@ static inline blitzdb_status bzd_check_bytes(const void *data, size_t size) {
     if (size > BLITZDB_SIZE_MAX)
         return BLITZDB_TOO_LARGE;
     return bzd_size_is_valid(data, size) ? BLITZDB_OK : BLITZDB_INVALID;
+}
+
+static inline blitzdb_status bzd_check_key(const blitzdb_key *key) {
+    blitzdb_status status = key != NULL ? bzd_check_bytes(key->data, key->size) : BLITZDB_INVALID;
+    return status == BLITZDB_OK && key->keyspace >= BLITZDB_KEYSPACES ? BLITZDB_INVALID : status;
 }
 
 static inline int64_t bzd_now_ms(const struct bzd_core *core) {

@@ -32,15 +32,29 @@ void bzd_distinct_deinit(struct bzd_distinct *distinct) {
     bzd_free(distinct->env, distinct->memory);
 }
 
-void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key) {
-    BZD_ASSERT(distinct->count < distinct->capacity);
-    uint64_t hash = bzd_hash(distinct->hash_key, selected, key);
+/** Where a key is in the table, or belongs. */
+static inline uint32_t place_of(const struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key,
+                                uint64_t hash) {
     uint32_t at = (uint32_t)hash & distinct->table_mask;
     for (; distinct->table[at] != 0; at = (at + 1) & distinct->table_mask) {
         const struct bzd_draft *draft = &distinct->drafts[distinct->table[at] - 1];
         if (draft->selected == selected && bzd_slice_equal(draft->key, key))
             break;
     }
+    return at;
+}
+
+struct bzd_draft *bzd_distinct_find(const struct bzd_distinct *distinct, unsigned selected,
+                                    struct bzd_slice key) {
+    uint32_t number =
+        distinct->table[place_of(distinct, selected, key, bzd_hash(distinct->hash_key, selected, key))];
+    return number != 0 ? &distinct->drafts[number - 1] : NULL;
+}
+
+void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key) {
+    BZD_ASSERT(distinct->count < distinct->capacity);
+    uint64_t hash = bzd_hash(distinct->hash_key, selected, key);
+    uint32_t at = place_of(distinct, selected, key, hash);
     if (distinct->table[at] == 0) {
         distinct->drafts[distinct->draft_count] =
             (struct bzd_draft){.key = key, .selected = selected, .is_hashed = true, .hash = hash};

@@ -31,6 +31,9 @@ blitzdb_status bzd_distinct_init(struct bzd_distinct *distinct, const struct bzd
 void bzd_distinct_deinit(struct bzd_distinct *distinct);
 /** Adds the next key, borrowed. There is room. */
 void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key);
+/** The draft of a key; NULL: it was not added. */
+struct bzd_draft *bzd_distinct_find(const struct bzd_distinct *distinct, unsigned selected,
+                                    struct bzd_slice key);
 /** Copies the bytes of all distinct keys, so that the borrowed ones may go. */
 blitzdb_status bzd_distinct_own_keys(struct bzd_distinct *distinct);
 

@@ -83,9 +83,11 @@ static blitzdb_status evict_from(struct hunt *hunt, struct bzd_shard *shard) {
     bzd_rwlock_write_acquire(&shard->lock);
     hunt->search.wanted = count_wanted(hunt, shard);
     bzd_victim_search(&hunt->search, shard);
-    for (size_t i = 0; i < hunt->search.count && status == BLITZDB_OK; i++) {
+    /* The number was guessed from the entries, which say nothing of how large collections are. */
+    uint64_t enough = shard->collections > 0 ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
+    for (size_t i = 0; i < hunt->search.count && status == BLITZDB_OK && hunt->freed_bytes <= enough; i++) {
         bzd_ref ref = hunt->search.refs[i];
-        size_t size = bzd_arena_block_size(bzd_entry_block_size(bzd_arena_at(shard->arena, ref)));
+        uint64_t size = bzd_shard_memory_of(shard, ref);
         status = evict_entry(hunt->core, shard, ref);
         hunt->freed_bytes += status == BLITZDB_OK ? size : 0;
         hunt->evicted += status == BLITZDB_OK;
@@ -122,6 +124,17 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     return BLITZDB_MEMORY_LIMIT;
 }
 
+/** Frees what is left of large collections that are gone; true: a write fits now, or has freed its demand. */
+static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand) {
+    for (uint64_t freed = 0; freed <= demand && !fits(core, limit, demand);) {
+        uint64_t bytes = bzd_heap_collect(&core->store.heap);
+        if (bytes == 0)
+            return false;
+        freed += bytes;
+    }
+    return true;
+}
+
 /**
  * Why the limit holds: a write is let in if its demand fits, or if it has freed as much itself. So the first
  * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
@@ -133,6 +146,8 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
         return BLITZDB_OK;
     uint64_t demand = demand_of(limit, growth);
     if (fits(core, limit, demand))
+        return BLITZDB_OK;
+    if (collect_dropped(core, limit, demand))
         return BLITZDB_OK;
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
     if (!can_make_room(eviction, limit, demand))
@@ -148,7 +163,8 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
         if (!bzd_eviction_is_volatile(hunt.search.eviction)) /* every look finds something */
             hunt.search.buckets_left = BUCKETS_MAX;
         blitzdb_status status = evict_some(&hunt);
-        if (fits(core, limit, demand)) /* others may have made the room: a flush leaves nothing to find */
+        if (collect_dropped(core, limit,
+                            demand)) /* others may have made the room: a flush leaves nothing to find */
             return BLITZDB_OK;
         if (status != BLITZDB_OK)
             return status;

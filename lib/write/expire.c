@@ -28,7 +28,11 @@ enum {
     PIECES_PER_LOOK = 8,
     COST_CHANGE = 8, /* what removing or moving an entry costs, if looking at one costs 1 */
     BYTES_PER_COST = 256,
+    PAGES_PER_PIECE = 16, /* of one collection */
+    COST_PAGE = 128,
     COST_PIECE = 16,
+    COLLECTS_MAX = 4, /* pieces of dropped collections that a round frees */
+    COST_COLLECT = 2048,
     COST_MAPPING = 8192,
     COST_MAX = 32768, /* of a round: half a millisecond or so */
 };
@@ -44,7 +48,9 @@ struct piece {
     uint32_t mapped;   /**< regions since then */
     uint32_t removed;
     uint32_t moved;
-    uint32_t bucket; /**< that is collected */
+    uint32_t pages;     /**< of collections, that were gone through */
+    bool is_unfinished; /**< a collection has more elements that are due */
+    uint32_t bucket;    /**< that is collected */
     size_t count;
     struct {
         bzd_ref ref;
@@ -74,11 +80,48 @@ static uint32_t collect_buckets(struct piece *piece, uint32_t end) {
     return end;
 }
 
+/** Tells of elements that were removed, and removes the entry if they were its last ones; true: it did. */
+static bool note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empty) {
+    const struct bzd_store *store = &piece->core->store;
+    struct bzd_shard *shard = piece->shard;
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+    uint64_t hash = bzd_store_hash(store, entry.keyspace, entry.key);
+    if (shard->watchers != NULL)
+        bzd_watchers_note_put(shard->watchers, hash);
+    if (bzd_key_events_wanted(shard))
+        bzd_key_events_tell(store, shard, entry.keyspace, entry.key, BLITZDB_KEY_FIELDS_EXPIRED);
+    if (bzd_key_events_wanted(shard) && is_empty)
+        bzd_key_events_tell(store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EMPTIED);
+    if (is_empty)
+        bzd_shard_remove(shard, hash, ref);
+    piece->removed++;
+    return is_empty;
+}
+
+/** Removes expired elements from some pages of a collection, without a record; true: the entry is gone. */
+static bool sweep_elements(struct piece *piece, bzd_ref ref) {
+    struct bzd_value value;
+    bzd_shard_value(piece->shard, ref, &value);
+    if (!bzd_value_has_deadlines(&value))
+        return false;
+    uint64_t count = bzd_value_count(&value);
+    unsigned pages = 0;
+    while (pages < PAGES_PER_PIECE && bzd_tree_expire(value.trees, piece->now_ms))
+        pages++;
+    piece->is_unfinished = pages == PAGES_PER_PIECE;
+    piece->pages += pages + 1;
+    bzd_shard_anchor(piece->shard, ref, &value);
+    return bzd_value_count(&value) < count && note_expired_elements(piece, ref, bzd_value_count(&value) == 0);
+}
+
 /** Removes an entry that has expired, without a record: its deadline is in its own. Others may be moved. */
 static void sweep_entry(struct piece *piece, bzd_ref ref) {
     struct bzd_shard *shard = piece->shard;
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     bool is_live = bzd_entry_is_live(bzd_entry_expire_at(block), piece->now_ms);
+    if (is_live && !bzd_entry_is_string(block) && shard->has_deadlines && sweep_elements(piece, ref))
+        return;
     if (is_live && !piece->may_move)
         return;
     size_t size = bzd_entry_block_size(block);
@@ -92,6 +135,8 @@ static void sweep_entry(struct piece *piece, bzd_ref ref) {
             return;
         piece->moved++;
     } else {
+        if (entry.collection != 0) /* what is beyond a piece is dropped, not freed */
+            size = bzd_shard_memory_of(shard, ref) < BYTES_MAX ? bzd_shard_memory_of(shard, ref) : BYTES_MAX;
         if (bzd_key_events_wanted(shard))
             bzd_key_events_tell(&piece->core->store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EXPIRED);
         bzd_shard_remove(shard, hash, ref);
@@ -111,6 +156,10 @@ static bool is_long_enough(struct piece *piece) {
 static uint32_t sweep_entries(struct piece *piece, uint32_t next) {
     for (size_t i = 0; i < piece->count; i++) {
         sweep_entry(piece, piece->entries[i].ref);
+        if (piece->is_unfinished) {
+            piece->count = i + 1;
+            return piece->entries[i].bucket + 1;
+        }
         if (is_long_enough(piece) && i + 1 < piece->count) {
             piece->count = i + 1;
             return piece->entries[i + 1].bucket + 1;
@@ -169,13 +218,15 @@ static void start_piece(struct piece *piece, struct bzd_core *core, struct bzd_s
     piece->mapped = 0;
     piece->removed = 0;
     piece->moved = 0;
+    piece->pages = 0;
+    piece->is_unfinished = false;
     piece->count = 0;
 }
 
 static uint32_t cost_of(const struct piece *piece) {
     uint32_t mapped = piece->mapped < 2 ? piece->mapped : 2; /* others may have mapped some as well */
     return COST_PIECE + (uint32_t)piece->count + COST_CHANGE * (piece->removed + piece->moved) +
-           (uint32_t)(piece->bytes / BYTES_PER_COST) + COST_MAPPING * mapped;
+           (uint32_t)(piece->bytes / BYTES_PER_COST) + COST_MAPPING * mapped + COST_PAGE * piece->pages;
 }
 
 /** Sweeps the next few buckets of a shard, adding to what the round has cost; returns whether the pass is
@@ -195,7 +246,7 @@ static bool sweep_piece(struct bzd_core *core, struct bzd_shard *shard, int64_t 
     piece.may_move = is_draining || bzd_arena_wants_tidying(shard->arena);
     uint32_t next = collect_buckets(&piece, shard->sweep_bucket);
     shard->sweep_bucket = sweep_entries(&piece, next);
-    bool is_over = note_piece(shard, &piece, is_draining, maintain(shard));
+    bool is_over = note_piece(shard, &piece, is_draining, maintain(shard) || piece.is_unfinished);
     bzd_rwlock_write_release(&shard->lock);
     *cost += cost_of(&piece);
     return is_over;
@@ -230,7 +281,7 @@ static struct bzd_shard *next_shard(struct bzd_core *core) {
 static void look_around(struct bzd_core *core, int64_t now_ms, unsigned looks, uint32_t *cost) {
     for (unsigned i = 0; i < looks; i++) {
         struct bzd_shard *shard = next_shard(core);
-        if (!bzd_shard_has_expiring(shard) && !bzd_arena_wants_tidying(shard->arena))
+        if (!bzd_shard_has_expiring(shard) && !shard->has_deadlines && !bzd_arena_wants_tidying(shard->arena))
             continue;
         bool is_over = false;
         for (unsigned k = 0; k < PIECES_PER_LOOK && !is_over && !is_busy(shard); k++)
@@ -265,7 +316,7 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena)
     }
     if (drain != 0 && not_done == 0)
         bzd_arena_end_drain(arena, drain);
-    if (with_signs * 4 <= shards)
+    if (arena < store->heap.arenas && with_signs * 4 <= shards) /* pages do not move: they may be shared */
         (void)bzd_arena_begin_drain(arena);
     return with_signs == 0 && bzd_arena_drain(arena) == 0 && bzd_arena_trim(arena);
 }
@@ -278,10 +329,12 @@ bool bzd_expire_sweep(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
     look_around(core, now_ms, any_is_busy(store) ? LOOKS_IF_BUSY : LOOKS, &cost);
+    for (unsigned i = 0; i < COLLECTS_MAX && bzd_heap_collect(&store->heap) > 0; i++)
+        cost += COST_COLLECT;
     work(core, now_ms, &cost);
     for (unsigned i = 0; i < BZD_ARENAS; i++) {
         trimmed |= manage_arena(store, &store->arenas[i]);
         bzd_arena_end_sweep(&store->arenas[i]);
     }
-    return trimmed || any_is_busy(store);
+    return trimmed || any_is_busy(store) || bzd_heap_has_dropped(&store->heap);
 }

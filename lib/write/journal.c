@@ -33,12 +33,21 @@ static size_t bracket_size(uint32_t count) {
     return bzd_record_size(&bracket);
 }
 
-blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, uint8_t **to_out) {
+blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promised_out) {
+    uint8_t *to;
+    blitzdb_status status = db->section != NULL ? bzd_section_append_begin(db->section, size, &to)
+                                                : bzd_log_promise(&db->core->log, size);
+    *promised_out = status == BLITZDB_OK && db->section == NULL ? size : 0;
+    return status == BLITZDB_OK ? status : refuse(db->core, status);
+}
+
+blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
+                                        uint8_t **to_out) {
     struct bzd_core *core = db->core;
     *to_out = NULL;
-    blitzdb_status status = db->section != NULL
-                                ? bzd_section_append_begin(db->section, size, to_out)
-                                : bzd_log_append_begin(&core->log, bracket_size(count) + size, to_out);
+    blitzdb_status status = db->section != NULL ? bzd_section_append_begin(db->section, size, to_out)
+                                                : bzd_log_append_promised(&core->log, promised,
+                                                                          bracket_size(count) + size, to_out);
     if (status != BLITZDB_OK)
         return refuse(core, status);
     if (db->section == NULL && count > 1) {
@@ -62,7 +71,7 @@ blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *re
     if (!db->core->logging)
         return BLITZDB_OK;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = bzd_journal_append_begin(db, size, 1, &to);
+    blitzdb_status status = bzd_journal_append_begin(db, size, 1, 0, &to);
     if (status != BLITZDB_OK || to == NULL)
         return status;
     (void)bzd_record_encode(to, record);
@@ -76,7 +85,11 @@ blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t 
     uint8_t *to;
     if (section->promised == 0)
         return BLITZDB_OK;
-    BZD_ASSERT(section->is_lost || (size > 0 && size <= section->promised));
+    if (size == 0) {
+        bzd_log_withdraw(log, section->promised);
+        return BLITZDB_OK;
+    }
+    BZD_ASSERT(section->is_lost || size <= section->promised);
     blitzdb_status status = bzd_log_append_promised(log, section->promised, size, &to);
     if (status != BLITZDB_OK)
         return refuse(section->core, status);

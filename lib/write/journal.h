@@ -18,12 +18,17 @@
 /** Waits until the log takes records; anything but OK: it does not. The handle is no section's. */
 blitzdb_status bzd_journal_admit(struct bzd_core *core);
 
+/** Makes sure that the append of one record can fail only with the log as a whole. What is promised goes to
+ * that append, or to bzd_log_withdraw(). */
+blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promised_out);
+
 /**
  * Opens the log for the records of one change, `count` records of `size` bytes in all; several of them become
  * one batch. The shards they are about are locked for writing, and writes are logged now. `*to_out` is NULL
  * if the change goes on without a record; otherwise the caller encodes all of them there, and ends.
  */
-blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, uint8_t **to_out);
+blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
+                                        uint8_t **to_out);
 /** Ends it; `position_out` is behind the change, or stays as it was, as it does in a section. */
 void bzd_journal_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out);
 

@@ -2,6 +2,8 @@
 
 enum { BYTES = (sizeof(struct bzd_lanes) + 4095) & ~(size_t)4095, PAGE_BYTES = 4096 };
 
+const struct bzd_lane bzd_lane_closed = {0};
+
 struct bzd_lanes *bzd_lanes_create(const blitzdb_env *env) {
     struct bzd_lanes *lanes = env->map(env->user, BYTES, PAGE_BYTES, BLITZDB_MAP_WIPE_ON_FORK);
     if (lanes != NULL)

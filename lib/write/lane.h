@@ -23,6 +23,8 @@ struct bzd_lane {
     struct bzd_name_key name_key;
 };
 
+extern const struct bzd_lane bzd_lane_closed;
+
 struct bzd_lanes {
     struct bzd_lane of[BLITZDB_KEYSPACES];
     volatile uint8_t is_alive; /**< holds 1; reads as 0 in a forked child */

@@ -18,13 +18,14 @@ blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, st
 }
 
 blitzdb_status bzd_section_append_begin(struct bzd_section *section, size_t size, uint8_t **to_out) {
-    size_t promise = section->promised == 0 ? size + BRACKET_SIZE_MAX : size;
-    if (section->records.size + size + BRACKET_SIZE_MAX > BZD_LOG_RECORD_MAX)
+    size_t needed = section->records.size + size + BRACKET_SIZE_MAX;
+    size_t promise = needed > section->promised ? needed - section->promised : 0;
+    if (needed > BZD_LOG_RECORD_MAX)
         return BLITZDB_TOO_LARGE;
     blitzdb_status status = bzd_buffer_reserve(&section->records, size);
     if (status != BLITZDB_OK)
         return status;
-    if (!section->is_lost)
+    if (!section->is_lost && promise > 0)
         status = bzd_log_promise(&section->core->log, promise);
     /* Behind the first change the section is done to its end, or others would see a half of it. */
     section->is_lost |= status == BLITZDB_LOG_FAILED && section->promised > 0;

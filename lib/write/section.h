@@ -58,7 +58,7 @@ static inline blitzdb_status bzd_enter_outside(const blitzdb *db) {
 }
 
 /** Opens the section's records for `size` more bytes. TOO_LARGE, NO_MEMORY, LOG_FAILED: nothing was changed.
- */
+ * Once it has worked, it works again for as many until some are written. */
 blitzdb_status bzd_section_append_begin(struct bzd_section *section, size_t size, uint8_t **to_out);
 /** Ends it; `count` records were written. */
 void bzd_section_append_end(struct bzd_section *section, size_t size, uint32_t count);

@@ -4,6 +4,7 @@
 #include "store/key_events.h"
 #include "table/table_lookup.h"
 #include "write/admit.h"
+#include "write/evict.h"
 #include "write/journal.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
@@ -40,7 +41,7 @@ static void acquire(struct bzd_txn *txn, uint64_t map) {
     bzd_store_write_acquire(store, &txn->shards);
 }
 
-static void release(struct bzd_txn *txn) {
+static void unlock(struct bzd_txn *txn) {
     if (txn->db->section != NULL)
         return;
     if (txn->count == 1)
@@ -69,19 +70,29 @@ static blitzdb_status lock_drafts(struct bzd_txn *txn) {
         acquire(txn, map);
         if (bzd_store_map(store) == map)
             return BLITZDB_OK;
-        release(txn);
+        unlock(txn);
     }
+}
+
+static void release(struct bzd_txn *txn) {
+    if (txn->promised > 0)
+        bzd_log_withdraw(&txn->core->log, txn->promised);
+    unlock(txn);
+    if (txn->records.data != NULL)
+        bzd_buffer_deinit(&txn->records);
 }
 
 /** Shows a draft the entry of its key, which was looked up. */
 static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
     draft->present = false;
     draft->change = BZD_CHANGE_NONE;
+    draft->has_records = false;
     draft->staged = 0;
     if (draft->old_ref == 0)
         return;
     bzd_entry_decode(draft->old_block, &draft->now);
-    draft->present = draft->now.expire_at_ms == 0 || draft->now.expire_at_ms > bzd_txn_now_ms(txn);
+    draft->present = !bzd_shard_may_expire(draft->shard, draft->old_block) ||
+                     !bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn));
     bzd_touch(txn->core, draft->shard, draft->hash, draft->old_ref);
 }
 
@@ -120,6 +131,9 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->count = count;
     txn->published = false;
     txn->now_ms = 0;
+    txn->records = (struct bzd_buffer){.env = &core->env};
+    txn->record_count = 0;
+    txn->promised = 0;
     status = lock_drafts(txn);
     if (status != BLITZDB_OK)
         return status;
@@ -139,10 +153,10 @@ static void stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change) 
     bzd_entry_decode(bzd_arena_at(draft->shard->arena, ref), &draft->now);
 }
 
-/** Makes the block of a draft with this value and expiry, and stages it. */
-static blitzdb_status stage_entry(struct bzd_draft *draft, struct bzd_slice value, int64_t expire_at_ms,
-                                  enum bzd_change change) {
-    struct bzd_entry entry = {draft->keyspace, draft->key, value, expire_at_ms};
+/** Makes the block of a draft with the value and expiry of an entry, and stages it. */
+static blitzdb_status stage_entry(struct bzd_draft *draft, struct bzd_entry entry, enum bzd_change change) {
+    entry.keyspace = draft->keyspace;
+    entry.key = draft->key;
     bzd_ref ref;
     blitzdb_status status = bzd_shard_make_entry(draft->shard, &entry, &ref);
     if (status == BLITZDB_OK)
@@ -153,7 +167,8 @@ static blitzdb_status stage_entry(struct bzd_draft *draft, struct bzd_slice valu
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                            int64_t expire_at_ms) {
     if (expire_at_ms == 0 || expire_at_ms > bzd_txn_now_ms(txn))
-        return stage_entry(draft, value, expire_at_ms, BZD_CHANGE_SET);
+        return stage_entry(draft, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
+                           BZD_CHANGE_SET);
     bzd_txn_del(draft);
     return BLITZDB_OK;
 }
@@ -167,15 +182,56 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, i
     if (expire_at_ms == 0 && draft->now.expire_at_ms == 0)
         return BLITZDB_OK; /* as it is: no record, and no change for who watches */
     enum bzd_change change = draft->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
-    return stage_entry(draft, draft->now.value, expire_at_ms, change);
+    struct bzd_entry entry = draft->now;
+    entry.expire_at_ms = expire_at_ms;
+    return stage_entry(draft, entry, change);
+}
+
+blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
+    if (!txn->core->logging)
+        return BLITZDB_OK;
+    size_t size = bzd_record_size(record);
+    blitzdb_status status = bzd_buffer_reserve(&txn->records, size);
+    return status == BLITZDB_OK && is_all ? bzd_journal_promise(txn->db, size, &txn->promised) : status;
+}
+
+void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record) {
+    struct bzd_buffer *records = &txn->records;
+    draft->has_records = true;
+    if (draft->change != BZD_CHANGE_EXPIRY)
+        draft->change = BZD_CHANGE_RECORDED;
+    if (draft->staged == 0 && draft->shard->watchers != NULL)
+        bzd_watchers_note_put(draft->shard->watchers, draft->hash);
+    if (!txn->core->logging)
+        return;
+    records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
+    txn->record_count++;
+}
+
+blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
+                           const struct bzd_record *record) {
+    uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
+    struct bzd_entry entry = {.value = bzd_value_anchor(value, anchor),
+                              .expire_at_ms = record->expire_at_ms,
+                              .collection = value->type->number};
+    blitzdb_status status = bzd_txn_reserve(txn, record, false);
+    if (status == BLITZDB_OK)
+        status = stage_entry(draft, entry, draft->change);
+    if (status == BLITZDB_OK)
+        bzd_txn_record(txn, draft, record);
+    return status;
 }
 
 void bzd_txn_del(struct bzd_draft *draft) {
-    bool was_there = draft->old_ref != 0;
+    bool was_there = draft->old_ref != 0 || draft->has_records;
     bzd_shard_drop_entry(draft->shard, draft->staged);
     draft->staged = 0;
     draft->present = false;
     draft->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
+}
+
+static bool needs_record(const struct bzd_draft *draft) {
+    return draft->change != BZD_CHANGE_NONE && draft->change != BZD_CHANGE_RECORDED;
 }
 
 /** Takes the record of a draft's change together. */
@@ -211,10 +267,10 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
 
 /** Bytes and number of the records of all changes. */
 static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
-    size_t size = 0;
-    *count_out = 0;
+    size_t size = txn->records.size;
+    *count_out = txn->record_count;
     for (size_t i = 0; i < txn->count; i++) {
-        if (txn->drafts[i].change == BZD_CHANGE_NONE)
+        if (!needs_record(&txn->drafts[i]))
             continue;
         struct bzd_record record = record_of(&txn->drafts[i]);
         size += bzd_record_size(&record);
@@ -224,8 +280,13 @@ static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
 }
 
 static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
+    if (txn->record_count > 0) {
+        bzd_log_need_format(&txn->core->log, bzd_record_format(BZD_RECORD_EDIT));
+        memcpy(to, txn->records.data, txn->records.size);
+        to += txn->records.size;
+    }
     for (size_t i = 0; i < txn->count; i++) {
-        if (txn->drafts[i].change == BZD_CHANGE_NONE)
+        if (!needs_record(&txn->drafts[i]))
             continue;
         struct bzd_record record = record_of(&txn->drafts[i]);
         to = bzd_record_encode(to, &record);
@@ -233,11 +294,12 @@ static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
 }
 
 /** Appends the changes to the log, as one; `position_out` is behind them, or stays as it was. */
-static blitzdb_status append_records(const struct bzd_txn *txn, uint64_t *position_out) {
+static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out) {
     uint32_t count;
     uint8_t *to;
     size_t size = measure_records(txn, &count);
-    blitzdb_status status = bzd_journal_append_begin(txn->db, size, count, &to);
+    blitzdb_status status = bzd_journal_append_begin(txn->db, size, count, txn->promised, &to);
+    txn->promised = 0;
     if (status != BLITZDB_OK || to == NULL)
         return status;
     encode_records(txn, to);
@@ -248,12 +310,16 @@ static blitzdb_status append_records(const struct bzd_txn *txn, uint64_t *positi
 /** Tells that a change takes the place of an expired entry, and that it makes a key. */
 static void tell(struct bzd_txn *txn, const struct bzd_draft *draft) {
     bool is_new = draft->old_ref == 0;
-    if (!is_new && !bzd_entry_is_live(bzd_entry_expire_at(draft->old_block), bzd_txn_now_ms(txn))) {
+    if (!is_new && bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn))) {
+        bool by_fields = bzd_entry_is_live(bzd_entry_expire_at(draft->old_block), txn->now_ms);
+        if (by_fields)
+            bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
+                                BLITZDB_KEY_FIELDS_EXPIRED);
         bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
-                            BLITZDB_KEY_EXPIRED);
+                            by_fields ? BLITZDB_KEY_EMPTIED : BLITZDB_KEY_EXPIRED);
         is_new = true;
     }
-    if (is_new && draft->change == BZD_CHANGE_SET)
+    if (is_new && draft->present)
         bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
                             BLITZDB_KEY_CREATED);
 }
@@ -265,18 +331,32 @@ static void publish(struct bzd_txn *txn) {
         struct bzd_draft *draft = &txn->drafts[i];
         if (draft->change == BZD_CHANGE_NONE)
             continue;
-        if (bzd_key_events_wanted(draft->shard))
+        if (bzd_key_events_wanted(draft->shard) && (draft->staged != 0 || !draft->present))
             tell(txn, draft);
-        if (draft->change == BZD_CHANGE_DEL)
-            bzd_shard_remove(draft->shard, draft->hash, draft->old_ref);
-        else
+        if (draft->staged != 0)
             bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
+        else if (!draft->present && draft->old_ref != 0)
+            bzd_shard_remove(draft->shard, draft->hash, draft->old_ref);
         draft->staged = 0;
         bzd_shard_count_write(draft->shard);
     }
     for (size_t i = 0; i < txn->count; i++)
         if (txn->drafts[i].change != BZD_CHANGE_NONE)
             bzd_shard_maintain(txn->drafts[i].shard);
+}
+
+bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
+    size_t taken = 0; /* counted as used already: the blocks are there */
+    size_t freed = 0;
+    for (size_t i = 0; i < txn->count; i++) {
+        const struct bzd_draft *draft = &txn->drafts[i];
+        taken += bzd_shard_memory_of(draft->shard, draft->staged);
+        freed += draft->change != BZD_CHANGE_NONE ? bzd_shard_memory_of(draft->shard, draft->old_ref) : 0;
+    }
+    if (taken <= freed || bzd_evict_has_room(txn->core, 0))
+        return true;
+    /* Room is made behind the commit, without the locks. */
+    return may_grow && bzd_evict_can_make_room(txn->core, taken);
 }
 
 static bool has_changes(const struct bzd_txn *txn) {
@@ -312,6 +392,13 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     txn->published = true;
     release(txn);
     return settle(txn, position, durability);
+}
+
+blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {
+    if (status == BLITZDB_OK)
+        return bzd_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT);
+    bzd_txn_abort(txn);
+    return status;
 }
 
 void bzd_txn_abort(struct bzd_txn *txn) {

@@ -9,6 +9,10 @@
  * can fail: the blocks are published. What a record says is resolved here: time, arithmetic and conditions
  * are looked at before, so that replaying a record needs none of them.
  *
+ * A change of a collection is staged as an entry that shares all pages but the changed ones with the present
+ * entry. Its record is written at once, behind those of earlier changes; what the drafts have come to in the
+ * end follows at commit.
+ *
  * One thread; the write locks of all drafts' shards are held from begin to commit or abort.
  */
 #ifndef BZD_TXN_H
@@ -22,6 +26,7 @@ enum bzd_change {
     BZD_CHANGE_SET,
     BZD_CHANGE_EXPIRY, /**< the value stays, the record is EXPIRE_AT */
     BZD_CHANGE_DEL,
+    BZD_CHANGE_RECORDED, /**< the records of the transaction say all */
 };
 
 /** One key of a transaction. */
@@ -41,8 +46,14 @@ struct bzd_draft {
     struct bzd_entry now; /**< valid if `present` */
     /* what it will do */
     enum bzd_change change;
-    bzd_ref staged; /**< block to publish; 0: none */
+    bool has_records; /**< some records of the transaction are about it */
+    bzd_ref staged;   /**< block to publish; 0: none, or the one in the table was changed */
 };
+
+/** Whether a call on a string has to answer WRONG_TYPE. */
+static inline bool bzd_draft_is_collection(const struct bzd_draft *draft) {
+    return draft->present && draft->now.collection != 0;
+}
 
 struct bzd_txn {
     const blitzdb *db; /**< the handle, whose durability counts if commit names none */
@@ -51,6 +62,9 @@ struct bzd_txn {
     size_t count;
     int64_t now_ms; /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
     bool published; /**< the changes are visible, whatever commit answered */
+    struct bzd_buffer records; /**< of collections, encoded */
+    uint32_t record_count;
+    size_t promised;             /**< by the journal */
     struct bzd_shard_set shards; /**< not used for a single draft, which knows its shard */
 };
 
@@ -64,10 +78,22 @@ blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct 
                            int64_t expire_at_ms);
 /** Stages another expiry for a present key, 0: none; a past one stages a deletion. */
 blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms);
+/** Makes room for a record of a collection, if writes are logged. With `is_all` the transaction will have no
+ * other, and its commit can fail only with the log as a whole. */
+blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
+/** Adds that record: the entry that the draft shows was changed accordingly. */
+void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record);
+/** Stages a collection that is not empty, with the record that leads to it and says its expiry. */
+blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
+                           const struct bzd_record *record);
 /** Stages a deletion; nothing if the key is absent. */
 void bzd_txn_del(struct bzd_draft *draft);
+/** Tells whether the changes stay within the memory limit, or at least take no more than they free. */
+bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow);
 /** Logs, publishes, unlocks and waits for what the durability asks; default: the handle's. */
 blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability);
+/** Commits with the durability of the handle if `status` is OK; else aborts, and answers that. */
+blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status);
 /** Drops what was staged and unlocks. */
 void bzd_txn_abort(struct bzd_txn *txn);
 

@@ -6,6 +6,7 @@
 #include "no_threads.h"
 #include "recovery/replay.h"
 #include "rng.h"
+#include "store/apply.h"
 
 static struct mem_env *disk;
 static const blitzdb_env *env;

@@ -1,0 +1,142 @@
+/**
+ * @file
+ * @brief Hashes: fields with values under one key, each of which may expire.
+ *
+ * Many fields at once, conditions, all fields and their number are in collection.h.
+ */
+#ifndef BLITZDB_HASH_H
+#define BLITZDB_HASH_H
+
+#include <blitzdb/collection.h>
+#include <blitzdb/expiry.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/**
+ * @brief Sets a field; an expiry that it had is gone.
+ *
+ * @collection_key
+ * @param[in] field,field_size the field.
+ * @param[in] value,value_size its value; copied.
+ * @retval BLITZDB_OK set.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set(blitzdb *db, const void *key, size_t key_size,
+                                                              const void *field, size_t field_size,
+                                                              const void *value, size_t value_size);
+
+/**
+ * @brief Copies the value of a field.
+ *
+ * @collection_key
+ * @param[in] field,field_size the field.
+ * @param[out] buffer receives the bytes; may be NULL if its size is 0.
+ * @param[in] buffer_size its size.
+ * @param[out] size_out the whole size of what was asked for; may be NULL.
+ * @retval BLITZDB_OK copied.
+ * @retval BLITZDB_NOT_FOUND no such key or field.
+ * @retval BLITZDB_BUFFER_TOO_SMALL the first bytes were copied; ask again with the size.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get(blitzdb *db, const void *key, size_t key_size,
+                                                              const void *field, size_t field_size,
+                                                              void *buffer, size_t buffer_size,
+                                                              size_t *size_out);
+
+/**
+ * @brief Removes a field.
+ *
+ * @collection_key
+ * @param[in] field,field_size the field.
+ * @retval BLITZDB_OK removed.
+ * @retval BLITZDB_NOT_FOUND no such key or field.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_del(blitzdb *db, const void *key, size_t key_size,
+                                                              const void *field, size_t field_size);
+
+/**
+ * @brief Adds to a field that is a whole number as text; an absent one is 0, and an expiry stays.
+ *
+ * @collection_key
+ * @param[in] field,field_size the field.
+ * @param[in] delta what is added.
+ * @param[out] result_out the sum; may be NULL.
+ * @retval BLITZDB_OK added.
+ * @retval BLITZDB_NOT_A_NUMBER the value is none.
+ * @retval BLITZDB_OUT_OF_RANGE the sum does not fit 64 bits.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment(blitzdb *db, const void *key,
+                                                                    size_t key_size, const void *field,
+                                                                    size_t field_size, int64_t delta,
+                                                                    int64_t *result_out);
+
+/**
+ * @brief Adds to a field that is a decimal number as text; an absent one is 0, and an expiry stays.
+ *
+ * @collection_key
+ * @param[in] field,field_size the field.
+ * @param[in] delta what is added.
+ * @param[out] result_out the sum; may be NULL.
+ * @retval BLITZDB_OK added.
+ * @retval BLITZDB_NOT_A_NUMBER the value or `delta` is no finite number.
+ * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key,
+                                                                           size_t key_size, const void *field,
+                                                                           size_t field_size, double delta,
+                                                                           double *result_out);
+
+/** What blitzdb_hash_expire_at() did with one field; the numbers are those of HEXPIRE and HPERSIST. */
+enum blitzdb_field_result {
+    BLITZDB_FIELD_ABSENT = -2,    /**< there is no such field */
+    BLITZDB_FIELD_NO_EXPIRY = -1, /**< it had no expiry to take away */
+    BLITZDB_FIELD_REFUSED = 0,    /**< a condition did not hold */
+    BLITZDB_FIELD_CHANGED = 1,    /**< it has the new expiry, or none any more */
+    BLITZDB_FIELD_REMOVED = 2,    /**< the time is past */
+};
+
+/**
+ * @brief Gives fields an expiry, or takes it away; blitzdb_collection_find() tells it.
+ *
+ * @collection_key
+ * @param[in] count,fields which: `data` and `size` of each.
+ * @param[in] expire_at_ms Unix time in milliseconds; 0 without flags: never.
+ * @param[in] flags as of blitzdb_expire_at().
+ * @param[out] results_out a ::blitzdb_field_result for each; may be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if no field was there.
+ * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_expire_at(
+    blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element fields[],
+    int64_t expire_at_ms, unsigned flags, int32_t results_out[], blitzdb_outcome *outcome_out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

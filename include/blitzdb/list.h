@@ -1,0 +1,193 @@
+/**
+ * @file
+ * @brief Lists: elements in a row under one key, with both ends and every index in reach.
+ *
+ * Ranges, the length, and pops of many or without a copy are in collection.h.
+ */
+#ifndef BLITZDB_LIST_H
+#define BLITZDB_LIST_H
+
+#include <blitzdb/collection.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The ends of a list. */
+enum blitzdb_list_end {
+    BLITZDB_LIST_HEAD = 0, /**< index 0, the left one */
+    BLITZDB_LIST_TAIL = 1, /**< index -1, the right one */
+};
+
+/**
+ * @brief Adds an element at one end.
+ *
+ * @collection_key
+ * @param[in] end a ::blitzdb_list_end.
+ * @param[in] data,size the element; copied.
+ * @retval BLITZDB_OK added.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, const void *key, size_t key_size,
+                                                               unsigned end, const void *data, size_t size);
+
+/**
+ * @brief Takes the element at one end out, and copies it.
+ *
+ * @collection_key
+ * @param[in] end a ::blitzdb_list_end.
+ * @param[out] buffer receives the bytes; may be NULL if its size is 0.
+ * @param[in] buffer_size its size.
+ * @param[out] size_out the whole size of what was asked for; may be NULL.
+ * @retval BLITZDB_OK taken.
+ * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_BUFFER_TOO_SMALL it stays in the list; ask again with the size.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const void *key, size_t key_size,
+                                                              unsigned end, void *buffer, size_t buffer_size,
+                                                              size_t *size_out);
+
+/**
+ * @brief Adds elements at one end, one after the other.
+ *
+ * @collection_key
+ * @param[in] end a ::blitzdb_list_end.
+ * @param[in] count,elements what is added; copied.
+ * @param[in] flags 0, or ::BLITZDB_ONLY_EXISTING: nothing is added to an absent key.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status
+blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned end, size_t count,
+                       const blitzdb_element elements[], unsigned flags, blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Copies the element at an index.
+ *
+ * @collection_key
+ * @param[in] index from 0; -1 is the last element.
+ * @param[out] buffer receives the bytes; may be NULL if its size is 0.
+ * @param[in] buffer_size its size.
+ * @param[out] size_out the whole size of what was asked for; may be NULL.
+ * @retval BLITZDB_OK copied.
+ * @retval BLITZDB_NOT_FOUND no such key or index.
+ * @retval BLITZDB_BUFFER_TOO_SMALL the first bytes were copied; ask again with the size.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_get(blitzdb *db, const void *key, size_t key_size,
+                                                              int64_t index, void *buffer, size_t buffer_size,
+                                                              size_t *size_out);
+
+/**
+ * @brief Replaces the element at an index.
+ *
+ * @collection_key
+ * @param[in] index from 0; -1 is the last element.
+ * @param[in] data,size the element; copied.
+ * @retval BLITZDB_OK replaced.
+ * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_OUT_OF_RANGE no such index.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const void *key, size_t key_size,
+                                                              int64_t index, const void *data, size_t size);
+
+/**
+ * @brief Puts an element beside the first one that is equal to a pivot.
+ *
+ * @collection_key
+ * @param[in] side a ::blitzdb_list_end: towards the head, or towards the tail.
+ * @param[in] pivot,pivot_size what is looked for.
+ * @param[in] data,size the element; copied.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK put there.
+ * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_CONDITION_FAILED no such pivot.
+ * @collection_write
+ * @par Complexity
+ * linear in the elements before the pivot.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key,
+                                                                 size_t key_size, unsigned side,
+                                                                 const void *pivot, size_t pivot_size,
+                                                                 const void *data, size_t size,
+                                                                 blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Removes elements that are equal to one.
+ *
+ * @collection_key
+ * @param[in] count the first so many; below 0: the last so many; 0: all.
+ * @param[in] data,size what is looked for.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if there was none.
+ * @collection_write
+ * @par Complexity
+ * linear in the elements that are passed.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key,
+                                                                 size_t key_size, int64_t count,
+                                                                 const void *data, size_t size,
+                                                                 blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Removes all but a range.
+ *
+ * @collection_key
+ * @param[in] first,last the indexes of what stays, both included; -1 is the last element.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if the key is absent.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size,
+                                                               int64_t first, int64_t last,
+                                                               blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Takes the element at one end out and adds it to another list, or to the same, in one step.
+ *
+ * @collection_key
+ * @param[in] end a ::blitzdb_list_end.
+ * @param[in] to,to_size the key of that list.
+ * @param[in] to_end where it is added.
+ * @param[in] see,user called for it when it has moved; may be NULL.
+ * @param[out] outcome_out its `length` is that of the list it came from; may be NULL.
+ * @retval BLITZDB_OK moved.
+ * @retval BLITZDB_NOT_FOUND there is nothing to take.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size,
+                                                               unsigned end, const void *to, size_t to_size,
+                                                               unsigned to_end, blitzdb_element_fn see,
+                                                               void *user, blitzdb_outcome *outcome_out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,151 @@
+/**
+ * Collections that are made of others.
+ *
+ *     freeze the sources -> make the result and log it, without a lock -> lock; are the sources the same? ->
+ * store
+ *
+ * A frozen source is the same as long as its key has that root. If one is not, or all are small, the result
+ * is made under the locks.
+ */
+#include "collections/reading.h"
+#include "write/section.h"
+#include "write/whole.h"
+
+struct derivation {
+    blitzdb *db;
+    size_t count;
+    blitzdb_derive_fn derive;
+    void *user;
+    /* one block; each has the sources, then the result or its target */
+    struct blitzdb_value *values;
+    blitzdb **handles;
+    blitzdb_key *keys;
+    struct bzd_whole result;
+    bool is_made; /**< of the sources as they are frozen */
+    blitzdb_outcome outcome;
+};
+
+static blitzdb_status init(struct derivation *job, const blitzdb_key *sources, const blitzdb_key *target) {
+    struct bzd_core *core = job->db->core;
+    size_t count = job->count + 1;
+    job->values =
+        bzd_alloc(&core->env, count * (sizeof *job->values + sizeof(blitzdb *) + sizeof *job->keys));
+    if (job->values == NULL)
+        return BLITZDB_NO_MEMORY;
+    job->handles = (blitzdb **)(void *)(job->values + count);
+    job->keys = (blitzdb_key *)(void *)(job->handles + count);
+    int64_t now_ms = bzd_clock_ms(job->db);
+    for (size_t i = 0; i < count; i++) {
+        bzd_keyless_init(&job->values[i], core, now_ms);
+        job->handles[i] = &job->values[i].handle;
+    }
+    memcpy(job->keys, sources, job->count * sizeof *sources);
+    job->keys[job->count] = target != NULL ? *target : sources[0];
+    return BLITZDB_OK;
+}
+
+static void deinit(struct derivation *job) {
+    struct bzd_core *core = job->db->core;
+    uint64_t made_bytes = bzd_value_bytes(&job->values[job->count].value);
+    for (size_t i = 0; i <= job->count; i++)
+        bzd_value_release(&job->values[i].value);
+    bzd_free(&core->env, job->values);
+    if (job->db->section == NULL)
+        bzd_heap_collect_bytes(&core->store.heap, made_bytes);
+}
+
+/** Freezes the sources, or does so again; `inside` is any handle of a section that has them. */
+static blitzdb_status freeze(struct derivation *job, const blitzdb *inside) {
+    for (size_t i = 0; i < job->count; i++) {
+        const blitzdb_key *key = &job->keys[i];
+        const struct bzd_value before = job->values[i].value, *now = &job->values[i].value;
+        blitzdb_status status = bzd_reading_freeze(&job->values[i], &inside->section->handles[key->keyspace],
+                                                   bzd_slice_of(key->data, key->size));
+        if (status != BLITZDB_OK)
+            return status;
+        job->is_made &= now->type == before.type && now->trees->root == before.trees->root;
+        bzd_value_release(&before);
+    }
+    return BLITZDB_OK;
+}
+
+static blitzdb_status make(struct derivation *job) {
+    struct bzd_value *value = &job->values[job->count].value;
+    bzd_value_release(value);
+    bzd_value_init(value, value->trees->home, NULL);
+    blitzdb_status status = job->derive(job->user, job->count, job->handles, job->handles[job->count]);
+    job->result = (struct bzd_whole){.value = *value};
+    job->outcome.length = bzd_value_count(value);
+    job->is_made = true;
+    return status;
+}
+
+static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
+    const blitzdb_key *target = &job->keys[job->count];
+    blitzdb *handle = &inside->section->handles[target->keyspace];
+    blitzdb_status status = freeze(job, inside);
+    if (status == BLITZDB_OK && !job->is_made)
+        status = make(job);
+    if (status != BLITZDB_OK)
+        return status;
+    job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
+    return bzd_whole_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
+}
+
+/** Takes a step in a section of this kind over all keys, or in the one that the call is part of. */
+static blitzdb_status locked(struct derivation *job, uint32_t kind,
+                             blitzdb_status (*step)(struct derivation *, const blitzdb *)) {
+    if (job->db->section != NULL)
+        return step(job, job->db);
+    const blitzdb_section_options options = {
+        .struct_size = sizeof options, .keys = job->keys, .key_count = job->count + 1, .kind = kind};
+    blitzdb_section *section;
+    blitzdb *inside;
+    blitzdb_status status = blitzdb_section_begin(job->db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, 0, &inside);
+    if (status == BLITZDB_OK)
+        status = step(job, inside);
+    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status != BLITZDB_OK ? status : ended;
+}
+
+static bool is_small(const struct derivation *job) {
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < job->count; i++)
+        bytes += bzd_value_bytes(&job->values[i].value);
+    return bytes <= BZD_PART_BYTES;
+}
+
+static blitzdb_status make_and_store(struct derivation *job) {
+    if (!is_small(job)) {
+        blitzdb_status status = make(job);
+        if (status != BLITZDB_OK)
+            return status;
+        if (!bzd_whole_can_fit(&job->result, job->db->core))
+            return BLITZDB_MEMORY_LIMIT;
+        bzd_whole_prepare(&job->result, job->db);
+    }
+    return locked(job, BLITZDB_SECTION_WRITES, store);
+}
+
+blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sources[],
+                              const blitzdb_key *target, blitzdb_derive_fn derive, void *user,
+                              blitzdb_outcome *outcome_out) {
+    struct derivation job = {.db = db, .count = count, .derive = derive, .user = user};
+    blitzdb_status status = count > 0 && sources != NULL && derive != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    for (size_t i = 0; i < count + (target != NULL) && status == BLITZDB_OK; i++)
+        status = bzd_check_key(i < count ? &sources[i] : target);
+    if (status == BLITZDB_OK)
+        status = init(&job, sources, target);
+    if (status != BLITZDB_OK)
+        return status;
+    status = locked(&job, BLITZDB_SECTION_READS, freeze);
+    if (status == BLITZDB_OK)
+        status = target != NULL ? make_and_store(&job) : make(&job);
+    if (status == BLITZDB_OK && outcome_out != NULL)
+        *outcome_out = job.outcome;
+    deinit(&job);
+    return status;
+}

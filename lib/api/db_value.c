@@ -1,0 +1,125 @@
+/** Values without a key, and whole values from key to key. */
+#include "collections/reading.h"
+#include "write/admit.h"
+#include "write/whole.h"
+
+blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out) {
+    blitzdb_status status = value_out != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    blitzdb_value *value = bzd_alloc(&db->core->env, sizeof *value);
+    if (value == NULL)
+        return BLITZDB_NO_MEMORY;
+    bzd_keyless_init(value, db->core, bzd_clock_ms(db));
+    *value_out = value;
+    return BLITZDB_OK;
+}
+
+void blitzdb_value_destroy(blitzdb_value *value) {
+    if (value == NULL || bzd_enter_any(&value->handle) != BLITZDB_OK)
+        return;
+    bzd_value_release(&value->value);
+    bzd_free(&value->handle.core->env, value);
+}
+
+blitzdb *blitzdb_value_handle(blitzdb_value *value) {
+    return value != NULL ? &value->handle : NULL;
+}
+
+blitzdb_status blitzdb_value_freeze(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                    blitzdb_value **value_out) {
+    blitzdb_value *value = NULL;
+    blitzdb_status status =
+        value_out != NULL ? bzd_scope_enter(db, bzd_slice_of(key, key_size), type) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = blitzdb_value_create(db, &value);
+    if (status == BLITZDB_OK)
+        status = bzd_reading_freeze(value, db, bzd_slice_of(key, key_size));
+    if (status == BLITZDB_OK)
+        status = bzd_check_type(&value->value, type);
+    if (status == BLITZDB_OK)
+        *value_out = value;
+    else
+        blitzdb_value_destroy(value);
+    return status;
+}
+
+blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size, const blitzdb_value *value,
+                                   int64_t expire_at_ms, unsigned flags) {
+    blitzdb_status status = bzd_enter(db);
+    if (status == BLITZDB_OK)
+        status = bzd_check_bytes(key, key_size);
+    if (status != BLITZDB_OK)
+        return status;
+    if (value == NULL || value->handle.core != db->core || flags > BLITZDB_COPY_REPLACE)
+        return BLITZDB_INVALID;
+    if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
+        return BLITZDB_OUT_OF_RANGE;
+    struct bzd_whole whole = {.value = value->value, .expire_at_ms = expire_at_ms};
+    if (!bzd_whole_can_fit(&whole, db->core))
+        return BLITZDB_MEMORY_LIMIT;
+    bzd_whole_prepare(&whole, db);
+    return bzd_whole_store(&whole, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
+}
+
+/* -- Copies ------------------------------------------------------------------------------------------ */
+
+/** `whole` is what the source was a moment ago, if that was logged. */
+static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole whole, unsigned flags) {
+    struct bzd_draft *from = &txn->drafts[0], *to = &txn->drafts[txn->count - 1];
+    if (!from->present)
+        return BLITZDB_NOT_FOUND;
+    if (to->present && (flags & BLITZDB_COPY_REPLACE) == 0)
+        return BLITZDB_CONDITION_FAILED;
+    if (from == to)
+        return BLITZDB_OK;
+    bzd_ref logged_root = whole.value.trees->root;
+    bzd_draft_value(from, &whole.value);
+    if (whole.value.trees->root != logged_root) /* it was frozen: any change has copied the root */
+        whole.number = 0;
+    whole.source = from;
+    whole.expire_at_ms = from->now.expire_at_ms;
+    blitzdb_status status = bzd_draft_is_collection(from)
+                                ? bzd_whole_stage(&whole, txn, to)
+                                : bzd_txn_set(txn, to, from->now.value, whole.expire_at_ms);
+    if ((flags & BLITZDB_COPY_MOVE) != 0)
+        bzd_txn_del(from);
+    return status;
+}
+
+/** Freezes the source and logs it, if a snapshot under way keeps a record from just naming it. */
+static void prepare_copy(const blitzdb *db, const struct bzd_draft *from, struct bzd_whole *whole) {
+    struct blitzdb_value frozen;
+    if (db->section != NULL || !bzd_checkpoint_is_running(&db->core->checkpoint) ||
+        bzd_reading_freeze(&frozen, &db->core->handles[0][from->selected], from->key) != BLITZDB_OK)
+        return;
+    whole->value = frozen.value;
+    bzd_whole_prepare(whole, db);
+}
+
+blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to, unsigned flags) {
+    blitzdb_status status = flags < 2 * BLITZDB_COPY_MOVE ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = bzd_check_key(from);
+    if (status == BLITZDB_OK)
+        status = bzd_check_key(to);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_draft drafts[2] = {{.key = {from->data, from->size}, .selected = from->keyspace},
+                                  {.key = {to->data, to->size}, .selected = to->keyspace}};
+    bool is_same = from->keyspace == to->keyspace && bzd_slice_equal(drafts[0].key, drafts[1].key);
+    bool grows = (flags & BLITZDB_COPY_MOVE) == 0;
+    struct bzd_whole whole = {0};
+    struct bzd_txn txn;
+    prepare_copy(db, drafts, &whole);
+    status = bzd_txn_begin(&txn, db, drafts, is_same ? 1 : 2, grows ? to->size + BZD_ANCHOR_SIZE_MAX : 0);
+    if (status == BLITZDB_OK) {
+        status = stage_copy(&txn, whole, flags);
+        if (status == BLITZDB_OK && grows && !bzd_txn_fits(&txn, true))
+            status = BLITZDB_MEMORY_LIMIT;
+        status = bzd_txn_end(&txn, status);
+        bzd_admit_behind(db);
+    }
+    bzd_value_release(&whole.value);
+    return status;
+}

@@ -1,0 +1,13 @@
+# The calls on one collection: how it is found, read and edited, then the public calls, a file a header.
+target_sources(
+    blitzdb_internal
+    PRIVATE reading.c
+            stretch.c
+            editing.c
+            request.c
+            db_collection_read.c
+            db_collection_write.c
+            db_hash.c
+            db_list.c
+            db_set.c
+            db_sorted_set.c)

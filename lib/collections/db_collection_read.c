@@ -1,0 +1,228 @@
+/** The reading calls of collection.h. */
+#include "collections/reading.h"
+#include "collections/stretch.h"
+
+const char *blitzdb_type_name(uint32_t type) {
+    const struct bzd_type *known = bzd_type_at(type);
+    if (known != NULL)
+        return known->name;
+    return type == BLITZDB_TYPE_NONE ? "none" : NULL;
+}
+
+blitzdb_status blitzdb_type_of(blitzdb *db, const void *key, size_t key_size, uint32_t *type_out) {
+    struct bzd_reading reading;
+    if (type_out == NULL)
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_reading_begin_any(&reading, db, bzd_slice_of(key, key_size), false);
+    if (status != BLITZDB_OK)
+        return status;
+    *type_out = reading.value.type != NULL ? reading.value.type->number : BLITZDB_TYPE_NONE;
+    bzd_reading_end(&reading);
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                         uint64_t *length_out) {
+    struct bzd_reading reading;
+    if (length_out == NULL)
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
+    if (status != BLITZDB_OK)
+        return status;
+    *length_out = bzd_value_length(&reading.value, reading.now_ms);
+    bzd_reading_end(&reading);
+    return BLITZDB_OK;
+}
+
+static blitzdb_status find_stretch(struct bzd_reading *reading, const blitzdb_range *range,
+                                   struct bzd_stretch *stretch_out) {
+    const struct bzd_tree *tree = reading->value.trees;
+    if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms) /* expired ones have to be counted */
+        bzd_reading_expect(reading, bzd_value_count(&reading->value));
+    return bzd_stretch_find(&reading->value, range, reading->now_ms, stretch_out);
+}
+
+blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                        const blitzdb_range *given, blitzdb_element_fn see, void *user,
+                                        uint64_t *count_out) {
+    struct bzd_reading reading;
+    struct bzd_stretch stretch;
+    blitzdb_range range;
+    blitzdb_status status = bzd_range_read(given, &range);
+    if (status == BLITZDB_OK)
+        status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
+    if (status != BLITZDB_OK)
+        return status;
+    status = find_stretch(&reading, &range, &stretch);
+    if (status == BLITZDB_OK && count_out != NULL)
+        *count_out = stretch.count;
+    if (status == BLITZDB_OK && see != NULL) {
+        bzd_reading_expect(&reading, stretch.count);
+        (void)bzd_stretch_show(&reading.value, &stretch, see, user);
+    }
+    bzd_reading_end(&reading);
+    return status;
+}
+
+blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                       size_t count, const blitzdb_element names[], blitzdb_element_fn see,
+                                       void *user) {
+    struct bzd_reading reading;
+    struct bzd_found found;
+    blitzdb_status status = see == NULL || (count > 0 && names == NULL) ? BLITZDB_INVALID : BLITZDB_OK;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        status = bzd_check_bytes(names[i].data, names[i].size);
+    if (status == BLITZDB_OK)
+        status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
+    if (status != BLITZDB_OK)
+        return status;
+    if (reading.value.type != NULL && reading.value.type->find == NULL)
+        status = BLITZDB_WRONG_TYPE;
+    if (count > 1)
+        bzd_reading_expect(&reading, count);
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        if (see(user, bzd_value_find(&reading.value, bzd_element_name(&names[i]), reading.now_ms, &found)) !=
+            0)
+            break;
+    bzd_reading_end(&reading);
+    return status;
+}
+
+/* -- Walks ------------------------------------------------------------------------------------------- */
+
+struct walk {
+    struct bzd_reading reading;
+    blitzdb_element_fn see;
+    void *user;
+    size_t passed;
+};
+
+static void pass(struct walk *walk, struct bzd_slice item) {
+    struct bzd_decoded decoded;
+    walk->reading.value.type->decode(item, &decoded);
+    walk->passed++;
+    if (!bzd_is_past(decoded.element.expire_at_ms, walk->reading.now_ms))
+        (void)walk->see(walk->user, &decoded.element);
+}
+
+/** Shows a page from a hash on, which may be in its middle after a merge; returns the hash behind it. */
+static uint64_t walk_page(struct walk *walk, const struct bzd_tree *tree, uint32_t hash) {
+    const struct bzd_value *value = &walk->reading.value;
+    struct bzd_place place;
+    bzd_place_at_hash(&place, tree, hash);
+    do {
+        struct bzd_slice item = bzd_place_item(&place);
+        if (hash == 0 || tree->shape->key(place.heap, item) >= hash)
+            pass(walk, tree == value->trees ? item : value->type->follow(value->trees, item));
+    } while (place.index + 1 < place.page->head.count && bzd_place_step(&place, false));
+    return bzd_place_next_hash(&place);
+}
+
+static uint64_t walk_by_hash(struct walk *walk, const struct bzd_tree *tree, uint64_t cursor, size_t count) {
+    do
+        cursor = cursor <= UINT32_MAX ? walk_page(walk, tree, (uint32_t)cursor) : 0;
+    while (cursor != 0 && walk->passed < count);
+    return cursor;
+}
+
+static uint64_t walk_by_rank(struct walk *walk, uint64_t rank, size_t count) {
+    struct bzd_place place;
+    if (rank >= bzd_value_count(&walk->reading.value))
+        return 0;
+    bzd_place_at_rank(&place, walk->reading.value.trees, rank);
+    do {
+        pass(walk, bzd_place_item(&place));
+        if (!bzd_place_step(&place, false))
+            return 0;
+    } while (walk->passed < count);
+    return rank + walk->passed;
+}
+
+static uint64_t walk_on(struct walk *walk, uint64_t cursor, size_t count) {
+    const struct bzd_value *value = &walk->reading.value;
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++)
+        if (value->trees[i].root != 0 && value->trees[i].shape->is_hashed)
+            return walk_by_hash(walk, &value->trees[i], cursor, count);
+    bool has_names =
+        value->type != NULL && value->type->find != NULL; /* and so few that they have no index */
+    return has_names ? walk_by_rank(walk, 0, SIZE_MAX) : walk_by_rank(walk, cursor, count);
+}
+
+blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                       uint64_t *cursor, size_t count, blitzdb_element_fn see, void *user) {
+    struct walk walk = {.see = see, .user = user};
+    if (cursor == NULL || see == NULL)
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_reading_begin(&walk.reading, db, bzd_slice_of(key, key_size), type);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_reading_expect(&walk.reading, count);
+    *cursor = walk_on(&walk, *cursor, count);
+    bzd_reading_end(&walk.reading);
+    return BLITZDB_OK;
+}
+
+/* -- Samples ----------------------------------------------------------------------------------------- */
+
+/** Ranks below `length`, drawn at random. */
+struct draw {
+    const struct bzd_hash_key *key;
+    uint64_t seed;
+    uint64_t length;
+    bool repeats;
+};
+
+static uint64_t dice(const struct draw *draw, unsigned round, uint64_t number) {
+    const uint64_t words[2] = {draw->seed + round, number};
+    return bzd_hash(draw->key, 0, bzd_slice_of(words, sizeof words));
+}
+
+/** The rank of a turn. Without repetition they are a shuffle that needs no memory: a Feistel network, applied
+ * until it lands below the length (J. Black, P. Rogaway, "Ciphers with arbitrary finite domains", 2002). */
+static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
+    enum { ROUNDS = 6 };
+    if (draw->repeats)
+        return dice(draw, 0, turn) % draw->length;
+    unsigned half = (65u - (unsigned)__builtin_clzll(draw->length)) / 2;
+    uint64_t mask = ((uint64_t)1 << half) - 1;
+    do
+        for (unsigned round = 0; round < ROUNDS; round++)
+            turn = (turn & mask) << half | ((turn >> half ^ dice(draw, round, turn & mask)) & mask);
+    while (turn >= draw->length);
+    return turn;
+}
+
+static void show_draw(const struct bzd_reading *reading, const struct draw *draw, uint64_t count,
+                      blitzdb_element_fn see, void *user) {
+    for (uint64_t turn = 0; count > 0; turn++) {
+        struct bzd_decoded decoded;
+        bzd_value_at(&reading->value, rank_of_turn(draw, turn), &decoded);
+        if (!bzd_is_past(decoded.element.expire_at_ms, reading->now_ms))
+            count = see(user, &decoded.element) == 0 ? count - 1 : 0;
+    }
+}
+
+blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                         int64_t count, blitzdb_element_fn see, void *user,
+                                         uint64_t *count_out) {
+    struct bzd_reading reading;
+    struct bzd_stretch all;
+    blitzdb_status status =
+        see != NULL ? bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    (void)find_stretch(&reading, &(blitzdb_range){0}, &all); /* every type has this range */
+    uint64_t wanted = count < 0 ? 0 - (uint64_t)count : (uint64_t)count;
+    bool is_all = all.count == 0 || (count >= 0 && wanted >= all.count);
+    if (count_out != NULL)
+        *count_out = is_all ? all.count : wanted;
+    bzd_reading_expect(&reading, wanted);
+    const struct draw draw = {&db->core->store.hash_key, bzd_random(db->core), all.count + all.expired,
+                              count <= 1};
+    if (is_all)
+        (void)bzd_stretch_show(&reading.value, &all, see, user);
+    else
+        show_draw(&reading, &draw, wanted, see, user);
+    bzd_reading_end(&reading);
+    return BLITZDB_OK;
+}

@@ -1,0 +1,128 @@
+/** The writing calls of collection.h. */
+#include "collections/db_collection_write.h"
+
+#include <math.h>
+
+#include "collections/stretch.h"
+
+bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
+    if (old == NULL)
+        return (flags & BLITZDB_ONLY_EXISTING) == 0;
+    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
+           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
+}
+
+blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
+                               const blitzdb_element *old, struct bzd_found *found, bool is_last) {
+    if (isnan(element->score))
+        return BLITZDB_NOT_A_NUMBER;
+    if (element->expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
+        return BLITZDB_OUT_OF_RANGE;
+    if (element->expire_at_ms != 0 && element->expire_at_ms <= bzd_editing_now_ms(editing))
+        return bzd_editing_remove(editing, bzd_element_name(element), is_last);
+    if (old != NULL && (editing->value.type->parts & BZD_PART_VALUE) == 0 && old->score == element->score)
+        return BLITZDB_OK;
+    editing->outcome.added += old == NULL;
+    editing->outcome.updated += old != NULL;
+    return bzd_editing_apply(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element}, found,
+                             is_last);
+}
+
+static blitzdb_element with_parts(const blitzdb_element *given, unsigned parts) {
+    blitzdb_element element = {.data = given->data, .size = given->size};
+    if ((parts & BZD_PART_VALUE) != 0) {
+        element.value = given->value;
+        element.value_size = given->value_size;
+    }
+    element.score = (parts & BZD_PART_SCORE) != 0 ? given->score : 0;
+    element.expire_at_ms = (parts & BZD_PART_EXPIRY) != 0 ? given->expire_at_ms : 0;
+    return element;
+}
+
+blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request) {
+    const struct bzd_type *type = editing->value.type;
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
+        blitzdb_element element = with_parts(&request->elements[i], type->parts);
+        struct bzd_found found;
+        const blitzdb_element *old =
+            type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
+        if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
+            element.expire_at_ms = old->expire_at_ms;
+        if (isnan(element.score) || bzd_conditions_allow(request->flags, old, element.score))
+            status = bzd_put_element(editing, &element, old, &found, i + 1 == request->count);
+    }
+    return status;
+}
+
+static unsigned flags_of_type(const struct bzd_type *type) {
+    return (type->find != NULL ? BLITZDB_ONLY_NEW | BLITZDB_ONLY_EXISTING : 0u) |
+           ((type->parts & BZD_PART_SCORE) != 0 ? BLITZDB_ONLY_GREATER | BLITZDB_ONLY_LESS : 0u) |
+           ((type->parts & BZD_PART_EXPIRY) != 0 ? BLITZDB_KEEP_EXPIRY : 0u);
+}
+
+blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                      size_t count, const blitzdb_element elements[], unsigned flags,
+                                      blitzdb_outcome *outcome_out) {
+    const struct bzd_type *known = bzd_type_at(type);
+    if (known == NULL || (flags & ~flags_of_type(known)) != 0)
+        return BLITZDB_INVALID;
+    const struct bzd_request request = {.run = bzd_run_add,
+                                        .type = type,
+                                        .grows = true,
+                                        .has_values = (known->parts & BZD_PART_VALUE) != 0,
+                                        .count = count,
+                                        .elements = elements,
+                                        .flags = flags,
+                                        .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+static bool refuses(const struct bzd_editing *editing, enum bzd_edit_kind kind) {
+    return editing->value.type != NULL && !bzd_type_takes(editing->value.type, kind);
+}
+
+static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
+    blitzdb_status status = refuses(editing, BZD_EDIT_REMOVE) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+        status =
+            bzd_editing_remove(editing, bzd_element_name(&request->elements[i]), i + 1 == request->count);
+    return status;
+}
+
+blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                         size_t count, const blitzdb_element names[],
+                                         blitzdb_outcome *outcome_out) {
+    const struct bzd_request request = {
+        .run = run_remove, .type = type, .count = count, .elements = names, .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, struct bzd_slice name) {
+    const blitzdb_element element = {.data = name.data, .size = name.size};
+    blitzdb_outcome outcome = {.removed = 1}; /* a batch does not write it */
+    blitzdb_status status = blitzdb_collection_remove(db, key.data, key.size, type, 1, &element, &outcome);
+    return status == BLITZDB_OK && outcome.removed == 0 ? BLITZDB_NOT_FOUND : status;
+}
+
+static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
+    struct bzd_stretch stretch;
+    if (refuses(editing, BZD_EDIT_CUT))
+        return BLITZDB_WRONG_TYPE;
+    blitzdb_status status = bzd_stretch_find(&editing->value, request->range, 0, &stretch);
+    if (status == BLITZDB_OK && request->results.see != NULL)
+        status = bzd_stretch_show(&editing->value, &stretch, bzd_editing_keep, editing);
+    return status == BLITZDB_OK ? bzd_editing_cut(editing, stretch.rank, stretch.count, true) : status;
+}
+
+blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key, size_t key_size, uint32_t type,
+                                       const blitzdb_range *given, blitzdb_element_fn see, void *user,
+                                       blitzdb_outcome *outcome_out) {
+    blitzdb_range range;
+    blitzdb_status status = bzd_range_read(given, &range);
+    const struct bzd_request request = {.run = run_take,
+                                        .type = type,
+                                        .range = &range,
+                                        .results = {.outcome = outcome_out, .see = see, .user = user}};
+    return status == BLITZDB_OK ? bzd_request_submit(&request, db, key, key_size) : status;
+}

@@ -1,0 +1,134 @@
+/** The calls of hash.h. */
+#include "collections/db_collection_write.h"
+#include "collections/reading.h"
+#include "types/string.h"
+#include "write/change.h"
+
+blitzdb_status blitzdb_hash_set(blitzdb *db, const void *key, size_t key_size, const void *field,
+                                size_t field_size, const void *value, size_t value_size) {
+    const blitzdb_element element = {field, field_size, value, value_size, 0, 0};
+    return blitzdb_collection_add(db, key, key_size, BLITZDB_TYPE_HASH, 1, &element, 0, NULL);
+}
+
+static struct bzd_slice value_of(const blitzdb_element *element) {
+    return bzd_slice_of(element->value, element->value_size);
+}
+
+blitzdb_status blitzdb_hash_get(blitzdb *db, const void *key, size_t key_size, const void *field,
+                                size_t field_size, void *buffer, size_t buffer_size, size_t *size_out) {
+    struct bzd_reading reading;
+    struct bzd_found found;
+    if (!bzd_size_is_valid(buffer, buffer_size))
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_reading_find(&reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_HASH,
+                                             bzd_slice_of(field, field_size), &found);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_copy_value(value_of(&found.it.element), buffer, buffer_size, size_out);
+    bzd_reading_end(&reading);
+    return status;
+}
+
+blitzdb_status blitzdb_hash_del(blitzdb *db, const void *key, size_t key_size, const void *field,
+                                size_t field_size) {
+    return bzd_remove_one(db, bzd_slice_of(key, key_size), BLITZDB_TYPE_HASH,
+                          bzd_slice_of(field, field_size));
+}
+
+enum { ADDS_NUMBER, ADDS_SCORE }; /* that of the request, or that of its element */
+
+static blitzdb_status run_increment(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_element *field = request->elements;
+    struct bzd_found found;
+    struct bzd_string_number sum;
+    const blitzdb_element *old = bzd_editing_find(editing, bzd_element_name(field), &found);
+    struct bzd_slice before = old != NULL ? value_of(old) : bzd_slice_of("0", 1);
+    blitzdb_status status =
+        request->flags == ADDS_NUMBER
+            ? bzd_string_increment(&before, request->number, &sum, &editing->sum.integer)
+            : bzd_string_increment_double(&before, field->score, &sum, &editing->sum.real);
+    if (status != BLITZDB_OK)
+        return status;
+    const blitzdb_element element = {field->data, field->size, sum.text,
+                                     sum.size,    0,           old != NULL ? old->expire_at_ms : 0};
+    return bzd_put_element(editing, &element, old, &found, true);
+}
+
+static struct bzd_request increment_of(const blitzdb_element *field, void *result_out) {
+    return (struct bzd_request){.run = run_increment,
+                                .type = BLITZDB_TYPE_HASH,
+                                .grows = true,
+                                .count = 1,
+                                .elements = field,
+                                .results.sum = result_out};
+}
+
+blitzdb_status blitzdb_hash_increment(blitzdb *db, const void *key, size_t key_size, const void *field,
+                                      size_t field_size, int64_t delta, int64_t *result_out) {
+    const blitzdb_element element = {.data = field, .size = field_size};
+    struct bzd_request request = increment_of(&element, result_out);
+    request.number = delta;
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key, size_t key_size, const void *field,
+                                             size_t field_size, double delta, double *result_out) {
+    const blitzdb_element element = {.data = field, .size = field_size, .score = delta};
+    struct bzd_request request = increment_of(&element, result_out);
+    request.flags = ADDS_SCORE;
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+/** The time that a request means; 0: never. */
+static int64_t deadline_of(struct bzd_editing *editing, const struct bzd_request *request) {
+    int64_t at_ms = request->number;
+    if (at_ms == 0 && request->flags == 0)
+        return 0;
+    if ((request->flags & BLITZDB_EXPIRE_FROM_NOW) != 0 && at_ms <= BLITZDB_EXPIRE_MAX_MS)
+        at_ms += bzd_editing_now_ms(editing);
+    return at_ms > 0 ? at_ms : 1;
+}
+
+static int32_t judge(struct bzd_editing *editing, const blitzdb_element *old, int64_t at_ms, unsigned flags) {
+    if (old == NULL)
+        return BLITZDB_FIELD_ABSENT;
+    if (at_ms == 0)
+        return old->expire_at_ms != 0 ? BLITZDB_FIELD_CHANGED : BLITZDB_FIELD_NO_EXPIRY;
+    if (!bzd_expiry_is_allowed(old->expire_at_ms, at_ms, flags))
+        return BLITZDB_FIELD_REFUSED;
+    return at_ms > bzd_editing_now_ms(editing) ? BLITZDB_FIELD_CHANGED : BLITZDB_FIELD_REMOVED;
+}
+
+static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
+    int32_t *results = request->results.user;
+    int64_t at_ms = deadline_of(editing, request);
+    blitzdb_status status = at_ms <= BLITZDB_EXPIRE_MAX_MS ? BLITZDB_OK : BLITZDB_OUT_OF_RANGE;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
+        struct bzd_found found;
+        const blitzdb_element *old =
+            bzd_editing_find(editing, bzd_element_name(&request->elements[i]), &found);
+        int32_t result = judge(editing, old, at_ms, request->flags);
+        if (results != NULL)
+            results[i] = result;
+        if (result < BLITZDB_FIELD_CHANGED)
+            continue;
+        blitzdb_element element = found.it.element;
+        element.expire_at_ms = at_ms;
+        status = bzd_put_element(editing, &element, old, &found, i + 1 == request->count);
+    }
+    return status;
+}
+
+blitzdb_status blitzdb_hash_expire_at(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                      const blitzdb_element fields[], int64_t expire_at_ms, unsigned flags,
+                                      int32_t results_out[], blitzdb_outcome *outcome_out) {
+    const struct bzd_request request = {.run = run_expire_at,
+                                        .type = BLITZDB_TYPE_HASH,
+                                        .count = count,
+                                        .elements = fields,
+                                        .flags = flags,
+                                        .number = expire_at_ms,
+                                        .results = {.outcome = outcome_out, .user = results_out}};
+    return flags < 2 * BLITZDB_EXPIRE_FROM_NOW ? bzd_request_submit(&request, db, key, key_size)
+                                               : BLITZDB_INVALID;
+}

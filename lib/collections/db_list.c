@@ -1,0 +1,232 @@
+/** The calls of list.h. The `number` of their requests is an end, an index or a count. */
+#include "collections/reading.h"
+#include "collections/request.h"
+#include "collections/stretch.h"
+
+/** The rank of an index; at least the length if there is none. */
+static uint64_t rank_of(const struct bzd_value *list, int64_t index) {
+    return (uint64_t)index + (index < 0 ? bzd_value_count(list) : 0);
+}
+
+static blitzdb_status write_at(struct bzd_editing *editing, enum bzd_edit_kind kind, uint64_t rank,
+                               const blitzdb_element *element, bool is_last) {
+    const struct bzd_edit edit = {kind, {.data = element->data, .size = element->size}, rank, 0};
+    editing->outcome.added += kind != BZD_EDIT_REPLACE;
+    editing->outcome.updated += kind == BZD_EDIT_REPLACE;
+    return bzd_editing_apply(editing, &edit, NULL, is_last);
+}
+
+/* -- The ends ---------------------------------------------------------------------------------------- */
+
+static blitzdb_status run_push(struct bzd_editing *editing, const struct bzd_request *request) {
+    enum bzd_edit_kind kind = request->number == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT;
+    blitzdb_status status = BLITZDB_OK;
+    if (request->flags == BLITZDB_ONLY_EXISTING && bzd_value_count(&editing->value) == 0)
+        return BLITZDB_OK;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+        status = write_at(editing, kind, 0, &request->elements[i], i + 1 == request->count);
+    return status;
+}
+
+blitzdb_status blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned end,
+                                      size_t count, const blitzdb_element elements[], unsigned flags,
+                                      blitzdb_outcome *outcome_out) {
+    if (end > BLITZDB_LIST_TAIL || (flags != 0 && flags != BLITZDB_ONLY_EXISTING))
+        return BLITZDB_INVALID;
+    const struct bzd_request request = {.run = run_push,
+                                        .type = BLITZDB_TYPE_LIST,
+                                        .grows = true,
+                                        .count = count,
+                                        .elements = elements,
+                                        .flags = flags,
+                                        .number = end,
+                                        .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+blitzdb_status blitzdb_list_push(blitzdb *db, const void *key, size_t key_size, unsigned end,
+                                 const void *data, size_t size) {
+    const blitzdb_element element = {.data = data, .size = size};
+    return blitzdb_list_push_many(db, key, key_size, end, 1, &element, 0, NULL);
+}
+
+/** Hands the element at an end to a function that answers a status, and takes it out if that is OK. */
+static blitzdb_status pop(struct bzd_editing *editing, int64_t end, blitzdb_element_fn take, void *user) {
+    uint64_t length = bzd_value_count(&editing->value);
+    uint64_t rank = end == BLITZDB_LIST_HEAD ? 0 : length - 1;
+    struct bzd_decoded decoded;
+    if (length == 0)
+        return BLITZDB_NOT_FOUND;
+    bzd_value_at(&editing->value, rank, &decoded);
+    blitzdb_status status = take(user, &decoded.element);
+    return status == BLITZDB_OK ? bzd_editing_cut(editing, rank, 1, true) : status;
+}
+
+/** A caller's buffer. */
+struct room {
+    void *buffer;
+    size_t size;
+    size_t *size_out;
+};
+
+/** A batch has no room. */
+static int copy_out(void *user, const blitzdb_element *element) {
+    const struct room *room = user;
+    return room == NULL ? BLITZDB_OK
+                        : bzd_copy_value(bzd_element_name(element), room->buffer, room->size, room->size_out);
+}
+
+static blitzdb_status run_pop(struct bzd_editing *editing, const struct bzd_request *request) {
+    return pop(editing, request->number, copy_out, request->results.user);
+}
+
+blitzdb_status blitzdb_list_pop(blitzdb *db, const void *key, size_t key_size, unsigned end, void *buffer,
+                                size_t buffer_size, size_t *size_out) {
+    if (end > BLITZDB_LIST_TAIL || !bzd_size_is_valid(buffer, buffer_size))
+        return BLITZDB_INVALID;
+    struct room room = {buffer, buffer_size, size_out};
+    const struct bzd_request request = {
+        .run = run_pop, .type = BLITZDB_TYPE_LIST, .number = end, .results.user = &room};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
+    return pop(editing, request->number, bzd_editing_keep, editing);
+}
+
+blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
+                                 size_t to_size, unsigned to_end, blitzdb_element_fn see, void *user,
+                                 blitzdb_outcome *outcome_out) {
+    if (end > BLITZDB_LIST_TAIL || to_end > BLITZDB_LIST_TAIL)
+        return BLITZDB_INVALID;
+    const struct bzd_request take = {.run = run_take,
+                                     .type = BLITZDB_TYPE_LIST,
+                                     .number = end,
+                                     .results = {.outcome = outcome_out, .see = see, .user = user}};
+    const struct bzd_request put = {
+        .run = run_push, .type = BLITZDB_TYPE_LIST, .grows = true, .number = to_end};
+    return bzd_request_move(&take, &put, db, bzd_slice_of(key, key_size), bzd_slice_of(to, to_size));
+}
+
+/* -- By index ---------------------------------------------------------------------------------------- */
+
+blitzdb_status blitzdb_list_get(blitzdb *db, const void *key, size_t key_size, int64_t index, void *buffer,
+                                size_t buffer_size, size_t *size_out) {
+    struct bzd_reading reading;
+    struct bzd_decoded decoded;
+    if (!bzd_size_is_valid(buffer, buffer_size))
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_LIST);
+    if (status != BLITZDB_OK)
+        return status;
+    uint64_t rank = rank_of(&reading.value, index);
+    status = BLITZDB_NOT_FOUND;
+    if (rank < bzd_value_count(&reading.value)) {
+        bzd_value_at(&reading.value, rank, &decoded);
+        status = bzd_copy_value(bzd_element_name(&decoded.element), buffer, buffer_size, size_out);
+    }
+    bzd_reading_end(&reading);
+    return status;
+}
+
+static blitzdb_status run_set(struct bzd_editing *editing, const struct bzd_request *request) {
+    uint64_t length = bzd_value_count(&editing->value);
+    uint64_t rank = rank_of(&editing->value, request->number);
+    if (rank >= length)
+        return length == 0 ? BLITZDB_NOT_FOUND : BLITZDB_OUT_OF_RANGE;
+    return write_at(editing, BZD_EDIT_REPLACE, rank, request->elements, true);
+}
+
+blitzdb_status blitzdb_list_set(blitzdb *db, const void *key, size_t key_size, int64_t index,
+                                const void *data, size_t size) {
+    const blitzdb_element element = {.data = data, .size = size};
+    const struct bzd_request request = {.run = run_set,
+                                        .type = BLITZDB_TYPE_LIST,
+                                        .grows = true,
+                                        .count = 1,
+                                        .elements = &element,
+                                        .number = index};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+static blitzdb_status run_trim(struct bzd_editing *editing, const struct bzd_request *request) {
+    struct bzd_stretch kept;
+    (void)bzd_stretch_find(&editing->value, request->range, 0, &kept); /* a list has ranks */
+    uint64_t end = kept.rank + kept.count;
+    blitzdb_status status =
+        bzd_editing_cut(editing, end, bzd_value_count(&editing->value) - end, kept.rank == 0);
+    return status == BLITZDB_OK ? bzd_editing_cut(editing, 0, kept.rank, true) : status;
+}
+
+blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size, int64_t first, int64_t last,
+                                 blitzdb_outcome *outcome_out) {
+    const blitzdb_range range = {.kind = BLITZDB_RANGE_RANK, .first = first, .last = last};
+    const struct bzd_request request = {
+        .run = run_trim, .type = BLITZDB_TYPE_LIST, .range = &range, .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
+/* -- By value ---------------------------------------------------------------------------------------- */
+
+/** Moves `rank` to the nearest element that is equal to one; false: there is none, or no such rank. */
+static bool find_equal(const struct bzd_value *list, const blitzdb_element *wanted, bool backwards,
+                       uint64_t *rank) {
+    struct bzd_place place;
+    if (*rank >= bzd_value_count(list))
+        return false;
+    bzd_place_at_rank(&place, list->trees, *rank);
+    while (!bzd_slice_equal(bzd_place_item(&place), bzd_element_name(wanted)))
+        if (!bzd_place_step(&place, backwards))
+            return false;
+    *rank = bzd_place_rank(&place);
+    return true;
+}
+
+static blitzdb_status run_insert(struct bzd_editing *editing, const struct bzd_request *request) {
+    uint64_t rank = 0;
+    if (!find_equal(&editing->value, &request->elements[0], false, &rank))
+        return bzd_value_count(&editing->value) == 0 ? BLITZDB_NOT_FOUND : BLITZDB_CONDITION_FAILED;
+    return write_at(editing, BZD_EDIT_INSERT, rank + (request->number == BLITZDB_LIST_TAIL),
+                    &request->elements[1], true);
+}
+
+blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key, size_t key_size, unsigned side,
+                                   const void *pivot, size_t pivot_size, const void *data, size_t size,
+                                   blitzdb_outcome *outcome_out) {
+    const blitzdb_element elements[2] = {{.data = pivot, .size = pivot_size}, {.data = data, .size = size}};
+    const struct bzd_request request = {.run = run_insert,
+                                        .type = BLITZDB_TYPE_LIST,
+                                        .grows = true,
+                                        .count = 2,
+                                        .elements = elements,
+                                        .number = side,
+                                        .results.outcome = outcome_out};
+    return side <= BLITZDB_LIST_TAIL ? bzd_request_submit(&request, db, key, key_size) : BLITZDB_INVALID;
+}
+
+static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
+    bool backwards = request->number < 0;
+    uint64_t most = backwards ? 0 - (uint64_t)request->number : (uint64_t)request->number;
+    uint64_t rank = backwards ? bzd_value_count(&editing->value) - 1 : 0;
+    blitzdb_status status = BLITZDB_OK;
+    bool is_last = false;
+    while (status == BLITZDB_OK && !is_last &&
+           find_equal(&editing->value, request->elements, backwards, &rank)) {
+        is_last = editing->outcome.removed + 1 == most;
+        status = bzd_editing_cut(editing, rank, 1, is_last);
+        rank -= backwards;
+    }
+    return status;
+}
+
+blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key, size_t key_size, int64_t count,
+                                   const void *data, size_t size, blitzdb_outcome *outcome_out) {
+    const blitzdb_element element = {.data = data, .size = size};
+    const struct bzd_request request = {.run = run_remove,
+                                        .type = BLITZDB_TYPE_LIST,
+                                        .count = 1,
+                                        .elements = &element,
+                                        .number = count,
+                                        .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}

@@ -1,0 +1,146 @@
+#include "collections/editing.h"
+
+blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type) {
+    struct bzd_value *value = &editing->value;
+    editing->subject = subject;
+    editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
+    editing->is_frozen = false;
+    editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
+    editing->outcome = (blitzdb_outcome){0};
+    if (subject.txn != NULL)
+        bzd_draft_value(subject.draft, value);
+    else
+        *value = subject.keyless->value;
+    if (value->type == NULL)
+        bzd_value_init(value, value->trees->home, bzd_type_at(type));
+    return bzd_check_type(value, type);
+}
+
+int64_t bzd_editing_now_ms(struct bzd_editing *editing) {
+    const struct bzd_subject *subject = &editing->subject;
+    return subject->txn != NULL ? bzd_txn_now_ms(subject->txn) : subject->keyless->now_ms;
+}
+
+const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
+                                        struct bzd_found *found_out) {
+    const blitzdb_element *element = bzd_value_find(&editing->value, name, 0, found_out);
+    if (element != NULL && element->expire_at_ms != 0 && element->expire_at_ms <= bzd_editing_now_ms(editing))
+        return NULL;
+    return element;
+}
+
+int bzd_editing_keep(void *editing, const blitzdb_element *element) {
+    return bzd_edit_append(&((struct bzd_editing *)editing)->taken,
+                           &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
+}
+
+static struct bzd_record record_of(const struct bzd_editing *editing) {
+    const struct bzd_draft *draft = editing->subject.draft;
+    return (struct bzd_record){
+        .type = draft->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
+        .keyspace = draft->keyspace,
+        .key = draft->key,
+        .value = {editing->edits.data, editing->edits.size},
+        .expire_at_ms = draft->present ? draft->now.expire_at_ms : 0,
+        .version = editing->value.version,
+        .collection = editing->value.type->number,
+    };
+}
+
+/** The elements now, as bzd_value_length() counts them. */
+static uint64_t length_of(struct bzd_editing *editing) {
+    return bzd_value_length(&editing->value,
+                            bzd_value_has_deadlines(&editing->value) ? bzd_editing_now_ms(editing) : 0);
+}
+
+/** Whether the only edit of a call is atomic, leaves the entry there, and will not have to be taken back. */
+static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *edit) {
+    const struct bzd_subject *subject = &editing->subject;
+    bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
+    if (editing->value.trees->root == 0 || edit->count > 1 || (removes && length_of(editing) <= 1))
+        return false;
+    return subject->txn == NULL || subject->is_all || subject->draft->staged != 0;
+}
+
+static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                     struct bzd_found *found) {
+    const struct bzd_subject *subject = &editing->subject;
+    struct bzd_value *value = &editing->value;
+    if (subject->txn == NULL) {
+        blitzdb_status status = value->type->apply(value->trees, edit, found);
+        subject->keyless->value = *value;
+        return status;
+    }
+    struct bzd_draft *draft = subject->draft;
+    struct bzd_record record = record_of(editing);
+    blitzdb_status status = bzd_txn_reserve(subject->txn, &record, subject->is_all);
+    if (status != BLITZDB_OK)
+        return status;
+    status = value->type->apply(value->trees, edit, found);
+    if (status == BLITZDB_OK) {
+        value->version++;
+        bzd_txn_record(subject->txn, draft, &record);
+    }
+    bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, value);
+    return status;
+}
+
+blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                 struct bzd_found *found, bool is_last) {
+    if (editing->subject.txn != NULL && editing->core->logging &&
+        bzd_edit_append(&editing->edits, edit) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    if (!editing->is_frozen && is_last && fits_in_place(editing, edit))
+        return apply_in_place(editing, edit, found);
+    if (!editing->is_frozen)
+        bzd_value_retain(&editing->value);
+    editing->is_frozen = true;
+    return editing->value.type->apply(editing->value.trees, edit, found);
+}
+
+blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
+    struct bzd_found found;
+    if (bzd_editing_find(editing, name, &found) == NULL)
+        return BLITZDB_OK;
+    const struct bzd_edit edit = {.kind = BZD_EDIT_REMOVE, .element = {.data = name.data, .size = name.size}};
+    editing->outcome.removed++;
+    return bzd_editing_apply(editing, &edit, &found, is_last);
+}
+
+blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last) {
+    const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
+    editing->outcome.removed += count;
+    return count > 0 ? bzd_editing_apply(editing, &edit, NULL, is_last) : BLITZDB_OK;
+}
+
+/** Puts the frozen view in the place of what it was made of. */
+static blitzdb_status stage(struct bzd_editing *editing) {
+    const struct bzd_subject *subject = &editing->subject;
+    if (subject->txn == NULL) {
+        struct bzd_value *kept = &subject->keyless->value;
+        bzd_value_release(kept);
+        *kept = editing->value;
+        if (editing->outcome.length == 0)
+            bzd_value_init(kept, kept->trees->home, NULL);
+        bzd_value_retain(kept);
+        return BLITZDB_OK;
+    }
+    if (editing->outcome.length == 0) {
+        bzd_txn_del(subject->draft);
+        return BLITZDB_OK;
+    }
+    struct bzd_record record = record_of(editing);
+    editing->value.version += record.type == BZD_RECORD_EDIT;
+    return bzd_txn_put(subject->txn, subject->draft, &editing->value, &record);
+}
+
+blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status) {
+    editing->outcome.length = length_of(editing);
+    if (editing->is_frozen) {
+        status = status == BLITZDB_OK ? stage(editing) : status;
+        bzd_value_release(&editing->value);
+    }
+    if (editing->edits.data != NULL)
+        bzd_buffer_deinit(&editing->edits);
+    return status;
+}

@@ -1,0 +1,57 @@
+/**
+ * @file
+ * @brief The edits that one call makes to one collection: all of them take place, as one record, or none.
+ *
+ * They are made to a frozen view, which copies the pages that it changes, and that is staged in the end. Most
+ * calls make a single edit, which is atomic by itself: it is made *in place*, when its record has room.
+ */
+#ifndef BZD_EDITING_H
+#define BZD_EDITING_H
+
+#include "collections/scope.h"
+
+/** What is edited: a draft of a transaction, or a value without a key. */
+struct bzd_subject {
+    struct bzd_txn *txn;
+    struct bzd_draft *draft;
+    bool is_all; /**< the transaction is committed right after this call, and has no other change */
+    struct blitzdb_value *keyless;
+};
+
+struct bzd_editing {
+    struct bzd_subject subject;
+    struct bzd_core *core;
+    struct bzd_value
+        value;      /**< as the edits so far have left it; without a type only if none was asked for */
+    bool is_frozen; /**< it is retained */
+    struct bzd_buffer edits; /**< so far, if they are logged */
+    struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
+    blitzdb_outcome outcome;
+    union {
+        int64_t integer;
+        double real;
+    } sum; /**< what an increment hands out */
+};
+
+/** Begins with a collection of a ::blitzdb_type, or of any. WRONG_TYPE. bzd_editing_end() follows in any
+ * case. */
+blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type);
+int64_t bzd_editing_now_ms(struct bzd_editing *editing);
+/** Searches for a name; returns its element unless it is absent or has expired. */
+const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
+                                        struct bzd_found *found_out);
+/** Keeps a copy of an element in `taken`: a ::blitzdb_element_fn that answers a status. */
+int bzd_editing_keep(void *editing, const blitzdb_element *element);
+
+/** Makes an edit, as `apply` of type.h does. `is_last`: nothing follows that edits or can fail. */
+blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                 struct bzd_found *found, bool is_last);
+/** The same for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may find nothing.
+ */
+blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
+blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
+
+/** Stages the edits if `status` is OK, else drops them and answers that. `taken` is left to the caller. */
+blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
+
+#endif

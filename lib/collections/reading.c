@@ -1,0 +1,106 @@
+#include "collections/reading.h"
+
+#include "write/spot.h"
+
+static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key) {
+    const struct bzd_scope *scope = db->scope;
+    if (scope->value != NULL) {
+        reading->value = scope->value->value;
+        reading->now_ms = bzd_value_has_deadlines(&reading->value) ? scope->value->now_ms : 0;
+        return BLITZDB_OK;
+    }
+    const struct bzd_draft *draft =
+        scope->txn != NULL ? bzd_distinct_find(scope->keys, db->keyspace, key) : NULL;
+    if (draft == NULL)
+        return BLITZDB_INVALID;
+    bzd_draft_value(draft, &reading->value);
+    reading->now_ms = bzd_value_has_deadlines(&reading->value) ? bzd_txn_now_ms(scope->txn) : 0;
+    return BLITZDB_OK;
+}
+
+static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                            bool is_use) {
+    reading->lock = NULL;
+    reading->is_frozen = false;
+    if (db->scope != NULL)
+        return begin_in_scope(reading, db, key);
+    struct bzd_spot spot;
+    const uint8_t *block;
+    blitzdb_status status = bzd_spot_lock(db, key, bzd_rwlock_read_acquire, bzd_rwlock_read_release, &spot);
+    if (status != BLITZDB_OK)
+        return status;
+    reading->lock = db->section == NULL ? &spot.shard->lock : NULL;
+    bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
+    if (ref != 0)
+        bzd_shard_value(spot.shard, ref, &reading->value);
+    else
+        bzd_value_init(&reading->value, spot.shard->home, NULL);
+    if (ref != 0 && is_use)
+        bzd_touch(db->core, spot.shard, spot.hash, ref);
+    reading->now_ms =
+        spot.shard->has_deadlines && bzd_value_has_deadlines(&reading->value) ? bzd_clock_ms(db) : 0;
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                     bool is_use) {
+    blitzdb_status status = bzd_scope_enter(db, key, BLITZDB_TYPE_NONE);
+    return status == BLITZDB_OK ? begin(reading, db, key, is_use) : status;
+}
+
+blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                 unsigned type) {
+    blitzdb_status status = bzd_scope_enter(db, key, type);
+    if (status == BLITZDB_OK)
+        status = begin(reading, db, key, true);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_check_type(&reading->value, type);
+    if (status != BLITZDB_OK)
+        bzd_reading_end(reading);
+    return status;
+}
+
+void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {
+    enum { FEW_BYTES = 256 * 1024 };
+    uint64_t length = bzd_value_count(&reading->value);
+    if (reading->lock == NULL || length == 0)
+        return;
+    if (count <= BZD_FEW_ELEMENTS && count * bzd_value_bytes(&reading->value) <= FEW_BYTES * length)
+        return;
+    bzd_value_retain(&reading->value);
+    bzd_rwlock_read_release(reading->lock);
+    reading->lock = NULL;
+    reading->is_frozen = true;
+}
+
+void bzd_reading_end(struct bzd_reading *reading) {
+    if (reading->lock != NULL)
+        bzd_rwlock_read_release(reading->lock);
+    if (reading->is_frozen)
+        bzd_value_release(&reading->value);
+}
+
+blitzdb_status bzd_reading_find(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                unsigned type, struct bzd_slice name, struct bzd_found *found_out) {
+    blitzdb_status status = bzd_check_bytes(name.data, name.size);
+    if (status == BLITZDB_OK)
+        status = bzd_reading_begin(reading, db, key, type);
+    if (status != BLITZDB_OK || bzd_value_find(&reading->value, name, reading->now_ms, found_out) != NULL)
+        return status;
+    bzd_reading_end(reading);
+    return BLITZDB_NOT_FOUND;
+}
+
+blitzdb_status bzd_reading_freeze(struct blitzdb_value *value, const blitzdb *db, struct bzd_slice key) {
+    struct bzd_reading reading;
+    blitzdb_status status = bzd_reading_begin_any(&reading, db, key, true);
+    if (status != BLITZDB_OK)
+        return status;
+    value->value = reading.value;
+    if (reading.now_ms != 0)
+        value->now_ms = reading.now_ms;
+    bzd_value_retain(&value->value);
+    bzd_reading_end(&reading);
+    return BLITZDB_OK;
+}

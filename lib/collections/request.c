@@ -1,0 +1,190 @@
+#include "collections/request.h"
+
+#include "write/admit.h"
+
+static size_t value_size_of(const struct bzd_request *request, size_t index) {
+    return request->has_values ? request->elements[index].value_size : 0;
+}
+
+static size_t bytes_of_elements(const struct bzd_request *request) {
+    size_t bytes = 0;
+    for (size_t i = 0; i < request->count; i++)
+        bytes += request->elements[i].size + value_size_of(request, i);
+    return bytes;
+}
+
+size_t bzd_request_growth(const struct bzd_request *request, size_t key_size) {
+    enum { BESIDE_ELEMENT = 8 };
+    return request->grows
+               ? key_size + BZD_ANCHOR_SIZE_MAX + BESIDE_ELEMENT * request->count + bytes_of_elements(request)
+               : 0;
+}
+
+/** Returns the copy, and moves `to` on. NULL stays what it is. */
+static const void *copy_bytes(uint8_t **to, const void *data, size_t size) {
+    if (data == NULL)
+        return NULL;
+    *to += size;
+    return memcpy(*to - size, data, size);
+}
+
+struct bzd_request *bzd_request_copy(const struct bzd_request *request, const blitzdb_env *env) {
+    struct copy {
+        struct bzd_request request;
+        blitzdb_range range;
+        blitzdb_element elements[];
+    } * copy;
+    blitzdb_range range = request->range != NULL ? *request->range : (blitzdb_range){0};
+    size_t bytes = bytes_of_elements(request) + range.min_size + range.max_size;
+    copy = bzd_alloc(env, sizeof *copy + request->count * sizeof *copy->elements + bytes);
+    if (copy == NULL)
+        return NULL;
+    uint8_t *to = (uint8_t *)(copy->elements + request->count);
+    for (size_t i = 0; i < request->count; i++) {
+        blitzdb_element *element = &copy->elements[i];
+        *element = request->elements[i];
+        element->data = copy_bytes(&to, element->data, element->size);
+        element->value = copy_bytes(&to, element->value, value_size_of(request, i));
+    }
+    range.min = copy_bytes(&to, range.min, range.min_size);
+    range.max = copy_bytes(&to, range.max, range.max_size);
+    copy->range = range;
+    copy->request = *request;
+    copy->request.elements = copy->elements;
+    copy->request.range = &copy->range;
+    copy->request.results = (struct bzd_results){0};
+    return &copy->request;
+}
+
+/* -- Running ----------------------------------------------------------------------------------------- */
+
+static blitzdb_status check(const struct bzd_request *request, const blitzdb *db, struct bzd_slice key) {
+    blitzdb_status status = bzd_scope_enter(db, key, request->type);
+    if (request->count > 0 && request->elements == NULL)
+        return BLITZDB_INVALID;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
+        status = bzd_check_bytes(request->elements[i].data, request->elements[i].size);
+        if (status == BLITZDB_OK && request->has_values)
+            status = bzd_check_bytes(request->elements[i].value, request->elements[i].value_size);
+    }
+    return status;
+}
+
+static blitzdb_status run(const struct bzd_request *request, struct bzd_editing *editing,
+                          struct bzd_subject subject) {
+    blitzdb_status status = bzd_editing_begin(editing, subject, request->type);
+    return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
+}
+
+static struct bzd_cursor taken_by(const struct bzd_editing *editing) {
+    return bzd_cursor_over(bzd_slice_of(editing->taken.data, editing->taken.size));
+}
+
+/** Hands the results out if `status` is OK, and answers that. */
+static blitzdb_status deliver(const struct bzd_request *request, struct bzd_editing *editing,
+                              blitzdb_status status) {
+    const struct bzd_results *results = &request->results;
+    if (status == BLITZDB_OK && results->outcome != NULL)
+        *results->outcome = editing->outcome;
+    if (status == BLITZDB_OK && results->sum != NULL)
+        memcpy(results->sum, &editing->sum, sizeof editing->sum);
+    if (editing->taken.data != NULL) {
+        struct bzd_cursor cursor = taken_by(editing);
+        struct bzd_edit edit;
+        for (bool goes_on = status == BLITZDB_OK && results->see != NULL;
+             goes_on && bzd_edit_decode(&cursor, &edit);)
+            goes_on = results->see(results->user, &edit.element) == 0;
+        bzd_buffer_deinit(&editing->taken);
+    }
+    struct bzd_heap *heap = &editing->core->store.heap;
+    if (bzd_heap_has_dropped(heap)) /* more than it may have added: memory stays bounded where nobody pumps */
+        bzd_heap_collect_bytes(heap, 4 * bzd_request_growth(request, 0));
+    return status;
+}
+
+static blitzdb_status run_and_deliver(const struct bzd_request *request, struct bzd_subject subject) {
+    struct bzd_editing editing;
+    return deliver(request, &editing, run(request, &editing, subject));
+}
+
+blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_txn *txn,
+                                 struct bzd_draft *draft) {
+    return run_and_deliver(request, (struct bzd_subject){.txn = txn, .draft = draft});
+}
+
+static blitzdb_status submit_in_scope(const struct bzd_request *request, const blitzdb *db,
+                                      struct bzd_slice key) {
+    const struct bzd_scope *scope = db->scope;
+    if (scope->batch != NULL)
+        return scope->keep(scope->batch, key, request);
+    if (scope->value != NULL)
+        return run_and_deliver(request, (struct bzd_subject){.keyless = scope->value});
+    struct bzd_draft *draft = bzd_distinct_find(scope->keys, db->keyspace, key);
+    return draft != NULL ? bzd_request_stage(request, scope->txn, draft) : BLITZDB_INVALID;
+}
+
+blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
+                                  size_t key_size) {
+    struct bzd_draft draft; /* not cleared: the transaction fills it in */
+    struct bzd_txn txn;
+    struct bzd_editing editing;
+    draft.key = bzd_slice_of(key, key_size);
+    blitzdb_status status = check(request, db, draft.key);
+    if (status != BLITZDB_OK)
+        return status;
+    if (db->scope != NULL)
+        return submit_in_scope(request, db, draft.key);
+    draft.selected = db->keyspace;
+    draft.is_hashed = false;
+    status = bzd_txn_begin(&txn, db, &draft, 1, bzd_request_growth(request, key_size));
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_txn_end(&txn, run(request, &editing, (struct bzd_subject){&txn, &draft, true, NULL}));
+    if (request->grows)
+        bzd_admit_behind(db); /* pages may have been copied or split */
+    return deliver(request, &editing, status);
+}
+
+/** Puts what was taken. The key may be the same, and keeps its expiry even if that was its only element. */
+static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_draft *to,
+                                int64_t expire_at_ms) {
+    struct bzd_txn *txn = taking->subject.txn;
+    struct bzd_cursor cursor = taken_by(taking);
+    struct bzd_edit taken;
+    blitzdb_outcome outcome;
+    put.count = bzd_edit_decode(&cursor, &taken);
+    put.elements = &taken.element;
+    put.results.outcome = &outcome;
+    blitzdb_status status = bzd_request_stage(&put, txn, to);
+    if (status != BLITZDB_OK || put.count == 0)
+        return status != BLITZDB_OK ? status : BLITZDB_NOT_FOUND;
+    taking->outcome.added = outcome.added;
+    if (to != taking->subject.draft)
+        return BLITZDB_OK;
+    taking->outcome.length = outcome.length;
+    return to->now.expire_at_ms == expire_at_ms ? BLITZDB_OK : bzd_txn_expire_at(txn, to, expire_at_ms);
+}
+
+blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
+                                struct bzd_slice key, struct bzd_slice to) {
+    blitzdb_status status = check(take, db, key);
+    if (status == BLITZDB_OK)
+        status = db->scope == NULL ? bzd_check_bytes(to.data, to.size) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_draft drafts[2] = {{.key = key, .selected = db->keyspace},
+                                  {.key = to, .selected = db->keyspace}};
+    size_t count = bzd_slice_equal(key, to) ? 1 : 2;
+    struct bzd_txn txn;
+    struct bzd_editing taking;
+    status = bzd_txn_begin(&txn, db, drafts, count, bzd_request_growth(put, to.size));
+    if (status != BLITZDB_OK)
+        return status;
+    if (!drafts->present)
+        return bzd_txn_end(&txn, BLITZDB_NOT_FOUND);
+    int64_t expire_at_ms = drafts->now.expire_at_ms;
+    status = run(take, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts});
+    if (status == BLITZDB_OK)
+        status = put_taken(*put, &taking, &drafts[count - 1], expire_at_ms);
+    return deliver(take, &taking, bzd_txn_end(&txn, status));
+}

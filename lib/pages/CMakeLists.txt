@@ -1,0 +1,9 @@
+# What collections are made of: packed pages under a tree, shared until one side writes.
+target_sources(
+    blitzdb_internal
+    PRIVATE heap.c
+            page.c
+            place.c
+            tree.c
+            tree_balance.c
+            tree_check.c)

@@ -1,0 +1,117 @@
+#include "pages/heap.h"
+
+enum { BLOCKS_AT_ONCE = 48 }; /* and the blobs of the last page among them */
+
+/** What one call has freed. */
+struct freeing {
+    struct bzd_heap *heap;
+    unsigned blocks;
+    uint64_t bytes;
+};
+
+blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
+                             const struct bzd_hash_key *hash_key) {
+    *heap = (struct bzd_heap){.arenas = arenas, .hash_key = hash_key};
+    return bzd_mutex_init(&heap->mutex);
+}
+
+void bzd_heap_deinit(struct bzd_heap *heap) {
+    bzd_mutex_deinit(&heap->mutex);
+}
+
+void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out) {
+    bzd_ref ref;
+    if (bzd_arena_alloc(&heap->arenas[arena], size, &ref) != BLITZDB_OK)
+        return NULL;
+    *ref_out = ref | (bzd_ref)arena << BZD_HEAP_ARENA_SHIFT;
+    struct bzd_head *head = bzd_heap_head(heap, *ref_out);
+    *head = (struct bzd_head){.owners = 1};
+    return head;
+}
+
+void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size) {
+    bzd_arena_free(&heap->arenas[ref >> BZD_HEAP_ARENA_SHIFT],
+                   ref & (((bzd_ref)1 << BZD_HEAP_ARENA_SHIFT) - 1), size);
+}
+
+static bool loses_last_owner(const struct bzd_heap *heap, bzd_ref ref) {
+    return atomic_fetch_sub_explicit(&bzd_heap_head(heap, ref)->owners, 1, memory_order_acq_rel) == 1;
+}
+
+static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {
+    bzd_heap_free(freeing->heap, ref, size);
+    freeing->blocks++;
+    freeing->bytes += size;
+}
+
+static void release_blobs(struct freeing *freeing, const uint8_t *sizes, unsigned count,
+                          const uint8_t *body) {
+    for (unsigned i = 0; i < count; body += bzd_body_size(sizes[i++]))
+        if (sizes[i] == BZD_BLOB_MARK && loses_last_owner(freeing->heap, bzd_stub_ref(body)))
+            free_block(freeing, bzd_stub_ref(body), sizeof(struct bzd_head) + bzd_stub_size(body));
+}
+
+void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count,
+                            const uint8_t *body) {
+    release_blobs(&(struct freeing){.heap = heap}, sizes, count, body);
+}
+
+static void drop(struct bzd_heap *heap, bzd_ref ref) {
+    struct bzd_node *node = bzd_heap_at(heap, ref);
+    bzd_mutex_acquire(&heap->mutex);
+    node->next_dropped = atomic_exchange_explicit(&heap->dropped, ref, memory_order_relaxed);
+    bzd_mutex_release(&heap->mutex);
+}
+
+static void free_page(struct freeing *freeing, bzd_ref ref) {
+    const struct bzd_page *page = bzd_heap_at(freeing->heap, ref);
+    if ((page->head.flags & BZD_HAS_BLOBS) != 0)
+        release_blobs(freeing, bzd_page_sizes(page), page->head.count, bzd_page_bodies(page));
+    free_block(freeing, ref, page->block_size);
+}
+
+/** Frees a page or node without an owner. A node that is not done in time is dropped with the children left.
+ */
+static void free_tree(struct freeing *freeing, bzd_ref ref) {
+    struct bzd_heap *heap = freeing->heap;
+    if ((bzd_heap_head(heap, ref)->flags & BZD_IS_NODE) == 0) {
+        free_page(freeing, ref);
+        return;
+    }
+    struct bzd_node *node = bzd_heap_at(heap, ref);
+    for (unsigned i = 0; i < node->head.count; i++)
+        __builtin_prefetch(bzd_heap_at(heap, node->children[i].ref));
+    while (node->head.count > 0 && freeing->blocks < BLOCKS_AT_ONCE) {
+        bzd_ref child = node->children[--node->head.count].ref;
+        if (loses_last_owner(heap, child))
+            free_tree(freeing, child);
+    }
+    if (node->head.count > 0)
+        drop(heap, ref);
+    else
+        free_block(freeing, ref, sizeof *node);
+}
+
+void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref) {
+    if (ref != 0 && loses_last_owner(heap, ref))
+        free_tree(&(struct freeing){.heap = heap}, ref);
+}
+
+uint64_t bzd_heap_collect(struct bzd_heap *heap) {
+    if (!bzd_heap_has_dropped(heap))
+        return 0;
+    bzd_mutex_acquire(&heap->mutex);
+    bzd_ref ref = heap->dropped;
+    if (ref != 0)
+        heap->dropped = ((const struct bzd_node *)bzd_heap_at(heap, ref))->next_dropped;
+    bzd_mutex_release(&heap->mutex);
+    struct freeing freeing = {.heap = heap};
+    if (ref != 0)
+        free_tree(&freeing, ref);
+    return freeing.bytes;
+}
+
+void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes) {
+    for (uint64_t freed = 0; freed < bytes && bzd_heap_has_dropped(heap);)
+        freed += bzd_heap_collect(heap);
+}

@@ -1,0 +1,77 @@
+/**
+ * @file
+ * @brief The memory of all collections of a database: blocks that go with their last owner.
+ *
+ * A block belongs to no shard, so a collection changes its key without moving. A reference names the arena
+ * above its 40 bits. Releasing a tree frees some dozen blocks at once and *drops* the nodes that are left:
+ * they wait in a list, and count as used, until bzd_heap_collect() has worked it off. So no call takes longer
+ * for a larger tree.
+ *
+ * From any thread. The mutex of the list is held together with no later lock.
+ */
+#ifndef BZD_HEAP_H
+#define BZD_HEAP_H
+
+#include "base/hash.h"
+#include "pages/layout.h"
+
+enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40 };
+
+struct bzd_heap {
+    /* constant after init */
+    struct bzd_arena *arenas; /**< ::BZD_HEAP_ARENAS of them, borrowed */
+    const struct bzd_hash_key *hash_key;
+    struct bzd_mutex mutex;
+    /* changed under `mutex` */
+    _Atomic bzd_ref dropped;
+};
+
+blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
+                             const struct bzd_hash_key *hash_key);
+/** The blocks go with the arenas. */
+void bzd_heap_deinit(struct bzd_heap *heap);
+
+static inline void *bzd_heap_at(const struct bzd_heap *heap, bzd_ref ref) {
+    return bzd_arena_at(&heap->arenas[ref >> BZD_HEAP_ARENA_SHIFT],
+                        ref & (((bzd_ref)1 << BZD_HEAP_ARENA_SHIFT) - 1));
+}
+
+static inline struct bzd_head *bzd_heap_head(const struct bzd_heap *heap, bzd_ref ref) {
+    return bzd_heap_at(heap, ref);
+}
+
+/** The hash of an element's name. */
+static inline uint32_t bzd_heap_hash(const struct bzd_heap *heap, struct bzd_slice name) {
+    return (uint32_t)bzd_hash(heap->hash_key, 0, name);
+}
+
+/** Makes a block with one owner and an empty head; NULL: no memory. */
+void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out);
+/** Frees a block, and nothing that it refers to. */
+void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);
+
+/** Adds an owner to a block that has one. 0 is allowed. */
+static inline void bzd_heap_retain(const struct bzd_heap *heap, bzd_ref ref) {
+    if (ref != 0)
+        atomic_fetch_add_explicit(&bzd_heap_head(heap, ref)->owners, 1, memory_order_relaxed);
+}
+
+static inline bool bzd_head_is_shared(const struct bzd_head *head) {
+    return atomic_load_explicit(&head->owners, memory_order_acquire) > 1;
+}
+
+/** Takes an owner from a page or node. 0 is allowed. */
+void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref);
+/** Takes an owner from the blobs among some items of a page, whose bodies begin at `body`. */
+void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count, const uint8_t *body);
+
+static inline bool bzd_heap_has_dropped(const struct bzd_heap *heap) {
+    return atomic_load_explicit(&heap->dropped, memory_order_relaxed) != 0;
+}
+
+/** Frees some dozen blocks of what was dropped; returns their bytes, 0: nothing waits. */
+uint64_t bzd_heap_collect(struct bzd_heap *heap);
+/** Goes on with that until so many bytes are free, or nothing waits. */
+void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
+
+#endif

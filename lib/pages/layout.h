@@ -1,0 +1,87 @@
+/**
+ * @file
+ * @brief The three kinds of blocks that a tree is made of, byte by byte. Private to the process.
+ *
+ *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
+ *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
+ *     blob   one item that is too long for a page, which has the size 255 and a stub for it: reference, size
+ *
+ * Each block counts who refers to it. One that has several owners is never changed.
+ */
+#ifndef BZD_LAYOUT_H
+#define BZD_LAYOUT_H
+
+#include "base/codec.h"
+#include "memory/arena.h"
+
+enum {
+    BZD_NODE_CHILDREN = 32,
+    BZD_PAGE_ITEMS = 128,
+    BZD_BLOB_MARK = 255,
+    BZD_STUB_SIZE = 6 + 4,
+};
+
+enum bzd_head_flags {
+    BZD_IS_NODE = 1,
+    BZD_HAS_TAGS = 2,
+    BZD_HAS_BLOBS = 4,     /**< may have */
+    BZD_HAS_DEADLINES = 8, /**< may have */
+};
+
+/** The deadline of what has none. */
+#define BZD_NEVER INT64_MAX
+
+/** How every block begins. */
+struct bzd_head {
+    _Atomic uint32_t owners;
+    uint8_t flags;
+    uint8_t count; /**< items or children */
+    uint16_t size; /**< of a page: the bytes in use behind its head */
+};
+
+struct bzd_page {
+    struct bzd_head head;
+    uint16_t block_size;
+    uint8_t bytes[];
+};
+
+/** What a node knows of a child, beside what searches look at. */
+struct bzd_child {
+    bzd_ref ref;
+    uint64_t bytes; /**< of all its blocks */
+    int64_t due_ms; /**< no deadline in it is earlier */
+};
+
+struct bzd_node {
+    struct bzd_head head;
+    uint64_t items; /**< of all children */
+    uint64_t bytes; /**< of all children, and its own */
+    int64_t due_ms;
+    bzd_ref next_dropped; /**< when it has no owner any more; see heap.h */
+    uint64_t keys[BZD_NODE_CHILDREN];
+    uint32_t counts[BZD_NODE_CHILDREN];
+    struct bzd_child children[BZD_NODE_CHILDREN];
+};
+
+static inline const uint8_t *bzd_page_sizes(const struct bzd_page *page) {
+    return page->bytes + ((page->head.flags & BZD_HAS_TAGS) != 0 ? page->head.count : 0);
+}
+
+static inline const uint8_t *bzd_page_bodies(const struct bzd_page *page) {
+    return bzd_page_sizes(page) + page->head.count;
+}
+
+/** The bytes that an item with this size takes in its page. */
+static inline unsigned bzd_body_size(uint8_t size) {
+    return size == BZD_BLOB_MARK ? BZD_STUB_SIZE : size;
+}
+
+static inline bzd_ref bzd_stub_ref(const uint8_t *stub) {
+    return bzd_load_u48(stub);
+}
+
+static inline size_t bzd_stub_size(const uint8_t *stub) {
+    return bzd_load_u32(stub + 6);
+}
+
+#endif

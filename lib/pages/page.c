@@ -1,0 +1,217 @@
+#include "pages/page.h"
+
+enum { HEAD_SIZE = offsetof(struct bzd_page, bytes) };
+
+/** The sum of up to 128 bytes, eight in a step. */
+static size_t sum_of(const uint8_t *sizes, unsigned count) {
+    const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
+    uint64_t sums = 0; /* four of 16 bits */
+    unsigned i = 0;
+    for (; i + 8 <= count; i += 8) {
+        uint64_t word = bzd_load_u64(sizes + i);
+        sums += (word & even) + (word >> 8 & even);
+    }
+    for (; i < count; i++)
+        sums += sizes[i];
+    return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
+}
+
+const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
+    const uint8_t *sizes = bzd_page_sizes(page);
+    const uint8_t *body = bzd_page_bodies(page);
+    if ((page->head.flags & BZD_HAS_BLOBS) == 0)
+        return body + sum_of(sizes, index);
+    for (unsigned i = 0; i < index; i++)
+        body += bzd_body_size(sizes[i]);
+    return body;
+}
+
+void bzd_page_prefetch(const struct bzd_page *page) {
+    for (size_t at = 64; at < page->head.size; at += 64)
+        __builtin_prefetch(page->bytes + at);
+}
+
+uint64_t bzd_page_bytes(const struct bzd_page *page) {
+    uint64_t bytes = page->block_size;
+    if ((page->head.flags & BZD_HAS_BLOBS) == 0)
+        return bytes;
+    const uint8_t *sizes = bzd_page_sizes(page);
+    const uint8_t *body = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        if (sizes[i] == BZD_BLOB_MARK)
+            bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
+    return bytes;
+}
+
+unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out) {
+    const uint8_t *sizes = bzd_page_sizes(page);
+    const uint8_t *body = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        cells_out[i] = (struct bzd_cell){body, sizes[i], page->bytes[i]};
+    return page->head.count;
+}
+
+/** What an item takes beside its body. */
+static size_t index_size(unsigned flags) {
+    return (flags & BZD_HAS_TAGS) != 0 ? 2 : 1;
+}
+
+static struct bzd_page *allocate(struct bzd_home home, size_t size, bzd_ref *ref_out) {
+    size_t block_size = bzd_arena_block_size(HEAD_SIZE + size);
+    struct bzd_page *page = bzd_heap_alloc(home.heap, home.arena, block_size, ref_out);
+    if (page != NULL)
+        page->block_size = (uint16_t)block_size;
+    return page;
+}
+
+static void write_head(struct bzd_page *page, unsigned flags, unsigned count, size_t size) {
+    page->head.flags = (uint8_t)flags;
+    page->head.count = (uint8_t)count;
+    page->head.size = (uint16_t)size;
+}
+
+/** Writes an item whose body begins at an offset of a page's bytes. */
+static void write_cell(struct bzd_page *page, unsigned index, size_t at, const struct bzd_cell *cell) {
+    page->bytes[index] = cell->tag; /* without tags, its size takes this place */
+    page->bytes[(size_t)(bzd_page_sizes(page) - page->bytes) + index] = cell->size;
+    memmove(page->bytes + at, cell->body, bzd_body_size(cell->size));
+    if (cell->size == BZD_BLOB_MARK)
+        page->head.flags |= BZD_HAS_BLOBS;
+}
+
+bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count) {
+    size_t at = count * index_size(flags);
+    size_t size = at;
+    for (unsigned i = 0; i < count; i++)
+        size += bzd_body_size(cells[i].size);
+    bzd_ref ref;
+    struct bzd_page *page = allocate(home, size, &ref);
+    if (page == NULL)
+        return 0;
+    write_head(page, flags & ~(unsigned)BZD_HAS_BLOBS, count, size);
+    for (unsigned i = 0; i < count; at += bzd_body_size(cells[i++].size)) {
+        write_cell(page, i, at, &cells[i]);
+        if (cells[i].size == BZD_BLOB_MARK)
+            bzd_heap_retain(home.heap, bzd_stub_ref(cells[i].body));
+    }
+    return ref;
+}
+
+/* -- Changing ---------------------------------------------------------------------------------------- */
+
+/** Bytes of a page that give way to others. A change makes three: among tags, sizes and bodies. */
+struct gap {
+    size_t at, old_size, new_size;
+};
+
+enum { GAPS = 3 };
+
+/** Moves what stands around the gaps, to another page or within this one. */
+static void move_around(struct bzd_page *to, const struct bzd_page *from, const struct gap gaps[GAPS]) {
+    struct {
+        size_t to, from, size;
+    } moves[GAPS + 1] = {{0, 0, gaps[0].at}};
+    for (unsigned i = 0; i < GAPS; i++) {
+        moves[i + 1].to = moves[i].to + moves[i].size + gaps[i].new_size;
+        moves[i + 1].from = gaps[i].at + gaps[i].old_size;
+        moves[i + 1].size = (i + 1 < GAPS ? gaps[i + 1].at : from->head.size) - moves[i + 1].from;
+    }
+    bool grows = moves[GAPS].to > moves[GAPS].from; /* then the last one has to go first */
+    for (unsigned step = 0; step <= GAPS; step++) {
+        unsigned i = grows ? GAPS - step : step;
+        if (to != from || moves[i].to != moves[i].from)
+            memmove(to->bytes + moves[i].to, from->bytes + moves[i].from, moves[i].size);
+    }
+}
+
+/** The block for a page of another size: its own while little of that is unused, or if there is no smaller
+ * one. NULL: no memory. */
+static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
+    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
+    bool fits = HEAD_SIZE + size <= page->block_size;
+    if (fits && page->block_size - HEAD_SIZE - size <= page->block_size / 8u)
+        return page;
+    struct bzd_page *other = allocate(home, size, ref);
+    return other == NULL && fits ? page : other;
+}
+
+/** Takes some items out and puts one, or none, in their place; false: no memory. */
+static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
+                     const struct bzd_cell *cell) {
+    const bzd_ref old_ref = *ref;
+    const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
+    const unsigned flags = old->head.flags, added = cell != NULL;
+    const size_t tags = index_size(flags) - 1;
+    const uint8_t *body = bzd_page_body(old, index);
+    const struct gap gaps[GAPS] = {{index * tags, removed * tags, added * tags},
+                                   {old->head.count * tags + index, removed, added},
+                                   {(size_t)(body - old->bytes),
+                                    removed > 0 ? (size_t)(bzd_page_body(old, index + removed) - body) : 0,
+                                    cell != NULL ? bzd_body_size(cell->size) : 0}};
+    const size_t at = gaps[2].at + added * (tags + 1) - removed * (tags + 1);
+    const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
+    if (size != old->head.size)
+        bzd_page_prefetch(old);
+    struct bzd_page *page = block_for(home, ref, size);
+    if (page == NULL)
+        return false;
+    if ((flags & BZD_HAS_BLOBS) != 0)
+        bzd_heap_release_blobs(home.heap, bzd_page_sizes(old) + index, removed, body);
+    move_around(page, old, gaps);
+    write_head(page, flags, old->head.count + added - removed, size);
+    if (cell != NULL)
+        write_cell(page, index, at, cell);
+    if (page != old)
+        bzd_heap_free(home.heap, old_ref, old->block_size);
+    return true;
+}
+
+/** Puts the parts of an item together: in `body`, or in a blob whose stub goes there. False: no memory. */
+static bool assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,
+                     struct bzd_cell *cell_out) {
+    size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
+    *cell_out =
+        (struct bzd_cell){body, size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK, (uint8_t)item->hash};
+    if (size >= BZD_BLOB_MARK) {
+        bzd_ref ref;
+        struct bzd_head *blob = bzd_heap_alloc(home.heap, home.arena, sizeof *blob + size, &ref);
+        if (blob == NULL)
+            return false;
+        (void)bzd_put_u32(bzd_put_u48(body, ref), (uint32_t)size);
+        body = (uint8_t *)(blob + 1);
+    }
+    for (unsigned i = 0; i < 3; body += item->parts[i++].size)
+        if (item->parts[i].size > 0)
+            memcpy(body, item->parts[i].data, item->parts[i].size);
+    return true;
+}
+
+blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
+                                    bzd_ref *ref_out) {
+    uint8_t body[BZD_BLOB_MARK];
+    struct bzd_cell cell;
+    if (!assemble(home, item, body, &cell))
+        return BLITZDB_NO_MEMORY;
+    *ref_out = bzd_page_create(home, flags | (item->deadline_ms != 0 ? BZD_HAS_DEADLINES : 0), &cell, 1);
+    bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
+    return *ref_out != 0 ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+}
+
+blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
+                            const struct bzd_item *item) {
+    uint8_t body[BZD_BLOB_MARK];
+    struct bzd_cell cell;
+    if (!assemble(home, item, body, &cell))
+        return BLITZDB_NO_MEMORY;
+    if (!exchange(home, ref, index, replaces, &cell)) {
+        bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
+        return BLITZDB_NO_MEMORY;
+    }
+    if (item->deadline_ms != 0)
+        bzd_heap_head(home.heap, *ref)->flags |= BZD_HAS_DEADLINES;
+    return BLITZDB_OK;
+}
+
+void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {
+    (void)exchange(home, ref, index, count, NULL); /* what is left fits where it is */
+}

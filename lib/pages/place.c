@@ -1,0 +1,214 @@
+#include "pages/place.h"
+
+uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root) {
+    if (root == 0)
+        return 0;
+    const struct bzd_node *node = bzd_node_at(heap, root);
+    return node != NULL ? node->items : bzd_heap_head(heap, root)->count;
+}
+
+uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root) {
+    if (root == 0)
+        return 0;
+    const struct bzd_node *node = bzd_node_at(heap, root);
+    return node != NULL ? node->bytes : bzd_page_bytes(bzd_heap_at(heap, root));
+}
+
+int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
+    if (root == 0)
+        return BZD_NEVER;
+    const struct bzd_node *node = bzd_node_at(heap, root);
+    if (node != NULL)
+        return node->due_ms;
+    return (bzd_heap_head(heap, root)->flags & BZD_HAS_DEADLINES) != 0 ? 1 : BZD_NEVER;
+}
+
+struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root) {
+    for (const struct bzd_node *node; (node = bzd_node_at(heap, root)) != NULL;)
+        root = node->children[0].ref;
+    const struct bzd_page *page = bzd_heap_at(heap, root);
+    return bzd_cell_bytes(heap, bzd_page_bodies(page), bzd_page_sizes(page)[0]);
+}
+
+uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
+    const struct bzd_heap *heap = tree->home.heap;
+    uint64_t count = 0;
+    if (bzd_tree_due_ms(heap, tree->root) > now_ms)
+        return 0;
+    const struct bzd_node *node = bzd_node_at(heap, tree->root);
+    if (node == NULL) {
+        struct bzd_place place;
+        bzd_place_at_rank(&place, tree, 0);
+        do
+            count += bzd_is_past(tree->shape->deadline(bzd_place_item(&place)), now_ms);
+        while (bzd_place_step(&place, false));
+        return count;
+    }
+    for (unsigned i = 0; i < node->head.count; i++)
+        if (node->children[i].due_ms <= now_ms)
+            count += bzd_tree_count_expired(
+                &(struct bzd_tree){tree->home, tree->shape, node->children[i].ref}, now_ms);
+    return count;
+}
+
+/* -- The way down ------------------------------------------------------------------------------------ */
+
+/** Enters a block: returns it if it is a node; of a page the place is the beginning. */
+static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref) {
+    enum { SEARCHED_BYTES = offsetof(struct bzd_node, counts) }; /* keys, or tags and sizes */
+    void *block = bzd_heap_at(place->heap, ref);
+    for (size_t at = 64; at < SEARCHED_BYTES; at += 64)
+        __builtin_prefetch((const uint8_t *)block + at);
+    if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
+        return block;
+    place->page = block;
+    place->index = 0;
+    place->body = bzd_page_bodies(place->page);
+    return NULL;
+}
+
+static inline struct bzd_node *enter_root(struct bzd_place *place, const struct bzd_tree *tree) {
+    place->heap = tree->home.heap;
+    place->page = NULL;
+    place->body = NULL;
+    place->index = 0;
+    place->depth = 0;
+    return tree->root != 0 ? enter(place, tree->root) : NULL;
+}
+
+static inline struct bzd_node *enter_child(struct bzd_place *place, struct bzd_node *node, unsigned slot) {
+    place->nodes[place->depth] = node;
+    place->slots[place->depth++] = (uint8_t)slot;
+    return enter(place, node->children[slot].ref);
+}
+
+static void go_to(struct bzd_place *place, unsigned index) {
+    place->index = index;
+    place->body = bzd_page_body(place->page, index);
+}
+
+void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uint64_t rank) {
+    for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
+        unsigned slot = node->head.count - 1u;
+        uint64_t before_last = node->items - node->counts[slot];
+        if (rank >= before_last) /* where queues are worked on */
+            rank -= before_last;
+        else
+            for (slot = 0; rank >= node->counts[slot]; slot++)
+                rank -= node->counts[slot];
+        node = enter_child(place, node, slot);
+    }
+    if (place->page != NULL)
+        go_to(place, (unsigned)rank);
+}
+
+/** The last child whose key is below this one, or the first; without a branch that could be foreseen wrongly.
+ */
+static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
+    unsigned slot = 0;
+    for (unsigned left = node->head.count; left > 1; left -= left / 2)
+        slot += (left / 2) & (0u - (node->keys[slot + left / 2] < key));
+    return slot;
+}
+
+void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uint32_t hash) {
+    for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
+        node = enter_child(place, node, last_below(node, (uint64_t)hash + 1));
+}
+
+bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int64_t now_ms) {
+    if (bzd_tree_due_ms(tree->home.heap, tree->root) > now_ms)
+        return false;
+    for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
+        unsigned slot = 0;
+        while (slot + 1 < node->head.count && node->children[slot].due_ms > now_ms)
+            slot++;
+        node = enter_child(place, node, slot);
+    }
+    return true;
+}
+
+/** The last child whose first item is before a bound, or the first. */
+static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
+                            const struct bzd_bound *bound) {
+    unsigned low = last_below(node, bound->key);
+    unsigned high = low;
+    while (high + 1 < node->head.count && node->keys[high + 1] == bound->key)
+        high++;
+    while (low < high) {
+        unsigned middle = (low + high + 1) / 2;
+        if (bound->is_before(bound, bzd_tree_first(heap, node->children[middle].ref)))
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    return low;
+}
+
+bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
+    for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
+        node = enter_child(place, node, last_before(place->heap, node, bound));
+    if (place->page == NULL)
+        return false;
+    bzd_page_prefetch(place->page);
+    unsigned low = 0;
+    for (unsigned high = place->page->head.count; low < high;) {
+        go_to(place, (low + high) / 2);
+        struct bzd_slice item = bzd_place_item(place);
+        uint64_t key = tree->shape->key(place->heap, item);
+        if (key < bound->key || (key == bound->key && bound->is_before(bound, item)))
+            low = place->index + 1;
+        else
+            high = place->index;
+    }
+    go_to(place, low);
+    return low < place->page->head.count || bzd_place_turn_page(place, false);
+}
+
+/* -- From a place ------------------------------------------------------------------------------------ */
+
+bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash) {
+    const struct bzd_page *page = place->page;
+    if (page == NULL)
+        return false;
+    const uint8_t *tag = memchr(page->bytes + index, (uint8_t)hash, page->head.count - index);
+    if (tag != NULL)
+        go_to(place, (unsigned)(tag - page->bytes));
+    return tag != NULL;
+}
+
+/** The depth below the last node on the way that has another child on one side; 0: none has. */
+static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
+    unsigned depth = place->depth;
+    while (depth > 0 && place->slots[depth - 1] == (backwards ? 0 : place->nodes[depth - 1]->head.count - 1))
+        depth--;
+    return depth;
+}
+
+uint64_t bzd_place_next_hash(const struct bzd_place *place) {
+    unsigned depth = depth_of_fork(place, false);
+    return depth > 0 ? place->nodes[depth - 1]->keys[place->slots[depth - 1] + 1] : 0;
+}
+
+uint64_t bzd_place_rank(const struct bzd_place *place) {
+    uint64_t rank = place->index;
+    for (unsigned level = 0; level < place->depth; level++)
+        for (unsigned slot = 0; slot < place->slots[level]; slot++)
+            rank += place->nodes[level]->counts[slot];
+    return rank;
+}
+
+bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
+    unsigned depth = depth_of_fork(place, backwards);
+    if (depth == 0)
+        return false;
+    place->depth = depth - 1;
+    unsigned slot = place->slots[depth - 1];
+    struct bzd_node *node = enter_child(place, place->nodes[depth - 1], backwards ? slot - 1 : slot + 1);
+    while (node != NULL)
+        node = enter_child(place, node, backwards ? node->head.count - 1u : 0);
+    bzd_page_prefetch(place->page);
+    if (backwards)
+        go_to(place, place->page->head.count - 1u);
+    return true;
+}

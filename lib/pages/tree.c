@@ -1,0 +1,200 @@
+#include "pages/tree.h"
+
+#include "pages/tree_balance.h"
+
+blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
+    for (unsigned level = 0; level <= place->depth; level++) {
+        bzd_ref *link = bzd_tree_link(tree, place, level);
+        if (!bzd_tree_unshare(tree, link))
+            return BLITZDB_NO_MEMORY;
+        if (level < place->depth)
+            place->nodes[level] = bzd_heap_at(place->heap, *link);
+        else
+            place->page = bzd_heap_at(place->heap, *link);
+    }
+    return BLITZDB_OK;
+}
+
+static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
+    for (unsigned level = 0; level < place->depth; level++) {
+        struct bzd_node *node = place->nodes[level];
+        struct bzd_child *child = &node->children[place->slots[level]];
+        child->due_ms = deadline_ms < child->due_ms ? deadline_ms : child->due_ms;
+        node->due_ms = deadline_ms < node->due_ms ? deadline_ms : node->due_ms;
+    }
+}
+
+/** Writes an item at a place that is owned. */
+static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
+                          const struct bzd_item *item) {
+    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_tree_note_change(tree, place, place->depth);
+    if (item->deadline_ms != 0)
+        note_deadline(place, item->deadline_ms);
+    return BLITZDB_OK;
+}
+
+/** Owns a place and has room made in its page. */
+static blitzdb_status make_room(struct bzd_tree *tree, struct bzd_place *place, uint32_t hash) {
+    blitzdb_status status = bzd_tree_own(tree, place);
+    while (status == BLITZDB_OK && bzd_tree_page_is_full(place)) {
+        uint64_t rank = bzd_place_rank(place);
+        if (!bzd_tree_split(tree, place))
+            return BLITZDB_NO_MEMORY;
+        if (tree->shape->is_hashed)
+            bzd_place_at_hash(place, tree, hash);
+        else
+            bzd_place_at_rank(place, tree, rank);
+        status = bzd_tree_own(tree, place);
+    }
+    return status;
+}
+
+blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
+    if (tree->root == 0)
+        return bzd_page_create_with(tree->home, tree->shape->is_hashed ? BZD_HAS_TAGS : 0, item, &tree->root);
+    if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
+        return BLITZDB_TOO_LARGE;
+    blitzdb_status status = make_room(tree, place, item->hash);
+    if (status != BLITZDB_OK)
+        return status;
+    if (tree->shape->is_hashed)
+        place->index = place->page->head.count;
+    return put(tree, place, false, item);
+}
+
+blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
+    bzd_ref held = 0; /* a page that is left to other owners may go with them, and the item lie in it */
+    for (unsigned level = 0; level <= place->depth && held == 0; level++) {
+        bzd_ref ref = *bzd_tree_link(tree, place, level);
+        if (bzd_head_is_shared(bzd_heap_head(place->heap, ref)))
+            held = ref;
+        else if (level < place->depth)
+            place->nodes[level] = bzd_heap_at(place->heap, ref);
+    }
+    if (held == 0)
+        return put(tree, place, true, item);
+    bzd_heap_retain(place->heap, held);
+    blitzdb_status status = bzd_tree_own(tree, place);
+    if (status == BLITZDB_OK)
+        status = put(tree, place, true, item);
+    bzd_heap_release(tree->home.heap, held);
+    return status;
+}
+
+/* -- Removing ---------------------------------------------------------------------------------------- */
+
+/** Removes the largest branch that begins with the page of a place and has at most so many items; returns
+ * their number. */
+static uint64_t remove_branch(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
+    unsigned level = place->depth;
+    while (level > 0 && place->slots[level - 1] == 0 && place->nodes[level - 1]->items <= count)
+        level--;
+    bzd_ref *link = bzd_tree_link(tree, place, level);
+    uint64_t removed = bzd_tree_count(place->heap, *link);
+    bzd_heap_release(tree->home.heap, *link);
+    *link = 0;
+    if (level > 0) {
+        bzd_node_take_out(place->nodes[level - 1], place->slots[level - 1]);
+        bzd_tree_note_change(tree, place, level - 1);
+        bzd_tree_merge(tree, place, level - 1);
+    }
+    return removed;
+}
+
+/** Removes at least one and at most so many items from an owned place on; returns their number. */
+static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
+    unsigned left = place->page->head.count - place->index;
+    if (place->index == 0 && count >= left)
+        return remove_branch(tree, place, count);
+    unsigned removed = count < left ? (unsigned)count : left;
+    bzd_page_remove(tree->home, bzd_tree_link(tree, place, place->depth), place->index, removed);
+    bzd_tree_note_change(tree, place, place->depth);
+    bzd_tree_merge(tree, place, place->depth);
+    return removed;
+}
+
+blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place) {
+    blitzdb_status status = bzd_tree_own(tree, place);
+    if (status == BLITZDB_OK)
+        (void)remove_some(tree, place, 1);
+    return status;
+}
+
+blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count) {
+    while (count > 0) {
+        struct bzd_place place;
+        bzd_place_at_rank(&place, tree, rank);
+        blitzdb_status status = bzd_tree_own(tree, &place);
+        if (status != BLITZDB_OK)
+            return status;
+        count -= remove_some(tree, &place, count);
+    }
+    return BLITZDB_OK;
+}
+
+/* -- Expiry ------------------------------------------------------------------------------------------ */
+
+/** The items of a page that have not expired. */
+struct survivors {
+    unsigned count;
+    int64_t due_ms;
+    struct bzd_cell cells[BZD_PAGE_ITEMS];
+};
+
+static void find_survivors(const struct bzd_tree *tree, const struct bzd_page *page, int64_t now_ms,
+                           struct survivors *out) {
+    out->count = 0;
+    out->due_ms = BZD_NEVER;
+    for (unsigned i = 0, count = bzd_page_cells(page, out->cells); i < count; i++) {
+        struct bzd_cell cell = out->cells[i];
+        int64_t deadline_ms = tree->shape->deadline(bzd_cell_bytes(tree->home.heap, cell.body, cell.size));
+        if (bzd_is_past(deadline_ms, now_ms))
+            continue;
+        out->cells[out->count++] = cell;
+        if (deadline_ms != 0 && deadline_ms < out->due_ms)
+            out->due_ms = deadline_ms;
+    }
+}
+
+/** Tells the nodes above a page exactly when it is due. */
+static void renew_due(const struct bzd_place *place, int64_t due_ms) {
+    for (unsigned level = place->depth; level-- > 0;) {
+        place->nodes[level]->children[place->slots[level]].due_ms = due_ms;
+        bzd_node_add_up(place->nodes[level]);
+        due_ms = place->nodes[level]->due_ms;
+    }
+}
+
+/** Leaves of an owned page what has not expired; false: no memory. */
+static bool expire_page(struct bzd_tree *tree, const struct bzd_place *place, int64_t now_ms) {
+    struct survivors left;
+    find_survivors(tree, place->page, now_ms, &left);
+    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    if (left.count > 0 && left.count < place->page->head.count) {
+        bzd_ref ref = bzd_page_create(tree->home, place->page->head.flags, left.cells, left.count);
+        if (ref == 0)
+            return false;
+        bzd_heap_release(tree->home.heap, *link);
+        *link = ref;
+        bzd_tree_note_change(tree, place, place->depth);
+    }
+    renew_due(place, left.due_ms);
+    if (left.count == 0)
+        (void)remove_branch(tree, place, place->page->head.count);
+    else
+        bzd_tree_merge(tree, place, place->depth);
+    return true;
+}
+
+bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms) {
+    struct bzd_place place;
+    if (!bzd_place_at_due(&place, tree, now_ms))
+        return false;
+    if (place.depth == 0 && bzd_tree_count_expired(tree, now_ms) == 0)
+        return false; /* no node remembers when it is due */
+    return bzd_tree_own(tree, &place) == BLITZDB_OK && expire_page(tree, &place, now_ms);
+}

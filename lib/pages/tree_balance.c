@@ -1,0 +1,306 @@
+#include "pages/tree_balance.h"
+
+enum {
+    PAGE_BYTES = 2048, /* an insert moves so many at most; a node spends 36 on each page */
+    /* As long as a hashed tree is one page it has the order of arrival, which programs are used to. */
+    ONLY_PAGE_BYTES = 16 * 1024,
+};
+
+static struct bzd_node *create_node(const struct bzd_tree *tree, bzd_ref *ref_out) {
+    struct bzd_node *node = bzd_heap_alloc(tree->home.heap, tree->home.arena, sizeof *node, ref_out);
+    if (node != NULL)
+        node->head.flags = BZD_IS_NODE;
+    return node;
+}
+
+void bzd_node_add_up(struct bzd_node *node) {
+    node->items = 0;
+    node->bytes = bzd_arena_block_size(sizeof *node);
+    node->due_ms = BZD_NEVER;
+    for (unsigned i = 0; i < node->head.count; i++) {
+        node->items += node->counts[i];
+        node->bytes += node->children[i].bytes;
+        if (node->children[i].due_ms < node->due_ms)
+            node->due_ms = node->children[i].due_ms;
+    }
+}
+
+/** Makes the children of a node from a slot on the last ones of another, or of the same, from `to_slot` on.
+ */
+static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
+    size_t count = from->head.count - slot;
+    memmove(to->keys + to_slot, from->keys + slot, count * sizeof *to->keys);
+    memmove(to->counts + to_slot, from->counts + slot, count * sizeof *to->counts);
+    memmove(to->children + to_slot, from->children + slot, count * sizeof *to->children);
+    to->head.count = (uint8_t)(to_slot + count);
+}
+
+void bzd_node_take_out(struct bzd_node *node, unsigned slot) {
+    move_tail(node, slot, node, slot + 1);
+    bzd_node_add_up(node);
+}
+
+/** Notes what a child holds. */
+static void describe(const struct bzd_tree *tree, struct bzd_node *node, unsigned slot) {
+    const struct bzd_heap *heap = tree->home.heap;
+    bzd_ref ref = node->children[slot].ref;
+    const struct bzd_node *below = bzd_node_at(heap, ref);
+    node->counts[slot] = below != NULL ? (uint32_t)below->items : bzd_heap_head(heap, ref)->count;
+    node->children[slot].bytes = below != NULL ? below->bytes : bzd_page_bytes(bzd_heap_at(heap, ref));
+    if (!tree->shape->is_hashed && tree->shape->key != NULL)
+        node->keys[slot] = below != NULL ? below->keys[0] : tree->shape->key(heap, bzd_tree_first(heap, ref));
+}
+
+void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
+    while (level-- > 0) {
+        struct bzd_node *node = place->nodes[level];
+        unsigned slot = place->slots[level];
+        node->items -= node->counts[slot];
+        node->bytes -= node->children[slot].bytes;
+        describe(tree, node, slot);
+        node->items += node->counts[slot];
+        node->bytes += node->children[slot].bytes;
+    }
+}
+
+/* -- Copying ----------------------------------------------------------------------------------------- */
+
+static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
+    for (unsigned i = 0; i < node->head.count; i++)
+        __builtin_prefetch(bzd_heap_at(heap, node->children[i].ref));
+    for (unsigned i = 0; i < node->head.count; i++)
+        bzd_heap_retain(heap, node->children[i].ref);
+}
+
+static void retain_blobs(const struct bzd_heap *heap, const struct bzd_page *page) {
+    const uint8_t *sizes = bzd_page_sizes(page);
+    const uint8_t *body = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        if (sizes[i] == BZD_BLOB_MARK)
+            bzd_heap_retain(heap, bzd_stub_ref(body));
+}
+
+bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
+    enum { OWNERS_SIZE = offsetof(struct bzd_head, flags) };
+    struct bzd_heap *heap = tree->home.heap;
+    const bzd_ref shared = *link;
+    const void *block = bzd_heap_at(heap, shared);
+    if (!bzd_head_is_shared(block))
+        return true;
+    const struct bzd_node *node = bzd_node_at(heap, shared);
+    const struct bzd_page *page = block;
+    size_t size = node != NULL ? sizeof *node : page->block_size;
+    uint8_t *copy = bzd_heap_alloc(heap, tree->home.arena, size, link);
+    if (copy == NULL)
+        return false;
+    memcpy(copy + OWNERS_SIZE, (const uint8_t *)block + OWNERS_SIZE, size - OWNERS_SIZE);
+    if (node != NULL)
+        retain_children(heap, node);
+    else if ((page->head.flags & BZD_HAS_BLOBS) != 0)
+        retain_blobs(heap, page);
+    bzd_heap_release(heap, shared);
+    return true;
+}
+
+/* -- Splitting --------------------------------------------------------------------------------------- */
+
+/** The second half of a block that was split. */
+struct half {
+    bzd_ref ref; /**< 0: no memory, and nothing was split */
+    uint64_t key;
+};
+
+bool bzd_tree_page_is_full(const struct bzd_place *place) {
+    const struct bzd_head *head = &place->page->head;
+    bool is_only = place->depth == 0 && (head->flags & BZD_HAS_TAGS) != 0;
+    return head->count == BZD_PAGE_ITEMS || head->size >= (is_only ? ONLY_PAGE_BYTES : PAGE_BYTES);
+}
+
+/** How many of `count` stay in the first half. What grows at one of its ends leaves full blocks behind. */
+static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place *place, unsigned count) {
+    uint64_t rank = bzd_place_rank(place);
+    if (tree->shape->is_hashed || (rank > 0 && rank < bzd_tree_count(place->heap, tree->root)))
+        return count / 2;
+    return rank == 0 ? 1 : count - 1;
+}
+
+/** Brings the items whose hash is below the mean to the front; returns their number. Equal hashes stay
+ * together. */
+static unsigned part_by_hash(const struct bzd_tree *tree, struct bzd_cell *cells, unsigned count,
+                             uint64_t *mean_out) {
+    const struct bzd_heap *heap = tree->home.heap;
+    uint32_t hashes[BZD_PAGE_ITEMS];
+    uint64_t sum = 0;
+    for (unsigned i = 0; i < count; i++) {
+        hashes[i] = (uint32_t)tree->shape->key(heap, bzd_cell_bytes(heap, cells[i].body, cells[i].size));
+        sum += hashes[i];
+    }
+    *mean_out = (sum + count - 1) / count;
+    unsigned low = 0;
+    for (unsigned i = 0; i < count; i++)
+        if (hashes[i] < *mean_out) {
+            struct bzd_cell cell = cells[i];
+            cells[i] = cells[low];
+            cells[low++] = cell;
+        }
+    return low;
+}
+
+static struct half split_page(struct bzd_tree *tree, const struct bzd_place *place) {
+    struct bzd_cell cells[BZD_PAGE_ITEMS];
+    struct half half = {0};
+    unsigned flags = place->page->head.flags;
+    unsigned count = bzd_page_cells(place->page, cells);
+    unsigned low = tree->shape->is_hashed ? part_by_hash(tree, cells, count, &half.key)
+                                          : split_point(tree, place, count);
+    bzd_ref first = low > 0 ? bzd_page_create(tree->home, flags, cells, low) : 0;
+    if (first != 0)
+        half.ref = bzd_page_create(tree->home, flags, cells + low, count - low);
+    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    bzd_heap_release(tree->home.heap, half.ref != 0 ? *link : first);
+    if (half.ref != 0)
+        *link = first;
+    return half;
+}
+
+static struct half split_node(const struct bzd_tree *tree, const struct bzd_place *place,
+                              struct bzd_node *node) {
+    struct half half = {0};
+    struct bzd_node *second = create_node(tree, &half.ref);
+    if (second == NULL)
+        return half;
+    unsigned low = split_point(tree, place, node->head.count);
+    move_tail(second, 0, node, low);
+    node->head.count = (uint8_t)low;
+    bzd_node_add_up(node);
+    bzd_node_add_up(second);
+    half.key = second->keys[0];
+    return half;
+}
+
+/** Puts a node above the root, and the way of a place through it; false: no memory. */
+static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
+    struct bzd_child only = {.ref = tree->root, .due_ms = bzd_tree_due_ms(place->heap, tree->root)};
+    struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? create_node(tree, &tree->root) : NULL;
+    if (root == NULL)
+        return false;
+    root->head.count = 1;
+    root->keys[0] = 0;
+    root->children[0] = only;
+    describe(tree, root, 0);
+    bzd_node_add_up(root);
+    for (unsigned level = place->depth++; level > 0; level--) {
+        place->nodes[level] = place->nodes[level - 1];
+        place->slots[level] = place->slots[level - 1];
+    }
+    place->nodes[0] = root;
+    place->slots[0] = 0;
+    return true;
+}
+
+/** Takes away roots that have one child. */
+static void drop_levels(struct bzd_tree *tree) {
+    struct bzd_heap *heap = tree->home.heap;
+    for (const struct bzd_node *root;
+         (root = bzd_node_at(heap, tree->root)) != NULL && root->head.count == 1;) {
+        bzd_ref old_root = tree->root;
+        tree->root = root->children[0].ref;
+        bzd_heap_retain(heap, tree->root);
+        bzd_heap_release(heap, old_root);
+    }
+}
+
+bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
+    unsigned level = place->depth;
+    while (level > 0 && place->nodes[level - 1]->head.count == BZD_NODE_CHILDREN)
+        level--;
+    if (level == 0 && !add_level(tree, place))
+        return false;
+    level += level == 0;
+    struct half half =
+        level == place->depth ? split_page(tree, place) : split_node(tree, place, place->nodes[level]);
+    if (half.ref == 0) {
+        drop_levels(tree);
+        return false;
+    }
+    struct bzd_node *parent = place->nodes[level - 1];
+    unsigned slot = place->slots[level - 1];
+    move_tail(parent, slot + 1, parent, slot); /* both halves are due when the whole was */
+    parent->children[slot + 1].ref = half.ref;
+    parent->keys[slot + 1] = half.key;
+    describe(tree, parent, slot);
+    describe(tree, parent, slot + 1);
+    bzd_node_add_up(parent);
+    bzd_tree_note_change(tree, place, level - 1);
+    return true;
+}
+
+/* -- Merging ----------------------------------------------------------------------------------------- */
+
+/** How full a block is, in hundredths. */
+static unsigned fill_of(const struct bzd_head *head) {
+    if ((head->flags & BZD_IS_NODE) != 0)
+        return head->count * 100u / BZD_NODE_CHILDREN;
+    unsigned by_count = head->count * 100u / BZD_PAGE_ITEMS;
+    unsigned by_size = head->size * 100u / PAGE_BYTES;
+    return by_count > by_size ? by_count : by_size;
+}
+
+static bzd_ref join_pages(const struct bzd_tree *tree, const struct bzd_page *first,
+                          const struct bzd_page *second) {
+    struct bzd_cell cells[BZD_PAGE_ITEMS];
+    unsigned count = bzd_page_cells(first, cells);
+    count += bzd_page_cells(second, cells + count);
+    return bzd_page_create(tree->home, first->head.flags | second->head.flags, cells, count);
+}
+
+/** `key` is where the second one begins. */
+static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *first,
+                          const struct bzd_node *second, uint64_t key) {
+    bzd_ref ref;
+    struct bzd_node *node = create_node(tree, &ref);
+    if (node == NULL)
+        return 0;
+    move_tail(node, 0, first, 0);
+    move_tail(node, first->head.count, second, 0);
+    node->keys[first->head.count] = key;
+    bzd_node_add_up(node);
+    retain_children(tree->home.heap, node);
+    return ref;
+}
+
+/** Makes one child of the one in a slot and the next, if they leave room in it. */
+static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned slot) {
+    enum { JOINED_FILL_MAX = 75 };
+    struct bzd_heap *heap = tree->home.heap;
+    struct bzd_child *pair = &parent->children[slot];
+    const void *first = bzd_heap_at(heap, pair[0].ref), *second = bzd_heap_at(heap, pair[1].ref);
+    if (fill_of(first) + fill_of(second) > JOINED_FILL_MAX)
+        return false;
+    bzd_ref ref = bzd_node_at(heap, pair[0].ref) != NULL
+                      ? join_nodes(tree, first, second, parent->keys[slot + 1])
+                      : join_pages(tree, first, second);
+    if (ref == 0)
+        return false;
+    bzd_heap_release(heap, pair[0].ref);
+    bzd_heap_release(heap, pair[1].ref);
+    pair[0].ref = ref;
+    if (pair[1].due_ms < pair[0].due_ms)
+        pair[0].due_ms = pair[1].due_ms;
+    describe(tree, parent, slot);
+    bzd_node_take_out(parent, slot + 1);
+    return true;
+}
+
+void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
+    enum { FILL_MIN = 30 };
+    for (; level > 0 && fill_of(bzd_heap_at(place->heap, *bzd_tree_link(tree, place, level))) < FILL_MIN;
+         level--) {
+        struct bzd_node *parent = place->nodes[level - 1];
+        unsigned slot = place->slots[level - 1];
+        if ((slot > 0 && join(tree, parent, slot - 1)) ||
+            (slot + 1 < parent->head.count && join(tree, parent, slot)))
+            bzd_tree_note_change(tree, place, level - 1);
+    }
+    drop_levels(tree);
+}

@@ -1,0 +1,36 @@
+/**
+ * @file
+ * @brief What keeps a tree in shape and leaves its items as they are: copying, sums, splitting, merging.
+ *
+ * The way to a place that is passed here is the tree's alone. A *level* counts from the root, 0, to the
+ * page, the depth of the place.
+ */
+#ifndef BZD_TREE_BALANCE_H
+#define BZD_TREE_BALANCE_H
+
+#include "pages/place.h"
+
+/** Where the reference to the block of a level stands. */
+static inline bzd_ref *bzd_tree_link(struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
+    return level == 0 ? &tree->root : &place->nodes[level - 1]->children[place->slots[level - 1]].ref;
+}
+
+/** Puts a copy in the place of a block that has other owners; false: no memory. */
+bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link);
+
+/** Tells the nodes above a level that its block has changed. */
+void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
+/** Makes the sums of a node from what it knows of its children. */
+void bzd_node_add_up(struct bzd_node *node);
+/** Takes a child out of a node, which has another one; the caller has its reference. */
+void bzd_node_take_out(struct bzd_node *node, unsigned slot);
+
+/** Whether the page of a place has to be split before it takes another item. */
+bool bzd_tree_page_is_full(const struct bzd_place *place);
+/** Splits that page, or the first node that has to be split before it. False: no memory. */
+bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place);
+/** Merges the block of a level with a neighbour if both are small, and so on upwards. Lack of memory is
+ * harmless. */
+void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
+
+#endif

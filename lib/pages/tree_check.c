@@ -1,0 +1,64 @@
+/** Checks a whole tree. */
+#include "pages/tree.h"
+
+/** What the nodes above a block say of its items. */
+struct claim {
+    uint64_t key_min, key_max;
+    int64_t due_ms;
+};
+
+static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *page, struct claim claim) {
+    const struct bzd_shape *shape = tree->shape;
+    const struct bzd_head *head = &page->head;
+    bool is_valid = head->count > 0 && head->count <= BZD_PAGE_ITEMS &&
+                    bzd_page_body(page, head->count) == page->bytes + head->size &&
+                    offsetof(struct bzd_page, bytes) + head->size <= page->block_size;
+    for (unsigned i = 0; is_valid && shape->key != NULL && i < head->count; i++) {
+        struct bzd_slice item =
+            bzd_cell_bytes(tree->home.heap, bzd_page_body(page, i), bzd_page_sizes(page)[i]);
+        uint64_t key = shape->key(tree->home.heap, item);
+        int64_t deadline_ms = shape->deadline != NULL ? shape->deadline(item) : 0;
+        is_valid =
+            key >= claim.key_min && key <= claim.key_max &&
+            (!shape->is_hashed || page->bytes[i] == (uint8_t)key) &&
+            (deadline_ms == 0 || (deadline_ms >= claim.due_ms && (head->flags & BZD_HAS_DEADLINES) != 0));
+        if (!shape->is_hashed)
+            claim.key_min = key;
+    }
+    return is_valid;
+}
+
+static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd_node *node, unsigned slot,
+                                   struct claim claim) {
+    if (slot > 0)
+        claim.key_min = node->keys[slot];
+    if (slot + 1 < node->head.count)
+        claim.key_max = node->keys[slot + 1] - tree->shape->is_hashed;
+    claim.due_ms = node->due_ms > claim.due_ms ? node->due_ms : claim.due_ms;
+    claim.due_ms = node->children[slot].due_ms > claim.due_ms ? node->children[slot].due_ms : claim.due_ms;
+    return claim;
+}
+
+static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim claim) {
+    const struct bzd_heap *heap = tree->home.heap;
+    const struct bzd_node *node = bzd_node_at(heap, ref);
+    if (node == NULL)
+        return page_is_valid(tree, bzd_heap_at(heap, ref), claim);
+    bool is_ordered = !tree->shape->is_hashed && tree->shape->key != NULL;
+    uint64_t items = 0, bytes = bzd_arena_block_size(sizeof *node);
+    for (unsigned i = 0; i < node->head.count; i++) {
+        const struct bzd_child *child = &node->children[i];
+        if (!is_valid(tree, child->ref, claim_on_child(tree, node, i, claim)) ||
+            node->counts[i] != bzd_tree_count(heap, child->ref) ||
+            child->bytes != bzd_tree_bytes(heap, child->ref) ||
+            (is_ordered && node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, child->ref))))
+            return false;
+        items += node->counts[i];
+        bytes += child->bytes;
+    }
+    return items > 0 && items == node->items && bytes == node->bytes;
+}
+
+bool bzd_tree_is_valid(const struct bzd_tree *tree) {
+    return tree->root == 0 || is_valid(tree, tree->root, (struct claim){0, UINT64_MAX, 0});
+}

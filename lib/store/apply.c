@@ -1,0 +1,177 @@
+#include "store/apply.h"
+
+#include "base/alloc.h"
+
+/** A key in its shard, which is locked and has room for it. */
+struct target {
+    struct bzd_shard *shard;
+    uint64_t hash;
+    bzd_ref ref; /**< 0: it is absent */
+};
+
+static blitzdb_status put_entry(struct target target, const struct bzd_entry *entry) {
+    bzd_ref ref;
+    blitzdb_status status = bzd_shard_make_entry(target.shard, entry, &ref);
+    if (status == BLITZDB_OK)
+        bzd_shard_put(target.shard, target.hash, target.ref, ref);
+    return status;
+}
+
+static blitzdb_status remove_entry(struct target target) {
+    if (target.ref != 0)
+        bzd_shard_remove(target.shard, target.hash, target.ref);
+    return BLITZDB_OK;
+}
+
+/** Gives the key of a record a collection, or removes it for an empty one. */
+static blitzdb_status put_value(struct target target, const struct bzd_record *record,
+                                const struct bzd_value *value) {
+    uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
+    if (bzd_value_count(value) == 0)
+        return remove_entry(target);
+    return put_entry(target,
+                     &(struct bzd_entry){record->keyspace, record->key, bzd_value_anchor(value, anchor),
+                                         record->expire_at_ms, value->type->number});
+}
+
+static blitzdb_status put_expiry(struct target target, int64_t expire_at_ms) {
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(target.shard->arena, target.ref), &entry);
+    entry.expire_at_ms = expire_at_ms;
+    return put_entry(target, &entry);
+}
+
+static blitzdb_status make(struct target target, const struct bzd_record *record) {
+    struct bzd_value value;
+    bzd_value_init(&value, target.shard->home, bzd_type_at(record->collection));
+    value.version = record->version;
+    blitzdb_status status = bzd_value_apply(&value, record->value);
+    if (status == BLITZDB_OK)
+        status = put_value(target, record, &value);
+    bzd_value_release(&value);
+    return status;
+}
+
+static blitzdb_status edit(struct target target, const struct bzd_record *record) {
+    struct bzd_value value;
+    bzd_shard_value(target.shard, target.ref, &value);
+    if (value.type->number != record->collection || value.version != record->version)
+        return BLITZDB_OK; /* the snapshot has seen the key later */
+    blitzdb_status status = bzd_value_apply(&value, record->value);
+    value.version++;
+    bzd_shard_anchor(target.shard, target.ref, &value);
+    return bzd_value_count(&value) == 0 && status == BLITZDB_OK ? remove_entry(target) : status;
+}
+
+static struct target target_of(struct bzd_shard *shard, uint64_t hash, const struct bzd_record *record) {
+    return (struct target){shard, hash, bzd_table_find(&shard->table, hash, record->keyspace, record->key)};
+}
+
+blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
+                                        const struct bzd_record *record) {
+    struct target target = target_of(shard, hash, record);
+    if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING)
+        return put_entry(target, &(struct bzd_entry){record->keyspace, record->key, record->value,
+                                                     record->expire_at_ms, 0});
+    if (record->type == BZD_RECORD_MAKE)
+        return make(target, record);
+    if (target.ref == 0 || record->type == BZD_RECORD_DEL) /* the others do nothing to an absent key */
+        return remove_entry(target);
+    return record->type == BZD_RECORD_EDIT ? edit(target, record) : put_expiry(target, record->expire_at_ms);
+}
+
+/** Applies a record to its key, or gives the key a value in its name. */
+static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_record *record,
+                                   const struct bzd_value *value) {
+    uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
+    struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
+    bzd_rwlock_write_acquire(&shard->lock);
+    blitzdb_status status = bzd_table_reserve(&shard->table, 1);
+    if (status == BLITZDB_OK)
+        status = value != NULL ? put_value(target_of(shard, hash, record), record, value)
+                               : bzd_store_apply_to_shard(shard, hash, record);
+    bzd_shard_maintain(shard);
+    bzd_rwlock_write_release(&shard->lock);
+    return status;
+}
+
+/* -- Large collections. What they are made of is missing only where damage was left out. -------------- */
+
+/** Where the parts with a number are, or would be, in the list. */
+static struct bzd_parts **parts_link(struct bzd_store *store, uint64_t number) {
+    struct bzd_parts **link = &store->parts;
+    while (*link != NULL && (*link)->number != number)
+        link = &(*link)->next;
+    return link;
+}
+
+static blitzdb_status add_part(struct bzd_store *store, const struct bzd_record *record) {
+    const struct bzd_type *type = bzd_type_at(record->collection);
+    if (record->count == 0) {
+        struct bzd_parts *first = bzd_alloc(store->env, sizeof *first);
+        if (first == NULL)
+            return BLITZDB_NO_MEMORY;
+        bzd_store_drop_parts(store, parts_link(store, record->number));
+        *first = (struct bzd_parts){.next = store->parts, .number = record->number};
+        bzd_value_init(&first->value, (struct bzd_home){&store->heap, record->number % BZD_HEAP_ARENAS},
+                       type);
+        store->parts = first;
+    }
+    struct bzd_parts *parts = *parts_link(store, record->number);
+    bool follows =
+        parts != NULL && parts->value.type == type && bzd_value_count(&parts->value) == record->count;
+    return follows ? bzd_value_apply(&parts->value, record->value) : BLITZDB_OK;
+}
+
+static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record) {
+    struct bzd_parts **link = parts_link(store, record->number);
+    struct bzd_value value = {0};
+    if (*link != NULL && bzd_value_count(&(*link)->value) == record->count)
+        value = (*link)->value;
+    value.version = record->version;
+    blitzdb_status status = apply_to_key(store, record, &value);
+    bzd_store_drop_parts(store, link);
+    return status;
+}
+
+/** Stands in the log only, and nobody else applies anything meanwhile. */
+static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *record) {
+    unsigned keyspace = (unsigned)record->number;
+    uint64_t hash = bzd_store_hash(store, keyspace, record->value);
+    const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
+    bzd_ref ref = bzd_table_find(&shard->table, hash, keyspace, record->value);
+    struct bzd_value value = {0};
+    if (ref != 0)
+        bzd_shard_value(shard, ref, &value);
+    return apply_to_key(store, record, &value);
+}
+
+static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_record *record) {
+    bzd_store_write_acquire_all(store);
+    if (record->type == BZD_RECORD_FLUSH)
+        bzd_store_flush(store, record->number);
+    else
+        atomic_store_explicit(&store->keyspace_map, record->number, memory_order_release);
+    bzd_store_write_release_all(store);
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
+    bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
+    switch (record->type) {
+    case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
+        return BLITZDB_OK;
+    case BZD_RECORD_FLUSH:
+        return apply_to_all(store, record);
+    case BZD_RECORD_MAP:
+        return bzd_map_is_valid(record->number) ? apply_to_all(store, record) : BLITZDB_CORRUPT;
+    case BZD_RECORD_PART:
+        return add_part(store, record);
+    case BZD_RECORD_ADOPT:
+        return adopt(store, record);
+    case BZD_RECORD_COPY:
+        return copy(store, record);
+    default:
+        return apply_to_key(store, record, NULL);
+    }
+}

@@ -1,0 +1,61 @@
+#include "types/edit.h"
+
+#include <math.h>
+
+#include <blitzdb/expiry.h>
+
+enum { KIND_MASK = 0x8F, NUMBERS_SIZE_MAX = 1 + 4 * BZD_VARINT_MAX + 8 };
+
+unsigned bzd_element_parts(const blitzdb_element *element) {
+    return (element->value_size != 0 ? BZD_PART_VALUE : 0u) | (element->score != 0 ? BZD_PART_SCORE : 0u) |
+           (element->expire_at_ms != 0 ? BZD_PART_EXPIRY : 0u);
+}
+
+blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit) {
+    const blitzdb_element *element = &edit->element;
+    blitzdb_status status = bzd_buffer_reserve(edits, NUMBERS_SIZE_MAX + element->size + element->value_size);
+    if (status != BLITZDB_OK)
+        return status;
+    unsigned parts = bzd_element_parts(element);
+    uint8_t *to = edits->data + edits->size;
+    *to++ = (uint8_t)(edit->kind | parts);
+    if (edit->kind >= BZD_EDIT_INSERT)
+        to = bzd_put_varint(to, edit->rank);
+    to = edit->kind == BZD_EDIT_CUT ? bzd_put_varint(to, edit->count)
+                                    : bzd_put_sized(to, bzd_element_name(element));
+    if ((parts & BZD_PART_VALUE) != 0)
+        to = bzd_put_sized(to, bzd_slice_of(element->value, element->value_size));
+    if ((parts & BZD_PART_SCORE) != 0)
+        to = bzd_put_u64(to, bzd_bits_of_double(element->score));
+    if ((parts & BZD_PART_EXPIRY) != 0)
+        to = bzd_put_varint(to, (uint64_t)element->expire_at_ms);
+    edits->size = (size_t)(to - edits->data);
+    return BLITZDB_OK;
+}
+
+static bool decode_element(struct bzd_cursor *cursor, unsigned parts, blitzdb_element *element_out) {
+    struct bzd_slice name = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+    struct bzd_slice value = {0};
+    if ((parts & BZD_PART_VALUE) != 0)
+        value = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+    struct bzd_slice bits = bzd_cursor_bytes(cursor, (parts & BZD_PART_SCORE) != 0 ? 8 : 0);
+    double score = bits.size == 8 ? bzd_double_of_bits(bzd_load_u64(bits.data)) : 0;
+    uint64_t expiry = (parts & BZD_PART_EXPIRY) != 0 ? bzd_cursor_varint(cursor) : 0;
+    *element_out = (blitzdb_element){name.data, name.size, value.data, value.size, score, (int64_t)expiry};
+    return !cursor->failed && !isnan(score) && expiry <= (uint64_t)BLITZDB_EXPIRE_MAX_MS;
+}
+
+bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out) {
+    unsigned byte = bzd_cursor_u8(cursor);
+    unsigned kind = byte & KIND_MASK;
+    bool has_element = kind == BZD_EDIT_PUT || kind == BZD_EDIT_INSERT || kind == BZD_EDIT_REPLACE;
+    if (!has_element && byte != BZD_EDIT_REMOVE && byte != BZD_EDIT_CUT)
+        return false;
+    *edit_out = (struct bzd_edit){.kind = (enum bzd_edit_kind)kind};
+    if (kind >= BZD_EDIT_INSERT)
+        edit_out->rank = bzd_cursor_varint(cursor);
+    if (kind != BZD_EDIT_CUT)
+        return decode_element(cursor, byte, &edit_out->element);
+    edit_out->count = bzd_cursor_varint(cursor);
+    return !cursor->failed;
+}

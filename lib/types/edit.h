@@ -1,0 +1,60 @@
+/**
+ * @file
+ * @brief Edits: the five changes that every write to a collection comes down to, and their bytes in files.
+ *
+ * A byte, then by kind (v = varint):
+ *
+ *     1 PUT      element             in the place of the one with its name; at the end of a list
+ *     2 REMOVE   v size  name
+ *     3 INSERT   v rank  element
+ *     4 REPLACE  v rank  element
+ *     5 CUT      v rank  v count
+ *
+ *     element:   v size  name, then what the byte's upper bits announce:
+ *                0x10 v size  value     0x20 score, IEEE 754, 8 bytes     0x40 v expiry (Unix ms)
+ *
+ * An edit is valid if its sizes are at most 512 MiB, its score is no NaN and its expiry at most 2^47.
+ */
+#ifndef BZD_EDIT_H
+#define BZD_EDIT_H
+
+#include <blitzdb/collection.h>
+
+#include "base/codec.h"
+
+enum bzd_edit_kind {
+    BZD_EDIT_PUT = 1,
+    BZD_EDIT_REMOVE = 2,
+    BZD_EDIT_INSERT = 3,
+    BZD_EDIT_REPLACE = 4,
+    BZD_EDIT_CUT = 5,
+};
+
+/** What an element may have beside its name. */
+enum bzd_element_parts {
+    BZD_PART_VALUE = 0x10,
+    BZD_PART_SCORE = 0x20,
+    BZD_PART_EXPIRY = 0x40,
+};
+
+/** The bytes are borrowed. What its kind, or the type of its collection, has no use for is zero. */
+struct bzd_edit {
+    enum bzd_edit_kind kind;
+    blitzdb_element element;
+    uint64_t rank;
+    uint64_t count;
+};
+
+static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) {
+    return bzd_slice_of(element->data, element->size);
+}
+
+/** Those that are not zero. */
+unsigned bzd_element_parts(const blitzdb_element *element);
+
+/** BLITZDB_NO_MEMORY leaves the buffer as it was. */
+blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit);
+/** Reads the next edit; false: there is none, or it is not valid. */
+bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out);
+
+#endif

@@ -1,0 +1,85 @@
+/**
+ * The hash: a hashed tree of items like this.
+ *
+ *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
+ *     | 6 bytes: the expiry, if it has one | field | value |
+ */
+#include "types/type.h"
+
+enum { EXPIRES = 0x80, LONG_FIELD = 0x7F };
+
+static inline blitzdb_element element_of(struct bzd_slice item) {
+    const uint8_t *at = item.data;
+    const uint8_t first = *at++;
+    blitzdb_element element = {.size = first & LONG_FIELD};
+    if (element.size == LONG_FIELD) {
+        element.size = bzd_load_u32(at);
+        at += 4;
+    }
+    if ((first & EXPIRES) != 0) {
+        element.expire_at_ms = (int64_t)bzd_load_u48(at);
+        at += 6;
+    }
+    element.data = at;
+    element.value = at + element.size;
+    element.value_size = item.size - (size_t)(at - (const uint8_t *)item.data) - element.size;
+    return element;
+}
+
+static void decode(struct bzd_slice item, struct bzd_decoded *out) {
+    out->element = element_of(item);
+}
+
+static uint64_t hash_of_item(const struct bzd_heap *heap, struct bzd_slice item) {
+    blitzdb_element element = element_of(item);
+    return bzd_heap_hash(heap, bzd_element_name(&element));
+}
+
+static int64_t deadline_of_item(struct bzd_slice item) {
+    return element_of(item).expire_at_ms;
+}
+
+static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
+    struct bzd_place *place = out->places;
+    out->hash = bzd_heap_hash(tree->home.heap, name);
+    out->is_there = false;
+    bzd_place_at_hash(place, tree, out->hash);
+    for (unsigned i = 0; !out->is_there && bzd_place_match(place, i, out->hash); i = place->index + 1) {
+        out->it.element = element_of(bzd_place_item(place));
+        out->is_there = bzd_slice_equal(name, bzd_element_name(&out->it.element));
+    }
+}
+
+static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
+    if (edit->kind == BZD_EDIT_REMOVE)
+        return bzd_tree_remove(tree, found->places);
+    const blitzdb_element *element = &edit->element;
+    uint8_t front[1 + 4 + 6] = {element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD};
+    uint8_t *end = element->size < LONG_FIELD ? front + 1 : bzd_put_u32(front + 1, (uint32_t)element->size);
+    if (element->expire_at_ms != 0) {
+        front[0] |= EXPIRES;
+        end = bzd_put_u48(end, (uint64_t)element->expire_at_ms);
+    }
+    const struct bzd_item item = {
+        .parts = {{front, (size_t)(end - front)},
+                  bzd_element_name(element),
+                  {element->value, element->value_size}},
+        .hash = found->hash,
+        .deadline_ms = element->expire_at_ms,
+    };
+    if (found->is_there)
+        return bzd_tree_replace(tree, found->places, &item);
+    return bzd_tree_insert(tree, found->places, &item);
+}
+
+const struct bzd_type bzd_type_hash = {
+    .name = "hash",
+    .number = BLITZDB_TYPE_HASH,
+    .parts = BZD_PART_VALUE | BZD_PART_EXPIRY,
+    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE,
+    .tree_count = 1,
+    .shapes = {{.is_hashed = true, .key = hash_of_item, .deadline = deadline_of_item}},
+    .decode = decode,
+    .find = find,
+    .apply = apply,
+};

@@ -1,0 +1,28 @@
+/** The list: an item is the bytes of an element, and stands at its index. */
+#include "types/type.h"
+
+static void decode(struct bzd_slice item, struct bzd_decoded *out) {
+    out->element = (blitzdb_element){.data = item.data, .size = item.size};
+}
+
+static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
+    (void)found;
+    if (edit->kind == BZD_EDIT_CUT)
+        return bzd_tree_cut(tree, edit->rank, edit->count);
+    const struct bzd_item item = {.parts = {bzd_element_name(&edit->element)}};
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree,
+                      edit->kind == BZD_EDIT_PUT ? bzd_tree_count(tree->home.heap, tree->root) : edit->rank);
+    if (edit->kind == BZD_EDIT_REPLACE)
+        return bzd_tree_replace(tree, &place, &item);
+    return bzd_tree_insert(tree, &place, &item);
+}
+
+const struct bzd_type bzd_type_list = {
+    .name = "list",
+    .number = BLITZDB_TYPE_LIST,
+    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_INSERT | 1 << BZD_EDIT_REPLACE | 1 << BZD_EDIT_CUT,
+    .tree_count = 1,
+    .decode = decode,
+    .apply = apply,
+};

@@ -1,0 +1,300 @@
+/**
+ * The sorted set: its members in an ordered tree and, once there were more than 128, a hashed index of
+ * *leads*, which tell the score of a member and so the way to it.
+ *
+ *     member   | 1 byte: size of the score | score: highest byte first, without the zeros at its end | name |
+ *     lead     | 4 bytes: hash of the name | score, likewise |
+ *              | 4 bytes: hash of the name | score and zeros: 9 bytes | name |
+ *
+ * A lead has the name if another member has, or had, the same score. So each leads to one member at once,
+ * which a walk in the order of the hashes needs.
+ */
+#include "types/type.h"
+
+enum { MEMBERS, LEADS }; /* the trees */
+enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
+
+struct member {
+    uint64_t bits; /**< of the score */
+    struct bzd_slice name;
+};
+
+static uint64_t bits_of(double score) {
+    return score == 0 ? 0 : bzd_bits_of_double(score);
+}
+
+/** A number that has the order of the score. */
+static uint64_t key_of_bits(uint64_t bits) {
+    return bits >> 63 != 0 ? ~bits : bits | (uint64_t)1 << 63;
+}
+
+static size_t put_score(uint8_t *to, uint64_t bits) {
+    size_t size = 0;
+    for (; bits != 0; bits <<= 8)
+        to[size++] = (uint8_t)(bits >> 56);
+    return size;
+}
+
+/** `room` bytes can be read there. */
+static inline uint64_t load_score(const uint8_t *from, size_t size, size_t room) {
+    if (room >= 8)
+        return __builtin_bswap64(bzd_load_u64(from)) & ~(UINT64_MAX >> 4 * size >> 4 * size);
+    uint64_t bits = 0;
+    for (size_t i = 0; i < size; i++)
+        bits |= (uint64_t)from[i] << (56 - 8 * i);
+    return bits;
+}
+
+static inline struct member member_of(struct bzd_slice item) {
+    const uint8_t *at = item.data;
+    return (struct member){load_score(at + 1, at[0], item.size - 1), {at + 1 + at[0], item.size - 1 - at[0]}};
+}
+
+/** The name is empty if the lead has none. */
+static struct member member_of_lead(struct bzd_slice item) {
+    const uint8_t *at = item.data;
+    if (item.size < NAME_AT)
+        return (struct member){.bits =
+                                   load_score(at + HASH_SIZE, item.size - HASH_SIZE, item.size - HASH_SIZE)};
+    return (struct member){load_score(at + HASH_SIZE, 8, 8), {at + NAME_AT, item.size - NAME_AT}};
+}
+
+static void decode(struct bzd_slice item, struct bzd_decoded *out) {
+    struct member member = member_of(item);
+    out->element = (blitzdb_element){
+        .data = member.name.data, .size = member.name.size, .score = bzd_double_of_bits(member.bits)};
+}
+
+static uint64_t key_of_member(const struct bzd_heap *heap, struct bzd_slice item) {
+    (void)heap;
+    return key_of_bits(member_of(item).bits);
+}
+
+static uint64_t hash_of_lead(const struct bzd_heap *heap, struct bzd_slice item) {
+    (void)heap;
+    return bzd_load_u32(item.data);
+}
+
+/* -- Searching --------------------------------------------------------------------------------------- */
+
+static bool is_below(const struct bzd_bound *bound, struct bzd_slice item) {
+    return bzd_slice_compare(member_of(item).name, bound->bytes) < 0;
+}
+
+static bool is_at_most(const struct bzd_bound *bound, struct bzd_slice item) {
+    return bzd_slice_compare(member_of(item).name, bound->bytes) <= 0;
+}
+
+/** Goes to where a member is or belongs; false: that is behind the last one. */
+static bool seek(struct bzd_place *place, const struct bzd_tree *trees, struct member member) {
+    return bzd_place_at_bound(place, &trees[MEMBERS],
+                              &(struct bzd_bound){key_of_bits(member.bits), is_below, member.name});
+}
+
+static struct bzd_slice follow(const struct bzd_tree *trees, struct bzd_slice lead) {
+    struct bzd_place place;
+    (void)seek(&place, trees, member_of_lead(lead));
+    return bzd_place_item(&place);
+}
+
+static bool has_name(const struct bzd_place *place, struct bzd_slice name) {
+    return bzd_slice_equal(member_of(bzd_place_item(place)).name, name);
+}
+
+static bool find_in_turn(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
+    bzd_place_at_rank(place, &trees[MEMBERS], 0);
+    bool is_member = place->page != NULL;
+    while (is_member && !has_name(place, name))
+        is_member = bzd_place_step(place, false);
+    return is_member;
+}
+
+static bool find_by_lead(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
+    struct bzd_place *place = &out->places[LEADS];
+    out->hash = bzd_heap_hash(trees->home.heap, name);
+    bzd_place_at_hash(place, &trees[LEADS], out->hash);
+    for (unsigned i = 0; bzd_place_match(place, i, out->hash); i = place->index + 1) {
+        struct bzd_slice lead = bzd_place_item(place);
+        if (bzd_load_u32(lead.data) == out->hash &&
+            seek(&out->places[MEMBERS], trees, member_of_lead(lead)) && has_name(&out->places[MEMBERS], name))
+            return true;
+    }
+    return false;
+}
+
+static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
+    out->is_there = trees[LEADS].root != 0 ? find_by_lead(trees, name, out)
+                                           : find_in_turn(trees, name, &out->places[MEMBERS]);
+    if (out->is_there)
+        decode(bzd_place_item(&out->places[MEMBERS]), &out->it);
+}
+
+/** The members before a key and a name, or up to them. */
+static uint64_t rank_at(const struct bzd_tree *trees, uint64_t key, struct bzd_slice name, bool is_behind) {
+    struct bzd_place place;
+    (void)bzd_place_at_bound(&place, &trees[MEMBERS],
+                             &(struct bzd_bound){key, is_behind ? is_at_most : is_below, name});
+    return bzd_place_rank(&place);
+}
+
+static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uint64_t *begin_out,
+                   uint64_t *end_out) {
+    const struct bzd_heap *heap = trees->home.heap;
+    bool without_min = (range->flags & BLITZDB_RANGE_WITHOUT_MIN) != 0;
+    bool with_max = (range->flags & BLITZDB_RANGE_WITHOUT_MAX) == 0;
+    if (range->kind == BLITZDB_RANGE_SCORE) {
+        const struct bzd_slice least = {0};
+        *begin_out = rank_at(trees, key_of_bits(bits_of(range->min_score)) + without_min, least, false);
+        *end_out = rank_at(trees, key_of_bits(bits_of(range->max_score)) + with_max, least, false);
+        return;
+    }
+    uint64_t key = key_of_member(heap, bzd_tree_first(heap, trees[MEMBERS].root));
+    *begin_out =
+        range->min == NULL ? 0 : rank_at(trees, key, bzd_slice_of(range->min, range->min_size), without_min);
+    *end_out = range->max == NULL ? bzd_tree_count(heap, trees[MEMBERS].root)
+                                  : rank_at(trees, key, bzd_slice_of(range->max, range->max_size), with_max);
+}
+
+/* -- Leads ------------------------------------------------------------------------------------------- */
+
+/** Writes the lead of a member where the search for it has ended. */
+static blitzdb_status put_lead(struct bzd_tree *trees, struct member member, bool is_tied,
+                               struct bzd_found *found) {
+    uint8_t front[NAME_AT] = {0};
+    size_t size = HASH_SIZE + put_score(bzd_put_u32(front, found->hash), member.bits);
+    struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = found->hash};
+    if (is_tied)
+        item.parts[1] = member.name;
+    if (found->is_there)
+        return bzd_tree_replace(&trees[LEADS], &found->places[LEADS], &item);
+    return bzd_tree_insert(&trees[LEADS], &found->places[LEADS], &item);
+}
+
+/** Goes a step; whether there is a member with this score. */
+static bool steps_to_score(struct bzd_place *place, bool backwards, uint64_t bits) {
+    return bzd_place_step(place, backwards) && member_of(bzd_place_item(place)).bits == bits;
+}
+
+static bool shares_score(const struct bzd_place *place) {
+    uint64_t bits = member_of(bzd_place_item(place)).bits;
+    struct bzd_place before = *place, behind = *place;
+    return steps_to_score(&before, true, bits) || steps_to_score(&behind, false, bits);
+}
+
+/** Makes the index. Lack of memory is harmless: searches take longer until the next attempt. */
+static void make_leads(struct bzd_tree *trees) {
+    struct bzd_place place;
+    struct bzd_found found = {.is_there = false};
+    bzd_place_at_rank(&place, &trees[MEMBERS], 0);
+    do {
+        struct member member = member_of(bzd_place_item(&place));
+        found.hash = bzd_heap_hash(place.heap, member.name);
+        bzd_place_at_hash(&found.places[LEADS], &trees[LEADS], found.hash);
+        if (put_lead(trees, member, shares_score(&place), &found) != BLITZDB_OK) {
+            bzd_heap_release(trees->home.heap, trees[LEADS].root);
+            trees[LEADS].root = 0;
+            return;
+        }
+    } while (bzd_place_step(&place, false));
+}
+
+/** Tells whether a score that is about to come in at a place is there, and names who had it alone. */
+static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place, uint64_t bits,
+                                  bool *is_tied_out) {
+    *is_tied_out = (place.index < place.page->head.count && member_of(bzd_place_item(&place)).bits == bits) ||
+                   steps_to_score(&place, true, bits);
+    if (!*is_tied_out || shares_score(&place))
+        return BLITZDB_OK;
+    struct member other = member_of(bzd_place_item(&place));
+    struct bzd_found found;
+    found.is_there = find_by_lead(trees, other.name, &found);
+    return put_lead(trees, other, true, &found);
+}
+
+/* -- Changing ---------------------------------------------------------------------------------------- */
+
+/** Adds a member, beside the one with its name if that was found; `rank_out` is where. */
+static blitzdb_status add(struct bzd_tree *trees, struct member member, struct bzd_found *found,
+                          uint64_t *rank_out) {
+    uint8_t front[1 + 8];
+    front[0] = (uint8_t)put_score(front + 1, member.bits);
+    const struct bzd_item item = {.parts = {{front, 1u + front[0]}, member.name}};
+    struct bzd_place place;
+    (void)seek(&place, trees, member);
+    *rank_out = bzd_place_rank(&place);
+    if (trees[LEADS].root == 0)
+        return bzd_tree_insert(&trees[MEMBERS], &place, &item);
+    bool is_tied;
+    blitzdb_status status = prepare_tie(trees, place, member.bits, &is_tied);
+    if (status == BLITZDB_OK)
+        status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
+    if (status != BLITZDB_OK)
+        return status;
+    status = put_lead(trees, member, is_tied, found);
+    if (status != BLITZDB_OK)
+        (void)bzd_tree_cut(&trees[MEMBERS], *rank_out, 1); /* the way is owned */
+    return status;
+}
+
+/** The new score comes first: that is what can fail. */
+static blitzdb_status move(struct bzd_tree *trees, struct member member, struct bzd_found *found) {
+    uint64_t old_rank = bzd_place_rank(&found->places[MEMBERS]);
+    uint64_t rank = 0;
+    blitzdb_status status = bzd_tree_own(&trees[MEMBERS], &found->places[MEMBERS]);
+    if (status == BLITZDB_OK)
+        status = add(trees, member, found, &rank);
+    return status == BLITZDB_OK ? bzd_tree_cut(&trees[MEMBERS], old_rank + (rank <= old_rank), 1) : status;
+}
+
+static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
+    blitzdb_status status = bzd_tree_own(&trees[MEMBERS], &found->places[MEMBERS]);
+    if (status == BLITZDB_OK && trees[LEADS].root != 0)
+        status = bzd_tree_remove(&trees[LEADS], &found->places[LEADS]);
+    return status == BLITZDB_OK ? bzd_tree_remove(&trees[MEMBERS], &found->places[MEMBERS]) : status;
+}
+
+static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count) {
+    if (count == bzd_tree_count(trees->home.heap, trees[MEMBERS].root)) {
+        bzd_heap_release(trees->home.heap, trees[LEADS].root);
+        trees[LEADS].root = 0;
+    }
+    if (trees[LEADS].root == 0)
+        return bzd_tree_cut(&trees[MEMBERS], rank, count);
+    blitzdb_status status = BLITZDB_OK;
+    for (; count > 0 && status == BLITZDB_OK; count--) {
+        struct bzd_found found;
+        bzd_place_at_rank(&found.places[MEMBERS], &trees[MEMBERS], rank);
+        (void)find_by_lead(trees, member_of(bzd_place_item(&found.places[MEMBERS])).name, &found);
+        status = take_out(trees, &found);
+    }
+    return status;
+}
+
+static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found) {
+    if (edit->kind == BZD_EDIT_CUT)
+        return cut(trees, edit->rank, edit->count);
+    if (edit->kind == BZD_EDIT_REMOVE)
+        return take_out(trees, found);
+    struct member member = {bits_of(edit->element.score), bzd_element_name(&edit->element)};
+    if (found->is_there)
+        return member.bits == bits_of(found->it.element.score) ? BLITZDB_OK : move(trees, member, found);
+    uint64_t rank;
+    blitzdb_status status = add(trees, member, found, &rank);
+    if (trees[LEADS].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
+        make_leads(trees);
+    return status;
+}
+
+const struct bzd_type bzd_type_sorted_set = {
+    .name = "zset",
+    .number = BLITZDB_TYPE_SORTED_SET,
+    .parts = BZD_PART_SCORE,
+    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE | 1 << BZD_EDIT_CUT,
+    .tree_count = 2,
+    .shapes = {{.key = key_of_member}, {.is_hashed = true, .key = hash_of_lead}},
+    .decode = decode,
+    .follow = follow,
+    .find = find,
+    .locate = locate,
+    .apply = apply,
+};

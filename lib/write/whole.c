@@ -1,0 +1,113 @@
+#include "write/whole.h"
+
+#include "write/evict.h"
+#include "write/journal.h"
+
+bool bzd_whole_can_fit(const struct bzd_whole *whole, const struct bzd_core *core) {
+    uint64_t bytes = bzd_value_bytes(&whole->value);
+    return bytes == 0 || bzd_evict_has_room(core, 0) || bzd_evict_can_make_room(core, bytes);
+}
+
+static bool is_large(const struct bzd_whole *whole) {
+    return bzd_value_bytes(&whole->value) > BZD_PART_BYTES;
+}
+
+/** A part belongs to no section and no batch: without its ADOPT it means nothing. Some shard is locked. */
+static blitzdb_status append_part(struct bzd_core *core, const struct bzd_whole *whole,
+                                  const struct bzd_record *part) {
+    uint64_t position;
+    if (!core->logging || core->checkpoint.windows != whole->windows)
+        return BLITZDB_CANCELED;
+    bzd_log_need_format(&core->log, bzd_record_format(part->type));
+    return bzd_journal_append(&core->handles[0][0], part, &position);
+}
+
+/** The same by a thread that holds no lock, and so can wait for the log. */
+static blitzdb_status append_part_outside(struct bzd_core *core, const struct bzd_whole *whole,
+                                          const struct bzd_record *part) {
+    blitzdb_status status = bzd_journal_admit(core);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_rwlock_read_acquire(&core->store.shards->lock);
+    status = append_part(core, whole, part);
+    bzd_rwlock_read_release(&core->store.shards->lock);
+    bzd_log_relieve(&core->log);
+    return status;
+}
+
+static blitzdb_status log_parts(struct bzd_core *core, struct bzd_whole *whole, bool is_locked) {
+    struct bzd_record part = {.number = atomic_fetch_add(&core->values, 1) + 1};
+    struct bzd_buffer edits = {.env = &core->env};
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_value_count(&whole->value);) {
+        status = bzd_record_next_part(&whole->value, &rank, &edits, &part);
+        if (status == BLITZDB_OK)
+            status = is_locked ? append_part(core, whole, &part) : append_part_outside(core, whole, &part);
+    }
+    bzd_buffer_deinit(&edits);
+    whole->number = status == BLITZDB_OK ? part.number : 0;
+    return status;
+}
+
+void bzd_whole_prepare(struct bzd_whole *whole, const blitzdb *db) {
+    enum { ATTEMPTS = 2 };
+    struct bzd_core *core = db->core;
+    blitzdb_status status = db->section == NULL && is_large(whole) ? BLITZDB_CANCELED : BLITZDB_OK;
+    for (unsigned i = 0; i < ATTEMPTS && status == BLITZDB_CANCELED; i++) {
+        bzd_rwlock_read_acquire(&core->store.shards->lock);
+        bool is_logging = core->logging;
+        whole->windows = core->checkpoint.windows;
+        bzd_rwlock_read_release(&core->store.shards->lock);
+        status = is_logging ? log_parts(core, whole, false) : BLITZDB_OK;
+    }
+}
+
+/** Completes the record that gives the key the collection. */
+static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *whole, struct bzd_buffer *edits,
+                                    struct bzd_record *record) {
+    const struct bzd_checkpoint *checkpoint = &core->checkpoint;
+    if (!is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
+        return bzd_record_whole(&whole->value, edits, record);
+    if (whole->source != NULL && checkpoint->window == BZD_WINDOW_CLOSED) {
+        record->type = BZD_RECORD_COPY;
+        record->number = whole->source->keyspace;
+        record->value = whole->source->key;
+        return BLITZDB_OK;
+    }
+    bool has_parts = whole->number != 0 && whole->windows == checkpoint->windows;
+    whole->windows = checkpoint->windows;
+    blitzdb_status status = has_parts ? BLITZDB_OK : log_parts(core, whole, true);
+    bzd_record_adoption(&whole->value, record);
+    record->number = whole->number;
+    return status;
+}
+
+blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, struct bzd_draft *draft) {
+    int64_t now_ms = bzd_txn_now_ms(txn);
+    if (bzd_value_is_spent(&whole->value, now_ms) || bzd_is_past(whole->expire_at_ms, now_ms)) {
+        bzd_txn_del(draft);
+        return BLITZDB_OK;
+    }
+    struct bzd_record record = {
+        .keyspace = draft->keyspace, .key = draft->key, .expire_at_ms = whole->expire_at_ms};
+    struct bzd_buffer edits = {.env = &txn->core->env};
+    blitzdb_status status =
+        txn->core->logging ? choose_record(txn->core, whole, &edits, &record) : BLITZDB_OK;
+    if (status == BLITZDB_OK)
+        status = bzd_txn_put(txn, draft, &whole->value, &record);
+    bzd_buffer_deinit(&edits);
+    return status;
+}
+
+blitzdb_status bzd_whole_store(struct bzd_whole *whole, const blitzdb *db, struct bzd_slice key,
+                               bool replaces) {
+    struct bzd_draft draft = {.key = key, .selected = db->keyspace};
+    struct bzd_txn txn;
+    size_t growth =
+        bzd_value_count(&whole->value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0; /* its pages count already */
+    blitzdb_status status = bzd_txn_begin(&txn, db, &draft, 1, growth);
+    if (status != BLITZDB_OK)
+        return status;
+    return bzd_txn_end(&txn, draft.present && !replaces ? BLITZDB_CONDITION_FAILED
+                                                        : bzd_whole_stage(whole, &txn, &draft));
+}

@@ -1,0 +1,38 @@
+/**
+ * @file
+ * @brief Gives a key a whole collection, with records that hold wherever a replay begins.
+ *
+ *     small                              MAKE, with all its elements
+ *     that of another key                COPY, which names that key; but a snapshot under way may see it
+ * later any other                          PARTs, if possible before any key is locked, then ADOPT
+ *
+ * Parts are of no use once a snapshot has begun behind the first of them: then they are logged again.
+ */
+#ifndef BZD_WHOLE_H
+#define BZD_WHOLE_H
+
+#include "write/txn.h"
+
+/** A collection on its way to a key. */
+struct bzd_whole {
+    struct bzd_value value; /**< borrowed; it does not change meanwhile */
+    int64_t expire_at_ms;
+    const struct bzd_draft *source; /**< shows it in the same transaction; NULL: none does */
+    uint64_t number;                /**< of its parts in the log; 0: they are not there */
+    uint64_t windows;               /**< snapshots begun before the first of them */
+};
+
+/** False if it has taken the database past the memory limit, and no eviction would help. */
+bool bzd_whole_can_fit(const struct bzd_whole *whole, const struct bzd_core *core);
+
+/** Logs the parts of a large one while no key is locked; in a section, nothing. A failure is met again later.
+ */
+void bzd_whole_prepare(struct bzd_whole *whole, const blitzdb *db);
+
+/** Stages it, or a deletion if it is empty or its expiry is past. */
+blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, struct bzd_draft *draft);
+/** The same as a transaction of its own. CONDITION_FAILED: the key is there, and it does not replace. */
+blitzdb_status bzd_whole_store(struct bzd_whole *whole, const blitzdb *db, struct bzd_slice key,
+                               bool replaces);
+
+#endif
