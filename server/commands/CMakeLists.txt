@@ -15,6 +15,18 @@ target_sources(
             strings/bits.c
             strings/bitmap.c
             strings/bitfield.c
+            collections/hash.c
+            collections/hash_expiry.c
+            collections/set.c
+            collections/list.c
+            collections/list_pop.c
+            sorted/sorted_set.c
+            sorted/sorted_range.c
+            sorted/sorted_pop.c
+            sorted/sorted_combine.c
+            sorted/geo.c
+            sorted/geo_search.c
+            strings/hyperloglog.c
             keys/key.c
             keys/expire.c
             keys/scan.c
@@ -48,3 +60,9 @@ target_sources(
             server/document.c
             server/debug.c
             server/lightning.c)
+include(part_keys.cmake)
+include(part_lists.cmake)
+include(part_sorted.cmake)
+include(part_transfer.cmake)
+include(part_libtests.cmake)
+include(part_wire.cmake)

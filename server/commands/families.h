@@ -40,7 +40,19 @@
     FAMILY(dump)                                                                                             \
     FAMILY(sort)                                                                                             \
     FAMILY(object)                                                                                           \
-    FAMILY(memory)
+    FAMILY(memory)                                                                                           \
+    FAMILY(hash)                                                                                             \
+    FAMILY(hash_expiry)                                                                                      \
+    FAMILY(set)                                                                                              \
+    FAMILY(list)                                                                                             \
+    FAMILY(list_pop)                                                                                         \
+    FAMILY(sorted_set)                                                                                       \
+    FAMILY(sorted_range)                                                                                     \
+    FAMILY(sorted_pop)                                                                                       \
+    FAMILY(sorted_combine)                                                                                   \
+    FAMILY(geo)                                                                                              \
+    FAMILY(geo_search)                                                                                       \
+    FAMILY(hyperloglog)
 
 #define BZS_DECLARE_FAMILY(name) extern const struct bzs_command bzs_commands_##name[];
 BZS_FAMILIES(BZS_DECLARE_FAMILY)
