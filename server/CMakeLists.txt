@@ -55,7 +55,7 @@ target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_HTTP=$<BOOL:${has
 target_link_libraries(
     blitzdb_server_core
     PUBLIC blitzdb_server_base blitzdb::blitzdb_static Threads::Threads
-    PRIVATE PkgConfig::sodium ${CMAKE_DL_LIBS} blitzdb_warnings blitzdb_hardening)
+    PRIVATE PkgConfig::sodium ${CMAKE_DL_LIBS} m blitzdb_warnings blitzdb_hardening)
 
 add_executable(blitzdb-server main.c)
 target_link_libraries(blitzdb-server PRIVATE blitzdb_server_core blitzdb_warnings blitzdb_hardening)

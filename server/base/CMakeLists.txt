@@ -6,6 +6,7 @@ add_library(
     heap.c
     input.c
     decimal.c
+    floating.c
     words.c
     keyed_hash.c
     map.c

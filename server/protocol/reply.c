@@ -7,6 +7,7 @@
 #include <sys/uio.h>
 
 #include "base/decimal.h"
+#include "base/floating.h"
 
 /* Room taken at first, and the largest buffer that waits for further use: 64 answers of 1 KiB fit. Releasing
  * those of many clients in every turn hands their memory back to the system, which costs ten times the
@@ -199,12 +200,13 @@ void bzs_reply_bulk_head(struct bzs_reply *reply, size_t size) {
 }
 
 void bzs_reply_double(struct bzs_reply *reply, double number) {
-    char text[64];
-    int size = snprintf(text, sizeof(text), reply->protocol >= 3 ? ",%.17g\r\n" : "%.17g", number);
+    char line[1 + BZS_DOUBLE_SIZE + 2] = ",";
+    size_t size = bzs_format_double(number, line + 1);
+    memcpy(line + 1 + size, "\r\n", 2);
     if (reply->protocol >= 3)
-        bzs_reply_raw(reply, text, (size_t)size);
+        bzs_reply_raw(reply, line, 1 + size + 2);
     else
-        bzs_reply_bulk(reply, text, (size_t)size);
+        bzs_reply_bulk(reply, line + 1, size);
 }
 
 void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size) {
