@@ -9,11 +9,10 @@ static const char *const categories[] = {
 };
 
 static const char *const flags_of_commands[] = {
-    "write",       "readonly",     "denyoom",          "admin",
-    "pubsub",      "noscript",     "loading",          "stale",
-    "fast",        "no_auth",      "no_async_loading", "allow_busy",
-    "no_multi",    "skip_slowlog", "skip_monitor",     "no_mandatory_keys",
-    "movablekeys",
+    "write",        "readonly",          "denyoom",     "admin",    "pubsub",
+    "noscript",     "blocking",          "loading",     "stale",    "fast",
+    "no_auth",      "no_async_loading",  "allow_busy",  "no_multi", "skip_slowlog",
+    "skip_monitor", "no_mandatory_keys", "movablekeys",
 };
 
 static const char *const flags_of_keys[] = {

@@ -9,6 +9,12 @@ static const struct {
     [BZS_GROUP_GENERIC] = {"generic", BZS_AT_KEYSPACE},
     [BZS_GROUP_STRING] = {"string", BZS_AT_STRING},
     [BZS_GROUP_BITMAP] = {"bitmap", BZS_AT_BITMAP},
+    [BZS_GROUP_HASH] = {"hash", BZS_AT_HASH},
+    [BZS_GROUP_SET] = {"set", BZS_AT_SET},
+    [BZS_GROUP_SORTED_SET] = {"sorted-set", BZS_AT_SORTEDSET},
+    [BZS_GROUP_LIST] = {"list", BZS_AT_LIST},
+    [BZS_GROUP_GEO] = {"geo", BZS_AT_GEO},
+    [BZS_GROUP_HYPERLOGLOG] = {"hyperloglog", BZS_AT_HYPERLOGLOG},
     [BZS_GROUP_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},
     [BZS_GROUP_CONNECTION] = {"connection", BZS_AT_CONNECTION},
     [BZS_GROUP_SERVER] = {"server", 0},
@@ -31,6 +37,7 @@ static unsigned categories_of(const struct bzs_command *command) {
            ((flags & BZS_WRITE) != 0 ? BZS_AT_WRITE : 0) |
            ((flags & BZS_READONLY) != 0 && !is_script ? BZS_AT_READ : 0) |
            ((flags & BZS_ADMIN) != 0 ? BZS_AT_ADMIN | BZS_AT_DANGEROUS : 0) |
+           ((flags & BZS_BLOCKING) != 0 ? BZS_AT_BLOCKING : 0) |
            ((flags & BZS_PUBSUB) != 0 ? BZS_AT_PUBSUB : 0);
 }
 
@@ -39,7 +46,8 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {
         const struct bzs_key_spec *keys = &command->keys[i];
         has_many_keys |= keys->last < 0;
-        command->flags |= keys->is_counted || keys->is_unknown ? BZS_MOVABLE_KEYS : 0;
+        command->flags |=
+            keys->is_counted || keys->is_unknown || keys->keyword != NULL ? BZS_MOVABLE_KEYS : 0;
     }
     if (parent != NULL) {
         command->group = parent->group;

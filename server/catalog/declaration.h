@@ -39,17 +39,18 @@ enum bzs_command_flags {
     BZS_ADMIN = 1 << 3,              /**< "admin" */
     BZS_PUBSUB = 1 << 4,             /**< "pubsub" */
     BZS_NOSCRIPT = 1 << 5,           /**< "noscript" */
-    BZS_LOADING = 1 << 6,            /**< "loading": also before the data is there */
-    BZS_STALE = 1 << 7,              /**< "stale" */
-    BZS_FAST = 1 << 8,               /**< "fast" */
-    BZS_NOAUTH = 1 << 9,             /**< "no_auth": also before AUTH */
-    BZS_NO_ASYNC_LOADING = 1 << 10,  /**< "no_async_loading" */
-    BZS_ALLOW_BUSY = 1 << 11,        /**< "allow_busy" */
-    BZS_NO_MULTI = 1 << 12,          /**< "no_multi": not in a transaction */
-    BZS_SKIP_SLOWLOG = 1 << 13,      /**< "skip_slowlog": what it runs is looked at, not it */
-    BZS_SKIP_MONITOR = 1 << 14,      /**< "skip_monitor": MONITOR shows what it runs, not it */
-    BZS_NO_MANDATORY_KEYS = 1 << 15, /**< "no_mandatory_keys": may be called without keys */
-    BZS_MOVABLE_KEYS = 1 << 16,      /**< "movablekeys": follows from the keys, is never declared */
+    BZS_BLOCKING = 1 << 6,           /**< "blocking": may wait for a key */
+    BZS_LOADING = 1 << 7,            /**< "loading": also before the data is there */
+    BZS_STALE = 1 << 8,              /**< "stale" */
+    BZS_FAST = 1 << 9,               /**< "fast" */
+    BZS_NOAUTH = 1 << 10,            /**< "no_auth": also before AUTH */
+    BZS_NO_ASYNC_LOADING = 1 << 11,  /**< "no_async_loading" */
+    BZS_ALLOW_BUSY = 1 << 12,        /**< "allow_busy" */
+    BZS_NO_MULTI = 1 << 13,          /**< "no_multi": not in a transaction */
+    BZS_SKIP_SLOWLOG = 1 << 14,      /**< "skip_slowlog": what it runs is looked at, not it */
+    BZS_SKIP_MONITOR = 1 << 15,      /**< "skip_monitor": MONITOR shows what it runs, not it */
+    BZS_NO_MANDATORY_KEYS = 1 << 16, /**< "no_mandatory_keys": may be called without keys */
+    BZS_MOVABLE_KEYS = 1 << 17,      /**< "movablekeys": follows from the keys, is never declared */
 };
 
 /** What this server asks beside that, and shows to nobody. */
@@ -102,6 +103,12 @@ enum bzs_command_group {
     BZS_GROUP_GENERIC,
     BZS_GROUP_STRING,
     BZS_GROUP_BITMAP,
+    BZS_GROUP_HASH,
+    BZS_GROUP_SET,
+    BZS_GROUP_SORTED_SET,
+    BZS_GROUP_LIST,
+    BZS_GROUP_GEO,
+    BZS_GROUP_HYPERLOGLOG,
     BZS_GROUP_TRANSACTIONS,
     BZS_GROUP_CONNECTION,
     BZS_GROUP_SERVER,
@@ -139,6 +146,8 @@ struct bzs_key_spec {
     int step;        /**< from one key to the next; 0 means 1 */
     bool is_counted; /**< argument `first` is a number instead, and that many keys follow */
     bool is_unknown; /**< no numbers can tell where they are */
+    /** The key stands behind the last such word, in capitals, from argument `first` on. */
+    const char *keyword;
     /** Looks at the arguments and corrects what the numbers and flags say; NULL: they are right. */
     void (*look)(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range);
 };

@@ -13,6 +13,15 @@ static void count_keys(const struct bzs_slice *argv, size_t argc, struct bzs_key
     range->last = number + (size_t)count;
 }
 
+static void find_behind(const char *keyword, const struct bzs_slice *argv, size_t argc,
+                        struct bzs_key_range *range) {
+    size_t from = range->first;
+    range->first = 0;
+    for (size_t i = from; i + 1 < argc; i++)
+        if (bzs_slice_is(argv[i], keyword))
+            range->first = range->last = ++i;
+}
+
 /** Finds the keys of one specification; false if there are none. */
 static bool find_range(const struct bzs_key_spec *keys, const struct bzs_slice *argv, size_t argc,
                        struct bzs_key_range *range) {
@@ -22,6 +31,8 @@ static bool find_range(const struct bzs_key_spec *keys, const struct bzs_slice *
         range->last = keys->last < 0 ? argc - (size_t)-keys->last : range->first + (size_t)keys->last;
         if (keys->is_counted)
             count_keys(argv, argc, range);
+        if (keys->keyword != NULL)
+            find_behind(keys->keyword, argv, argc, range);
     }
     if (keys->look != NULL)
         keys->look(argv, argc, range);
@@ -48,7 +59,7 @@ struct bzs_key_summary bzs_keys_summary(const struct bzs_command *command) {
     struct bzs_key_summary all = {0, 0, 0};
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {
         const struct bzs_key_spec *keys = &command->keys[i];
-        bool is_told = keys->first > 0 && !keys->is_counted && !keys->is_unknown;
+        bool is_told = keys->first > 0 && !keys->is_counted && !keys->is_unknown && keys->keyword == NULL;
         bool is_next = all.last > 0 && keys->first == all.last + 1;
         if (!is_told || (all.first > 0 && !is_next))
             continue;

@@ -1,3 +1,4 @@
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -6,6 +7,9 @@
 
 void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     switch (status) {
+    case BLITZDB_WRONG_TYPE:
+        bzs_reply_error(call->reply, "WRONGTYPE Operation against a key holding the wrong kind of value");
+        break;
     case BLITZDB_NOT_A_NUMBER:
         bzs_reply_error(call->reply, "ERR value is not an integer or out of range");
         break;
@@ -42,6 +46,21 @@ bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out) {
     if (!parsed)
         bzs_reply_error(call->reply, "ERR value is not an integer or out of range");
     return parsed;
+}
+
+bool bzs_arg_negatable(struct bzs_call *call, size_t index, int64_t *number_out) {
+    if (!bzs_arg_integer(call, index, number_out))
+        return false;
+    if (*number_out == INT64_MIN)
+        bzs_reply_error(call->reply, "ERR value is out of range, value must between %" PRId64 " and %" PRId64,
+                        -INT64_MAX, INT64_MAX);
+    return *number_out != INT64_MIN;
+}
+
+bool bzs_arg_at_least(struct bzs_call *call, size_t index, int64_t least, const char *error,
+                      int64_t *number_out) {
+    return (bzs_parse_integer(call->argv[index], number_out) && *number_out >= least) ||
+           bzs_refuse(call, error);
 }
 
 bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_out) {

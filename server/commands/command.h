@@ -25,6 +25,18 @@ static inline bool bzs_arg_is(struct bzs_slice argument, const char *word) {
 }
 /** As bzs_parse_integer(), with `-ERR value is not an integer or out of range` on failure. */
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out);
+/** The same for one that may be negated: the least of all is refused. */
+bool bzs_arg_negatable(struct bzs_call *call, size_t index, int64_t *number_out);
+/** Reads an integer that is `least` or more; anything else is answered by `error`. */
+bool bzs_arg_at_least(struct bzs_call *call, size_t index, int64_t least, const char *error,
+                      int64_t *number_out);
+/** What a bad count of a pop is told. */
+#define BZS_NOT_POSITIVE "ERR value is out of range, must be positive"
+/** Writes this error reply and answers false. */
+static inline bool bzs_refuse(struct bzs_call *call, const char *error) {
+    bzs_reply_error(call->reply, "%s", error);
+    return false;
+}
 /** Reads the number of a keyspace; false: the error reply, `-ERR DB index is out of range` or so, is written.
  */
 bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_out);

@@ -17,6 +17,30 @@ unsigned bzs_data_keyspace(const struct bzs_call *call) {
     return atomic_load_explicit(&call->session->keyspace, memory_order_relaxed);
 }
 
+uint32_t bzs_data_type(const struct bzs_call *call, struct bzs_slice key) {
+    uint32_t type = BLITZDB_TYPE_NONE;
+
+    return blitzdb_type_of(call->db, key.data, key.size, &type) == BLITZDB_OK ? type : BLITZDB_TYPE_NONE;
+}
+
+blitzdb_key bzs_data_key(const struct bzs_call *call, size_t index) {
+    return (blitzdb_key){call->argv[index].data, call->argv[index].size, bzs_data_keyspace(call)};
+}
+
+bool bzs_data_keys_init(struct bzs_data_keys *keys, struct bzs_call *call, size_t first, size_t count) {
+    keys->list = count <= BZS_DATA_KEYS_INLINE ? keys->few : calloc(count, sizeof(*keys->list));
+    if (keys->list == NULL)
+        return bzs_data_succeeded(call, BLITZDB_NO_MEMORY);
+    for (size_t i = 0; i < count; i++)
+        keys->list[i] = bzs_data_key(call, first + i);
+    return true;
+}
+
+void bzs_data_keys_deinit(struct bzs_data_keys *keys) {
+    if (keys->list != keys->few)
+        free(keys->list);
+}
+
 blitzdb_status bzs_data_view(struct bzs_call *call, size_t count, blitzdb_view_fn view, void *user) {
     const void *keys_inline[BZS_DATA_KEYS_INLINE];
     size_t sizes_inline[BZS_DATA_KEYS_INLINE];
@@ -47,23 +71,14 @@ bool bzs_data_begin(struct bzs_call *call, size_t count, blitzdb_txn **txn_out) 
 }
 
 bool bzs_data_begin_at(struct bzs_call *call, size_t first, size_t count, blitzdb_txn **txn_out) {
-    blitzdb_key keys_inline[BZS_DATA_KEYS_INLINE];
-    blitzdb_key *keys = keys_inline;
-    blitzdb_key *memory = NULL;
-    unsigned keyspace = bzs_data_keyspace(call);
+    struct bzs_data_keys keys;
 
-    if (count > BZS_DATA_KEYS_INLINE) {
-        memory = calloc(count, sizeof(*memory));
-        if (memory == NULL)
-            return bzs_data_succeeded(call, BLITZDB_NO_MEMORY);
-        keys = memory;
-    }
-    for (size_t i = 0; i < count; i++)
-        keys[i] = (blitzdb_key){call->argv[first + i].data, call->argv[first + i].size, keyspace};
+    if (!bzs_data_keys_init(&keys, call, first, count))
+        return false;
 
-    blitzdb_status status = blitzdb_txn_begin(call->db, keys, count, txn_out);
+    blitzdb_status status = blitzdb_txn_begin(call->db, keys.list, count, txn_out);
 
-    free(memory);
+    bzs_data_keys_deinit(&keys);
     return bzs_data_succeeded(call, status);
 }
 

@@ -26,6 +26,22 @@ bool bzs_data_succeeded(struct bzs_call *call, blitzdb_status status);
 /** Number of the keyspace the client has selected. */
 unsigned bzs_data_keyspace(const struct bzs_call *call);
 
+/** The ::blitzdb_type of a key; none if that cannot be told. */
+uint32_t bzs_data_type(const struct bzs_call *call, struct bzs_slice key);
+
+/** An argument as a key of the selected keyspace. */
+blitzdb_key bzs_data_key(const struct bzs_call *call, size_t index);
+
+/** Several arguments as keys. */
+struct bzs_data_keys {
+    blitzdb_key *list;
+    blitzdb_key few[BZS_DATA_KEYS_INLINE];
+};
+
+/** Takes `count` arguments from `first` on; false: the error reply has been written. */
+bool bzs_data_keys_init(struct bzs_data_keys *keys, struct bzs_call *call, size_t first, size_t count);
+void bzs_data_keys_deinit(struct bzs_data_keys *keys);
+
 /** Shows the values of the keys in arguments 1 to `count`, all at one moment; see blitzdb_view(). */
 blitzdb_status bzs_data_view(struct bzs_call *call, size_t count, blitzdb_view_fn view, void *user);
 

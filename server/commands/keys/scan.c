@@ -2,7 +2,7 @@
  * @file
  * @brief KEYS, SCAN and RANDOMKEY: commands that look for keys.
  */
-#include "commands/data.h"
+#include "commands/keys/scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,49 +10,38 @@
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024
 
-/** Keys found so far, as a reply of their own: their number must be announced before they can be sent. */
-struct findings {
-    struct bzs_reply keys;
-    size_t count;
-};
-
 static void add_finding(void *user, const blitzdb_scan_entry *entry) {
-    struct findings *findings = user;
+    struct bzs_scan *scan = user;
 
-    bzs_reply_bulk(&findings->keys, entry->key, entry->key_size);
-    findings->count++;
+    if (scan->type.data != NULL && !bzs_arg_is(scan->type, "string"))
+        return;
+    bzs_reply_bulk(&scan->found, entry->key, entry->key_size);
+    scan->found_count++;
 }
 
-/** Writes the array of the keys found. */
-static void reply_findings(struct bzs_call *call, const struct findings *findings) {
-    bzs_reply_array(call->reply, findings->count);
-    bzs_reply_raw(call->reply, findings->keys.data, findings->keys.size);
+static blitzdb_status find_keys(const struct bzs_call *call, struct bzs_scan *scan) {
+    return blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count,
+                        add_finding, scan);
+}
+
+static void reply_findings(struct bzs_call *call, const struct bzs_scan *scan) {
+    bzs_reply_array(call->reply, scan->found_count);
+    bzs_reply_raw(call->reply, scan->found.data, scan->found.size);
 }
 
 static void run_keys(struct bzs_call *call) {
-    const struct bzs_slice *pattern = &call->argv[1];
-    struct findings findings = {.count = 0};
-    uint64_t cursor = 0;
+    struct bzs_scan scan = {.count = KEYS_STEP, .pattern = call->argv[1]};
     blitzdb_status status = BLITZDB_OK;
 
-    bzs_reply_init(&findings.keys);
-    do {
-        status =
-            blitzdb_scan(call->db, &cursor, pattern->data, pattern->size, KEYS_STEP, add_finding, &findings);
-    } while (status == BLITZDB_OK && cursor != 0 && !findings.keys.failed);
+    bzs_reply_init(&scan.found);
+    do
+        status = find_keys(call, &scan);
+    while (status == BLITZDB_OK && scan.cursor != 0 && !scan.found.failed);
 
-    if (bzs_data_succeeded(call, findings.keys.failed ? BLITZDB_NO_MEMORY : status))
-        reply_findings(call, &findings);
-    bzs_reply_deinit(&findings.keys);
+    if (bzs_data_succeeded(call, scan.found.failed ? BLITZDB_NO_MEMORY : status))
+        reply_findings(call, &scan);
+    bzs_reply_deinit(&scan.found);
 }
-
-/** What SCAN asks for. */
-struct scan_request {
-    uint64_t cursor;
-    struct bzs_slice pattern; /**< data NULL: all keys */
-    size_t count;
-    bool other_type; /**< only keys of a type that no key has */
-};
 
 /**
  * Reads a cursor as strtoull() reads a zero-terminated text, because Redis does: a sign is allowed (minus
@@ -93,57 +82,52 @@ static bool parse_count(struct bzs_call *call, size_t index, size_t *count_out) 
     return true;
 }
 
-/** Reads cursor and options of SCAN; false: the error reply has been written. */
-static bool parse_scan(struct bzs_call *call, struct scan_request *request) {
-    if (!parse_cursor(call->argv[1], &request->cursor)) {
-        bzs_reply_error(call->reply, "ERR invalid cursor");
-        return false;
-    }
-    for (size_t i = 2; i < call->argc; i += 2) {
+bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index) {
+    *scan = (struct bzs_scan){.count = 10};
+    bzs_reply_init(&scan->found);
+    return parse_cursor(call->argv[index], &scan->cursor) || bzs_refuse(call, "ERR invalid cursor");
+}
+
+bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t type) {
+    for (size_t i = type == BLITZDB_TYPE_NONE ? 2 : 3; i < call->argc; i++) {
         struct bzs_slice word = call->argv[i];
         bool has_value = i + 1 < call->argc;
 
         if (has_value && bzs_arg_is(word, "count")) {
-            if (!parse_count(call, i + 1, &request->count))
+            if (!parse_count(call, ++i, &scan->count))
                 return false;
         } else if (has_value && bzs_arg_is(word, "match")) {
-            request->pattern = call->argv[i + 1];
-        } else if (has_value && bzs_arg_is(word, "type")) {
-            request->other_type = !bzs_arg_is(call->argv[i + 1], "string");
+            scan->pattern = call->argv[++i];
+        } else if (has_value && bzs_arg_is(word, "type") && type == BLITZDB_TYPE_NONE) {
+            scan->type = call->argv[++i];
+        } else if (!bzs_arg_is(word, "novalues")) {
+            return bzs_refuse(call, "ERR syntax error");
+        } else if (type != BLITZDB_TYPE_HASH) {
+            return bzs_refuse(call, "ERR NOVALUES option can only be used in HSCAN");
         } else {
-            bzs_reply_syntax_error(call);
-            return false;
+            scan->without_values = true;
         }
     }
     return true;
 }
 
-static void skip_finding(void *user, const blitzdb_scan_entry *entry) {
-    (void)user;
-    (void)entry;
+void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status) {
+    char cursor[24];
+
+    if (bzs_data_succeeded(call, scan->found.failed ? BLITZDB_NO_MEMORY : status)) {
+        snprintf(cursor, sizeof(cursor), "%" PRIu64, scan->cursor);
+        bzs_reply_array(call->reply, 2);
+        bzs_reply_text(call->reply, cursor);
+        reply_findings(call, scan);
+    }
+    bzs_reply_deinit(&scan->found);
 }
 
 static void run_scan(struct bzs_call *call) {
-    struct scan_request request = {0, {NULL, 0}, 10, false};
-    struct findings findings = {.count = 0};
-    char cursor[24];
+    struct bzs_scan scan;
 
-    if (!parse_scan(call, &request))
-        return;
-    bzs_reply_init(&findings.keys);
-
-    blitzdb_status status =
-        blitzdb_scan(call->db, &request.cursor, request.pattern.data, request.pattern.size, request.count,
-                     request.other_type ? skip_finding : add_finding, &findings);
-
-    if (bzs_data_succeeded(call, findings.keys.failed ? BLITZDB_NO_MEMORY : status)) {
-        int size = snprintf(cursor, sizeof(cursor), "%" PRIu64, request.cursor);
-
-        bzs_reply_array(call->reply, 2);
-        bzs_reply_bulk(call->reply, cursor, (size_t)size);
-        reply_findings(call, &findings);
-    }
-    bzs_reply_deinit(&findings.keys);
+    if (bzs_scan_begin(&scan, call, 1) && bzs_scan_options(&scan, call, BLITZDB_TYPE_NONE))
+        bzs_scan_end(&scan, call, find_keys(call, &scan));
 }
 
 static void run_randomkey(struct bzs_call *call) {

@@ -33,8 +33,15 @@ static void reply_key_specification(struct bzs_call *call, const struct bzs_key_
         begin_key_step(call, "find_keys", "unknown", 0);
         return;
     }
-    begin_key_step(call, "begin_search", "index", 1);
-    reply_field(call, "index", keys->first);
+    if (keys->keyword != NULL) {
+        begin_key_step(call, "begin_search", "keyword", 2);
+        bzs_reply_text(call->reply, "keyword");
+        bzs_reply_text(call->reply, keys->keyword);
+        reply_field(call, "startfrom", keys->first);
+    } else {
+        begin_key_step(call, "begin_search", "index", 1);
+        reply_field(call, "index", keys->first);
+    }
     if (keys->is_counted) {
         begin_key_step(call, "find_keys", "keynum", 3);
         reply_field(call, "keynumidx", 0);

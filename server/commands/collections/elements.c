@@ -1,0 +1,225 @@
+#include "commands/collections/elements.h"
+
+#include <stdlib.h>
+
+#include "commands/keys/scan.h"
+
+static const struct {
+    int64_t events;   /**< the class of its keyspace events */
+    unsigned whole;   /**< the shape that shows all of an element */
+    const char *with; /**< the option that asks for that */
+} types[] = {
+    [BLITZDB_TYPE_HASH] = {BZS_EVENTS_HASH, BZS_WITH_VALUES, "withvalues"},
+    [BLITZDB_TYPE_SET] = {BZS_EVENTS_SET, BZS_ASCENDING, NULL},
+    [BLITZDB_TYPE_SORTED_SET] = {BZS_EVENTS_ZSET, BZS_WITH_SCORES, "withscores"},
+    [BLITZDB_TYPE_LIST] = {BZS_EVENTS_LIST, 0, NULL},
+};
+
+bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, size_t first, size_t step) {
+    elements->count = 0;
+    elements->list = elements->few;
+    if (call->argc > first + step * (sizeof(elements->few) / sizeof(elements->few[0])))
+        elements->list = malloc(((call->argc - first) / step + 1) * sizeof(*elements->list));
+    if (elements->list == NULL)
+        return bzs_data_succeeded(call, BLITZDB_NO_MEMORY);
+    for (size_t i = first; i < call->argc; i += step)
+        elements->list[elements->count++] =
+            (blitzdb_element){.data = call->argv[i].data, .size = call->argv[i].size};
+    return true;
+}
+
+void bzs_elements_deinit(struct bzs_elements *elements) {
+    if (elements->list != elements->few)
+        free(elements->list);
+}
+
+void bzs_elements_changed(const struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
+                          uint64_t length) {
+    bzs_call_changed(call, types[type].events, event, key);
+    if (length == 0)
+        bzs_call_event(call, BZS_EVENTS_GENERIC, "del", key);
+}
+
+void bzs_elements_stored(struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
+                         const blitzdb_outcome *outcome) {
+    bzs_reply_integer(call->reply, (int64_t)outcome->length);
+    if (outcome->length > 0)
+        bzs_elements_changed(call, type, event, key, outcome->length);
+    else if (outcome->removed > 0)
+        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
+}
+
+void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool found) {
+    if (found || bzs_data_type(call, key) != BLITZDB_TYPE_NONE)
+        bzs_call_hit(call);
+    else
+        bzs_call_missed(call, key);
+}
+
+static void end_read(struct bzs_listing *listing, blitzdb_status status) {
+    bzs_listing_end(listing, status);
+    bzs_elements_read(listing->call, listing->call->argv[1], listing->shown > listing->absent);
+}
+
+void bzs_elements_length(struct bzs_call *call, uint32_t type) {
+    struct bzs_slice key = call->argv[1];
+    uint64_t length = 0;
+
+    if (bzs_data_succeeded(call, blitzdb_collection_length(call->db, key.data, key.size, type, &length)))
+        bzs_reply_integer(call->reply, (int64_t)length);
+    bzs_elements_read(call, key, length > 0);
+}
+
+void bzs_elements_range(struct bzs_call *call, uint32_t type, const blitzdb_range *range, unsigned shape) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_listing listing;
+    uint64_t count = 0;
+
+    bzs_listing_begin(&listing, call, shape, &count);
+    end_read(&listing, blitzdb_collection_range(call->db, key.data, key.size, type, range, bzs_listing_add,
+                                                &listing, &count));
+}
+
+void bzs_elements_find(struct bzs_call *call, uint32_t type, unsigned shape) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_elements names;
+    struct bzs_listing listing;
+    uint64_t count = call->argc - 2;
+
+    if (!bzs_elements_init(&names, call, 2, 1))
+        return;
+    bzs_listing_begin(&listing, call, shape, &count);
+    end_read(&listing, blitzdb_collection_find(call->db, key.data, key.size, type, names.count, names.list,
+                                               bzs_listing_add, &listing));
+    bzs_elements_deinit(&names);
+}
+
+void bzs_elements_remove(struct bzs_call *call, uint32_t type) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_elements names;
+    blitzdb_outcome outcome;
+
+    if (!bzs_elements_init(&names, call, 2, 1))
+        return;
+    if (bzs_data_succeeded(call, blitzdb_collection_remove(call->db, key.data, key.size, type, names.count,
+                                                           names.list, &outcome))) {
+        bzs_reply_integer(call->reply, (int64_t)outcome.removed);
+        if (outcome.removed > 0)
+            bzs_elements_changed(call, type, call->command->name, key, outcome.length);
+    }
+    bzs_elements_deinit(&names);
+}
+
+/* ---- Scans ---- */
+
+struct matches {
+    struct bzs_slice pattern;
+    struct bzs_listing listing;
+};
+
+static int add_match(void *user, const blitzdb_element *element) {
+    struct matches *matches = user;
+    struct bzs_slice pattern = matches->pattern;
+
+    if (pattern.data != NULL &&
+        blitzdb_glob_match(pattern.data, pattern.size, element->data, element->size, 0) != BLITZDB_OK)
+        return 0;
+    return bzs_listing_add(&matches->listing, element);
+}
+
+/** Gathers in a writer that speaks RESP2: the scores of a scan are strings in both protocols. */
+static blitzdb_status gather(struct bzs_call call, uint32_t type, struct bzs_scan *scan) {
+    struct bzs_slice key = call.argv[1];
+    struct matches matches;
+    unsigned shape = scan->without_values ? 0 : types[type].whole;
+
+    call.reply = &scan->found;
+    matches.pattern = scan->pattern;
+    bzs_listing_begin(&matches.listing, &call, shape, NULL);
+
+    blitzdb_status status = blitzdb_collection_walk(call.db, key.data, key.size, type, &scan->cursor,
+                                                    scan->count, add_match, &matches);
+
+    bzs_listing_end(&matches.listing, status);
+    scan->found_count = matches.listing.shown * ((shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 ? 2 : 1);
+    return status;
+}
+
+void bzs_elements_scan(struct bzs_call *call, uint32_t type) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_scan scan;
+    uint64_t length = 0;
+
+    if (!bzs_scan_begin(&scan, call, 2))
+        return;
+
+    blitzdb_status status = blitzdb_collection_length(call->db, key.data, key.size, type, &length);
+
+    bzs_elements_read(call, key, length > 0);
+    if (length == 0) { /* Redis does not look at the options then */
+        scan.cursor = 0;
+        bzs_scan_end(&scan, call, status);
+    } else if (bzs_scan_options(&scan, call, type)) {
+        bzs_scan_end(&scan, call, gather(*call, type, &scan));
+    }
+}
+
+/* ---- Samples ---- */
+
+static bool parse_sample(struct bzs_call *call, uint32_t type, int64_t *count_out, unsigned *shape_out) {
+    const char *with = types[type].with;
+    bool is_whole = call->argc > 3;
+
+    if (!(is_whole && with == NULL) && !bzs_arg_negatable(call, 2, count_out))
+        return false;
+    if (is_whole && (with == NULL || call->argc > 4 || !bzs_arg_is(call->argv[3], with)))
+        return bzs_refuse(call, "ERR syntax error");
+    if (is_whole && (*count_out < -(INT64_MAX / 2) || *count_out > INT64_MAX / 2))
+        return bzs_refuse(call, "ERR value is out of range");
+    *shape_out = is_whole ? types[type].whole : 0;
+    return true;
+}
+
+void bzs_elements_random(struct bzs_call *call, uint32_t type) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_listing listing;
+    unsigned shape = BZS_AS_ONE;
+    int64_t wanted = 1;
+    uint64_t count = 0;
+
+    if (call->argc > 2 && !parse_sample(call, type, &wanted, &shape))
+        return;
+    bzs_listing_begin(&listing, call, shape, &count);
+    end_read(&listing, blitzdb_collection_sample(call->db, key.data, key.size, type, wanted, bzs_listing_add,
+                                                 &listing, &count));
+}
+
+/* ---- Unions, intersections, differences ---- */
+
+void bzs_elements_combine(struct bzs_call *call, const struct bzs_combination *combination) {
+    bool is_shown = combination->result == BZS_COMBINED_SHOWN;
+    blitzdb_combine_options options = combination->options;
+    blitzdb_key target = bzs_data_key(call, 1);
+    blitzdb_outcome outcome = {0};
+    struct bzs_data_keys sources;
+    struct bzs_listing listing;
+
+    if (!bzs_data_keys_init(&sources, call, combination->first, combination->count))
+        return;
+    for (size_t i = 0; i < combination->count; i++)
+        bzs_elements_read(call, call->argv[combination->first + i], false);
+    options.struct_size = sizeof(options);
+    options.target = combination->result == BZS_COMBINED_STORED ? &target : NULL;
+    bzs_listing_begin(&listing, call, combination->shape, &outcome.length);
+
+    blitzdb_status status = blitzdb_combine(call->db, combination->count, sources.list, &options,
+                                            is_shown ? bzs_listing_add : NULL, &listing, &outcome);
+
+    bzs_data_keys_deinit(&sources);
+    if (is_shown || status != BLITZDB_OK)
+        bzs_listing_end(&listing, status);
+    else if (options.target != NULL)
+        bzs_elements_stored(call, options.type, call->command->name, call->argv[1], &outcome);
+    else
+        bzs_reply_integer(call->reply, (int64_t)outcome.length);
+}

@@ -1,0 +1,114 @@
+#include "commands/collections/listing.h"
+
+#include <stdlib.h>
+
+#include "engine/shared.h"
+
+static bool has_pairs(unsigned shape) {
+    return (shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 && (shape & BZS_WITHOUT_NAMES) == 0;
+}
+
+void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsigned shape,
+                       const uint64_t *count) {
+    int64_t limit = atomic_load_explicit(&call->server->config->output_limits[BZS_OUTPUT_NORMAL].hard,
+                                         memory_order_relaxed);
+
+    if (call->reply->protocol >= 3 && has_pairs(shape) && (shape & (BZS_FLAT | BZS_AS_MAP)) == 0)
+        shape |= BZS_NESTED;
+    listing->call = call;
+    listing->shape = shape;
+    listing->count = count;
+    listing->start = bzs_reply_stream_end(call->reply);
+    listing->output_max = limit > 0 ? (uint64_t)limit : UINT64_MAX;
+    listing->shown = listing->absent = listing->held = 0;
+}
+
+static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
+    if (count > BZS_REPLY_SIZE_MAX) /* no need to fill the memory to find that out */
+        reply->failed = true;
+    else if ((shape & BZS_AS_MAP) != 0)
+        bzs_reply_map(reply, count);
+    else if ((shape & BZS_AS_SET) != 0)
+        bzs_reply_set(reply, count);
+    else if ((shape & BZS_AS_ONE) == 0)
+        bzs_reply_array(reply, has_pairs(shape) && (shape & BZS_NESTED) == 0 ? 2 * count : count);
+}
+
+static void write_held(struct bzs_listing *listing) {
+    char text[BZS_DECIMAL_SIZE];
+
+    for (size_t i = 0; i < listing->held; i++)
+        bzs_reply_bulk(listing->call->reply, text, bzs_format_integer(listing->integers[i], text));
+    listing->held = 0;
+}
+
+/** Keeps an integer back; false if this element ends the hope of sorting. */
+static bool hold(struct bzs_listing *listing, const blitzdb_element *element) {
+    if (listing->held < BZS_ASCENDING_MAX &&
+        bzs_parse_integer((struct bzs_slice){element->data, element->size},
+                          &listing->integers[listing->held])) {
+        listing->held++;
+        return true;
+    }
+    listing->shape &= ~(unsigned)BZS_ASCENDING;
+    write_held(listing);
+    return false;
+}
+
+static void write_element(struct bzs_reply *reply, unsigned shape, const blitzdb_element *element) {
+    if ((shape & BZS_NESTED) != 0)
+        bzs_reply_array(reply, 2);
+    if ((shape & BZS_WITHOUT_NAMES) == 0)
+        bzs_reply_bulk(reply, element->data, element->size);
+    if ((shape & BZS_WITH_VALUES) != 0)
+        bzs_reply_bulk(reply, element->value, element->value_size);
+    if ((shape & BZS_WITH_SCORES) != 0)
+        bzs_reply_double(reply, element->score);
+}
+
+int bzs_listing_add(void *user, const blitzdb_element *element) {
+    struct bzs_listing *listing = user;
+    struct bzs_reply *reply = listing->call->reply;
+    unsigned shape = listing->shape;
+
+    if (listing->shown++ == 0 && listing->count != NULL)
+        announce(reply, shape, *listing->count);
+    listing->absent += element == NULL;
+    if (reply->size - reply->sent > listing->output_max)
+        reply->failed = true;
+    else if ((shape & BZS_AS_PRESENCE) != 0)
+        bzs_reply_integer(reply, element != NULL);
+    else if (element == NULL)
+        bzs_reply_null(reply);
+    else if ((shape & BZS_ASCENDING) == 0 || !hold(listing, element))
+        write_element(reply, shape, element);
+    return reply->failed;
+}
+
+static int by_number(const void *a, const void *b) {
+    const int64_t *first = a, *second = b;
+
+    return (*first > *second) - (*first < *second);
+}
+
+bool bzs_listing_end(struct bzs_listing *listing, blitzdb_status status) {
+    struct bzs_reply *reply = listing->call->reply;
+
+    if (status != BLITZDB_OK) {
+        bzs_reply_truncate(reply, listing->start);
+        return bzs_data_succeeded(listing->call, status);
+    }
+    if (listing->held > 0) {
+        qsort(listing->integers, listing->held, sizeof(listing->integers[0]), by_number);
+        write_held(listing);
+    }
+    if (listing->shown > 0)
+        return true;
+    if ((listing->shape & BZS_AS_ONE) != 0)
+        bzs_reply_null(reply);
+    else if ((listing->shape & BZS_NULL_IF_NONE) != 0)
+        bzs_reply_null_array(reply);
+    else if (listing->count != NULL)
+        announce(reply, listing->shape, 0);
+    return true;
+}
