@@ -1,0 +1,150 @@
+/* Collections in transactions and batches, under watch, frozen, and made of others. */
+#include "collection_fixture.h"
+
+TestSuite(scopes, .init = fixture_open, .fini = fixture_close, .timeout = 60);
+
+static const blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}};
+
+static blitzdb_txn *stage_changes(void) {
+    blitzdb_txn *txn;
+    blitzdb *inside;
+    OK(blitzdb_txn_begin(db, keys, 2, &txn));
+    OK(blitzdb_txn_handle(txn, 0, &inside));
+    OK(add(inside, "a", LIST, "2", 0));
+    OK(blitzdb_txn_expire_at(txn, 0, BLITZDB_EXPIRE_MAX_MS));
+    OK(add(inside, "a", LIST, "3", 0));
+    OK(add(inside, "b", SET, "passing", 0));
+    OK(blitzdb_txn_del(txn, 1));
+    cr_assert_str_eq(all(inside, "a"), "1 2 3");
+    cr_assert_eq(add(inside, "c", SET, "m", 0), BLITZDB_INVALID);
+    cr_assert_eq(set_text(inside, "a long key", "v"), BLITZDB_INVALID);
+    return txn;
+}
+
+/* What is staged is seen inside, gone after an abort, and in the log after a commit. */
+Test(scopes, a_transaction_stages) {
+    int64_t expire_at_ms;
+    OK(add(db, "a", LIST, "1", 0));
+
+    blitzdb_txn_abort(stage_changes());
+    OK(blitzdb_txn_commit(stage_changes(), 0));
+    reopen();
+
+    cr_assert_str_eq(all(db, "a"), "1 2 3");
+    OK(blitzdb_expire_time(db, T("a"), &expire_at_ms));
+    cr_assert(expire_at_ms == BLITZDB_EXPIRE_MAX_MS && count_keys(db) == 1);
+}
+
+/* It has its own copy of what it was given, and fails as a whole. */
+Test(scopes, a_batch_keeps_its_changes) {
+    blitzdb_batch *batch;
+    blitzdb *later;
+    size_t failed;
+    char text[] = "f=1";
+    OK(blitzdb_batch_create(db, &batch));
+    OK(blitzdb_batch_handle(batch, &later));
+    OK(add(later, "a", HASH, text, 0));
+    OK(blitzdb_list_pop(later, T("b"), BLITZDB_LIST_HEAD, NULL, 0, NULL));
+    memset(text, 0, sizeof text);
+
+    cr_assert_eq(blitzdb_batch_commit(batch, 0, &failed), BLITZDB_NOT_FOUND);
+    cr_assert(failed == 1 && count_keys(db) == 0);
+    OK(add(db, "b", LIST, "x y", 0));
+    OK(blitzdb_batch_commit(batch, 0, NULL));
+
+    cr_assert_str_eq(all(db, "a"), "f=1");
+    cr_assert_str_eq(all(db, "b"), "y");
+    blitzdb_batch_destroy(batch);
+}
+
+/* A change in place is one; a member that is there already is none. */
+Test(scopes, a_watch_sees_changes) {
+    blitzdb_watch *watch;
+    blitzdb_section *section;
+    OK(add(db, "a", SET, "m", 0));
+    OK(blitzdb_watch_create(db, T("a"), &watch));
+    blitzdb_section_options options = {.struct_size = sizeof options, .watches = &watch, .watch_count = 1};
+
+    OK(add(db, "a", SET, "m", 0));
+    OK(blitzdb_section_begin(db, &options, &section));
+    OK(blitzdb_section_end(section, 0));
+    OK(add(db, "a", SET, "n", 0));
+
+    cr_assert_eq(blitzdb_section_begin(db, &options, &section), BLITZDB_CONDITION_FAILED);
+    blitzdb_watch_destroy(watch);
+}
+
+/* Neither side sees what the other does, and a flush leaves the value alone. */
+Test(scopes, a_frozen_value_has_a_life_of_its_own) {
+    blitzdb_value *value;
+    OK(add(db, "a", LIST, "1", 0));
+    OK(blitzdb_value_freeze(db, T("a"), LIST, &value));
+
+    OK(add(blitzdb_value_handle(value), "", LIST, "mine", 0));
+    OK(add(db, "a", LIST, "2", 0));
+    cr_assert_str_eq(all(db, "a"), "1 2");
+    cr_assert_eq(blitzdb_value_store(db, T("a"), value, 0, 0), BLITZDB_CONDITION_FAILED);
+    OK(blitzdb_flush_all(db));
+    OK(blitzdb_value_store(db, T("b"), value, 0, 0));
+    blitzdb_value_destroy(value);
+    reopen();
+
+    cr_assert_str_eq(all(db, "b"), "1 mine");
+}
+
+static const char *combined(uint32_t kind, uint32_t aggregate) {
+    const double weights[] = {2, 10};
+    const blitzdb_combine_options options = {sizeof options, kind, SORTED,  aggregate, 0,
+                                             weights,        0,    &keys[2]};
+    OK(blitzdb_combine(db, 2, keys, &options, NULL, NULL, NULL));
+    return all(db, "c");
+}
+
+/* A sorted set with a set, whose members count 1. */
+Test(scopes, sets_are_combined) {
+    OK(add(db, "a", SORTED, "x:1 y:2 7:3", 0));
+    OK(add(db, "b", SET, "7 z", 0));
+
+    cr_assert_str_eq(combined(BLITZDB_UNION, BLITZDB_AGGREGATE_SUM), "x:2 y:4 z:10 7:16");
+    cr_assert_str_eq(combined(BLITZDB_INTERSECTION, BLITZDB_AGGREGATE_MIN), "7:6");
+    cr_assert_str_eq(combined(BLITZDB_DIFFERENCE, 0), "x:2 y:4");
+    cr_assert_eq(blitzdb_combine(db, 2, keys, NULL, NULL, NULL, NULL), BLITZDB_WRONG_TYPE);
+}
+
+static uint64_t combined_length(uint32_t kind, uint64_t limit) {
+    const blitzdb_combine_options options = {.struct_size = sizeof options, .kind = kind, .limit = limit};
+    OK(blitzdb_combine(db, 2, keys, &options, NULL, NULL, &outcome));
+    return outcome.length;
+}
+
+/* Sets of many pages, of like and of unlike sizes. */
+Test(scopes, large_sets_are_combined) {
+    fill("a", SET, 0, 1000, 0);
+    for (unsigned end = 1001; end < 30000; end *= 5) {
+        fill("b", SET, 900, end, 0);
+
+        cr_assert_eq(combined_length(BLITZDB_UNION, 0), end);
+        cr_assert_eq(combined_length(BLITZDB_INTERSECTION, 0), 100);
+        cr_assert_eq(combined_length(BLITZDB_INTERSECTION, 7), 7);
+        cr_assert_eq(combined_length(BLITZDB_DIFFERENCE, 0), 900);
+    }
+}
+
+/** Stands in for a thread that writes to the source during the first call, which holds no lock. */
+static blitzdb_status count_and_disturb(void *calls, size_t count, blitzdb *const sources[],
+                                        blitzdb *result) {
+    if (++*(unsigned *)calls == count)
+        OK(add(db, "a", LIST, "late", 0));
+    return blitzdb_hash_increment(result, NULL, 0, T("length"), (int64_t)length(sources[0], ""), NULL);
+}
+
+/* The result is that of the sources as they are when it gets its key. */
+Test(scopes, a_derivation_begins_again_after_a_change) {
+    unsigned calls = 0;
+    fill("a", LIST, 0, 3000, 0);
+
+    OK(blitzdb_derive(db, 1, keys, &keys[1], count_and_disturb, &calls, NULL));
+
+    cr_assert_eq(calls, 2);
+    cr_assert_str_eq(all(db, "b"), "length=3001");
+}

@@ -1,0 +1,107 @@
+/* Fields that expire, and the memory of collections: counted, limited and given back. */
+#include "collection_fixture.h"
+
+TestSuite(upkeep, .init = fixture_open, .fini = fixture_close, .timeout = 60);
+
+static uint64_t data_bytes(void) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    OK(blitzdb_stats(db, &stats));
+    return stats.entry_bytes;
+}
+
+/** Returns how many rounds that took. */
+static unsigned pump_until_idle(void) {
+    unsigned rounds = 0;
+    for (uint32_t next_ms = 0; next_ms == 0; rounds++)
+        OK(blitzdb_pump(db, &next_ms));
+    return rounds;
+}
+
+static void count_event(void *counts, unsigned keyspace, const void *key, size_t key_size, unsigned event) {
+    (void)keyspace, (void)key, (void)key_size;
+    ((unsigned *)counts)[event]++;
+}
+
+/* For every call, before the upkeep has come by; and the key with its last one. */
+Test(upkeep, an_expired_field_is_absent) {
+    int32_t results[3];
+    OK(add(db, "h", HASH, "a=1 b=2 c=3", 0));
+    OK(blitzdb_hash_expire_at(db, T("h"), parse("a"), parsed, 10, BLITZDB_EXPIRE_FROM_NOW, NULL, NULL));
+    OK(blitzdb_hash_expire_at(db, T("h"), parse("a b z"), parsed, 20,
+                              BLITZDB_EXPIRE_FROM_NOW | BLITZDB_EXPIRE_IF_NONE, results, NULL));
+    cr_assert(results[0] == BLITZDB_FIELD_REFUSED && results[1] == BLITZDB_FIELD_CHANGED &&
+              results[2] == BLITZDB_FIELD_ABSENT);
+    OK(blitzdb_hash_increment(db, T("h"), T("b"), 1, NULL));
+    reopen();
+
+    mem_env_advance_ms(disk, 10);
+    cr_assert_str_eq(all(db, "h"), "b=3 c=3");
+    cr_assert_str_eq(part(db, "h", (blitzdb_range){.offset = 1}), "c=3");
+    cr_assert_eq(blitzdb_hash_get(db, T("h"), T("a"), NULL, 0, NULL), BLITZDB_NOT_FOUND);
+    OK(blitzdb_hash_del(db, T("h"), T("c")));
+    cr_assert_eq(length(db, "h"), 1);
+    mem_env_advance_ms(disk, 10);
+
+    cr_assert_eq(exists_text(db, "h"), BLITZDB_NOT_FOUND);
+    OK(add(db, "h", LIST, "x", 0));
+}
+
+/* A large hash loses them over several rounds, and whoever listens is told. */
+Test(upkeep, expired_fields_are_removed) {
+    unsigned events[8] = {0};
+    fill("h", HASH, 0, 20000, mem_env_now_ms(disk) + 10);
+    fill("h", HASH, 0, 2000, mem_env_now_ms(disk) + 20);
+    OK(blitzdb_watch_keys(db, count_event, events));
+
+    mem_env_advance_ms(disk, 10);
+    cr_assert_gt(pump_until_idle(), 1);
+    cr_assert_eq(length(db, "h"), 2000);
+    cr_assert(events[BLITZDB_KEY_FIELDS_EXPIRED] > 0 && events[BLITZDB_KEY_EMPTIED] == 0);
+    mem_env_advance_ms(disk, 10);
+    pump_until_idle();
+
+    cr_assert(events[BLITZDB_KEY_EMPTIED] == 1 && count_keys(db) == 0 && data_bytes() == 0);
+}
+
+/* A copy takes none until it differs; what is deleted counts until the upkeep has freed it. */
+Test(upkeep, memory_is_counted_exactly) {
+    blitzdb_key_info info = {.struct_size = sizeof info};
+    fill("abcd", HASH, 0, 20000, 0); /* an entry that fills its block */
+    OK(blitzdb_inspect(db, T("abcd"), &info));
+    cr_assert_eq(info.memory_bytes, data_bytes());
+
+    OK(blitzdb_copy(db, &(blitzdb_key){T("abcd"), 0}, &(blitzdb_key){T("copy"), 1}, 0));
+    cr_assert_eq(data_bytes(), info.memory_bytes + 20);
+    OK(blitzdb_flush_all(db));
+
+    cr_assert_gt(data_bytes(), info.memory_bytes / 2);
+    pump_until_idle();
+    cr_assert_eq(data_bytes(), 0);
+}
+
+/* Elements are refused, removals are not, and a deletion makes room without a pump. */
+Test(upkeep, the_limit_refuses_growth) {
+    fill("h", HASH, 0, 20000, 0);
+    OK(blitzdb_set_memory_limit(db, data_bytes() / 2, BLITZDB_EVICTION_NONE));
+
+    cr_assert_eq(add(db, "h", HASH, "a=1", 0), BLITZDB_MEMORY_LIMIT);
+    OK(blitzdb_hash_del(db, T("h"), T("00000007")));
+    OK(del_text(db, "h"));
+
+    OK(add(db, "h", HASH, "a=1", 0));
+}
+
+/* Whole collections go, and no more of them than it takes. */
+Test(upkeep, the_limit_evicts) {
+    enum { LIMIT = 300000 };
+    OK(blitzdb_set_memory_limit(db, LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU));
+    for (unsigned i = 0; i < 100; i++) {
+        char key[8];
+        sprintf(key, "k%u", i);
+
+        fill(key, HASH + i % 4, 0, 400, 0);
+
+        cr_assert(data_bytes() <= LIMIT && (i < 50 || data_bytes() > LIMIT * 85 / 100), "%u",
+                  (unsigned)data_bytes());
+    }
+}
