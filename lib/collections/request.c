@@ -96,9 +96,11 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
             goes_on = results->see(results->user, &edit.element) == 0;
         bzd_buffer_deinit(&editing->taken);
     }
+    /* More than the call may have added or copied, so that memory stays bounded where nobody pumps. */
+    enum { COPIED_FOR_EDIT = 16 * 1024 };
     struct bzd_heap *heap = &editing->core->store.heap;
-    if (bzd_heap_has_dropped(heap)) /* more than it may have added: memory stays bounded where nobody pumps */
-        bzd_heap_collect_bytes(heap, 4 * bzd_request_growth(request, 0));
+    if (bzd_heap_has_dropped(heap))
+        bzd_heap_collect_bytes(heap, 2 * bzd_request_growth(request, 0) + COPIED_FOR_EDIT * request->count);
     return status;
 }
 

@@ -40,7 +40,7 @@ static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, 
 /** Owns a place and has room made in its page. */
 static blitzdb_status make_room(struct bzd_tree *tree, struct bzd_place *place, uint32_t hash) {
     blitzdb_status status = bzd_tree_own(tree, place);
-    while (status == BLITZDB_OK && bzd_tree_page_is_full(place)) {
+    while (status == BLITZDB_OK && bzd_tree_page_is_full(tree, place)) {
         uint64_t rank = bzd_place_rank(place);
         if (!bzd_tree_split(tree, place))
             return BLITZDB_NO_MEMORY;

@@ -1,7 +1,8 @@
 #include "pages/tree_balance.h"
 
 enum {
-    PAGE_BYTES = 2048, /* an insert moves so many at most; a node spends 36 on each page */
+    PAGE_BYTES = 2048,     /* an insert moves so many at most; a node spends 36 on each page */
+    ROW_PAGE_BYTES = 4000, /* where nothing is searched for, or a node would be the first */
     /* As long as a hashed tree is one page it has the order of arrival, which programs are used to. */
     ONLY_PAGE_BYTES = 16 * 1024,
 };
@@ -110,35 +111,43 @@ struct half {
     uint64_t key;
 };
 
-bool bzd_tree_page_is_full(const struct bzd_place *place) {
-    const struct bzd_head *head = &place->page->head;
-    bool is_only = place->depth == 0 && (head->flags & BZD_HAS_TAGS) != 0;
-    return head->count == BZD_PAGE_ITEMS || head->size >= (is_only ? ONLY_PAGE_BYTES : PAGE_BYTES);
+bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place) {
+    size_t full = tree->shape->key == NULL || place->depth == 0 ? ROW_PAGE_BYTES : PAGE_BYTES;
+    if (place->depth == 0 && tree->shape->is_hashed)
+        full = ONLY_PAGE_BYTES;
+    return place->page->head.count == BZD_PAGE_ITEMS || place->page->head.size >= full;
+}
+
+/** The first of two halves of something, give or take a quarter. Equal halves would grow in step with all
+ * others, and together leave one size class after the other half empty. */
+static uint64_t uneven_half(const struct bzd_place *place, uint64_t whole) {
+    uint64_t dice = (bzd_place_rank(place) + 1) * UINT64_C(0x9E3779B97F4A7C15) >> 56;
+    return whole * (128 + dice) / 512;
 }
 
 /** How many of `count` stay in the first half. What grows at one of its ends leaves full blocks behind. */
 static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place *place, unsigned count) {
     uint64_t rank = bzd_place_rank(place);
     if (tree->shape->is_hashed || (rank > 0 && rank < bzd_tree_count(place->heap, tree->root)))
-        return count / 2;
+        return (unsigned)uneven_half(place, count);
     return rank == 0 ? 1 : count - 1;
 }
 
-/** Brings the items whose hash is below the mean to the front; returns their number. Equal hashes stay
- * together. */
-static unsigned part_by_hash(const struct bzd_tree *tree, struct bzd_cell *cells, unsigned count,
-                             uint64_t *mean_out) {
-    const struct bzd_heap *heap = tree->home.heap;
-    uint32_t hashes[BZD_PAGE_ITEMS];
-    uint64_t sum = 0;
+/** Brings the items whose hash is below a border to the front; returns their number. */
+static unsigned part_by_hash(const struct bzd_tree *tree, const struct bzd_place *place,
+                             struct bzd_cell *cells, uint64_t *border_out) {
+    const struct bzd_heap *heap = place->heap;
+    const unsigned count = place->page->head.count;
+    uint32_t hashes[BZD_PAGE_ITEMS], least = UINT32_MAX, most = 0;
     for (unsigned i = 0; i < count; i++) {
         hashes[i] = (uint32_t)tree->shape->key(heap, bzd_cell_bytes(heap, cells[i].body, cells[i].size));
-        sum += hashes[i];
+        least = hashes[i] < least ? hashes[i] : least;
+        most = hashes[i] > most ? hashes[i] : most;
     }
-    *mean_out = (sum + count - 1) / count;
+    *border_out = most - uneven_half(place, most - least);
     unsigned low = 0;
     for (unsigned i = 0; i < count; i++)
-        if (hashes[i] < *mean_out) {
+        if (hashes[i] < *border_out) {
             struct bzd_cell cell = cells[i];
             cells[i] = cells[low];
             cells[low++] = cell;
@@ -151,7 +160,7 @@ static struct half split_page(struct bzd_tree *tree, const struct bzd_place *pla
     struct half half = {0};
     unsigned flags = place->page->head.flags;
     unsigned count = bzd_page_cells(place->page, cells);
-    unsigned low = tree->shape->is_hashed ? part_by_hash(tree, cells, count, &half.key)
+    unsigned low = tree->shape->is_hashed ? part_by_hash(tree, place, cells, &half.key)
                                           : split_point(tree, place, count);
     bzd_ref first = low > 0 ? bzd_page_create(tree->home, flags, cells, low) : 0;
     if (first != 0)

@@ -26,7 +26,7 @@ void bzd_node_add_up(struct bzd_node *node);
 void bzd_node_take_out(struct bzd_node *node, unsigned slot);
 
 /** Whether the page of a place has to be split before it takes another item. */
-bool bzd_tree_page_is_full(const struct bzd_place *place);
+bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place);
 /** Splits that page, or the first node that has to be split before it. False: no memory. */
 bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place);
 /** Merges the block of a level with a neighbour if both are small, and so on upwards. Lack of memory is
