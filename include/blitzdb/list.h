@@ -110,6 +110,26 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const
                                                               int64_t index, const void *data, size_t size);
 
 /**
+ * @brief Puts elements in the place of a stretch, either of which may be empty.
+ *
+ * @collection_key
+ * @param[in] start,stop the first index of the stretch, and the one behind it; below 0 they count from the
+ * end. One that is beyond an end means that end, and a `stop` before `start` means `start`.
+ * @param[in] count,elements what is put there; copied.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each that is put there.
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key,
+                                                                 size_t key_size, int64_t start, int64_t stop,
+                                                                 size_t count,
+                                                                 const blitzdb_element elements[],
+                                                                 blitzdb_outcome *outcome_out);
+
+/**
  * @brief Puts an element beside the first one that is equal to a pivot.
  *
  * @collection_key

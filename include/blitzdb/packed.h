@@ -21,6 +21,7 @@
 #include <stdint.h>
 
 #include <blitzdb/batch.h>
+#include <blitzdb/collection.h>
 #include <blitzdb/types.h>
 
 #ifdef __cplusplus
@@ -105,6 +106,8 @@ typedef struct blitzdb_packed_entry {
 
 /** For blitzdb_scan_packed(): only the keys are wanted, values look empty. */
 #define BLITZDB_SCAN_KEYS_ONLY ((uint32_t)1)
+/** Keys that hold collections are left out; otherwise they come with an empty value. */
+#define BLITZDB_SCAN_STRINGS_ONLY ((uint32_t)2)
 
 /** What blitzdb_scan_packed() looks for. */
 typedef struct blitzdb_scan_options {
@@ -112,7 +115,7 @@ typedef struct blitzdb_scan_options {
     const void *pattern; /**< a glob as of blitzdb_scan(); default NULL: all keys */
     size_t pattern_size; /**< its size in bytes */
     size_t count;        /**< about how many entries to look at, matching or not; default 1000 */
-    uint32_t flags;      /**< 0 or ::BLITZDB_SCAN_KEYS_ONLY */
+    uint32_t flags;      /**< ::BLITZDB_SCAN_KEYS_ONLY, ::BLITZDB_SCAN_STRINGS_ONLY */
     uint32_t reserved;   /**< leave zero */
 } blitzdb_scan_options;
 
@@ -143,6 +146,37 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_scan_packed(blitzdb *db, ui
                                                                  const blitzdb_scan_options *options,
                                                                  void *buffer, size_t buffer_size,
                                                                  size_t *size_out);
+
+/** The head of a packed element. Its bytes and its value follow; the next begins at a multiple of 8. */
+typedef struct blitzdb_packed_element {
+    uint32_t size;        /**< of its bytes; ::BLITZDB_PACKED_ABSENT, and none: the element was NULL */
+    uint32_t value_size;  /**< of its value */
+    double score;         /**< as in ::blitzdb_element */
+    int64_t expire_at_ms; /**< likewise */
+} blitzdb_packed_element;
+
+/** Elements in one piece of memory that grows. Begin with `db`, and zero for the rest. */
+typedef struct blitzdb_packed_elements {
+    blitzdb *db;           /**< handle of any kind; its allocator is used */
+    void *data;            /**< release with blitzdb_free() */
+    size_t size;           /**< bytes in use */
+    size_t room;           /**< bytes that are allocated */
+    blitzdb_status status; /**< ::BLITZDB_NO_MEMORY as soon as an element is missing */
+} blitzdb_packed_elements;
+
+/**
+ * @brief Appends an element to packed ones: a ::blitzdb_element_fn, so that no interpreter runs under a lock.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] element what is appended; may be NULL.
+ * @return its `status`.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.0
+ */
+BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element);
 
 #ifdef __cplusplus
 }

@@ -1,4 +1,4 @@
-/** Reading many keys that come, and whose values go, in one piece of memory each. */
+/** Reading many keys that come, and whose values go, in one piece of memory each; and many elements. */
 #include <blitzdb/packed.h>
 
 #include "write/core.h"
@@ -81,4 +81,24 @@ blitzdb_status blitzdb_mget_packed(blitzdb *db, size_t count, const void *keys, 
         return status;
     *size_out = packing.size;
     return packing.size <= buffer_size ? BLITZDB_OK : BLITZDB_BUFFER_TOO_SMALL;
+}
+
+int blitzdb_pack_element(void *user, const blitzdb_element *element) {
+    blitzdb_packed_elements *packed = user;
+    const blitzdb_element it = element != NULL ? *element : (blitzdb_element){0};
+    const blitzdb_packed_element head = {element != NULL ? (uint32_t)it.size : BLITZDB_PACKED_ABSENT,
+                                         (uint32_t)it.value_size, it.score, it.expire_at_ms};
+    const uint64_t zeros = 0;
+    const struct bzd_slice parts[] = {{&head, sizeof head},
+                                      {it.data, it.size},
+                                      {it.value, it.value_size},
+                                      {&zeros, (0 - it.size - it.value_size) % 8}};
+    struct bzd_buffer buffer = {&packed->db->core->env, packed->data, packed->size, packed->room};
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0] && packed->status == BLITZDB_OK; i++)
+        packed->status = bzd_buffer_append(&buffer, parts[i].data, parts[i].size);
+    packed->data = buffer.data;
+    packed->room = buffer.capacity;
+    if (packed->status == BLITZDB_OK)
+        packed->size = buffer.size;
+    return packed->status;
 }

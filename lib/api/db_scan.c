@@ -13,6 +13,7 @@ struct scanning {
     struct bzd_shard *shard;
     unsigned keyspace; /**< as stored */
     struct bzd_slice pattern;
+    bool strings_only;
     bool has_pattern;
     int64_t now_ms;
     size_t seen;   /**< entries of the keyspace looked at */
@@ -31,7 +32,8 @@ static void visit(void *user, bzd_ref ref) {
         return;
     }
     scanning->seen++;
-    if (bzd_shard_has_expired(scanning->shard, block, scanning->now_ms))
+    if ((scanning->strings_only && entry.collection != 0) ||
+        bzd_shard_has_expired(scanning->shard, block, scanning->now_ms))
         return;
     if (scanning->has_pattern && !bzd_glob_match(scanning->pattern, entry.key))
         return;
@@ -163,8 +165,8 @@ static blitzdb_status scan_options_read(const blitzdb_scan_options *given, blitz
     }
     if (options->count == 0)
         options->count = DEFAULT_COUNT;
-    bool is_valid = (options->flags & ~BLITZDB_SCAN_KEYS_ONLY) == 0 && options->reserved == 0 &&
-                    bzd_size_is_valid(options->pattern, options->pattern_size);
+    bool is_valid = (options->flags & ~(BLITZDB_SCAN_KEYS_ONLY | BLITZDB_SCAN_STRINGS_ONLY)) == 0 &&
+                    options->reserved == 0 && bzd_size_is_valid(options->pattern, options->pattern_size);
     return is_valid ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
@@ -182,6 +184,7 @@ blitzdb_status blitzdb_scan_packed(blitzdb *db, uint64_t *cursor, const blitzdb_
         return status;
     bool keys_only = (chosen.flags & BLITZDB_SCAN_KEYS_ONLY) != 0;
     struct packing packing = {.buffer = buffer, .room = buffer_size, .keys_only = keys_only};
+    scanning.strings_only = (chosen.flags & BLITZDB_SCAN_STRINGS_ONLY) != 0;
     scanning.fn = pack_entry;
     scanning.user = &packing;
     status = pack_steps(&scanning, cursor, chosen.count);

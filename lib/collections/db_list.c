@@ -149,6 +149,32 @@ blitzdb_status blitzdb_list_set(blitzdb *db, const void *key, size_t key_size, i
     return bzd_request_submit(&request, db, key, key_size);
 }
 
+static blitzdb_status run_splice(struct bzd_editing *editing, const struct bzd_request *request) {
+    uint64_t length = bzd_value_count(&editing->value);
+    uint64_t start = bzd_rank_of_index(request->range->first, false, length);
+    uint64_t stop = bzd_rank_of_index(request->range->last, false, length);
+    blitzdb_status status =
+        bzd_editing_cut(editing, start, stop > start ? stop - start : 0, request->count == 0);
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+        status =
+            write_at(editing, BZD_EDIT_INSERT, start + i, &request->elements[i], i + 1 == request->count);
+    return status;
+}
+
+blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key, size_t key_size, int64_t start, int64_t stop,
+                                   size_t count, const blitzdb_element elements[],
+                                   blitzdb_outcome *outcome_out) {
+    const blitzdb_range range = {.first = start, .last = stop};
+    const struct bzd_request request = {.run = run_splice,
+                                        .type = BLITZDB_TYPE_LIST,
+                                        .grows = count > 0,
+                                        .count = count,
+                                        .elements = elements,
+                                        .range = &range,
+                                        .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
+}
+
 static blitzdb_status run_trim(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_stretch kept;
     (void)bzd_stretch_find(&editing->value, request->range, 0, &kept); /* a list has ranks */

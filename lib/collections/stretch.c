@@ -18,8 +18,7 @@ blitzdb_status bzd_range_read(const blitzdb_range *given, blitzdb_range *range_o
     return is_valid ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
-/** The elements before an index, or up to it. */
-static uint64_t rank_of_index(int64_t index, bool is_behind, uint64_t length) {
+uint64_t bzd_rank_of_index(int64_t index, bool is_behind, uint64_t length) {
     if (index < 0)
         index += (int64_t)length;
     if (index < 0)
@@ -36,8 +35,8 @@ blitzdb_status bzd_stretch_find(const struct bzd_value *value, const blitzdb_ran
     if (range->kind == BLITZDB_RANGE_RANK) {
         if (value->trees->shape->is_hashed)
             return BLITZDB_WRONG_TYPE;
-        uint64_t near = rank_of_index(range->first, false, length),
-                 far = rank_of_index(range->last, true, length);
+        uint64_t near = bzd_rank_of_index(range->first, false, length),
+                 far = bzd_rank_of_index(range->last, true, length);
         begin = backwards ? length - far : near;
         end = backwards ? length - near : far;
     } else if (range->kind != BLITZDB_RANGE_ALL && length > 0) {

@@ -19,6 +19,9 @@ struct bzd_stretch {
 /** Checks a caller's range, which may be NULL, and completes it. INVALID. */
 blitzdb_status bzd_range_read(const blitzdb_range *given, blitzdb_range *range_out);
 
+/** The elements before an index, or up to it; one below 0 counts from the end. */
+uint64_t bzd_rank_of_index(int64_t index, bool is_behind, uint64_t length);
+
 /** WRONG_TYPE: the collection has no such order. `now_ms` is 0 if no element expires. */
 blitzdb_status bzd_stretch_find(const struct bzd_value *value, const blitzdb_range *range, int64_t now_ms,
                                 struct bzd_stretch *stretch_out);

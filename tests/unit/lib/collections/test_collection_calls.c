@@ -106,12 +106,13 @@ Test(calls, a_list_is_changed_anywhere) {
     OK(blitzdb_list_set(db, T("l"), -2, T("B")));
     cr_assert_eq(blitzdb_list_set(db, T("l"), -8, T("B")), BLITZDB_OUT_OF_RANGE);
     cr_assert_eq(blitzdb_list_pop(db, T("l"), BLITZDB_LIST_TAIL, buffer, 2, &size), BLITZDB_BUFFER_TOO_SMALL);
+    OK(blitzdb_list_splice(db, T("l"), 2, -4, parse("y z"), parsed, NULL));
     OK(blitzdb_list_trim(db, T("l"), 1, -2, &outcome));
 
     reopen();
 
     cr_assert(size == 4 && outcome.removed == 2);
-    cr_assert_str_eq(all(db, "l"), "1 x a new B");
+    cr_assert_str_eq(all(db, "l"), "1 y z a new B");
 }
 
 /* A move that cannot arrive takes nothing; one within a list of one element leaves it its expiry. */
