@@ -172,6 +172,9 @@ enum { BZS_KEY_SPECS_MAX = 4 };
 struct bzs_command {
     const char *name;    /**< lower case */
     bzs_handler handler; /**< NULL: it only has subcommands */
+    /** True if this call would keep other clients waiting: it runs in a side thread then, see
+     * commands/long.h. NULL: never. */
+    bool (*is_long)(const struct bzs_call *call);
     int arity;           /**< number of arguments with the name; negative: at least that many */
     unsigned flags;      /**< ::bzs_command_flags */
     unsigned traits;     /**< ::bzs_command_traits */

@@ -116,7 +116,7 @@ void bzs_connection_take_back(struct bzs_connection *connection) {
                        held ? connection->held_first.output_begin : connection->turn_begin);
     connection->held_first = nothing_held;
     connection->held_last = nothing_held;
-    (void)bzs_session_end_wait(&connection->session);
+    bzs_session_give_up(&connection->session);
     connection->commands_left = false;
     connection->session.close_when_sent = true;
 }

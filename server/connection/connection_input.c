@@ -9,6 +9,7 @@
 #include "dispatch/run.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
+#include "session/errand.h"
 
 /* The share of one connection in one turn of its loop, so that a deep pipeline does not starve the others. */
 enum { TURN_COMMANDS_MAX = 2000, TURN_OUTPUT_MAX = 256 * 1024 };
@@ -132,11 +133,26 @@ static void keep_input(struct bzs_connection *connection, const char *data, size
         drop_for_input(&connection->session);
 }
 
+/** Leaves the input to the errand whose arguments stand in it, and goes on with a copy of the rest. */
+static void give_input_away(struct bzs_connection *connection, size_t used) {
+    struct bzs_input given = connection->input;
+    connection->session.errand->input = given.data;
+    connection->session.errand->wants_input = false;
+    connection->input = (struct bzs_input){0};
+    keep_input(connection, given.data + given.begin + used, bzs_input_size(&given) - used);
+}
+
 /** Runs what waits. */
 static void run_waiting(struct bzs_connection *connection, struct bzs_resp_batch *batch) {
     struct bzs_input *input = &connection->input;
-    bzs_input_consume(input,
-                      run_commands(connection, batch, input->data + input->begin, bzs_input_size(input)));
+    struct bzs_session *session = &connection->session;
+    session->worker->input_size = bzs_input_size(input);
+    size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
+    session->worker->input_size = 0;
+    if (session->errand != NULL && session->errand->wants_input)
+        give_input_away(connection, used);
+    else
+        bzs_input_consume(input, used);
 }
 
 char *bzs_connection_room(struct bzs_connection *connection, size_t *size_out) {
@@ -151,7 +167,8 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
                           size_t size) {
     struct bzs_session *session = &connection->session;
     uint64_t errors = connection->reply.errors;
-    if (session->postponed != NULL && !bzs_session_is_waiting(session) && !bzs_session_is_over(session))
+    if ((session->postponed != NULL || session->errand != NULL) && !bzs_session_is_waiting(session) &&
+        !bzs_session_is_over(session))
         bzs_session_resume(session);
     if (bzs_input_size(&connection->input) > 0) {
         keep_input(connection, data, size);

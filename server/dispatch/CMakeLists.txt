@@ -6,6 +6,9 @@ target_sources(
             monitor.c
             transaction.c
             write_stop.c
+            stand_in.c
+            serving.c
+            aside.c
             modes.c
             run.c
             get_run.c)

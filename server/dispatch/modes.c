@@ -5,10 +5,12 @@
 
 #include "catalog/key_search.h"
 #include "dispatch/accounting.h"
+#include "dispatch/aside.h"
 #include "dispatch/monitor.h"
 #include "dispatch/transaction.h"
 #include "engine/worker.h"
 #include "push/tracking.h"
+#include "session/errand.h"
 
 /* ---- May it run? ---- */
 
@@ -100,7 +102,7 @@ void bzs_modes_handle(struct bzs_call *call) {
     bool tracked = is_tracked(call, peer);
     if (tracked)
         remember_keys(call, peer);
-    call->command->handler(call);
+    bzs_aside_or_here(call);
     if (tracked)
         remember_keys(call, peer);
     if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_MONITORS) != 0)
@@ -153,7 +155,32 @@ bool bzs_modes_is_unblocked(const struct bzs_session *session) {
            (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->postponed->command) == 0);
 }
 
+static void answer_wait(const struct bzs_wait *wait, const struct bzs_wait_state *state,
+                        enum bzs_session_blocked blocked, struct bzs_reply *reply) {
+    if (blocked == BZS_UNBLOCK_ERROR)
+        bzs_reply_error(reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
+    else
+        bzs_wait_answer(wait, state, reply);
+}
+
+/** Who was served at the last moment waits on, for what is on its way. */
+static void end_wait_for_keys(struct bzs_session *session, const struct bzs_wait_state *state) {
+    struct bzs_server *server = session->worker->server;
+    struct bzs_errand *errand = session->errand;
+    if (bzs_waiters_withdraw(&server->waiters, &errand->waiter)) {
+        answer_wait(&session->wait, state, bzs_session_unblock(session), &errand->reply);
+        errand->log_begin = bzs_server_log_position(server);
+        bzs_errand_send_back(errand);
+        session->close_when_sent |= state->stopping; /* without an answer: its time is not up */
+    }
+    session->wait = BZS_WAIT_FOR_ERRAND;
+}
+
 bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state) {
+    if (session->wait.kind == BZS_WAIT_KEYS) {
+        end_wait_for_keys(session, state);
+        return false;
+    }
     struct bzs_wait wait = session->wait;
     uint64_t output_begin = bzs_reply_stream_end(session->reply);
     enum bzs_session_blocked blocked = bzs_session_end_wait(session);
@@ -167,10 +194,8 @@ bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state
     }
     if (wait.kind == BZS_WAIT_LOGIN)
         wait.answer(session);
-    else if (blocked == BZS_UNBLOCK_ERROR)
-        bzs_reply_error(session->reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
     else
-        bzs_wait_answer(&wait, state, session->reply);
+        answer_wait(&wait, state, blocked, session->reply);
     if ((session->modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0)
         bzs_reply_truncate(session->reply, output_begin);
     bzs_session_set_mode(session, BZS_MODE_REPLY_SKIP, false);

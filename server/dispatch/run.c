@@ -5,12 +5,15 @@
 
 #include "catalog/lookup.h"
 #include "dispatch/accounting.h"
+#include "dispatch/aside.h"
 #include "dispatch/intruder.h"
 #include "dispatch/modes.h"
+#include "dispatch/serving.h"
 #include "dispatch/transaction.h"
 #include "dispatch/write_stop.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
+#include "session/errand.h"
 #include "session/session.h"
 
 /** A browser that was tricked into talking to this port sends one of these; Redis closes at once, too. */
@@ -83,6 +86,12 @@ static bool may_run(struct bzs_call *call) {
     return !bzs_modes_matter(call) || bzs_modes_admit(call);
 }
 
+static inline void note_write(const struct bzs_call *call) {
+    bool writes = (call->command->flags & BZS_WRITE) != 0;
+    call->session->wrote |= writes;
+    call->session->must_hold |= writes && call->session->holds_replies;
+}
+
 /** Runs the handler and accounts for it; see accounting.h for what is timed how. */
 static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t output) {
     struct bzs_session *session = call->session;
@@ -91,13 +100,15 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
     if (!is_quick)
         bzs_account_close(session);
     atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
-    bool writes = (call->command->flags & BZS_WRITE) != 0;
-    session->wrote |= writes;
-    session->must_hold |= writes && session->holds_replies;
     if (bzs_modes_matter(call))
         bzs_modes_handle(call);
     else
-        call->command->handler(call);
+        bzs_aside_or_here(call);
+    if (session->errand != NULL) /* conclude_errand() does the rest */
+        return;
+    note_write(call);
+    if (!session->in_exec)
+        bzs_serving_follow(call->server, call->command, call->argv, call->argc);
     if (call->reply->errors != errors)
         bzs_account_failed(call, output);
     bzs_group_add(group, call, 1);
@@ -137,8 +148,40 @@ void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, 
     run(&call);
 }
 
+static void account_for_errand(const struct bzs_call *call, const struct bzs_errand *errand) {
+    struct bzs_worker *worker = call->session->worker;
+    bzs_counter_add(&worker->counters.hits, errand->hits);
+    bzs_counter_add(&worker->counters.misses, errand->misses);
+    bzs_account_begin(call->session);
+    worker->account->group.begin_ns -= errand->taken_ns;
+    bzs_group_add(&worker->account->group, call, 1);
+    bzs_account_close(call->session);
+}
+
+/** Ends the command of an errand as if it had just run here. */
+static void conclude_errand(struct bzs_session *session) {
+    struct bzs_errand *errand = session->errand;
+    struct bzs_reply behind = errand->behind;
+    uint64_t output = bzs_reply_stream_end(session->reply);
+    struct bzs_call call = {.session = session,
+                            .command = errand->queued->command,
+                            .argc = errand->queued->argc,
+                            .argv = errand->queued->argv,
+                            .reply = session->reply};
+    session->errand = NULL;
+    bzs_reply_init(&errand->behind);
+    note_write(&call);
+    account_for_errand(&call, errand);
+    bzs_errand_answer(errand, session->reply);
+    bzs_account_failed(&call, output);
+    bzs_modes_conclude(&call, output);
+    bzs_reply_take(session->reply, &behind);
+}
+
 void bzs_session_resume(struct bzs_session *session) {
     struct bzs_queued *postponed = session->postponed;
+    if (session->errand != NULL)
+        conclude_errand(session);
     if (postponed == NULL)
         return;
     session->postponed = NULL;

@@ -3,6 +3,8 @@ target_sources(
     blitzdb_server_core
     PRIVATE processors.c
             login_limit.c
+            side.c
+            waiters.c
             events.c
             worker.c
             totals.c

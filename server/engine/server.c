@@ -81,6 +81,8 @@ static void begin_parts(struct bzs_server *server) {
                                            .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
+    bzs_side_init(&server->side);
+    bzs_waiters_init(&server->waiters);
     begin_telemetry(server);
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
@@ -212,12 +214,14 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
 }
 
 bool bzs_server_save_rest(struct bzs_server *server) {
+    bzs_side_stop(&server->side);
     bzs_keeper_stop(&server->keeper);
     bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
     return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
+    bzs_side_stop(&server->side);
     bzs_opener_deinit(&server->loader);
     if (server->loader.db != NULL && blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
@@ -229,6 +233,8 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_server_end_threads(server);
     bzs_syncer_deinit(&server->syncer);
     bzs_keeper_deinit(&server->keeper);
+    bzs_side_deinit(&server->side);
+    bzs_waiters_deinit(&server->waiters);
     bzs_hub_deinit(&server->hub);
     if (server->stopped_fd >= 0)
         close(server->stopped_fd);

@@ -4,6 +4,7 @@
  *        what, and the numbers.
  *
  *     worker 0 .. worker N-1   each: one thread that runs the commands of its sessions on the shared database
+ *     side threads             up to N + 1, started when needed: long commands
  *     syncer                   one thread: log syncs for held replies and WAITAOF
  *     keeper                   one thread: snapshots in the background, rates, memory peak
  *     loader                   one thread at the start: opens the database
@@ -32,6 +33,8 @@
 #include "database/syncer.h"
 #include "engine/login_limit.h"
 #include "engine/numbers.h"
+#include "engine/side.h"
+#include "engine/waiters.h"
 #include "push/hub.h"
 #include "settings/config.h"
 #include "telemetry/messages.h"
@@ -63,6 +66,8 @@ struct bzs_server {
     struct bzs_keeper keeper;
     struct bzs_opener loader;
     struct bzs_login_limit login_limit;
+    struct bzs_side side;
+    struct bzs_waiters waiters;   /**< who is blocked on which key */
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
     struct bzs_baseline baseline;
@@ -90,6 +95,11 @@ struct bzs_server {
 /** True if writes are answered after their sync, unless their session asked for something else. */
 static inline bool bzs_server_holds_replies(const struct bzs_server *server) {
     return server->logs_writes && server->config->appendfsync == BZS_APPENDFSYNC_ALWAYS;
+}
+
+/** Where the log ends now; 0 if there is none. */
+static inline uint64_t bzs_server_log_position(const struct bzs_server *server) {
+    return server->logs_writes ? blitzdb_log_position(server->db) : 0;
 }
 
 /** Whole seconds since the start. */

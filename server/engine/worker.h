@@ -24,15 +24,17 @@
 #include "settings/config.h"
 
 struct bzs_account;
+struct bzs_errand;
 struct bzs_server;
 struct bzs_session;
 struct bzs_worker;
 
 /** What others ask of a worker; flags of `calls`. */
 enum bzs_calls {
-    BZS_CALL_MAIL = 1,  /**< there are envelopes */
-    BZS_CALL_KILL = 2,  /**< sessions have to be ended */
-    BZS_CALL_WAITS = 4, /**< a wait may be over */
+    BZS_CALL_MAIL = 1,    /**< there are envelopes */
+    BZS_CALL_KILL = 2,    /**< sessions have to be ended */
+    BZS_CALL_WAITS = 4,   /**< a wait may be over */
+    BZS_CALL_ERRANDS = 8, /**< errands have come back */
 };
 
 /** What the owner of a worker does for it. */
@@ -44,6 +46,9 @@ struct bzs_worker_owner {
     void (*take_mail)(struct bzs_worker *worker);
     /** Brings up to date what a session shows of its buffers. */
     void (*measure)(struct bzs_session *session);
+    /** Whether the client of a session has closed its side. From any thread. NULL: this owner does not look
+     * after errands (session/errand.h), so no command blocks or runs aside. */
+    bool (*has_gone)(const struct bzs_session *session);
 };
 
 /** For a worker whose thread is the caller's: nobody sleeps, and mail stays in its box. */
@@ -66,6 +71,7 @@ struct bzs_worker {
     int64_t replay_ms;       /**< when a playback began, whose database knows no time; else 0 */
     struct bzs_link waiting; /**< sessions whose last command waits */
     int64_t wait_until_ms;   /**< when the first of these is to be looked at; INT64_MAX: never */
+    size_t input_size;       /**< of the input being run, if an errand may keep its memory; else 0 */
     bool calls_others;       /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
 
@@ -74,10 +80,11 @@ struct bzs_worker {
 
     /* Shared */
     _Alignas(64) _Atomic unsigned session_count;
-    struct bzs_mailbox mailbox;     /**< guards itself */
-    _Atomic unsigned calls;         /**< ::bzs_calls */
-    _Atomic unsigned blocked_count; /**< sessions in `waiting` that others may unblock */
-    _Atomic bool awaits_sync;       /**< wants to be woken after the next sync of the log */
+    struct bzs_mailbox mailbox;           /**< guards itself */
+    _Atomic unsigned calls;               /**< ::bzs_calls */
+    _Atomic(struct bzs_errand *) errands; /**< that have come back, the last one first */
+    _Atomic unsigned blocked_count;       /**< sessions in `waiting` that others may unblock */
+    _Atomic bool awaits_sync;             /**< wants to be woken after the next sync of the log */
     pthread_mutex_t sessions_mutex;
     struct bzs_link sessions; /**< guarded by sessions_mutex: every session */
     bool closed;              /**< guarded by sessions_mutex: takes no session any more */

@@ -5,6 +5,7 @@
 #include "engine/shared.h"
 #include "push/output_limit.h"
 #include "push/peer.h"
+#include "session/errand.h"
 
 static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,
@@ -87,11 +88,14 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
-    bzs_reply_raw(session->reply, head, strlen(head));
+    bool is_reading =
+        session->errand != NULL && (session->errand->queued->command->flags & BZS_READONLY) != 0;
+    struct bzs_reply *reply = is_reading ? &session->errand->behind : session->reply;
+    bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
-        bzs_reply_null(session->reply);
+        bzs_reply_null(reply);
     else
-        bzs_reply_raw(session->reply, message->bytes, message->size);
+        bzs_reply_raw(reply, message->bytes, message->size);
 }
 
 static void write_message(struct bzs_session *session, const struct bzs_envelope *envelope) {
@@ -174,12 +178,27 @@ static void close_if_killed(void *user, struct bzs_session *session) {
         close_in_this_turn(session);
 }
 
+/** The sessions whose errands are back go on with their next run, which answers them. */
+static void take_errands(struct bzs_loop *loop) {
+    for (struct bzs_errand *errand = bzs_errand_collect(&loop->worker); errand != NULL;
+         errand = errand->next) {
+        struct bzs_connection *connection = bzs_connection_of(errand->session);
+        (void)bzs_session_end_wait(errand->session);
+        atomic_store_explicit(&errand->session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
+        connection->commands_left = true;
+        if (bzs_link_is_alone(&connection->turn))
+            bzs_link_append(&loop->leftovers, &connection->turn);
+    }
+}
+
 void bzs_delivery_answer_calls(struct bzs_loop *loop) {
     if (atomic_load_explicit(&loop->worker.calls, memory_order_acquire) == 0)
         return;
     unsigned calls = atomic_exchange(&loop->worker.calls, 0);
     if ((calls & BZS_CALL_MAIL) != 0)
         bzs_delivery_take_mail(loop);
+    if ((calls & BZS_CALL_ERRANDS) != 0)
+        take_errands(loop);
     if ((calls & BZS_CALL_KILL) != 0)
         bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
     if ((calls & BZS_CALL_WAITS) != 0)

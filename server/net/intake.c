@@ -6,6 +6,7 @@
 
 #include "engine/shared.h"
 #include "net/settle.h"
+#include "session/errand.h"
 
 enum {
     KEYS_MIN = 4,            /* fewer are not worth a look ahead */
@@ -15,8 +16,8 @@ enum {
 /** Runs the commands that came and those left over, as many as one turn allows. */
 static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *data, size_t size) {
     struct bzs_session *session = &connection->session;
-    uint64_t log_begin =
-        session->worker->server->logs_writes ? blitzdb_log_position(session->worker->server->db) : 0;
+    bool is_back = session->errand != NULL && !bzs_session_is_waiting(session);
+    uint64_t log_begin = is_back ? session->errand->log_begin : bzs_server_log_position(loop->worker.server);
     connection->turn_begin = bzs_reply_stream_end(&connection->reply);
     session->wrote = false;
     session->must_hold = false;

@@ -7,6 +7,7 @@
 #include "dispatch/accounting.h"
 #include "engine/shared.h"
 #include "net/loop.h"
+#include "session/errand.h"
 
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner) {
     struct epoll_event event = {.events = events, .data.ptr = owner};
@@ -42,6 +43,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         bzs_link_remove(&session->all);
         bzs_connection_destroy(bzs_connection_of(session));
     }
+    (void)bzs_errand_collect(&loop->worker); /* nobody waits for them */
     if (loop->epoll_fd >= 0)
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)

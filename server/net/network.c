@@ -1,5 +1,6 @@
 #include "net/network.h"
 
+#include <poll.h>
 #include <stdlib.h>
 
 #include "engine/processors.h"
@@ -19,11 +20,17 @@ static void measure(struct bzs_session *session) {
     bzs_connection_publish(bzs_connection_of(session));
 }
 
+static bool has_gone(const struct bzs_session *session) {
+    struct pollfd end = {.fd = session->fd, .events = POLLRDHUP};
+    return poll(&end, 1, 0) > 0;
+}
+
 /** What a worker needs of its loop. */
 static const struct bzs_worker_owner loop_owner = {.session_bytes = sizeof(struct bzs_connection),
                                                    .wake = bzs_loop_wake,
                                                    .take_mail = take_mail,
-                                                   .measure = measure};
+                                                   .measure = measure,
+                                                   .has_gone = has_gone};
 
 static bool create_loops(struct bzs_network *network, unsigned count) {
     network->entrance.loops = aligned_alloc(_Alignof(struct bzs_loop), count * sizeof(struct bzs_loop));

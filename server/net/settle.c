@@ -21,7 +21,7 @@ void bzs_settle_note_writes(struct bzs_loop *loop, struct bzs_connection *connec
     struct bzs_server *server = session->worker->server;
     uint64_t log_end = session->wrote && server->logs_writes ? blitzdb_log_position(server->db) : log_begin;
     session->wrote = log_end != log_begin;
-    session->must_hold &= session->wrote;
+    session->must_hold &= session->wrote && log_end > loop->durable_seen; /* an errand wrote earlier */
     if (session->wrote)
         session->wrote_up_to = log_end;
     if (session->must_hold) {

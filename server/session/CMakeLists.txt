@@ -3,6 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE waiting.c
             address.c
+            errand.c
             session.c
             session_line.c
             login.c

@@ -6,6 +6,7 @@
 #include "engine/worker.h"
 #include "push/peer.h"
 #include "push/tracking.h"
+#include "session/errand.h"
 #include "session/multi.h"
 
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
@@ -28,7 +29,7 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
 void bzs_session_deinit(struct bzs_session *session) {
     struct bzs_peer *peer = atomic_load(&session->peer);
     bzs_session_leave(session);
-    (void)bzs_session_end_wait(session);
+    bzs_session_give_up(session);
     if (peer != NULL)
         bzs_peer_retire(peer);
     bzs_multi_destroy(session->multi);
@@ -149,21 +150,42 @@ struct bzs_peer *bzs_session_peer(struct bzs_session *session) {
     return peer;
 }
 
-void bzs_session_begin_wait(struct bzs_session *session) {
-    bzs_link_append(&session->worker->waiting, &session->waiting);
-    if (session->wait.kind == BZS_WAIT_LOGIN)
-        return;
-    atomic_store(&session->blocked, session->wait.kind == BZS_WAIT_PAUSE ? BZS_POSTPONED : BZS_BLOCKED);
+void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how) {
+    atomic_store(&session->blocked, (uint8_t)how);
     atomic_fetch_add_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
 }
 
-enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session) {
+enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
     enum bzs_session_blocked blocked = atomic_exchange(&session->blocked, BZS_NOT_BLOCKED);
     if (blocked != BZS_NOT_BLOCKED)
         atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
+    return blocked;
+}
+
+/** Who waits for keys was blocked when it joined their queues, and may have been served since. */
+void bzs_session_begin_wait(struct bzs_session *session) {
+    bzs_link_append(&session->worker->waiting, &session->waiting);
+    if (session->wait.kind != BZS_WAIT_LOGIN && session->errand == NULL)
+        bzs_session_block(session, session->wait.kind == BZS_WAIT_PAUSE ? BZS_POSTPONED : BZS_BLOCKED);
+}
+
+enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session) {
     session->wait.kind = BZS_WAIT_NONE;
     bzs_link_remove(&session->waiting);
-    return blocked;
+    return bzs_session_unblock(session);
+}
+
+void bzs_session_give_up(struct bzs_session *session) {
+    struct bzs_errand *errand = session->errand;
+    if (errand != NULL) {
+        if (!bzs_session_is_waiting(session) ||
+            bzs_waiters_withdraw(&session->worker->server->waiters, &errand->waiter))
+            bzs_errand_destroy(errand);
+        else
+            errand->session = NULL;
+    }
+    session->errand = NULL;
+    (void)bzs_session_end_wait(session);
 }
 
 void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visit, void *user) {

@@ -27,6 +27,7 @@
 #include "session/waiting.h"
 
 struct bzs_command;
+struct bzs_errand;
 struct bzs_multi;
 struct bzs_peer;
 struct bzs_queued;
@@ -56,7 +57,8 @@ enum bzs_session_modes {
 /** Whether a session waits, and who ends it; values of `blocked`. */
 enum bzs_session_blocked {
     BZS_NOT_BLOCKED = 0,
-    BZS_POSTPONED, /**< by CLIENT PAUSE, whose end alone ends it */
+    BZS_POSTPONED,    /**< by CLIENT PAUSE, whose end alone ends it */
+    BZS_BEING_SERVED, /**< its key has come, and some thread runs its command */
     BZS_BLOCKED,
     BZS_UNBLOCK_TIMEOUT, /**< CLIENT UNBLOCK: as if the time was up */
     BZS_UNBLOCK_ERROR,   /**< CLIENT UNBLOCK ERROR */
@@ -79,6 +81,7 @@ struct bzs_session {
     struct bzs_wait wait;      /**< what the last command waits for; those behind it do not run meanwhile */
     struct bzs_link waiting;   /**< in the worker's list of sessions that wait */
     struct bzs_queued *postponed; /**< the command to run when the server pauses no more; NULL: none */
+    struct bzs_errand *errand;    /**< the command that another thread runs for it; NULL: none */
     int fd;                       /**< number of the socket, shown by CLIENT LIST; -1: none */
     uint8_t durability;           /**< ::bzs_durability */
     bool holds_replies;           /**< writes are answered after their sync */
@@ -163,11 +166,20 @@ static inline bool bzs_session_is_waiting(const struct bzs_session *session) {
     return session->wait.kind != BZS_WAIT_NONE;
 }
 
+/** Shows and counts it as blocked. */
+void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how);
+
+/** Ends that, and tells what it was. Also for the thread that serves it. */
+enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session);
+
 /** Joins the sessions of the worker that wait, for what `wait` says. */
 void bzs_session_begin_wait(struct bzs_session *session);
 
 /** Waits no more; tells whether somebody else has ended it. */
 enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session);
+
+/** Waits no more, and wants no answer. */
+void bzs_session_give_up(struct bzs_session *session);
 
 /** The address of this side. */
 static inline const char *bzs_session_local_address(const struct bzs_session *session) {

@@ -5,10 +5,13 @@ static bool is_durable(const struct bzs_wait *wait, const struct bzs_wait_state 
 }
 
 bool bzs_wait_is_for_others(const struct bzs_wait *wait) {
-    return wait->kind == BZS_WAIT_PAUSE || (wait->kind != BZS_WAIT_NONE && wait->needs_replicas);
+    return wait->kind == BZS_WAIT_PAUSE || wait->kind == BZS_WAIT_KEYS ||
+           (wait->kind != BZS_WAIT_NONE && wait->needs_replicas);
 }
 
 bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *state) {
+    if (wait->kind == BZS_WAIT_ERRAND)
+        return false;
     if (state->tick_ms >= wait->until_ms)
         return true;
     if (wait->needs_time)
@@ -23,7 +26,9 @@ bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *
 void bzs_wait_answer(const struct bzs_wait *wait, const struct bzs_wait_state *state,
                      struct bzs_reply *reply) {
     bool durable = is_durable(wait, state);
-    if (wait->kind == BZS_WAIT_REPLICAS) {
+    if (wait->kind == BZS_WAIT_KEYS) {
+        bzs_reply_null_array(reply);
+    } else if (wait->kind == BZS_WAIT_REPLICAS) {
         bzs_reply_integer(reply, 0);
     } else if (wait->needs_log && state->failed && !durable) {
         bzs_reply_error(reply, "MISCONF Errors writing to the AOF file: it could not be synced");

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What a session waits for that has called WAITAOF or WAIT.
+ * @brief What a session waits for whose last command could not be answered at once.
  *
  * A waiting session runs none of its later commands; everybody else goes on. Its loop looks whether the wait
  * is over when the log has become durable further on, when a sync has failed and when the time is up, and
@@ -24,6 +24,8 @@ enum bzs_wait_kind {
     BZS_WAIT_LOG,      /**< WAITAOF: answered by two numbers, of logs here and at replicas */
     BZS_WAIT_LOGIN,    /**< AUTH, HELLO: answered by `answer` */
     BZS_WAIT_PAUSE,    /**< CLIENT PAUSE: the command runs when it is over */
+    BZS_WAIT_KEYS,     /**< BLPOP and the like: until its errand is back, or the time is up */
+    BZS_WAIT_ERRAND,   /**< until its errand is back, whatever happens */
 };
 
 /** One wait. */
@@ -41,6 +43,9 @@ struct bzs_wait {
     };
     int64_t until_ms; /**< on the clock of the loop's `tick_ms`; INT64_MAX: forever */
 };
+
+/** The wait for an errand that nothing can call off. */
+#define BZS_WAIT_FOR_ERRAND ((struct bzs_wait){.kind = BZS_WAIT_ERRAND, .until_ms = INT64_MAX})
 
 /** What is known when a loop looks at its waits. */
 struct bzs_wait_state {

@@ -7,6 +7,7 @@
 #include "catalog/key_search.h"
 #include "commands/command.h"
 #include "dispatch/run.h"
+#include "dispatch/serving.h"
 #include "dispatch/transaction.h"
 #include "engine/worker.h"
 
@@ -199,6 +200,10 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
     if (status != BLITZDB_OK) { /* the log has failed on the way */
         bzs_reply_truncate(call->reply, reply_start);
         bzs_reply_status(call, status);
+    }
+    for (size_t i = 0; i < multi->command_count; i++) {
+        const struct bzs_queued *queued = multi->commands[i];
+        bzs_serving_follow(call->server, queued->command, queued->argv, queued->argc);
     }
 }
 

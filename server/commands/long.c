@@ -1,0 +1,58 @@
+#include "commands/long.h"
+
+#include "catalog/key_search.h"
+
+enum { LONG_BYTES = 16 * BZS_LONG_ELEMENTS };
+
+static int64_t length_of(const struct bzs_call *call, struct bzs_slice key) {
+    uint64_t length = 0;
+    blitzdb_status status =
+        blitzdb_collection_length(call->db, key.data, key.size, BLITZDB_TYPE_NONE, &length);
+    return status == BLITZDB_OK ? (int64_t)length : 0;
+}
+
+bool bzs_long_keys(const struct bzs_call *call) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
+    int64_t elements = 0;
+    for (size_t i = 0; i < count; i++) {
+        if ((ranges[i].flags & BZS_OW) != 0)
+            continue;
+        for (size_t key = ranges[i].first; key <= ranges[i].last && elements < BZS_LONG_ELEMENTS;
+             key += ranges[i].step)
+            elements += length_of(call, call->argv[key]);
+    }
+    return elements >= BZS_LONG_ELEMENTS;
+}
+
+/** A rank counted from the first element, and brought into the collection. */
+static int64_t place_of(int64_t rank, int64_t length) {
+    if (rank < 0)
+        return rank < -length ? 0 : rank + length;
+    return rank < length ? rank : length;
+}
+
+bool bzs_long_ranks(const struct bzs_call *call) {
+    int64_t first, last;
+    if (!bzs_parse_integer(call->argv[2], &first) || !bzs_parse_integer(call->argv[3], &last))
+        return false;
+    if ((first < 0) == (last < 0) && last - first < BZS_LONG_ELEMENTS)
+        return false;
+    int64_t length = length_of(call, call->argv[1]);
+    return place_of(last, length) - place_of(first, length) >= BZS_LONG_ELEMENTS;
+}
+
+bool bzs_long_count(const struct bzs_call *call) {
+    int64_t count;
+    return call->argc > 2 && bzs_parse_integer(call->argv[2], &count) &&
+           (count >= BZS_LONG_ELEMENTS || count <= -BZS_LONG_ELEMENTS);
+}
+
+bool bzs_long_arguments(const struct bzs_call *call) {
+    if (call->argc >= BZS_LONG_ELEMENTS)
+        return true;
+    size_t size = 0;
+    for (size_t i = 1; i < call->argc; i++)
+        size += call->argv[i].size;
+    return size >= LONG_BYTES;
+}

@@ -1,0 +1,27 @@
+/**
+ * @file
+ * @brief The usual ways to tell that a call is long, for `is_long` of a declaration.
+ *
+ * They guess, and answer nothing: a wrong guess costs time only, and bad arguments are the handler's affair.
+ */
+#ifndef BLITZDB_SERVER_COMMAND_LONG_H
+#define BLITZDB_SERVER_COMMAND_LONG_H
+
+#include "commands/command.h"
+
+/** From so many elements on a call is long: sorting them takes about a millisecond. */
+enum { BZS_LONG_ELEMENTS = 4096 };
+
+/** The keys that it reads hold that many elements together. */
+bool bzs_long_keys(const struct bzs_call *call);
+
+/** Arguments 2 and 3 are ranks that span that many elements of the key in argument 1. */
+bool bzs_long_ranks(const struct bzs_call *call);
+
+/** Argument 2 is there and asks for that many, with either sign. */
+bool bzs_long_count(const struct bzs_call *call);
+
+/** The arguments are that many, or have the bytes of that many small elements. */
+bool bzs_long_arguments(const struct bzs_call *call);
+
+#endif

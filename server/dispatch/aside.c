@@ -1,0 +1,32 @@
+#include "dispatch/aside.h"
+
+#include "dispatch/serving.h"
+#include "dispatch/stand_in.h"
+
+/** Once the side threads stop, no worker is left who would answer. */
+static void run(struct bzs_job *job) {
+    struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
+    struct bzs_server *server = errand->worker->server;
+    const struct bzs_queued *queued = errand->queued;
+    if (!server->side.stopping)
+        bzs_stand_in_run(errand);
+    if (!server->side.stopping)
+        bzs_serving_follow(server, queued->command, queued->argv, queued->argc);
+    bzs_errand_send_back(errand);
+}
+
+bool bzs_aside_takes(struct bzs_call *call) {
+    if (!bzs_stand_in_is_possible(call) || !call->command->is_long(call))
+        return false;
+    struct bzs_errand *errand = bzs_stand_in_prepare(call);
+    if (errand == NULL)
+        return false;
+    errand->job.run = run;
+    if (!bzs_side_add(&call->server->side, &errand->job, call->server->worker_count)) {
+        bzs_errand_destroy(errand);
+        return false;
+    }
+    call->session->errand = errand;
+    call->session->wait = BZS_WAIT_FOR_ERRAND;
+    return true;
+}

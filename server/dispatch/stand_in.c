@@ -1,0 +1,42 @@
+#include "dispatch/stand_in.h"
+
+#include "engine/shared.h"
+
+struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    struct bzs_errand *errand = bzs_errand_create(session->worker, call->command, call->argv, call->argc);
+    if (errand == NULL)
+        return NULL;
+    errand->session = session;
+    errand->session_id = session->id;
+    errand->db = call->db;
+    errand->keyspace = session->keyspace;
+    errand->reply.protocol = call->reply->protocol;
+    errand->behind.protocol = call->reply->protocol;
+    return errand;
+}
+
+void bzs_stand_in_run(struct bzs_errand *errand) {
+    struct bzs_worker worker = {.server = errand->worker->server, .owner = &bzs_worker_owner_none};
+    struct bzs_session session = {.worker = &worker,
+                                  .reply = &errand->reply,
+                                  .id = errand->session_id,
+                                  .db = errand->db,
+                                  .errand = errand,
+                                  .keyspace = errand->keyspace,
+                                  .protocol = (uint8_t)errand->reply.protocol};
+    struct bzs_call call = {.server = worker.server,
+                            .session = &session,
+                            .command = errand->queued->command,
+                            .db = errand->db,
+                            .argc = errand->queued->argc,
+                            .argv = errand->queued->argv,
+                            .reply = &errand->reply};
+    int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    bzs_worker_read_clocks(&worker);
+    errand->log_begin = bzs_server_log_position(worker.server);
+    call.command->handler(&call);
+    errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
+    errand->hits = worker.counters.hits;
+    errand->misses = worker.counters.misses;
+}

@@ -1,0 +1,69 @@
+/**
+ * @file
+ * @brief An errand: a command that some other thread runs for a session, which waits meanwhile.
+ *
+ *     the session's worker         a side thread (a long command),          the session's worker
+ *                                  or who writes its key (a blocked one)
+ *     bzs_errand_create()  ----->  runs it, bzs_errand_send_back()  ------> bzs_errand_answer()
+ *
+ * It carries all that the command needs and all that it leaves behind, so the session may end at any time:
+ * an errand that comes back to nobody is destroyed. How it is run stands in dispatch/stand_in.h.
+ */
+#ifndef BLITZDB_SERVER_ERRAND_H
+#define BLITZDB_SERVER_ERRAND_H
+
+#include "engine/side.h"
+#include "engine/waiters.h"
+#include "engine/worker.h"
+#include "session/multi.h"
+
+/** From this size on, copying or releasing bytes is worth avoiding in the thread of a worker. */
+#define BZS_ERRAND_LARGE_SIZE ((size_t)256 * 1024)
+
+/** One errand. */
+struct bzs_errand {
+    /* Constant once it is under way */
+    struct bzs_worker *worker;
+    struct bzs_queued *queued;
+    blitzdb *db;
+    uint64_t session_id;
+    uint8_t keyspace;
+
+    /* For the thread of the worker */
+    struct bzs_session *session; /**< NULL: it has ended; never while the errand is in a queue of waiters */
+    bool wants_input;        /**< the arguments stand in the connection's input, which it has to be given */
+    char *input;             /**< that input */
+    struct bzs_reply behind; /**< invalidations: before the answer they would leave it in a cache */
+
+    /* Of a blocked one; guarded by the mutex of the waiters */
+    struct bzs_waiter waiter;
+    uint32_t type;            /**< the ::blitzdb_type that it waits for */
+    bool is_forsaken;         /**< its client was seen to have gone */
+    struct bzs_slice offered; /**< the key that it is run for */
+
+    /* For who runs it, then for the worker */
+    struct bzs_reply reply;
+    uint64_t log_begin; /**< where the log ended before */
+    uint64_t hits, misses;
+    int64_t taken_ns;
+    struct bzs_job job;
+    struct bzs_errand *next; /**< among those that are back */
+};
+
+/** Copies a command, or leaves huge arguments where they are; see `wants_input`. NULL: no memory. */
+struct bzs_errand *bzs_errand_create(struct bzs_worker *worker, const struct bzs_command *command,
+                                     const struct bzs_slice *argv, size_t argc);
+
+/** Releases it; a large one in a side thread. */
+void bzs_errand_destroy(struct bzs_errand *errand);
+
+/** Gives one that has run back to its worker. From any thread. */
+void bzs_errand_send_back(struct bzs_errand *errand);
+
+/** Takes those that have come back to the own worker for a session that still waits, linked by `next`. */
+struct bzs_errand *bzs_errand_collect(struct bzs_worker *worker);
+
+/** Appends its answer to a writer, without copying a large one; the errand is gone then. */
+void bzs_errand_answer(struct bzs_errand *errand, struct bzs_reply *reply);
+
+#endif
