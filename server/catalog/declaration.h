@@ -173,7 +173,7 @@ struct bzs_command {
     const char *name;    /**< lower case */
     bzs_handler handler; /**< NULL: it only has subcommands */
     /** True if this call would keep other clients waiting: it runs in a side thread then, see
-     * commands/long.h. NULL: never. */
+     * commands/long.h. NULL: never, as for every ::BZS_BLOCKING one. */
     bool (*is_long)(const struct bzs_call *call);
     int arity;           /**< number of arguments with the name; negative: at least that many */
     unsigned flags;      /**< ::bzs_command_flags */

@@ -1,6 +1,275 @@
-#include "commands/command.h"
+/**
+ * @file
+ * @brief Lists: taking elements from their ends and moving them, at once or when there are some.
+ */
+#include "commands/blocking.h"
+#include "commands/collections/elements.h"
 #include "commands/families.h"
+#include "commands/long.h"
+
+static const char *const ends[] = {[BLITZDB_LIST_HEAD] = "left", [BLITZDB_LIST_TAIL] = "right"};
+
+static void popped(const struct bzs_call *call, struct bzs_slice key, unsigned end, uint64_t length) {
+    bzs_elements_changed(call, BLITZDB_TYPE_LIST, end == BLITZDB_LIST_HEAD ? "lpop" : "rpop", key, length);
+}
+
+/** What is taken, and how it is shown. */
+struct pop {
+    struct bzs_multi_pop what;
+    unsigned shape;
+    bool names_key; /**< the answer is the key and the elements; an absent key is not answered */
+};
+
+static bool take(struct bzs_call *call, struct bzs_slice key, void *user) {
+    const struct pop *pop = user;
+    const blitzdb_range range = {.struct_size = sizeof(range),
+                                 .flags = pop->what.end == BLITZDB_LIST_TAIL ? BLITZDB_RANGE_REVERSE : 0,
+                                 .limit = pop->what.count};
+    struct bzs_listing listing;
+    blitzdb_outcome outcome = {0};
+
+    bzs_listing_begin(&listing, call, pop->shape, &outcome.removed);
+    if (pop->names_key) {
+        bzs_reply_array(call->reply, 2);
+        bzs_reply_bulk(call->reply, key.data, key.size);
+    }
+    if (!bzs_listing_end(&listing, blitzdb_collection_take(call->db, key.data, key.size, BLITZDB_TYPE_LIST,
+                                                           &range, bzs_listing_add, &listing, &outcome)))
+        return true;
+    if (outcome.removed > 0)
+        popped(call, key, pop->what.end, outcome.length);
+    else if (pop->names_key)
+        bzs_reply_truncate(call->reply, listing.start);
+    return outcome.removed > 0;
+}
+
+static void pop_nothing(struct bzs_call *call) {
+    uint32_t type = bzs_data_type(call, call->argv[1]);
+
+    if (type == BLITZDB_TYPE_NONE)
+        bzs_reply_null_array(call->reply);
+    else if (type == BLITZDB_TYPE_LIST)
+        bzs_reply_array(call->reply, 0);
+    else
+        bzs_reply_status(call, BLITZDB_WRONG_TYPE);
+}
+
+static void pop_now(struct bzs_call *call, unsigned end) {
+    int64_t count = 1;
+
+    if (call->argc == 3 && !bzs_arg_at_least(call, 2, 0, BZS_NOT_POSITIVE, &count))
+        return;
+    struct pop pop = {{end, (uint64_t)count}, call->argc == 3 ? BZS_NULL_IF_NONE : BZS_AS_ONE, false};
+    if (call->argc > 3)
+        bzs_reply_arity_error(call);
+    else if (count == 0)
+        pop_nothing(call);
+    else
+        take(call, call->argv[1], &pop);
+}
+
+static void run_lpop(struct bzs_call *call) {
+    pop_now(call, BLITZDB_LIST_HEAD);
+}
+
+static void run_rpop(struct bzs_call *call) {
+    pop_now(call, BLITZDB_LIST_TAIL);
+}
+
+static void pop_or_wait(struct bzs_call *call, unsigned end) {
+    struct pop pop = {{end, 1}, BZS_AS_ONE, true};
+    struct bzs_block block = {
+        .first = 1, .count = call->argc - 2, .type = BLITZDB_TYPE_LIST, .take = take, .user = &pop};
+
+    if (bzs_arg_timeout(call, call->argc - 1, &block.until_ms) && !bzs_block(call, &block))
+        bzs_reply_null_array(call->reply);
+}
+
+static void run_blpop(struct bzs_call *call) {
+    pop_or_wait(call, BLITZDB_LIST_HEAD);
+}
+
+static void run_brpop(struct bzs_call *call) {
+    pop_or_wait(call, BLITZDB_LIST_TAIL);
+}
+
+static bool may_block(const struct bzs_call *call) {
+    return (call->command->flags & BZS_BLOCKING) != 0;
+}
+
+/** And BLMPOP. */
+static void run_lmpop(struct bzs_call *call) {
+    struct pop pop = {.names_key = true};
+    struct bzs_block block = {.type = BLITZDB_TYPE_LIST, .take = take, .user = &pop};
+
+    if (!bzs_arg_multi_pop(call, may_block(call) ? 2 : 1, ends, &block, &pop.what) ||
+        (may_block(call) && !bzs_arg_timeout(call, 1, &block.until_ms)))
+        return;
+    if (!bzs_block(call, &block))
+        bzs_reply_null_array(call->reply);
+}
+
+/* ---- From one list to another ---- */
+
+/** The two ends. */
+struct move {
+    unsigned from, to;
+};
+
+static bool take_and_put(struct bzs_call *call, struct bzs_slice key, void *user) {
+    const struct move *move = user;
+    struct bzs_slice target = call->argv[2];
+    struct bzs_listing listing;
+    blitzdb_outcome outcome;
+
+    bzs_listing_begin(&listing, call, BZS_AS_ONE, NULL);
+    blitzdb_status status = blitzdb_list_move(call->db, key.data, key.size, move->from, target.data,
+                                              target.size, move->to, bzs_listing_add, &listing, &outcome);
+    if (status == BLITZDB_NOT_FOUND)
+        return false;
+    if (bzs_listing_end(&listing, status)) {
+        bzs_call_changed(call, BZS_EVENTS_LIST, move->to == BLITZDB_LIST_HEAD ? "lpush" : "rpush", target);
+        popped(call, key, move->from, outcome.length);
+    }
+    return true;
+}
+
+static void move_or_wait(struct bzs_call *call, struct move *move) {
+    struct bzs_block block = {
+        .first = 1, .count = 1, .type = BLITZDB_TYPE_LIST, .take = take_and_put, .user = move};
+
+    if (may_block(call) && !bzs_arg_timeout(call, call->argc - 1, &block.until_ms))
+        return;
+    if (!bzs_block(call, &block))
+        bzs_reply_null(call->reply);
+}
+
+/** And BLMOVE. */
+static void run_lmove(struct bzs_call *call) {
+    struct move move;
+
+    if (bzs_arg_either(call, 3, ends, &move.from) && bzs_arg_either(call, 4, ends, &move.to))
+        move_or_wait(call, &move);
+}
+
+/** And BRPOPLPUSH. */
+static void run_rpoplpush(struct bzs_call *call) {
+    move_or_wait(call, &(struct move){BLITZDB_LIST_TAIL, BLITZDB_LIST_HEAD});
+}
 
 const struct bzs_command bzs_commands_list_pop[] = {
+    {.name = "lpop",
+     .handler = run_lpop,
+     .is_long = bzs_long_count,
+     .arity = -2,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}},
+     .group = BZS_GROUP_LIST,
+     .since = "1.0.0",
+     .summary = "Takes elements from the head of a list.",
+     .complexity = "O(log N + M) for M of N elements",
+     .arguments = "key:key ?count:integer@6.2.0",
+     .history = "6.2.0 The count"},
+    {.name = "rpop",
+     .handler = run_rpop,
+     .is_long = bzs_long_count,
+     .arity = -2,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}},
+     .group = BZS_GROUP_LIST,
+     .since = "1.0.0",
+     .summary = "Takes elements from the tail of a list.",
+     .complexity = "O(log N + M) for M of N elements",
+     .arguments = "key:key ?count:integer@6.2.0",
+     .history = "6.2.0 The count"},
+    {.name = "blpop",
+     .handler = run_blpop,
+     .arity = -3,
+     .flags = BZS_WRITE | BZS_BLOCKING,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1, .last = -2}},
+     .group = BZS_GROUP_LIST,
+     .since = "2.0.0",
+     .summary = "Takes the head of the first list that has one, or waits for that.",
+     .complexity = "O(K + log N) for K keys and a list of N elements",
+     .arguments = "*key:key timeout:double",
+     .history = "6.0.0 The timeout may have a fraction"},
+    {.name = "brpop",
+     .handler = run_brpop,
+     .arity = -3,
+     .flags = BZS_WRITE | BZS_BLOCKING,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1, .last = -2}},
+     .group = BZS_GROUP_LIST,
+     .since = "2.0.0",
+     .summary = "Takes the tail of the first list that has one, or waits for that.",
+     .complexity = "O(K + log N) for K keys and a list of N elements",
+     .arguments = "*key:key timeout:double",
+     .history = "6.0.0 The timeout may have a fraction"},
+    {.name = "lmpop",
+     .handler = run_lmpop,
+     .is_long = bzs_long_count,
+     .arity = -4,
+     .flags = BZS_WRITE,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1, .is_counted = true}},
+     .group = BZS_GROUP_LIST,
+     .since = "7.0.0",
+     .summary = "Takes elements from one end of the first list that has some.",
+     .complexity = "O(K + log N + M) for K keys and M of N elements",
+     .arguments = "numkeys:integer *key:key where(left=LEFT right=RIGHT) ?count:integer=COUNT"},
+    {.name = "blmpop",
+     .handler = run_lmpop,
+     .arity = -5,
+     .flags = BZS_WRITE | BZS_BLOCKING,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 2, .is_counted = true}},
+     .group = BZS_GROUP_LIST,
+     .since = "7.0.0",
+     .summary = "Takes elements from one end of the first list that has some, or waits for that.",
+     .complexity = "O(K + log N + M) for K keys and M of N elements",
+     .arguments =
+         "timeout:double numkeys:integer *key:key where(left=LEFT right=RIGHT) ?count:integer=COUNT"},
+    {.name = "lmove",
+     .handler = run_lmove,
+     .arity = 5,
+     .flags = BZS_WRITE | BZS_DENYOOM,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_RW | BZS_INSERT, .first = 2}},
+     .group = BZS_GROUP_LIST,
+     .since = "6.2.0",
+     .summary = "Moves an element from an end of one list to an end of another.",
+     .complexity = "O(log N) for a list of N elements",
+     .arguments =
+         "source:key#0 destination:key#1 wherefrom(left=LEFT right=RIGHT) whereto(left=LEFT right=RIGHT)"},
+    {.name = "blmove",
+     .handler = run_lmove,
+     .arity = 6,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_BLOCKING,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_RW | BZS_INSERT, .first = 2}},
+     .group = BZS_GROUP_LIST,
+     .since = "6.2.0",
+     .summary = "Moves an element from an end of one list to an end of another, or waits for one.",
+     .complexity = "O(log N) for a list of N elements",
+     .arguments = "source:key#0 destination:key#1 wherefrom(left=LEFT right=RIGHT) whereto(left=LEFT "
+                  "right=RIGHT) timeout:double"},
+    {.name = "rpoplpush",
+     .handler = run_rpoplpush,
+     .arity = 3,
+     .flags = BZS_WRITE | BZS_DENYOOM,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_RW | BZS_INSERT, .first = 2}},
+     .group = BZS_GROUP_LIST,
+     .since = "1.2.0",
+     .summary = "Moves the tail of one list to the head of another.",
+     .complexity = "O(log N) for a list of N elements",
+     .arguments = "source:key#0 destination:key#1",
+     .replaced = "6.2.0 LMOVE with RIGHT and LEFT"},
+    {.name = "brpoplpush",
+     .handler = run_rpoplpush,
+     .arity = 4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_BLOCKING,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_RW | BZS_INSERT, .first = 2}},
+     .group = BZS_GROUP_LIST,
+     .since = "2.2.0",
+     .summary = "Moves the tail of one list to the head of another, or waits for one.",
+     .complexity = "O(log N) for a list of N elements",
+     .arguments = "source:key#0 destination:key#1 timeout:double",
+     .history = "6.0.0 The timeout may have a fraction",
+     .replaced = "6.2.0 BLMOVE with RIGHT and LEFT"},
     {.name = NULL},
 };

@@ -68,6 +68,7 @@ static void put_clients(struct report *report) {
     put_number(report, "client_recent_max_output_buffer", clients.largest_output);
     put_number(report, "blocked_clients", clients.blocked);
     put_number(report, "clients_in_timeout_table", clients.blocked);
+    put_number(report, "total_blocking_keys", report->server->waiters.queue_count);
     put_hub_clients(report);
 }
 
