@@ -5,7 +5,9 @@
 
 #include "base/clock.h"
 #include "engine/worker.h"
-#include "session/session.h"
+#include "session/changes.h"
+
+static const int64_t field_expire_max_ms = ((int64_t)1 << 46) - 1;
 
 bool bzs_data_succeeded(struct bzs_call *call, blitzdb_status status) {
     if (status != BLITZDB_OK)
@@ -66,6 +68,40 @@ blitzdb_status bzs_data_view(struct bzs_call *call, size_t count, blitzdb_view_f
     return status;
 }
 
+void bzs_data_looked_up(const struct bzs_call *call, struct bzs_slice key, bool is_there) {
+    if (is_there)
+        bzs_call_hit(call);
+    else
+        bzs_call_missed(call, key);
+}
+
+struct string_view {
+    struct bzs_call *call;
+    blitzdb_view_fn view;
+    void *user;
+};
+
+static void show_string(void *user, const blitzdb_view_entry *entry) {
+    const struct string_view *string = user;
+
+    bzs_data_looked_up(string->call, string->call->argv[1], entry->type != BLITZDB_TYPE_NONE);
+    if (bzs_data_is_no_string(entry))
+        bzs_reply_status(string->call, BLITZDB_WRONG_TYPE);
+    else
+        string->view(string->user, entry);
+}
+
+void bzs_data_view_string(struct bzs_call *call, blitzdb_view_fn view, void *user) {
+    (void)bzs_data_succeeded(call,
+                             bzs_data_view(call, 1, show_string, &(struct string_view){call, view, user}));
+}
+
+bool bzs_data_may_be(struct bzs_call *call, uint32_t type) {
+    uint32_t held = bzs_data_type(call, call->argv[1]);
+
+    return held == type || held == BLITZDB_TYPE_NONE || bzs_data_succeeded(call, BLITZDB_WRONG_TYPE);
+}
+
 bool bzs_data_begin(struct bzs_call *call, size_t count, blitzdb_txn **txn_out) {
     return bzs_data_begin_at(call, 1, count, txn_out);
 }
@@ -79,6 +115,17 @@ bool bzs_data_begin_at(struct bzs_call *call, size_t first, size_t count, blitzd
     blitzdb_status status = blitzdb_txn_begin(call->db, keys.list, count, txn_out);
 
     bzs_data_keys_deinit(&keys);
+    return bzs_data_succeeded(call, status);
+}
+
+bool bzs_data_begin_collection(struct bzs_call *call, blitzdb_txn **txn_out, blitzdb **handle_out) {
+    if (!bzs_data_begin(call, 1, txn_out))
+        return false;
+
+    blitzdb_status status = blitzdb_txn_handle(*txn_out, bzs_data_keyspace(call), handle_out);
+
+    if (status != BLITZDB_OK)
+        blitzdb_txn_abort(*txn_out);
     return bzs_data_succeeded(call, status);
 }
 
@@ -102,7 +149,7 @@ static bool to_milliseconds(const struct bzs_call *call, unsigned how, int64_t *
             return false;
         *time *= 1000;
     }
-    if (*time > BLITZDB_EXPIRE_MAX_MS - now)
+    if (*time > ((how & BZS_TIME_OF_FIELD) != 0 ? field_expire_max_ms : BLITZDB_EXPIRE_MAX_MS) - now)
         return false;
     *time += replay;
     return true;
@@ -111,6 +158,8 @@ static bool to_milliseconds(const struct bzs_call *call, unsigned how, int64_t *
 bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *time_ms_out) {
     if (!bzs_arg_integer(call, index, time_ms_out))
         return false;
+    if ((how & BZS_TIME_OF_FIELD) != 0 && *time_ms_out < 0)
+        return bzs_refuse(call, "ERR invalid expire time, must be >= 0");
     if (!to_milliseconds(call, how, time_ms_out)) {
         bzs_reply_error(call->reply, "ERR invalid expire time in '%s' command", call->command->name);
         return false;

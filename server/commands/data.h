@@ -18,6 +18,7 @@ enum bzs_data_time_flags {
     BZS_TIME_SECONDS = 1,  /**< seconds, otherwise milliseconds */
     BZS_TIME_RELATIVE = 2, /**< from now, otherwise from 1970 */
     BZS_TIME_POSITIVE = 4, /**< zero and less are refused */
+    BZS_TIME_OF_FIELD = 8, /**< less than zero is refused, and what Redis cannot keep for a field */
 };
 
 /** True if the status is ::BLITZDB_OK; otherwise the error reply has been written. */
@@ -45,11 +46,28 @@ void bzs_data_keys_deinit(struct bzs_data_keys *keys);
 /** Shows the values of the keys in arguments 1 to `count`, all at one moment; see blitzdb_view(). */
 blitzdb_status bzs_data_view(struct bzs_call *call, size_t count, blitzdb_view_fn view, void *user);
 
+/** True if the key is there and holds something else than a string. */
+static inline bool bzs_data_is_no_string(const blitzdb_view_entry *entry) {
+    return entry->value == NULL && entry->type != BLITZDB_TYPE_NONE;
+}
+
+/** Counts a look-up for reading as a hit or a miss. */
+void bzs_data_looked_up(const struct bzs_call *call, struct bzs_slice key, bool is_there);
+
+/** Has `view` answer for the string in argument 1, or for its absence; counts that, and answers errors. */
+void bzs_data_view_string(struct bzs_call *call, blitzdb_view_fn view, void *user);
+
+/** True unless argument 1 holds another ::blitzdb_type; then the error reply has been written. */
+bool bzs_data_may_be(struct bzs_call *call, uint32_t type);
+
 /** Begins a transaction over the keys in arguments 1 to `count`; false: the error reply has been written. */
 bool bzs_data_begin(struct bzs_call *call, size_t count, blitzdb_txn **txn_out);
 
 /** The same over `count` keys from the argument `first` on. */
 bool bzs_data_begin_at(struct bzs_call *call, size_t first, size_t count, blitzdb_txn **txn_out);
+
+/** The same over the collection in argument 1, which is reached through `handle_out`. */
+bool bzs_data_begin_collection(struct bzs_call *call, blitzdb_txn **txn_out, blitzdb **handle_out);
 
 /** Commits if everything was staged well, else drops the transaction. Answers the first failure. */
 blitzdb_status bzs_data_end(blitzdb_txn *txn, blitzdb_status staged);

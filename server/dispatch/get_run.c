@@ -37,6 +37,9 @@ static void answer(void *user, const blitzdb_view_entry *entry) {
     if (entry->value != NULL) {
         bzs_reply_bulk(reply, entry->value, entry->value_size);
         run->hits++;
+    } else if (entry->type != BLITZDB_TYPE_NONE) {
+        run->is_over = true;
+        return;
     } else {
         bzs_reply_null(reply);
         bzs_call_missed(&run->call, run->commands[entry->index].argv[1]);

@@ -59,16 +59,19 @@ void bzs_events_flushed(struct bzs_server *server) {
 }
 
 void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_t key_size, unsigned event) {
+    static const struct bzs_event events[] = {
+        [BLITZDB_KEY_CREATED] = {.kind = BZS_EVENTS_NEW, .name = "new"},
+        [BLITZDB_KEY_EXPIRED] = {.kind = BZS_EVENTS_EXPIRED, .name = "expired"},
+        [BLITZDB_KEY_EVICTED] = {.kind = BZS_EVENTS_EVICTED, .name = "evicted"},
+        [BLITZDB_KEY_FIELDS_EXPIRED] = {.kind = BZS_EVENTS_HASH, .name = "hexpired"},
+        [BLITZDB_KEY_EMPTIED] = {.kind = BZS_EVENTS_GENERIC, .name = "del"},
+    };
     struct bzs_server *server = user;
-    struct bzs_event told = {keyspace, BZS_EVENTS_NEW, "new", {key, key_size}};
     if (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) == 0)
         return;
-    if (event != BLITZDB_KEY_CREATED) {
-        bool expired = event == BLITZDB_KEY_EXPIRED;
-        told.kind = expired ? BZS_EVENTS_EXPIRED : BZS_EVENTS_EVICTED;
-        told.name = expired ? "expired" : "evicted";
-        if (tracks(server))
-            bzs_tracking_invalidate(&server->hub, told.key, 0);
-    }
-    bzs_events_tell(server, &told);
+    struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
+    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
+        bzs_events_tell(server, &told);
+    else
+        bzs_events_changed(server, 0, &told);
 }

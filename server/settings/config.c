@@ -166,17 +166,20 @@ void bzs_config_deinit(struct bzs_config *config) {
 }
 
 size_t bzs_config_count(void) {
-    return bzs_setting_count + bzs_inert_count;
+    return bzs_setting_count + bzs_inert_count + bzs_synonym_count;
 }
 
 const char *bzs_config_name(size_t index) {
+    if (index >= bzs_setting_count + bzs_inert_count)
+        return bzs_synonyms[index - bzs_setting_count - bzs_inert_count].other;
     return index < bzs_setting_count ? bzs_settings[index].name
                                      : bzs_inert_settings[index - bzs_setting_count].name;
 }
 
 const char *bzs_config_value(struct bzs_config *config, size_t index, char *buffer, size_t buffer_size) {
-    if (index < bzs_setting_count)
-        bzs_config_show(config, &bzs_settings[index], buffer, buffer_size);
+    const struct bzs_setting *setting = bzs_setting_find(bzs_config_name(index));
+    if (setting != NULL)
+        bzs_config_show(config, setting, buffer, buffer_size);
     else
         snprintf(buffer, buffer_size, "%s", bzs_inert_settings[index - bzs_setting_count].value);
     return buffer;

@@ -80,6 +80,12 @@ struct bzs_output_limit {
     _Atomic int64_t seconds; /**< ... so long above it */
 };
 
+/** Up to where Redis would keep a collection in one block. */
+struct bzs_packed_limit {
+    _Atomic int64_t length_max; /**< elements */
+    _Atomic int64_t size_max;   /**< bytes of each */
+};
+
 /** A command that answers to another name, from the setting `rename-command`. */
 struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
@@ -103,6 +109,8 @@ struct bzs_config {
     _Atomic int64_t debug_command;     /**< ::bzs_debug_command */
     _Atomic int64_t http_port;         /**< 0: none */
     _Atomic int64_t tracking_keys_max; /**< 0: any number */
+    _Atomic int64_t intset_length_max, list_packed_max, list_compress_depth, hll_sparse_size_max;
+    struct bzs_packed_limit hash_packed, set_packed, sorted_set_packed;
     struct bzs_output_limit output_limits[BZS_OUTPUT_CLASSES];
 
     /* Guarded by mutex */

@@ -78,6 +78,27 @@ const struct bzs_setting bzs_settings[] = {
      "changes of keys that are published: letters of KEg$lshzxetdmnA (default: none)", BZS_CHANGES},
     {"tracking-table-max-keys", BZS_NUMBER, AT(tracking_keys_max), 0, INT64_MAX, NULL, "1000000", NULL,
      "NUMBER", "keys remembered for CLIENT TRACKING; 0: any number", BZS_CHANGES},
+    {"hash-max-listpack-entries", BZS_NUMBER, AT(hash_packed.length_max), 0, INT64_MAX, NULL, "512", NULL,
+     "NUMBER", "fields up to which OBJECT ENCODING calls a hash a listpack", BZS_CHANGES},
+    {"hash-max-listpack-value", BZS_SIZE, AT(hash_packed.size_max), 0, INT64_MAX, NULL, "64", NULL, "SIZE",
+     "longest field or value of such a hash", BZS_CHANGES},
+    {"set-max-intset-entries", BZS_NUMBER, AT(intset_length_max), 0, INT64_MAX, NULL, "512", NULL, "NUMBER",
+     "integers up to which OBJECT ENCODING calls a set an intset", BZS_CHANGES},
+    {"set-max-listpack-entries", BZS_NUMBER, AT(set_packed.length_max), 0, INT64_MAX, NULL, "128", NULL,
+     "NUMBER", "members up to which OBJECT ENCODING calls a set a listpack", BZS_CHANGES},
+    {"set-max-listpack-value", BZS_SIZE, AT(set_packed.size_max), 0, INT64_MAX, NULL, "64", NULL, "SIZE",
+     "longest member of such a set", BZS_CHANGES},
+    {"zset-max-listpack-entries", BZS_NUMBER, AT(sorted_set_packed.length_max), 0, INT64_MAX, NULL, "128",
+     NULL, "NUMBER", "members up to which OBJECT ENCODING calls a sorted set a listpack", BZS_CHANGES},
+    {"zset-max-listpack-value", BZS_SIZE, AT(sorted_set_packed.size_max), 0, INT64_MAX, NULL, "64", NULL,
+     "SIZE", "longest member of such a sorted set", BZS_CHANGES},
+    {"list-max-listpack-size", BZS_NUMBER, AT(list_packed_max), INT32_MIN, INT32_MAX, NULL, "-2", NULL,
+     "NUMBER", "elements up to which OBJECT ENCODING calls a list a listpack; -1 to -5: 4 to 64 KiB",
+     BZS_CHANGES},
+    {"list-compress-depth", BZS_NUMBER, AT(list_compress_depth), 0, INT32_MAX, NULL, "0", NULL, "NUMBER",
+     "kept for clients that set it; no list is compressed", BZS_CHANGES},
+    {"hll-sparse-max-bytes", BZS_SIZE, AT(hll_sparse_size_max), 0, INT64_MAX, NULL, "3000", NULL, "SIZE",
+     "size up to which a HyperLogLog stays in its sparse form", BZS_CHANGES},
     {"slowlog-log-slower-than", BZS_NUMBER, AT(slowlog_us), -1, INT64_MAX, NULL, "10000", NULL,
      "MICROSECONDS", "commands that take longer are kept for SLOWLOG; -1: none", BZS_CHANGES},
     {"slowlog-max-len", BZS_NUMBER, AT(slowlog_max), 0, INT64_MAX, NULL, "128", NULL, "NUMBER",
@@ -120,16 +141,22 @@ const size_t bzs_setting_count = sizeof(bzs_settings) / sizeof(bzs_settings[0]);
 
 _Static_assert(sizeof(bzs_settings) / sizeof(bzs_settings[0]) <= BZS_CONFIG_OWN_MAX, "there is room for all");
 
-/* What newer versions of Valkey call settings that are in the table. */
-static const struct {
-    const char *other, *own;
-} synonyms[] = {{"commandlog-execution-slower-than", "slowlog-log-slower-than"},
-                {"commandlog-slow-execution-max-len", "slowlog-max-len"}};
+const struct bzs_synonym bzs_synonyms[] = {
+    {"commandlog-execution-slower-than", "slowlog-log-slower-than"},
+    {"commandlog-slow-execution-max-len", "slowlog-max-len"},
+    {"hash-max-ziplist-entries", "hash-max-listpack-entries"},
+    {"hash-max-ziplist-value", "hash-max-listpack-value"},
+    {"zset-max-ziplist-entries", "zset-max-listpack-entries"},
+    {"zset-max-ziplist-value", "zset-max-listpack-value"},
+    {"list-max-ziplist-size", "list-max-listpack-size"},
+};
+
+const size_t bzs_synonym_count = sizeof(bzs_synonyms) / sizeof(bzs_synonyms[0]);
 
 const struct bzs_setting *bzs_setting_find(const char *name) {
-    for (size_t i = 0; i < sizeof(synonyms) / sizeof(synonyms[0]); i++)
-        if (strcasecmp(synonyms[i].other, name) == 0)
-            name = synonyms[i].own;
+    for (size_t i = 0; i < bzs_synonym_count; i++)
+        if (strcasecmp(bzs_synonyms[i].other, name) == 0)
+            name = bzs_synonyms[i].own;
     for (size_t i = 0; i < bzs_setting_count; i++)
         if (strcasecmp(bzs_settings[i].name, name) == 0)
             return &bzs_settings[i];

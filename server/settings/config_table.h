@@ -49,6 +49,13 @@ extern const struct bzs_setting bzs_settings[];
 /** Their number. */
 extern const size_t bzs_setting_count;
 
+/** What Valkey, or an older Redis, calls a setting of the table. */
+struct bzs_synonym {
+    const char *other, *own;
+};
+extern const struct bzs_synonym bzs_synonyms[];
+extern const size_t bzs_synonym_count;
+
 /** Finds a row by name, case-insensitively; NULL if there is none. */
 const struct bzs_setting *bzs_setting_find(const char *name);
 

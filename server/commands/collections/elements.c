@@ -18,7 +18,7 @@ static const struct {
 bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, size_t first, size_t step) {
     elements->count = 0;
     elements->list = elements->few;
-    if (call->argc > first + step * (sizeof(elements->few) / sizeof(elements->few[0])))
+    if (call->argc > first + step * BZS_ELEMENTS_INLINE)
         elements->list = malloc(((call->argc - first) / step + 1) * sizeof(*elements->list));
     if (elements->list == NULL)
         return bzs_data_succeeded(call, BLITZDB_NO_MEMORY);
@@ -31,6 +31,13 @@ bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, siz
 void bzs_elements_deinit(struct bzs_elements *elements) {
     if (elements->list != elements->few)
         free(elements->list);
+}
+
+void bzs_elements_give_values(struct bzs_elements *fields, const struct bzs_slice *values) {
+    for (size_t i = 0; i < fields->count; i++) {
+        fields->list[i].value = values[2 * i].data;
+        fields->list[i].value_size = values[2 * i].size;
+    }
 }
 
 void bzs_elements_changed(const struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
@@ -50,10 +57,7 @@ void bzs_elements_stored(struct bzs_call *call, uint32_t type, const char *event
 }
 
 void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool found) {
-    if (found || bzs_data_type(call, key) != BLITZDB_TYPE_NONE)
-        bzs_call_hit(call);
-    else
-        bzs_call_missed(call, key);
+    bzs_data_looked_up(call, key, found || bzs_data_type(call, key) != BLITZDB_TYPE_NONE);
 }
 
 static void end_read(struct bzs_listing *listing, blitzdb_status status) {

@@ -11,16 +11,22 @@
 #include "commands/collections/listing.h"
 #include "session/changes.h"
 
+/** Elements of one command that fit the stack. */
+enum { BZS_ELEMENTS_INLINE = 64 };
+
 /** Arguments as the library takes them; few need no allocation. */
 struct bzs_elements {
     blitzdb_element *list;
     size_t count;
-    blitzdb_element few[64];
+    blitzdb_element few[BZS_ELEMENTS_INLINE];
 };
 
 /** Names every `step`th argument, from `first` to the last one; all other parts are zero. */
 bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, size_t first, size_t step);
 void bzs_elements_deinit(struct bzs_elements *elements);
+
+/** Makes every second argument, from this one on, the value of a field. */
+void bzs_elements_give_values(struct bzs_elements *fields, const struct bzs_slice *values);
 
 /** Tells that a key has changed: the event, in the class of its type, and `del` if `length` is 0. */
 void bzs_elements_changed(const struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,

@@ -1,6 +1,337 @@
-#include "commands/command.h"
-#include "commands/families.h"
+/**
+ * @file
+ * @brief HSET, HGET and their relatives: the fields of a hash and their values.
+ */
+#include <math.h>
+
+#include "commands/collections/elements.h"
+#include "commands/long.h"
+#include "commands/strings/number.h"
+
+static bool set_fields(struct bzs_call *call, unsigned flags, blitzdb_outcome *outcome) {
+    struct bzs_slice key = call->argv[1];
+    struct bzs_elements fields;
+
+    if (call->argc % 2 != 0) {
+        bzs_reply_arity_error(call);
+        return false;
+    }
+    if (!bzs_elements_init(&fields, call, 2, 2))
+        return false;
+    bzs_elements_give_values(&fields, &call->argv[3]);
+
+    blitzdb_status status = blitzdb_collection_add(call->db, key.data, key.size, BLITZDB_TYPE_HASH,
+                                                   fields.count, fields.list, flags, outcome);
+
+    bzs_elements_deinit(&fields);
+    if (status == BLITZDB_OK && outcome->added + outcome->updated > 0)
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hset", key);
+    return bzs_data_succeeded(call, status);
+}
+
+static void run_hset(struct bzs_call *call) {
+    blitzdb_outcome outcome;
+
+    if (set_fields(call, 0, &outcome))
+        bzs_reply_integer(call->reply, (int64_t)outcome.added);
+}
+
+static void run_hsetnx(struct bzs_call *call) {
+    blitzdb_outcome outcome;
+
+    if (set_fields(call, BLITZDB_ONLY_NEW, &outcome))
+        bzs_reply_integer(call->reply, (int64_t)outcome.added);
+}
+
+static void run_hmset(struct bzs_call *call) {
+    blitzdb_outcome outcome;
+
+    if (set_fields(call, 0, &outcome))
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static void run_hget(struct bzs_call *call) {
+    bzs_elements_find(call, BLITZDB_TYPE_HASH, BZS_AS_ONE | BZS_WITHOUT_NAMES | BZS_WITH_VALUES);
+}
+
+static void run_hmget(struct bzs_call *call) {
+    bzs_elements_find(call, BLITZDB_TYPE_HASH, BZS_WITHOUT_NAMES | BZS_WITH_VALUES);
+}
+
+static void run_hexists(struct bzs_call *call) {
+    bzs_elements_find(call, BLITZDB_TYPE_HASH, BZS_AS_ONE | BZS_AS_PRESENCE);
+}
+
+static void run_hstrlen(struct bzs_call *call) {
+    struct bzs_slice key = call->argv[1], field = call->argv[2];
+    size_t size = 0;
+    blitzdb_status status =
+        blitzdb_hash_get(call->db, key.data, key.size, field.data, field.size, NULL, 0, &size);
+
+    if (status == BLITZDB_NOT_FOUND || status == BLITZDB_BUFFER_TOO_SMALL || bzs_data_succeeded(call, status))
+        bzs_reply_integer(call->reply, (int64_t)size);
+    bzs_elements_read(call, key, status != BLITZDB_NOT_FOUND);
+}
+
+static void run_hdel(struct bzs_call *call) {
+    bzs_elements_remove(call, BLITZDB_TYPE_HASH);
+}
+
+static void run_hlen(struct bzs_call *call) {
+    bzs_elements_length(call, BLITZDB_TYPE_HASH);
+}
+
+static void run_hgetall(struct bzs_call *call) {
+    bzs_elements_range(call, BLITZDB_TYPE_HASH, NULL, BZS_AS_MAP | BZS_WITH_VALUES);
+}
+
+static void run_hkeys(struct bzs_call *call) {
+    bzs_elements_range(call, BLITZDB_TYPE_HASH, NULL, 0);
+}
+
+static void run_hvals(struct bzs_call *call) {
+    bzs_elements_range(call, BLITZDB_TYPE_HASH, NULL, BZS_WITHOUT_NAMES | BZS_WITH_VALUES);
+}
+
+static void run_hscan(struct bzs_call *call) {
+    bzs_elements_scan(call, BLITZDB_TYPE_HASH);
+}
+
+static void run_hrandfield(struct bzs_call *call) {
+    bzs_elements_random(call, BLITZDB_TYPE_HASH);
+}
+
+static void run_hincrby(struct bzs_call *call) {
+    struct bzs_slice key = call->argv[1], field = call->argv[2];
+    int64_t delta = 0, sum = 0;
+
+    if (!bzs_arg_integer(call, 3, &delta))
+        return;
+
+    blitzdb_status status =
+        blitzdb_hash_increment(call->db, key.data, key.size, field.data, field.size, delta, &sum);
+
+    if (status == BLITZDB_NOT_A_NUMBER) {
+        bzs_reply_error(call->reply, "ERR hash value is not an integer");
+    } else if (bzs_data_succeeded(call, status)) {
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hincrby", key);
+        bzs_reply_integer(call->reply, sum);
+    }
+}
+
+/** Adds to the field, through the handle of a transaction; false: the error reply has been written. */
+static bool stage_float(struct bzs_call *call, blitzdb *db, long double delta, struct bzs_float_text *text) {
+    struct bzs_slice key = call->argv[1], field = call->argv[2];
+    long double number = 0;
+    blitzdb_status status = blitzdb_hash_get(db, key.data, key.size, field.data, field.size, text->data,
+                                             sizeof(text->data), &text->size);
+
+    if (status == BLITZDB_BUFFER_TOO_SMALL ||
+        (status == BLITZDB_OK && !bzs_float_parse(text->data, text->size, &number)))
+        return bzs_refuse(call, "ERR hash value is not a float");
+    if ((status != BLITZDB_NOT_FOUND && !bzs_data_succeeded(call, status)) ||
+        !bzs_float_format(call, number + delta, text))
+        return false;
+
+    blitzdb_element sum = {field.data, field.size, text->data, text->size, 0, 0};
+
+    return bzs_data_succeeded(call, blitzdb_collection_add(db, key.data, key.size, BLITZDB_TYPE_HASH, 1, &sum,
+                                                           BLITZDB_KEEP_EXPIRY, NULL));
+}
+
+static bool parse_delta(struct bzs_call *call, long double *delta_out) {
+    if (!bzs_float_parse(call->argv[3].data, call->argv[3].size, delta_out))
+        return bzs_refuse(call, "ERR value is not a valid float");
+    return isfinite(*delta_out) || bzs_refuse(call, "ERR value is NaN or Infinity");
+}
+
+static void run_hincrbyfloat(struct bzs_call *call) {
+    struct bzs_float_text sum;
+    long double delta = 0;
+    blitzdb_txn *txn = NULL;
+    blitzdb *db = NULL;
+
+    if (!parse_delta(call, &delta) || !bzs_data_begin_collection(call, &txn, &db))
+        return;
+    if (!stage_float(call, db, delta, &sum)) {
+        blitzdb_txn_abort(txn);
+    } else if (bzs_data_succeeded(call, bzs_data_end(txn, BLITZDB_OK))) {
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hincrbyfloat", call->argv[1]);
+        bzs_reply_bulk(call->reply, sum.data, sum.size);
+    }
+}
 
 const struct bzs_command bzs_commands_hash[] = {
+    {.name = "hset",
+     .handler = run_hset,
+     .arity = -4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Sets fields of a hash and counts the new ones.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key *field_value{field value}",
+     .history = "4.0.0 several fields"},
+    {.name = "hsetnx",
+     .handler = run_hsetnx,
+     .arity = 4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_INSERT, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Sets a field unless the hash has it.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field value"},
+    {.name = "hmset",
+     .handler = run_hmset,
+     .arity = -4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Sets fields of a hash.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key *field_value{field value}",
+     .replaced = "4.0.0 HSET"},
+    {.name = "hget",
+     .handler = run_hget,
+     .arity = 3,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Gets the value of a field.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field"},
+    {.name = "hmget",
+     .handler = run_hmget,
+     .arity = -3,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Gets the values of several fields at one moment.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key *field"},
+    {.name = "hexists",
+     .handler = run_hexists,
+     .arity = 3,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Tells whether a hash has a field.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field"},
+    {.name = "hstrlen",
+     .handler = run_hstrlen,
+     .arity = 3,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "3.2.0",
+     .summary = "Tells how many bytes the value of a field has.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field"},
+    {.name = "hdel",
+     .handler = run_hdel,
+     .arity = -3,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_DELETE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Takes fields out of a hash.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key *field",
+     .history = "2.4.0 several fields"},
+    {.name = "hlen",
+     .handler = run_hlen,
+     .arity = 2,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Counts the fields of a hash.",
+     .arguments = "key:key"},
+    {.name = "hgetall",
+     .handler = run_hgetall,
+     .is_long = bzs_long_keys,
+     .arity = 2,
+     .flags = BZS_READONLY,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Lists the fields of a hash, each with its value.",
+     .complexity = "O(N) for N fields",
+     .arguments = "key:key",
+     .tips = "nondeterministic_output_order"},
+    {.name = "hkeys",
+     .handler = run_hkeys,
+     .is_long = bzs_long_keys,
+     .arity = 2,
+     .flags = BZS_READONLY,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Lists the fields of a hash.",
+     .complexity = "O(N) for N fields",
+     .arguments = "key:key",
+     .tips = "nondeterministic_output_order"},
+    {.name = "hvals",
+     .handler = run_hvals,
+     .is_long = bzs_long_keys,
+     .arity = 2,
+     .flags = BZS_READONLY,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Lists the values of a hash.",
+     .complexity = "O(N) for N fields",
+     .arguments = "key:key",
+     .tips = "nondeterministic_output_order"},
+    {.name = "hscan",
+     .handler = run_hscan,
+     .arity = -3,
+     .flags = BZS_READONLY,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.8.0",
+     .summary = "Lists a hash piece by piece, from one cursor to the next.",
+     .complexity = "O(log N) for a call, O(N) for a whole walk over N fields",
+     .arguments = "key:key cursor:integer ?pattern:pattern=MATCH ?count:integer=COUNT ?novalues=NOVALUES",
+     .tips = "nondeterministic_output"},
+    {.name = "hrandfield",
+     .handler = run_hrandfield,
+     .is_long = bzs_long_count,
+     .arity = -2,
+     .flags = BZS_READONLY,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "6.2.0",
+     .summary = "Picks fields of a hash at random.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key ?options{count:integer ?withvalues=WITHVALUES}",
+     .tips = "nondeterministic_output"},
+    {.name = "hincrby",
+     .handler = run_hincrby,
+     .arity = 4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.0.0",
+     .summary = "Adds a whole number to a field.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field increment:integer"},
+    {.name = "hincrbyfloat",
+     .handler = run_hincrbyfloat,
+     .arity = 4,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "2.6.0",
+     .summary = "Adds a decimal number to a field.",
+     .complexity = "O(log N) for N fields",
+     .arguments = "key:key field increment:double"},
     {.name = NULL},
 };

@@ -1,6 +1,371 @@
-#include "commands/command.h"
-#include "commands/families.h"
+/**
+ * @file
+ * @brief HEXPIRE, HTTL, HGETEX, HSETEX and their relatives: when the fields of a hash go away.
+ */
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "commands/collections/hash_fields.h"
+
+static unsigned expire_flags(const struct bzs_fields *fields) {
+    return fields->condition | ((fields->time & BZS_TIME_RELATIVE) != 0 ? BLITZDB_EXPIRE_FROM_NOW : 0);
+}
+
+static void note_expiry(const struct bzs_call *call, const struct bzs_fields *fields,
+                        const blitzdb_outcome *outcome) {
+    if (outcome->removed > 0)
+        bzs_elements_changed(call, BLITZDB_TYPE_HASH, "hdel", call->argv[1], outcome->length);
+    else if (outcome->updated > 0)
+        bzs_call_changed(call, BZS_EVENTS_HASH, fields->time != 0 ? "hexpire" : "hpersist", call->argv[1]);
+}
+
+/** Gives the fields their expiry, answers what became of each, and releases them. */
+static void change_expiry(struct bzs_call *call, struct bzs_fields *fields) {
+    struct bzs_slice key = call->argv[1];
+    int32_t few[BZS_ELEMENTS_INLINE];
+    int32_t *results = fields->count <= BZS_ELEMENTS_INLINE ? few : calloc(fields->count, sizeof(*results));
+    blitzdb_outcome outcome;
+
+    if (results == NULL) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    } else if (bzs_data_succeeded(call, blitzdb_hash_expire_at(call->db, key.data, key.size, fields->count,
+                                                               fields->elements.list, fields->time_ms,
+                                                               expire_flags(fields), results, &outcome))) {
+        bzs_reply_array(call->reply, fields->count);
+        for (size_t i = 0; i < fields->count; i++)
+            bzs_reply_integer(call->reply, results[i]);
+        note_expiry(call, fields, &outcome);
+    }
+    if (results != few)
+        free(results);
+    bzs_elements_deinit(&fields->elements);
+}
+
+static void expire(struct bzs_call *call, unsigned time) {
+    struct bzs_fields fields;
+
+    if (bzs_fields_parse_expire(&fields, call, time))
+        change_expiry(call, &fields);
+}
+
+static void run_hexpire(struct bzs_call *call) {
+    expire(call, BZS_TIME_RELATIVE | BZS_TIME_SECONDS);
+}
+
+static void run_hpexpire(struct bzs_call *call) {
+    expire(call, BZS_TIME_RELATIVE);
+}
+
+static void run_hexpireat(struct bzs_call *call) {
+    expire(call, BZS_TIME_SECONDS);
+}
+
+static void run_hpexpireat(struct bzs_call *call) {
+    expire(call, 0);
+}
+
+static void run_hpersist(struct bzs_call *call) {
+    struct bzs_fields fields;
+
+    if (bzs_fields_parse(&fields, call))
+        change_expiry(call, &fields);
+}
+
+/** How times are told. */
+struct telling {
+    struct bzs_reply *reply;
+    int64_t unit_ms;
+    bool is_relative;
+};
+
+static int reply_time(void *user, const blitzdb_element *field) {
+    const struct telling *telling = user;
+
+    if (field == NULL || field->expire_at_ms == 0) {
+        bzs_reply_integer(telling->reply, field == NULL ? BLITZDB_FIELD_ABSENT : BLITZDB_FIELD_NO_EXPIRY);
+        return 0;
+    }
+
+    int64_t time_ms = field->expire_at_ms - (telling->is_relative ? bzs_clock_ms(CLOCK_REALTIME) : 0);
+
+    /* Rounded up. A field may outlive its time in a transaction, where nothing expires. */
+    bzs_reply_integer(telling->reply, time_ms > 0 ? (time_ms - 1) / telling->unit_ms + 1 : 1);
+    return 0;
+}
+
+static void tell_times(struct bzs_call *call, unsigned time) {
+    struct telling telling = {call->reply, (time & BZS_TIME_SECONDS) != 0 ? 1000 : 1,
+                              (time & BZS_TIME_RELATIVE) != 0};
+    struct bzs_slice key = call->argv[1];
+    struct bzs_fields fields;
+    struct bzs_listing listing;
+
+    bzs_elements_read(call, key, false);
+    if (!bzs_fields_parse(&fields, call))
+        return;
+    bzs_listing_begin(&listing, call, 0, NULL);
+    bzs_reply_array(call->reply, fields.count);
+    bzs_listing_end(&listing,
+                    blitzdb_collection_find(call->db, key.data, key.size, BLITZDB_TYPE_HASH, fields.count,
+                                            fields.elements.list, reply_time, &telling));
+    bzs_elements_deinit(&fields.elements);
+}
+
+static void run_httl(struct bzs_call *call) {
+    tell_times(call, BZS_TIME_RELATIVE | BZS_TIME_SECONDS);
+}
+
+static void run_hpttl(struct bzs_call *call) {
+    tell_times(call, BZS_TIME_RELATIVE);
+}
+
+static void run_hexpiretime(struct bzs_call *call) {
+    tell_times(call, BZS_TIME_SECONDS);
+}
+
+static void run_hpexpiretime(struct bzs_call *call) {
+    tell_times(call, 0);
+}
+
+/** One field after the other: one that is named twice may be gone the second time. */
+static blitzdb_status stage_gets(blitzdb *db, const struct bzs_fields *fields, struct bzs_listing *listing,
+                                 blitzdb_outcome *sum) {
+    struct bzs_slice key = listing->call->argv[1];
+    blitzdb_status status = BLITZDB_OK;
+
+    for (size_t i = 0; i < fields->count && status == BLITZDB_OK; i++) {
+        const blitzdb_element *field = &fields->elements.list[i];
+        blitzdb_outcome one = {0};
+
+        status = blitzdb_collection_find(db, key.data, key.size, BLITZDB_TYPE_HASH, 1, field, bzs_listing_add,
+                                         listing);
+        if (status == BLITZDB_OK && fields->has_expiry)
+            status = blitzdb_hash_expire_at(db, key.data, key.size, 1, field, fields->time_ms,
+                                            expire_flags(fields), NULL, &one);
+        *sum = (blitzdb_outcome){0, sum->updated + one.updated, sum->removed + one.removed, one.length};
+    }
+    return status;
+}
+
+/** Answers the values of the fields, gives them their expiry, and releases them. */
+static void get_and_expire(struct bzs_call *call, struct bzs_fields *fields) {
+    struct bzs_listing listing;
+    uint64_t count = fields->count;
+    blitzdb_outcome outcome = {0};
+    blitzdb_txn *txn = NULL;
+    blitzdb *db = NULL;
+
+    bzs_listing_begin(&listing, call, BZS_WITHOUT_NAMES | BZS_WITH_VALUES, &count);
+    if (bzs_data_begin_collection(call, &txn, &db) &&
+        bzs_listing_end(&listing, bzs_data_end(txn, stage_gets(db, fields, &listing, &outcome))))
+        note_expiry(call, fields, &outcome);
+    bzs_elements_deinit(&fields->elements);
+}
+
+static void run_hgetex(struct bzs_call *call) {
+    struct bzs_fields fields;
+
+    if (bzs_fields_parse_options(&fields, call, false))
+        get_and_expire(call, &fields);
+}
+
+/** The same as HGETEX with PX 0. */
+static void run_hgetdel(struct bzs_call *call) {
+    struct bzs_fields fields;
+
+    if (!bzs_fields_parse(&fields, call))
+        return;
+    fields.has_expiry = true;
+    fields.time = BZS_TIME_RELATIVE;
+    get_and_expire(call, &fields);
+}
+
+static int count_present(void *user, const blitzdb_element *field) {
+    *(size_t *)user += field != NULL;
+    return 0;
+}
+
+/** Sets all fields, or none: CONDITION_FAILED. The outcome is that of their expiry. */
+static blitzdb_status stage_sets(blitzdb *db, struct bzs_slice key, const struct bzs_fields *fields,
+                                 blitzdb_outcome *outcome_out) {
+    const blitzdb_element *list = fields->elements.list;
+    blitzdb_status status = BLITZDB_OK;
+    size_t present = 0;
+
+    if (fields->presence != 0)
+        status = blitzdb_collection_find(db, key.data, key.size, BLITZDB_TYPE_HASH, fields->count, list,
+                                         count_present, &present);
+    if (status != BLITZDB_OK)
+        return status;
+    if (present != (fields->presence == BLITZDB_ONLY_EXISTING ? fields->count : 0))
+        return BLITZDB_CONDITION_FAILED;
+    status = blitzdb_collection_add(db, key.data, key.size, BLITZDB_TYPE_HASH, fields->count, list,
+                                    fields->has_expiry ? BLITZDB_KEEP_EXPIRY : 0, NULL);
+    if (status != BLITZDB_OK || fields->time == 0)
+        return status;
+    return blitzdb_hash_expire_at(db, key.data, key.size, fields->count, list, fields->time_ms,
+                                  expire_flags(fields), NULL, outcome_out);
+}
+
+static void set_and_expire(struct bzs_call *call, const struct bzs_fields *fields) {
+    blitzdb_outcome outcome = {0};
+    blitzdb_txn *txn = NULL;
+    blitzdb *db = NULL;
+
+    if (!bzs_data_begin_collection(call, &txn, &db))
+        return;
+
+    blitzdb_status status = bzs_data_end(txn, stage_sets(db, call->argv[1], fields, &outcome));
+
+    if (status == BLITZDB_OK) {
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hset", call->argv[1]);
+        note_expiry(call, fields, &outcome);
+    }
+    if (status == BLITZDB_CONDITION_FAILED || bzs_data_succeeded(call, status))
+        bzs_reply_integer(call->reply, status == BLITZDB_OK);
+}
+
+static void run_hsetex(struct bzs_call *call) {
+    struct bzs_fields fields;
+
+    if (!bzs_fields_parse_options(&fields, call, true))
+        return;
+    bzs_elements_give_values(&fields.elements, &call->argv[fields.first + 1]);
+    set_and_expire(call, &fields);
+    bzs_elements_deinit(&fields.elements);
+}
 
 const struct bzs_command bzs_commands_hash_expiry[] = {
+    {.name = "hexpire",
+     .handler = run_hexpire,
+     .arity = -6,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Makes fields expire in some seconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key seconds:integer ?condition(nx=NX xx=XX gt=GT lt=LT) "
+                  "fields=FIELDS{numfields:integer *field}"},
+    {.name = "hpexpire",
+     .handler = run_hpexpire,
+     .arity = -6,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Makes fields expire in some milliseconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key milliseconds:integer ?condition(nx=NX xx=XX gt=GT lt=LT) "
+                  "fields=FIELDS{numfields:integer *field}"},
+    {.name = "hexpireat",
+     .handler = run_hexpireat,
+     .arity = -6,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Makes fields expire at a Unix time in seconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key unix-time-seconds:unix-time ?condition(nx=NX xx=XX gt=GT lt=LT) "
+                  "fields=FIELDS{numfields:integer *field}"},
+    {.name = "hpexpireat",
+     .handler = run_hpexpireat,
+     .arity = -6,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Makes fields expire at a Unix time in milliseconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key unix-time-milliseconds:unix-time ?condition(nx=NX xx=XX gt=GT lt=LT) "
+                  "fields=FIELDS{numfields:integer *field}"},
+    {.name = "hpersist",
+     .handler = run_hpersist,
+     .arity = -5,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Takes the expiry of fields away.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}"},
+    {.name = "httl",
+     .handler = run_httl,
+     .arity = -5,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Tells how many seconds fields still live.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}",
+     .tips = "nondeterministic_output"},
+    {.name = "hpttl",
+     .handler = run_hpttl,
+     .arity = -5,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Tells how many milliseconds fields still live.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}",
+     .tips = "nondeterministic_output"},
+    {.name = "hexpiretime",
+     .handler = run_hexpiretime,
+     .arity = -5,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Tells when fields expire, as a Unix time in seconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}"},
+    {.name = "hpexpiretime",
+     .handler = run_hpexpiretime,
+     .arity = -5,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "7.4.0",
+     .summary = "Tells when fields expire, as a Unix time in milliseconds.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}"},
+    {.name = "hgetex",
+     .handler = run_hgetex,
+     .arity = -5,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "8.0.0",
+     .summary = "Gets the values of fields and changes their expiry.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments =
+         "key:key ?expiration(seconds:integer=EX milliseconds:integer=PX unix-time-seconds:unix-time=EXAT "
+         "unix-time-milliseconds:unix-time=PXAT persist=PERSIST) fields=FIELDS{numfields:integer *field}"},
+    {.name = "hgetdel",
+     .handler = run_hgetdel,
+     .arity = -5,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "8.0.0",
+     .summary = "Gets the values of fields and takes them out of their hash.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments = "key:key fields=FIELDS{numfields:integer *field}"},
+    {.name = "hsetex",
+     .handler = run_hsetex,
+     .arity = -6,
+     .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
+     .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
+     .group = BZS_GROUP_HASH,
+     .since = "8.0.0",
+     .summary = "Sets fields together with their expiry, all of them or none.",
+     .complexity = "O(M log N) for M of N fields",
+     .arguments =
+         "key:key ?condition(fnx=FNX fxx=FXX) ?expiration(seconds:integer=EX milliseconds:integer=PX "
+         "unix-time-seconds:unix-time=EXAT unix-time-milliseconds:unix-time=PXAT keepttl=KEEPTTL) "
+         "fields=FIELDS{numfields:integer *data{field value}}"},
     {.name = NULL},
 };

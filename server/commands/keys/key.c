@@ -81,13 +81,10 @@ struct presence {
 
 static void count_present(void *user, const blitzdb_view_entry *entry) {
     struct presence *presence = user;
+    bool is_there = entry->type != BLITZDB_TYPE_NONE;
 
-    if (entry->value == NULL) {
-        bzs_call_missed(presence->call, presence->call->argv[entry->index + 1]);
-    } else {
-        bzs_call_hit(presence->call);
-        presence->count++;
-    }
+    bzs_data_looked_up(presence->call, presence->call->argv[entry->index + 1], is_there);
+    presence->count += is_there;
 }
 
 /** EXISTS and TOUCH; a key that is named twice counts twice. */
@@ -99,36 +96,10 @@ static void run_exists(struct bzs_call *call) {
 }
 
 static void run_type(struct bzs_call *call) {
-    struct presence presence = {call, 0};
+    uint32_t type = bzs_data_type(call, call->argv[1]);
 
-    if (bzs_data_succeeded(call, bzs_data_view(call, 1, count_present, &presence)))
-        bzs_reply_simple(call->reply, presence.count > 0 ? "string" : "none");
-}
-
-/** What a transfer of an entry to another key may do. */
-enum transfer {
-    TRANSFER_REPLACE = 1,     /**< to the target that is there already */
-    TRANSFER_KEEP_SOURCE = 2, /**< copy, not move */
-};
-
-static blitzdb_status stage_transfer(blitzdb_txn *txn, unsigned flags, bool *replaces_out) {
-    const void *value = NULL;
-    size_t size = 0;
-    int64_t expire_at_ms = 0;
-    blitzdb_status target = blitzdb_txn_get(txn, 1, &value, &size, NULL);
-    blitzdb_status source = blitzdb_txn_get(txn, 0, &value, &size, &expire_at_ms);
-
-    if (source != BLITZDB_OK)
-        return source;
-    if (target == BLITZDB_OK && (flags & TRANSFER_REPLACE) == 0)
-        return BLITZDB_CONDITION_FAILED;
-
-    blitzdb_status status = blitzdb_txn_set(txn, 1, value, size, expire_at_ms);
-
-    *replaces_out = target == BLITZDB_OK;
-    if (status == BLITZDB_OK && (flags & TRANSFER_KEEP_SOURCE) == 0)
-        status = blitzdb_txn_del(txn, 0);
-    return status;
+    bzs_data_looked_up(call, call->argv[1], type != BLITZDB_TYPE_NONE);
+    bzs_reply_simple(call->reply, blitzdb_type_name(type));
 }
 
 /**
@@ -137,18 +108,16 @@ static blitzdb_status stage_transfer(blitzdb_txn *txn, unsigned flags, bool *rep
  */
 static blitzdb_status transfer(struct bzs_call *call, struct bzs_slice target, unsigned target_keyspace,
                                unsigned flags) {
-    struct bzs_slice source = call->argv[1];
-    blitzdb_key keys[] = {
-        {source.data, source.size, bzs_data_keyspace(call)},
-        {target.data, target.size, target_keyspace},
-    };
-    blitzdb_txn *txn = NULL;
-    bool replaces = false;
-    blitzdb_status status = blitzdb_txn_begin(call->db, keys, 2, &txn);
+    blitzdb_key from = bzs_data_key(call, 1);
+    blitzdb_key to = {target.data, target.size, target_keyspace};
+    /* To learn whether a target is replaced, the first attempt may not do that. */
+    unsigned at_first = bzs_events_are_wanted(call) ? flags & BLITZDB_COPY_MOVE : flags;
+    blitzdb_status status = blitzdb_copy(call->db, &from, &to, at_first);
 
-    if (status == BLITZDB_OK)
-        status = bzs_data_end(txn, stage_transfer(txn, flags, &replaces));
-    if (status == BLITZDB_OK && replaces) /* Redis deletes the target first: it is a new key then */
+    if (status != BLITZDB_CONDITION_FAILED || at_first == flags)
+        return status;
+    status = blitzdb_copy(call->db, &from, &to, flags);
+    if (status == BLITZDB_OK) /* Redis deletes the target first: it is a new key then */
         bzs_call_event_in(call, &(struct bzs_event){target_keyspace, BZS_EVENTS_NEW, "new", target});
     return status;
 }
@@ -163,11 +132,11 @@ static blitzdb_status rename_key(struct bzs_call *call, unsigned flags) {
     struct bzs_slice target = call->argv[2];
 
     if (!same_key(source, target))
-        return transfer(call, target, bzs_data_keyspace(call), flags);
+        return transfer(call, target, bzs_data_keyspace(call), flags | BLITZDB_COPY_MOVE);
 
     blitzdb_status status = blitzdb_exists(call->db, source.data, source.size);
 
-    return status == BLITZDB_OK && (flags & TRANSFER_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : status;
+    return status == BLITZDB_OK && (flags & BLITZDB_COPY_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : status;
 }
 
 /** Tells that argument 1 has become argument 2. */
@@ -177,7 +146,7 @@ static void note_rename(const struct bzs_call *call) {
 }
 
 static void run_rename(struct bzs_call *call) {
-    blitzdb_status status = rename_key(call, TRANSFER_REPLACE);
+    blitzdb_status status = rename_key(call, BLITZDB_COPY_REPLACE);
 
     if (status == BLITZDB_OK && !same_key(call->argv[1], call->argv[2]))
         note_rename(call);
@@ -214,7 +183,7 @@ static void run_move(struct bzs_call *call) {
         return;
     }
 
-    blitzdb_status status = transfer(call, call->argv[1], keyspace, 0);
+    blitzdb_status status = transfer(call, call->argv[1], keyspace, BLITZDB_COPY_MOVE);
 
     if (status == BLITZDB_OK) {
         bzs_call_changed(call, BZS_EVENTS_GENERIC, "move_from", call->argv[1]);
@@ -230,7 +199,7 @@ static void run_move(struct bzs_call *call) {
 static bool parse_copy_options(struct bzs_call *call, unsigned *keyspace_out, unsigned *flags_out) {
     for (size_t i = 3; i < call->argc; i++) {
         if (bzs_arg_is(call->argv[i], "replace")) {
-            *flags_out |= TRANSFER_REPLACE;
+            *flags_out |= BLITZDB_COPY_REPLACE;
         } else if (bzs_arg_is(call->argv[i], "db") && i + 1 < call->argc) {
             if (!bzs_arg_keyspace(call, ++i, keyspace_out))
                 return false;
@@ -245,7 +214,7 @@ static bool parse_copy_options(struct bzs_call *call, unsigned *keyspace_out, un
 static void run_copy(struct bzs_call *call) {
     unsigned own_keyspace = bzs_data_keyspace(call);
     unsigned keyspace = own_keyspace;
-    unsigned flags = TRANSFER_KEEP_SOURCE;
+    unsigned flags = 0;
 
     if (!parse_copy_options(call, &keyspace, &flags))
         return;
@@ -352,7 +321,7 @@ const struct bzs_command bzs_commands_key[] = {
      .group = BZS_GROUP_GENERIC,
      .since = "6.2.0",
      .summary = "Copies value and expiry of a key to another key, also of another database.",
-     .complexity = "O(N) for N bytes of the value",
+     .complexity = "O(N) for N bytes of a string, O(1) for a collection",
      .arguments = "source:key destination:key#1 ?destination-db:integer=DB ?replace=REPLACE"},
     {.name = "move",
      .handler = run_move,

@@ -167,10 +167,6 @@ static void reply_gets(void *user, const blitzdb_view_entry *entry) {
     const struct reading *reading = user;
     struct bzs_call *call = reading->call;
 
-    if (entry->value == NULL)
-        bzs_call_missed(call, call->argv[1]);
-    else
-        bzs_call_hit(call);
     bzs_reply_array(call->reply, reading->program->count);
     for (size_t i = 0; i < reading->program->count; i++)
         reply_get(call, &reading->program->steps[i], entry->value, entry->value_size);
@@ -192,7 +188,7 @@ static void run_program(struct bzs_call *call, bool may_write) {
         else if (program.writes)
             write_and_read(call, &program);
         else
-            (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_gets, &reading));
+            bzs_data_view_string(call, reply_gets, &reading);
     }
     if (program.steps != program.on_stack)
         free(program.steps);

@@ -99,18 +99,9 @@ struct question {
     bool bit;        /**< of BITPOS */
 };
 
-/** Counts a hit or a miss; true if there is a value. */
-static bool is_found(const struct bzs_call *call, const blitzdb_view_entry *entry) {
-    if (entry->value == NULL)
-        bzs_call_missed(call, call->argv[1]);
-    else
-        bzs_call_hit(call);
-    return entry->value != NULL;
-}
-
 static void reply_bit(void *user, const blitzdb_view_entry *entry) {
     const struct question *question = user;
-    bool has_bit = is_found(question->call, entry) && question->offset >> 3 < entry->value_size;
+    bool has_bit = question->offset >> 3 < entry->value_size;
 
     bzs_reply_integer(question->call->reply, has_bit && bzs_bits_get(entry->value, question->offset));
 }
@@ -119,7 +110,7 @@ static void run_getbit(struct bzs_call *call) {
     struct question question = {.call = call};
 
     if (bzs_bitmap_offset(call, call->argv[2], 0, &question.offset))
-        (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_bit, &question));
+        bzs_data_view_string(call, reply_bit, &question);
 }
 
 /** A range of bits. */
@@ -183,7 +174,7 @@ static void reply_count(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
     struct range range;
 
-    if (!is_found(call, entry)) {
+    if (entry->value == NULL) {
         bzs_reply_integer(call->reply, 0);
     } else if (call->argc == 3 || call->argc > 5) {
         bzs_reply_syntax_error(call);
@@ -194,7 +185,7 @@ static void reply_count(void *user, const blitzdb_view_entry *entry) {
 }
 
 static void run_bitcount(struct bzs_call *call) {
-    (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_count, call));
+    bzs_data_view_string(call, reply_count, call);
 }
 
 /** Behind a value whose end was not given, all bits count as zeros. */
@@ -212,7 +203,7 @@ static void reply_position(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = question->call;
     struct range range;
 
-    if (!is_found(call, entry))
+    if (entry->value == NULL)
         bzs_reply_integer(call->reply, question->bit ? -1 : 0);
     else if (call->argc > 6)
         bzs_reply_syntax_error(call);
@@ -231,7 +222,7 @@ static void run_bitpos(struct bzs_call *call) {
         return;
     }
     question.bit = bit == 1;
-    (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_position, &question));
+    bzs_data_view_string(call, reply_position, &question);
 }
 
 /** The operators of BITOP. */
@@ -291,23 +282,23 @@ static blitzdb_status get_source(blitzdb_txn *txn, size_t index, struct bzs_slic
     return status;
 }
 
-/** Counts what was looked up, and finds the largest source. */
-static size_t measure_sources(struct bzs_call *call, blitzdb_txn *txn) {
-    size_t largest = 0;
+/** Counts what was looked up, and finds the largest source; false if one is no string. */
+static bool measure_sources(struct bzs_call *call, blitzdb_txn *txn, size_t *largest) {
     for (size_t i = 3; i < call->argc; i++) {
         struct bzs_slice source;
-        if (get_source(txn, i - 2, &source) == BLITZDB_OK)
-            bzs_call_hit(call);
-        else
-            bzs_call_missed(call, call->argv[i]);
-        largest = source.size > largest ? source.size : largest;
+        blitzdb_status status = get_source(txn, i - 2, &source);
+        bzs_data_looked_up(call, call->argv[i], status != BLITZDB_NOT_FOUND);
+        if (status == BLITZDB_WRONG_TYPE)
+            return false;
+        *largest = source.size > *largest ? source.size : *largest;
     }
-    return largest;
+    return true;
 }
 
 /** Stages the result under the first key of the transaction; an empty one deletes it. */
 static blitzdb_status stage_result(struct bzs_call *call, blitzdb_txn *txn, struct result *result) {
-    result->size = measure_sources(call, txn);
+    if (!measure_sources(call, txn, &result->size))
+        return BLITZDB_WRONG_TYPE;
     if (result->size == 0) {
         blitzdb_status deleted = blitzdb_txn_del(txn, 0);
         result->changes = deleted == BLITZDB_OK;

@@ -10,7 +10,6 @@
 
 #include "commands/data.h"
 #include "engine/shared.h"
-#include "session/changes.h"
 
 /** What is asked for. */
 struct wish {
@@ -152,15 +151,14 @@ struct texts {
     struct bzs_call *call;
     char *bytes[2];
     size_t sizes[2];
+    bool has_other_type;
     bool failed; /**< memory ran out */
 };
 
 static void keep_text(void *user, const blitzdb_view_entry *entry) {
     struct texts *texts = user;
-    if (entry->value == NULL)
-        bzs_call_missed(texts->call, texts->call->argv[entry->index + 1]);
-    else
-        bzs_call_hit(texts->call);
+    bzs_data_looked_up(texts->call, texts->call->argv[entry->index + 1], entry->type != BLITZDB_TYPE_NONE);
+    texts->has_other_type |= bzs_data_is_no_string(entry);
     texts->sizes[entry->index] = entry->value_size;
     char *copy = texts->bytes[entry->index] = malloc(entry->value_size + 1);
     texts->failed |= copy == NULL;
@@ -194,7 +192,10 @@ static void run_lcs(struct bzs_call *call) {
 
     if (status == BLITZDB_OK && texts.failed)
         status = BLITZDB_NO_MEMORY;
-    if (bzs_data_succeeded(call, status) && parse_wish(call, &wish) && make_table(call, &texts, &table)) {
+    if (texts.has_other_type) {
+        bzs_reply_error(call->reply, "ERR The specified keys must contain string values");
+    } else if (bzs_data_succeeded(call, status) && parse_wish(call, &wish) &&
+               make_table(call, &texts, &table)) {
         fill_table(&table);
         reply_table(call, &table, &wish);
     }

@@ -2,6 +2,8 @@
  * @file
  * @brief INCR, DECR and their relatives: arithmetic on a value that is a number in text.
  */
+#include "commands/strings/number.h"
+
 #include "commands/data.h"
 #include "session/changes.h"
 
@@ -11,9 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-/** Room for any long double written out with 17 decimals, and the longest number text that is read. */
-#define FLOAT_TEXT_SIZE (5 * 1024)
 
 static void increment_by(struct bzs_call *call, int64_t delta) {
     const struct bzs_slice *key = &call->argv[1];
@@ -53,9 +52,8 @@ static void run_decrby(struct bzs_call *call) {
     increment_by(call, -delta);
 }
 
-/** Reads a number as strtold() does, but all of the text and nothing else, and no NaN. */
-static bool parse_float(const void *data, size_t size, long double *number_out) {
-    char text[FLOAT_TEXT_SIZE];
+bool bzs_float_parse(const void *data, size_t size, long double *number_out) {
+    char text[BZS_FLOAT_TEXT_SIZE];
     char *end = NULL;
 
     if (size == 0 || size >= sizeof(text))
@@ -78,8 +76,8 @@ static bool parse_float(const void *data, size_t size, long double *number_out) 
 
 /** Writes a finite number with up to 17 decimals, without zeros at the end and without a minus before zero.
  */
-static size_t format_float(long double number, char text[FLOAT_TEXT_SIZE]) {
-    size_t size = (size_t)snprintf(text, FLOAT_TEXT_SIZE, "%.17Lf", number);
+static size_t format_float(long double number, char text[BZS_FLOAT_TEXT_SIZE]) {
+    size_t size = (size_t)snprintf(text, BZS_FLOAT_TEXT_SIZE, "%.17Lf", number);
 
     while (text[size - 1] == '0') /* there is always a point before the decimals to stop at */
         size--;
@@ -92,10 +90,15 @@ static size_t format_float(long double number, char text[FLOAT_TEXT_SIZE]) {
     return size;
 }
 
-/** Adds to the number in the transaction's key; writes the error reply itself, the good one is the caller's.
- */
-static bool stage_float(struct bzs_call *call, blitzdb_txn *txn, char text[FLOAT_TEXT_SIZE],
-                        size_t *size_out) {
+bool bzs_float_format(struct bzs_call *call, long double sum, struct bzs_float_text *text_out) {
+    if (!isfinite(sum))
+        return bzs_refuse(call, "ERR increment would produce NaN or Infinity");
+    text_out->size = format_float(sum, text_out->data);
+    return true;
+}
+
+/** Adds to the number in the transaction's key; false: the error reply has been written. */
+static bool stage_float(struct bzs_call *call, blitzdb_txn *txn, struct bzs_float_text *sum) {
     const void *value = NULL;
     size_t value_size = 0;
     int64_t expire_at_ms = 0;
@@ -105,38 +108,28 @@ static bool stage_float(struct bzs_call *call, blitzdb_txn *txn, char text[FLOAT
 
     if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
         return bzs_data_succeeded(call, status);
-    if ((status == BLITZDB_OK && !parse_float(value, value_size, &number)) ||
-        !parse_float(call->argv[2].data, call->argv[2].size, &delta)) {
+    if ((status == BLITZDB_OK && !bzs_float_parse(value, value_size, &number)) ||
+        !bzs_float_parse(call->argv[2].data, call->argv[2].size, &delta)) {
         bzs_reply_error(call->reply, "ERR value is not a valid float");
         return false;
     }
-    number += delta;
-    if (isnan(number) || isinf(number)) {
-        bzs_reply_error(call->reply, "ERR increment would produce NaN or Infinity");
-        return false;
-    }
-    *size_out = format_float(number, text);
-    return bzs_data_succeeded(call, blitzdb_txn_set(txn, 0, text, *size_out, expire_at_ms));
+    return bzs_float_format(call, number + delta, sum) &&
+           bzs_data_succeeded(call, blitzdb_txn_set(txn, 0, sum->data, sum->size, expire_at_ms));
 }
 
-/**
- * A transaction, because blitzdb_increment_double() computes with 64 bits and writes the shortest text, where
- * Redis computes with long double and writes up to 17 decimals.
- */
 static void run_incrbyfloat(struct bzs_call *call) {
-    char text[FLOAT_TEXT_SIZE];
-    size_t size = 0;
+    struct bzs_float_text sum;
     blitzdb_txn *txn = NULL;
 
     if (!bzs_data_begin(call, 1, &txn))
         return;
-    if (!stage_float(call, txn, text, &size)) {
+    if (!stage_float(call, txn, &sum)) {
         blitzdb_txn_abort(txn);
         return;
     }
     if (bzs_data_succeeded(call, blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT))) {
         bzs_call_changed(call, BZS_EVENTS_STRING, "incrbyfloat", call->argv[1]);
-        bzs_reply_bulk(call->reply, text, size);
+        bzs_reply_bulk(call->reply, sum.data, sum.size);
     }
 }
 

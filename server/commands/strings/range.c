@@ -43,17 +43,11 @@ static void run_append(struct bzs_call *call) {
 static void reply_size(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
 
-    if (entry->value == NULL) {
-        bzs_call_missed(call, call->argv[1]);
-        bzs_reply_integer(call->reply, 0);
-    } else {
-        bzs_call_hit(call);
-        bzs_reply_integer(call->reply, (int64_t)entry->value_size);
-    }
+    bzs_reply_integer(call->reply, (int64_t)entry->value_size);
 }
 
 static void run_strlen(struct bzs_call *call) {
-    (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_size, call));
+    bzs_data_view_string(call, reply_size, call);
 }
 
 /** What GETRANGE asks for; negative positions count from the end. */
@@ -68,14 +62,6 @@ static void reply_range(void *user, const blitzdb_view_entry *entry) {
     int64_t size = (int64_t)entry->value_size;
     int64_t first = range->first;
     int64_t last = range->last;
-
-    if (entry->value == NULL) {
-        bzs_call_missed(range->call, range->call->argv[1]);
-        bzs_reply_bulk(range->call->reply, "", 0);
-        return;
-    }
-    bzs_call_hit(range->call);
-
     bool empty = size == 0 || (first < 0 && last < 0 && first > last);
 
     first = first < 0 ? first + size : first;
@@ -94,7 +80,7 @@ static void run_getrange(struct bzs_call *call) {
     struct range range = {call, 0, 0};
 
     if (bzs_arg_integer(call, 2, &range.first) && bzs_arg_integer(call, 3, &range.last))
-        (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_range, &range));
+        bzs_data_view_string(call, reply_range, &range);
 }
 
 /** Writes the patch over a copy of the value and stages that. */
@@ -132,10 +118,12 @@ static void run_setrange(struct bzs_call *call) {
     if (offset < 0) {
         bzs_reply_error(call->reply, "ERR offset is out of range");
     } else if (patch.size == 0) { /* changes nothing and creates nothing, whatever the offset */
-        if (bzs_data_succeeded(call, bzs_data_view(call, 1, keep_size, &size)))
+        if (bzs_data_may_be(call, BLITZDB_TYPE_STRING) &&
+            bzs_data_succeeded(call, bzs_data_view(call, 1, keep_size, &size)))
             bzs_reply_integer(call->reply, (int64_t)size);
     } else if (patch.size > size_max || (uint64_t)offset > size_max - patch.size) {
-        bzs_reply_status(call, BLITZDB_TOO_LARGE);
+        if (bzs_data_may_be(call, BLITZDB_TYPE_STRING))
+            bzs_reply_status(call, BLITZDB_TOO_LARGE);
     } else {
         patch_value(call, (size_t)offset, patch);
     }

@@ -89,6 +89,13 @@ static void note_set(const struct bzs_call *call, const blitzdb_set_options *how
         bzs_call_event(call, BZS_EVENTS_EXPIRED, "expired", call->argv[1]);
 }
 
+/** Answers a read that has failed; one that found another type is a hit all the same. */
+static void refuse_read(struct bzs_call *call, blitzdb_status status) {
+    if (status == BLITZDB_WRONG_TYPE)
+        bzs_call_hit(call);
+    bzs_reply_status(call, status);
+}
+
 /** Sets the key in argument 1 and answers with the value it had. */
 static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_set_options *how) {
     const struct bzs_slice *key = &call->argv[1];
@@ -101,7 +108,7 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
     blitzdb_status status = blitzdb_set_with(call->db, key->data, key->size, value.data, value.size, how);
 
     if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED) {
-        bzs_reply_status(call, status);
+        refuse_read(call, status);
     } else if (old == NULL) {
         bzs_call_missed(call, *key);
         bzs_reply_null(call->reply);
@@ -212,7 +219,7 @@ static void reply_value(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
 
     if (entry->value == NULL) {
-        bzs_call_missed(call, call->argv[entry->index + 1]);
+        bzs_data_looked_up(call, call->argv[entry->index + 1], entry->type != BLITZDB_TYPE_NONE);
         bzs_reply_null(call->reply);
     } else {
         bzs_call_hit(call);
@@ -242,7 +249,9 @@ static void reply_unless_large(void *user, const blitzdb_view_entry *entry) {
     struct get *get = user;
 
     get->is_large = entry->value_size >= kept_value_min;
-    if (!get->is_large)
+    if (bzs_data_is_no_string(entry))
+        refuse_read(get->call, BLITZDB_WRONG_TYPE);
+    else if (!get->is_large)
         reply_value(get->call, entry);
 }
 
@@ -300,7 +309,9 @@ static bool begin_with_value(struct bzs_call *call, blitzdb_txn **txn_out, struc
     if (status == BLITZDB_NOT_FOUND) {
         bzs_call_missed(call, call->argv[1]);
         bzs_reply_null(call->reply);
-    } else if (bzs_data_succeeded(call, status)) {
+    } else if (status != BLITZDB_OK) {
+        refuse_read(call, status);
+    } else {
         bzs_call_hit(call);
         *value_out = (struct bzs_slice){value, size};
         return true;

@@ -292,7 +292,7 @@ Test(config, empty_directory) {
 /* What Redis has and this server has no use for is noted; what would be less safe than it seems is refused.
  */
 Test(config, without_effect) {
-    cr_assert(parse("hz 10\nlist-max-listpack-size -2\noom-score-adj-values 0 200 800\ntls-port 0\n"), "%s",
+    cr_assert(parse("hz 10\nlfu-log-factor 10\noom-score-adj-values 0 200 800\ntls-port 0\n"), "%s",
               error.text);
     cr_assert(config.inert_was_set[bzs_inert_find("hz") - bzs_inert_settings]);
     cr_assert_not(config.inert_was_set[bzs_inert_find("repl-timeout") - bzs_inert_settings]);
