@@ -137,10 +137,30 @@ static inline blitzdb_status alloc_small(struct bzd_arena *arena, size_t size, b
     return BLITZDB_OK;
 }
 
+static bool is_spare(const struct bzd_arena *arena, const struct bzd_region *region,
+                     const struct bzd_run *run) {
+    return arena->keeps_spare_runs && !region->is_drained && run->previous == 0 && run->next == 0;
+}
+
+static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
+    uint32_t id = arena->partial_runs[class_index];
+    if (id == 0 || run_at(arena, id)->used_count > 0)
+        return;
+    bzd_run_unlink(arena, run_at(arena, id));
+    bzd_region_release(arena, bzd_region_find(arena, id >> BZD_SPAN_ID_BITS), id & (BZD_REGION_SPANS - 1));
+}
+
+void bzd_arena_release_spare_runs(struct bzd_arena *arena) {
+    bzd_mutex_acquire(&arena->mutex);
+    for (unsigned class_index = 0; class_index < BZD_ARENA_CLASSES; class_index++)
+        release_spare_run(arena, class_index);
+    bzd_mutex_release(&arena->mutex);
+}
+
 static void free_small(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
                        uint32_t unit) {
     bool was_full = bzd_run_is_full(region, run);
-    if (--run->used_count == 0) {
+    if (--run->used_count == 0 && (was_full || !is_spare(arena, region, run))) {
         if (!was_full && !region->is_drained)
             bzd_run_unlink(arena, run);
         bzd_region_release(arena, region, (unsigned)(run - region->spans));
@@ -148,8 +168,11 @@ static void free_small(struct bzd_arena *arena, struct bzd_region *region, struc
     }
     memcpy(bzd_region_at(region, unit), &run->free_block, sizeof run->free_block);
     run->free_block = unit;
-    if (was_full && !region->is_drained)
-        bzd_run_link(arena, region, run);
+    if (!was_full || region->is_drained)
+        return;
+    if (arena->keeps_spare_runs)
+        release_spare_run(arena, run->class_index);
+    bzd_run_link(arena, region, run);
 }
 
 /* -- Blocks that are a run or a region -------------------------------------------------------------- */

@@ -55,6 +55,7 @@ struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
     struct bzd_arena *lender; /**< of the shelves of its tables: itself, unless its owner names another */
+    bool keeps_spare_runs;    /**< see bzd_arena_release_spare_runs(); false unless its owner says so */
     uint32_t page_parts;      /**< pages of 4 KiB in one of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases; /**< addresses of the regions, by index */
@@ -151,6 +152,10 @@ bool bzd_arena_begin_drain(struct bzd_arena *arena);
  * no better.
  */
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number);
+
+/** Blocks that grow go from class to class, and each time a run would be made and released for one of them.
+ * So an arena can keep an empty run that is the only one with room in its class, until this is called. */
+void bzd_arena_release_spare_runs(struct bzd_arena *arena);
 
 /** Between these two, idle pages stay while blocks are freed: soon whole regions may be empty. */
 void bzd_arena_begin_sweep(struct bzd_arena *arena);

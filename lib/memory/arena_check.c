@@ -27,7 +27,7 @@ static bool blocks_are_valid(const struct bzd_region *region, const struct bzd_r
             return false;
         memcpy(&unit, bzd_region_at(region, unit), sizeof unit);
     }
-    return run->used_count > 0 && run->used_count + freed == blocks;
+    return run->used_count + freed == blocks;
 }
 
 /** Just the pages of a block are touched, unless the system has larger ones. */
@@ -56,7 +56,8 @@ static bool check_run(const struct bzd_arena *arena, const struct bzd_region *re
     totals->used_bytes += run->used_count * bzd_class_size(run->class_index);
     if (!bzd_run_is_full(region, run))
         totals->partial_runs[run->class_index]++;
-    return run->span_count == bzd_class_spans(bzd_class_size(run->class_index)) &&
+    return (run->used_count > 0 || arena->keeps_spare_runs) &&
+           run->span_count == bzd_class_spans(bzd_class_size(run->class_index)) &&
            blocks_are_valid(region, run);
 }
 

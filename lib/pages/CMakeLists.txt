@@ -6,4 +6,5 @@ target_sources(
             place.c
             tree.c
             tree_balance.c
-            tree_check.c)
+            tree_check.c
+            tree_tidy.c)

@@ -30,8 +30,7 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
 }
 
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size) {
-    bzd_arena_free(&heap->arenas[ref >> BZD_HEAP_ARENA_SHIFT],
-                   ref & (((bzd_ref)1 << BZD_HEAP_ARENA_SHIFT) - 1), size);
+    bzd_arena_free(&heap->arenas[bzd_heap_arena_of(ref)], bzd_heap_in_arena(ref), size);
 }
 
 static bool loses_last_owner(const struct bzd_heap *heap, bzd_ref ref) {

@@ -31,9 +31,16 @@ blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
 /** The blocks go with the arenas. */
 void bzd_heap_deinit(struct bzd_heap *heap);
 
+static inline unsigned bzd_heap_arena_of(bzd_ref ref) {
+    return (unsigned)(ref >> BZD_HEAP_ARENA_SHIFT);
+}
+
+static inline bzd_ref bzd_heap_in_arena(bzd_ref ref) {
+    return ref & (((bzd_ref)1 << BZD_HEAP_ARENA_SHIFT) - 1);
+}
+
 static inline void *bzd_heap_at(const struct bzd_heap *heap, bzd_ref ref) {
-    return bzd_arena_at(&heap->arenas[ref >> BZD_HEAP_ARENA_SHIFT],
-                        ref & (((bzd_ref)1 << BZD_HEAP_ARENA_SHIFT) - 1));
+    return bzd_arena_at(&heap->arenas[bzd_heap_arena_of(ref)], bzd_heap_in_arena(ref));
 }
 
 static inline struct bzd_head *bzd_heap_head(const struct bzd_heap *heap, bzd_ref ref) {

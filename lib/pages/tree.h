@@ -27,6 +27,12 @@ blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count
 /** Removes the expired items of one page that is due; returns whether another call may find more. */
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
+/** No more blobs of a page are moved in one call when so many bytes were. */
+enum { BZD_TIDY_BYTES = 128 * 1024 };
+/** Moves the page of a rank that exists, its blobs and the nodes above it, as far as they are not shared and
+ * bzd_arena_should_move(). Returns their bytes; `rank` goes to the next page. */
+size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank);
+
 /** Counts, bytes, keys and deadlines of all nodes agree with the items. For tests. */
 bool bzd_tree_is_valid(const struct bzd_tree *tree);
 

@@ -5,5 +5,6 @@ target_sources(
             shard.c
             store.c
             apply.c
+            compact.c
             key_events.c
             victim.c)

@@ -50,8 +50,11 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
     blitzdb_status status = bzd_heap_init(&store->heap, store->arenas + BZD_ENTRY_ARENAS, &store->hash_key);
     if (status != BLITZDB_OK)
         return status;
-    while (arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK)
-        store->arenas[arenas++].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
+    for (; arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK;
+         arenas++) {
+        store->arenas[arenas].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
+        store->arenas[arenas].keeps_spare_runs = arenas >= BZD_ENTRY_ARENAS;
+    }
     if (status == BLITZDB_OK)
         status = create_shards(store);
     if (status != BLITZDB_OK)

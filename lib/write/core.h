@@ -20,7 +20,7 @@
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
-#include "store/store.h"
+#include "store/compact.h"
 #include "write/lane.h"
 
 /** Values of ::blitzdb_durability. */
@@ -65,6 +65,7 @@ struct bzd_core {
     struct bzd_store store;
     struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
     struct bzd_checkpoint checkpoint;
+    struct bzd_compaction compaction;
     /* guarded by all shards' write locks; read under any of them */
     bool logging; /**< writes append records now */
     /* atomic */

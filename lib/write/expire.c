@@ -31,8 +31,6 @@ enum {
     PAGES_PER_PIECE = 16, /* of one collection */
     COST_PAGE = 128,
     COST_PIECE = 16,
-    COLLECTS_MAX = 4, /* pieces of dropped collections that a round frees */
-    COST_COLLECT = 2048,
     COST_MAPPING = 8192,
     COST_MAX = 32768, /* of a round: half a millisecond or so */
 };
@@ -316,7 +314,7 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena)
     }
     if (drain != 0 && not_done == 0)
         bzd_arena_end_drain(arena, drain);
-    if (arena < store->heap.arenas && with_signs * 4 <= shards) /* pages do not move: they may be shared */
+    if (with_signs * 4 <= shards)
         (void)bzd_arena_begin_drain(arena);
     return with_signs == 0 && bzd_arena_drain(arena) == 0 && bzd_arena_trim(arena);
 }
@@ -329,12 +327,11 @@ bool bzd_expire_sweep(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
     look_around(core, now_ms, any_is_busy(store) ? LOOKS_IF_BUSY : LOOKS, &cost);
-    for (unsigned i = 0; i < COLLECTS_MAX && bzd_heap_collect(&store->heap) > 0; i++)
-        cost += COST_COLLECT;
     work(core, now_ms, &cost);
-    for (unsigned i = 0; i < BZD_ARENAS; i++) {
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         trimmed |= manage_arena(store, &store->arenas[i]);
+    bool compacts = bzd_compact(&core->compaction, store);
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_end_sweep(&store->arenas[i]);
-    }
-    return trimmed || any_is_busy(store) || bzd_heap_has_dropped(&store->heap);
+    return trimmed || compacts || any_is_busy(store);
 }

@@ -105,3 +105,30 @@ Test(upkeep, the_limit_evicts) {
                   (unsigned)data_bytes());
     }
 }
+
+/* Nine of ten collections go, all over the memory: pages and blobs of the others move together. */
+Test(upkeep, memory_goes_back_after_deletions) {
+    static char text[1000];
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    OK(blitzdb_close(db));
+    blitzdb_options options = fixture_options();
+    OK(blitzdb_open(NULL, &options, &db));
+    blitzdb_status status = BLITZDB_OK;
+    for (unsigned i = 0; i < 20000; i++)
+        status |= blitzdb_hash_set(db, &i, sizeof i, T("long"), memcpy(text, &i, sizeof i), sizeof text) |
+                  blitzdb_hash_set(db, &i, sizeof i, T("short"), text, 200);
+    fill("large", SORTED, 0, 5000, 0);
+    for (unsigned i = 0; i < 20000; i++)
+        status |= i % 10 != 0 ? blitzdb_del(db, &i, sizeof i) : BLITZDB_OK;
+
+    pump_until_idle();
+
+    OK(blitzdb_stats(db, &stats));
+    cr_assert_lt(stats.arena_bytes, 3 * stats.entry_bytes);
+    for (unsigned i = 0; i < 20000; i += 10) {
+        status |= blitzdb_hash_get(db, &i, sizeof i, T("long"), text, sizeof text, NULL);
+        status |= memcmp(text, &i, sizeof i);
+    }
+    OK(status);
+    cr_assert_str_eq(part(db, "large", (blitzdb_range){.offset = 4999}), "00004999:4999");
+}

@@ -1,0 +1,52 @@
+/** Moves the blocks of a tree out of memory that their arena wants to give back. */
+#include "pages/tree.h"
+#include "pages/tree_balance.h"
+
+/** Moves a block that has one owner, if that helps; returns the bytes moved. Lack of memory is harmless. */
+static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
+    const bzd_ref old = *link;
+    unsigned arena = bzd_heap_arena_of(old);
+    if (!bzd_arena_should_move(&heap->arenas[arena], bzd_heap_in_arena(old), size))
+        return 0;
+    void *block = bzd_heap_alloc(heap, arena, size, link);
+    if (block == NULL)
+        return 0;
+    memcpy(block, bzd_heap_at(heap, old), size);
+    bzd_heap_free(heap, old, size);
+    return size;
+}
+
+static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
+    const uint8_t *sizes = bzd_page_sizes(page);
+    uint8_t *body = page->bytes + (bzd_page_bodies(page) - page->bytes);
+    size_t bytes = 0;
+    for (unsigned i = 0; i < page->head.count && bytes < BZD_TIDY_BYTES; body += bzd_body_size(sizes[i++])) {
+        if (sizes[i] != BZD_BLOB_MARK || bzd_head_is_shared(bzd_heap_head(heap, bzd_stub_ref(body))))
+            continue;
+        bzd_ref ref = bzd_stub_ref(body);
+        bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
+        (void)bzd_put_u48(body, ref);
+    }
+    return bytes;
+}
+
+size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank) {
+    struct bzd_heap *heap = tree->home.heap;
+    struct bzd_place place;
+    size_t bytes = 0;
+    bzd_place_at_rank(&place, tree, *rank);
+    *rank += place.page->head.count - place.index;
+    for (unsigned level = 0; level <= place.depth; level++) {
+        bzd_ref *link = bzd_tree_link(tree, &place, level);
+        if (bzd_head_is_shared(bzd_heap_head(heap, *link)))
+            break;
+        if (level == place.depth) {
+            bytes += move_block(heap, link, place.page->block_size);
+            bytes += move_blobs(heap, bzd_heap_at(heap, *link));
+        } else if (place.slots[level] == 0) {
+            bytes += move_block(heap, link, sizeof(struct bzd_node));
+            place.nodes[level] = bzd_heap_at(heap, *link);
+        }
+    }
+    return bytes;
+}

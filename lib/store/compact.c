@@ -1,0 +1,117 @@
+#include "store/compact.h"
+
+/* Work is measured in bytes that could be moved in the same time. */
+enum { COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 4, SLACK_MIN = 512 * 1024 };
+
+struct piece {
+    struct bzd_compaction *at;
+    struct bzd_shard *shard;
+    uint32_t entries_seen; /**< of the bucket */
+    size_t cost;
+};
+
+/** Goes on in a collection; returns whether it is through. */
+static bool tidy_value(struct piece *piece, bzd_ref ref) {
+    struct bzd_compaction *at = piece->at;
+    struct bzd_value value;
+    bzd_shard_value(piece->shard, ref, &value);
+    while (at->tree < BZD_TREES_MAX && piece->cost < BZD_TIDY_BYTES) {
+        struct bzd_tree *tree = &value.trees[at->tree];
+        if (at->rank < bzd_tree_count(tree->home.heap, tree->root)) {
+            piece->cost += COST_PAGE + bzd_tree_tidy(tree, &at->rank);
+        } else {
+            at->tree++;
+            at->rank = 0;
+        }
+    }
+    bzd_shard_anchor(piece->shard, ref, &value);
+    return at->tree == BZD_TREES_MAX;
+}
+
+static void visit(void *user, bzd_ref ref) {
+    struct piece *piece = user;
+    if (piece->entries_seen++ != piece->at->entries_done)
+        return;
+    piece->cost += COST_ENTRY;
+    if (bzd_entry_is_string(bzd_arena_at(piece->shard->arena, ref)) || tidy_value(piece, ref)) {
+        piece->at->entries_done++;
+        piece->at->tree = 0;
+    }
+}
+
+/** Goes on in a shard; returns whether it is through. */
+static bool tidy_shard(struct piece *piece) {
+    struct bzd_compaction *at = piece->at;
+    struct bzd_shard *shard = piece->shard;
+    bzd_rwlock_write_acquire(&shard->lock);
+    uint32_t end = shard->collections > 0 ? shard->table.bucket_count : 0;
+    while (at->bucket < end && piece->cost < BZD_TIDY_BYTES) {
+        piece->entries_seen = 0;
+        bzd_table_visit_bucket(&shard->table, at->bucket, visit, piece);
+        if (at->entries_done >= piece->entries_seen) {
+            at->bucket++;
+            at->entries_done = 0;
+        }
+    }
+    bzd_rwlock_write_release(&shard->lock);
+    return at->bucket >= end;
+}
+
+/** That of the arenas that are too small for a drain. */
+static uint64_t slack_of(const struct bzd_heap *heap) {
+    uint64_t bytes = 0;
+    for (const struct bzd_arena *arena = heap->arenas; arena < heap->arenas + BZD_HEAP_ARENAS; arena++) {
+        uint64_t used = arena->used_bytes, held = arena->held_bytes;
+        bytes += bzd_arena_wants_tidying(arena) && held > used ? held - used : 0;
+    }
+    return bytes;
+}
+
+static bool begin_pass(struct bzd_compaction *at, struct bzd_heap *heap) {
+    uint64_t slack = slack_of(heap);
+    at->slack_bytes = slack < at->slack_bytes ? slack : at->slack_bytes;
+    at->is_passing = slack > at->slack_bytes + SLACK_MIN;
+    at->shard = 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++) {
+        bzd_arena_release_spare_runs(&heap->arenas[i]);
+        at->is_passing |= bzd_arena_begin_drain(&heap->arenas[i]);
+    }
+    return at->is_passing;
+}
+
+static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
+    struct piece piece = {.at = at};
+    for (; at->shard < store->shard_count; at->shard++, at->bucket = 0) {
+        piece.shard = &store->shards[at->shard];
+        if (!tidy_shard(&piece))
+            return;
+    }
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        bzd_arena_end_drain(&store->heap.arenas[i], bzd_arena_drain(&store->heap.arenas[i]));
+    at->slack_bytes = UINT64_MAX;
+    at->is_passing = false;
+}
+
+static bool work(struct bzd_compaction *at, struct bzd_store *store) {
+    struct bzd_heap *heap = &store->heap;
+    bool has_worked = bzd_heap_has_dropped(heap);
+    for (unsigned i = 0; i < COLLECTS_MAX; i++)
+        (void)bzd_heap_collect(heap);
+    if (has_worked)
+        return true;
+    if (at->is_passing || begin_pass(at, heap)) {
+        go_on(at, store);
+        return true;
+    }
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        has_worked |= bzd_arena_trim(&heap->arenas[i]);
+    return has_worked;
+}
+
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store) {
+    if (atomic_exchange(&compaction->is_taken, true))
+        return false;
+    bool has_more = work(compaction, store);
+    atomic_store(&compaction->is_taken, false);
+    return has_more;
+}

@@ -1,0 +1,29 @@
+/**
+ * @file
+ * @brief The upkeep of the heap: frees what was dropped, and moves pages together so that memory can go back.
+ *
+ * When an arena of the heap holds much more than is used, a *pass* goes through all collections, some pages
+ * under one hold of a shard's lock. What it misses because things move meanwhile is left for a later pass;
+ * pages that are shared stay where they are.
+ */
+#ifndef BZD_COMPACT_H
+#define BZD_COMPACT_H
+
+#include "store/store.h"
+
+/** Zeroed at first. */
+struct bzd_compaction {
+    _Atomic bool is_taken; /**< by a thread, which alone uses the rest */
+    bool is_passing;
+    uint32_t shard;
+    uint32_t bucket;
+    uint32_t entries_done; /**< of that bucket */
+    unsigned tree;         /**< of the next entry */
+    uint64_t rank;         /**< in that tree */
+    uint64_t slack_bytes;  /**< held and not used: the least since the last pass */
+};
+
+/** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. */
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store);
+
+#endif
