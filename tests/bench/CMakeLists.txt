@@ -88,6 +88,7 @@ add_executable(
     bench_events.c
     bench_events_tools.c
     bench_events_churn.c
+    bench_events_collections.c
     bench_events_expire.c
     bench_events_flood.c
     bench_events_grow.c

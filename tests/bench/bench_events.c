@@ -37,6 +37,8 @@ static const struct scenario scenarios[] = {
     {"truth", run_truth, 1024, "MiB to fill", "blitzdb_stats beside what the process holds"},
     {"threads", run_threads, 1000000, "keys", "throughput and latency of more threads than processors"},
     {"writer", run_writer, 1000000, "keys", "the longest wait of one writer among readers of its key"},
+    {"collections", run_collections, 10000000, "fields of a hash",
+     "two threads on large hashes, and the longest call when they go"},
 };
 enum { SCENARIOS = sizeof scenarios / sizeof scenarios[0] };
 

@@ -23,6 +23,7 @@ struct bench {
 };
 
 void run_churn(struct bench *bench);
+void run_collections(struct bench *bench);
 void run_expire(struct bench *bench);
 void run_expire_background(struct bench *bench);
 void run_flood(struct bench *bench);

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
 # then the servers, and leaves tables (.txt), figures (.csv) and pictures (.svg) in FOLDER. With --full the stores
 # also hold 10 million items (some 13 GiB of memory; with less they are measured in groups). --server measures only
 # the goals of the server, some ten minutes; --matrix all combinations of its load, some 40 minutes and up to
-# 20 GiB; --doors the picture of docs/performance.md, two minutes.
+# 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -14,13 +14,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections]" >&2
     exit 2
     ;;
 esac
@@ -48,6 +48,7 @@ libsqlite3-dev test -e /usr/include/sqlite3.h
 liburing-dev test -e /usr/include/liburing.h
 python3-matplotlib /usr/bin/python3 -c 'import matplotlib'
 redis-server command -v redis-server
+python3-redis /usr/bin/python3 -c 'import redis'
 memcached command -v memcached
 LIST
 }
@@ -120,6 +121,14 @@ case $wanted in
     ;;
 --doors)
     /usr/bin/python3 tests/bench/bench_doors.py "$results" --bin "$build/bin"
+    exit
+    ;;
+--collections)
+    measure collections "$build/bin/bench_events" collections
+    set -- --server "$build/bin/blitzdb-server" --dir "$PWD/$build" --redis "$redis"
+    [ ! -x "$valkey" ] || set -- "$@" --valkey "$valkey"
+    /usr/bin/python3 tests/bench/bench_collections.py "$@" >"$results/collections.md"
+    cat "$results/collections.md"
     exit
     ;;
 --matrix)
