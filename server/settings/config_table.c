@@ -99,6 +99,8 @@ const struct bzs_setting bzs_settings[] = {
      "kept for clients that set it; no list is compressed", BZS_CHANGES},
     {"hll-sparse-max-bytes", BZS_SIZE, AT(hll_sparse_size_max), 0, INT64_MAX, NULL, "3000", NULL, "SIZE",
      "size up to which a HyperLogLog stays in its sparse form", BZS_CHANGES},
+    {"dump-for-valkey", BZS_CHOICE, AT(dumps_for_valkey), 0, 0, yes_no, "no", NULL, "yes|no",
+     "DUMP packs a hash whose fields expire for Valkey 9, not for Redis 7.4", BZS_CHANGES},
     {"slowlog-log-slower-than", BZS_NUMBER, AT(slowlog_us), -1, INT64_MAX, NULL, "10000", NULL,
      "MICROSECONDS", "commands that take longer are kept for SLOWLOG; -1: none", BZS_CHANGES},
     {"slowlog-max-len", BZS_NUMBER, AT(slowlog_max), 0, INT64_MAX, NULL, "128", NULL, "NUMBER",

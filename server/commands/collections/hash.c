@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "commands/collections/elements.h"
+#include "commands/keys/scan.h"
 #include "commands/long.h"
 #include "commands/strings/number.h"
 
@@ -292,6 +293,7 @@ const struct bzs_command bzs_commands_hash[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "hscan",
      .handler = run_hscan,
+     .is_long = bzs_scan_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -3,6 +3,7 @@
  * @brief SADD, SMEMBERS, SINTER and their relatives: sets.
  */
 #include "commands/collections/elements.h"
+#include "commands/keys/scan.h"
 #include "commands/long.h"
 
 enum { MEMBERS = BZS_AS_SET | BZS_ASCENDING };
@@ -211,6 +212,7 @@ const struct bzs_command bzs_commands_set[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "sscan",
      .handler = run_sscan,
+     .is_long = bzs_scan_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

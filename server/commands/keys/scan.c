@@ -6,6 +6,9 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+
+#include "commands/long.h"
 
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024
@@ -13,8 +16,6 @@
 static void add_finding(void *user, const blitzdb_scan_entry *entry) {
     struct bzs_scan *scan = user;
 
-    if (scan->type.data != NULL && !bzs_arg_is(scan->type, "string"))
-        return;
     bzs_reply_bulk(&scan->found, entry->key, entry->key_size);
     scan->found_count++;
 }
@@ -22,6 +23,30 @@ static void add_finding(void *user, const blitzdb_scan_entry *entry) {
 static blitzdb_status find_keys(const struct bzs_call *call, struct bzs_scan *scan) {
     return blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count,
                         add_finding, scan);
+}
+
+static void add_candidate(void *candidates, const blitzdb_scan_entry *entry) {
+    bzs_reply_raw(candidates, &entry->key_size, sizeof(entry->key_size));
+    bzs_reply_raw(candidates, entry->key, entry->key_size);
+}
+
+/** Types cannot be asked for while the scan holds its lock, so the keys are noted first, each behind its
+ * size. */
+static blitzdb_status find_keys_of_type(const struct bzs_call *call, struct bzs_scan *scan) {
+    struct bzs_reply candidates = {0};
+    struct bzs_slice key = {NULL, 0};
+    blitzdb_status status = blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size,
+                                         scan->count, add_candidate, &candidates);
+
+    scan->found.failed = candidates.failed;
+    for (size_t at = 0; at < candidates.size && !candidates.failed; at += sizeof(key.size) + key.size) {
+        memcpy(&key.size, candidates.data + at, sizeof(key.size));
+        key.data = candidates.data + at + sizeof(key.size);
+        if (bzs_arg_is(scan->type, blitzdb_type_name(bzs_data_type(call, key))))
+            add_finding(scan, &(blitzdb_scan_entry){.key = key.data, .key_size = key.size});
+    }
+    bzs_reply_deinit(&candidates);
+    return status;
 }
 
 static void reply_findings(struct bzs_call *call, const struct bzs_scan *scan) {
@@ -123,11 +148,22 @@ void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status s
     bzs_reply_deinit(&scan->found);
 }
 
+bool bzs_scan_is_long(const struct bzs_call *call) {
+    int64_t count = 0;
+
+    for (size_t i = 3; i + 1 < call->argc; i++)
+        if (bzs_arg_is(call->argv[i], "count") && bzs_parse_integer(call->argv[i + 1], &count) &&
+            count >= BZS_LONG_ELEMENTS)
+            return bzs_long_keys(call);
+    return false;
+}
+
 static void run_scan(struct bzs_call *call) {
     struct bzs_scan scan;
 
     if (bzs_scan_begin(&scan, call, 1) && bzs_scan_options(&scan, call, BLITZDB_TYPE_NONE))
-        bzs_scan_end(&scan, call, find_keys(call, &scan));
+        bzs_scan_end(&scan, call,
+                     scan.type.data != NULL ? find_keys_of_type(call, &scan) : find_keys(call, &scan));
 }
 
 static void run_randomkey(struct bzs_call *call) {

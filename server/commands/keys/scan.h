@@ -29,4 +29,7 @@ bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t typ
 /** Answers the cursor and what was found, or the error. */
 void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status);
 
+/** `is_long` of the scan of a collection: its COUNT is large, and so is the collection. */
+bool bzs_scan_is_long(const struct bzs_call *call);
+
 #endif
