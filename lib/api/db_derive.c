@@ -1,8 +1,7 @@
 /**
  * Collections that are made of others.
  *
- *     freeze the sources -> make the result and log it, without a lock -> lock; are the sources the same? ->
- * store
+ *     freeze the sources -> make the result and log it, unlocked -> lock, compare the sources -> store
  *
  * A frozen source is the same as long as its key has that root. If one is not, or all are small, the result
  * is made under the locks.

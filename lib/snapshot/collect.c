@@ -5,6 +5,9 @@
 
 enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024 };
 
+_Static_assert(2 * BLITZDB_SIZE_MAX + 2 * BZD_PART_BYTES <= BZD_SNAPSHOT_RECORD_MAX,
+               "a part may end with the largest element");
+
 /** A large collection that waits to be written. */
 struct frozen {
     struct frozen *next;

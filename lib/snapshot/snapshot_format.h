@@ -28,9 +28,9 @@
  *     16     ..    records of type SET, SET_EXPIRING and MAKE (record.h), in no order; and for each
  *                  large collection its PARTs in their order, then its ADOPT
  *
- * A payload above 1 MiB is thus one record, of at most 1 GiB + 64 bytes: key and value of 512 MiB each, and
- * what stands beside them. A size that is not possible is corruption and must not be believed, as the
- * checksum can be computed only when memory of that size was found.
+ * A payload above 1 MiB is thus one record, of at most 1 GiB + 32 KiB: key, or field, and value of 512 MiB
+ * each, and what stands beside them. A size that is not possible is corruption and must not be believed, as
+ * the checksum can be computed only when memory of that size was found.
  *
  * The last block's payload is 16 bytes: number of all records (8) and end position in the log (8); the file
  * ends with it. A snapshot is valid only as a whole: it was synced before it was named, so any fault is
@@ -63,6 +63,6 @@ enum {
 #define BZD_SNAPSHOT_LAST_BLOCK 0xFFFFFFFFu
 
 /** Most bytes of one record. */
-#define BZD_SNAPSHOT_RECORD_MAX ((UINT32_C(1) << 30) + 64)
+#define BZD_SNAPSHOT_RECORD_MAX ((UINT32_C(1) << 30) + 32 * 1024)
 
 #endif

@@ -2,9 +2,9 @@
  * @file
  * @brief Gives a key a whole collection, with records that hold wherever a replay begins.
  *
- *     small                              MAKE, with all its elements
- *     that of another key                COPY, which names that key; but a snapshot under way may see it
- * later any other                          PARTs, if possible before any key is locked, then ADOPT
+ *     small                 MAKE, with all its elements
+ *     that of another key   COPY, which names that key; not beside a snapshot, which may see it later
+ *     any other             PARTs, if possible before any key is locked, then ADOPT
  *
  * Parts are of no use once a snapshot has begun behind the first of them: then they are logged again.
  */

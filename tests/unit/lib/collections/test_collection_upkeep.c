@@ -127,7 +127,7 @@ Test(upkeep, memory_goes_back_after_deletions) {
     cr_assert_lt(stats.arena_bytes, 3 * stats.entry_bytes);
     for (unsigned i = 0; i < 20000; i += 10) {
         status |= blitzdb_hash_get(db, &i, sizeof i, T("long"), text, sizeof text, NULL);
-        status |= memcmp(text, &i, sizeof i);
+        status |= memcmp(text, &i, sizeof i) != 0;
     }
     OK(status);
     cr_assert_str_eq(part(db, "large", (blitzdb_range){.offset = 4999}), "00004999:4999");
