@@ -157,15 +157,18 @@ static void put_literal(struct bzs_reply *reply, const char *text) {
     bzs_reply_raw(reply, text, strlen(text));
 }
 
-void bzs_reply_simple(struct bzs_reply *reply, const char *text) {
-    size_t size = strlen(text);
+static inline void put_line(struct bzs_reply *reply, char type, const char *text, size_t size) {
     char *to = reserve(reply, 1 + size + 2);
     if (to == NULL)
         return;
-    to[0] = '+';
+    to[0] = type;
     memcpy(to + 1, text, size);
     memcpy(to + 1 + size, "\r\n", 2);
     reply->size += 1 + size + 2;
+}
+
+void bzs_reply_simple(struct bzs_reply *reply, const char *text) {
+    put_line(reply, '+', text, strlen(text));
 }
 
 void bzs_reply_error(struct bzs_reply *reply, const char *format, ...) {
@@ -200,16 +203,18 @@ void bzs_reply_bulk_head(struct bzs_reply *reply, size_t size) {
 }
 
 void bzs_reply_double(struct bzs_reply *reply, double number) {
-    char line[1 + BZS_DOUBLE_SIZE + 2] = ",";
-    size_t size = bzs_format_double(number, line + 1);
-    memcpy(line + 1 + size, "\r\n", 2);
-    if (reply->protocol >= 3)
-        bzs_reply_raw(reply, line, 1 + size + 2);
-    else
-        bzs_reply_bulk(reply, line + 1, size);
+    char text[BZS_DOUBLE_SIZE];
+    bzs_reply_double_text(reply, text, bzs_format_double(number, text));
 }
 
-void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size) {
+void bzs_reply_double_text(struct bzs_reply *reply, const char *text, size_t size) {
+    if (reply->protocol >= 3)
+        put_line(reply, ',', text, size);
+    else
+        bzs_reply_bulk(reply, text, size);
+}
+
+__attribute__((noinline)) static void put_bulk(struct bzs_reply *reply, const void *data, size_t size) {
     if (size > BZS_REPLY_SIZE_MAX) { /* so that the sum below is none too large */
         reply->failed = true;
         return;
@@ -222,6 +227,45 @@ void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size) {
         memcpy(to + head_size, data, size);
     memcpy(to + head_size + size, "\r\n", 2);
     reply->size += head_size + size + 2;
+}
+
+/** Most bytes of a bulk string that is written without a call: a reply may have thousands of them. */
+enum { SHORT_MAX = 32 };
+
+/** Copies the first and the last `part` bytes, which overlap or meet. */
+static inline void copy_ends(char *to, const char *from, size_t size, size_t part) {
+    memcpy(to, from, part);
+    memcpy(to + size - part, from + size - part, part);
+}
+
+static inline void copy_short(char *to, const char *from, size_t size) {
+    if (size >= 16)
+        copy_ends(to, from, size, 16);
+    else if (size >= 8)
+        copy_ends(to, from, size, 8);
+    else if (size >= 4)
+        copy_ends(to, from, size, 4);
+    else if (size >= 2)
+        copy_ends(to, from, size, 2);
+    else if (size == 1)
+        to[0] = from[0];
+}
+
+void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size) {
+    if (size > SHORT_MAX || reply->capacity - reply->size < HEAD_SIZE_MAX + SHORT_MAX + 2 || reply->failed) {
+        put_bulk(reply, data, size);
+        return;
+    }
+    char *to = reply->data + reply->size;
+    size_t digits = size < 10 ? 1 : 2;
+    reply->size += 1 + digits + 2 + size + 2;
+    to[0] = '$';
+    to[1] = (char)('0' + size / 10);
+    to[digits] = (char)('0' + size % 10);
+    to += 1 + digits;
+    memcpy(to, "\r\n", 2);
+    copy_short(to + 2, data, size);
+    memcpy(to + 2 + size, "\r\n", 2);
 }
 
 void bzs_reply_bulk_kept(struct bzs_reply *reply, const void *data, size_t size, void (*release)(void *owner),
