@@ -1,0 +1,188 @@
+#include "commands/sorted/geo_query.h"
+
+#include "base/floating.h"
+
+/** A query being read. Each part takes its arguments from `next` on; false: the error reply has been written.
+ */
+struct parser {
+    struct bzs_call *call;
+    struct bzs_geo_query *query;
+    blitzdb *source;
+    size_t next;
+    bool has_member, has_point; /**< how the centre was given */
+};
+
+/** Returns the first of the next arguments, and goes on behind them. */
+static size_t take(struct parser *parser, size_t count) {
+    parser->next += count;
+    return parser->next - count;
+}
+
+/** Takes the next argument if it is this word, and so many more follow. */
+static bool takes_word(struct parser *parser, const char *word, size_t following) {
+    bool is_there =
+        parser->next + following < parser->call->argc && bzs_arg_is(parser->call->argv[parser->next], word);
+
+    parser->next += is_there;
+    return is_there;
+}
+
+static bool parse_point(struct parser *parser) {
+    parser->has_point = true;
+    return bzs_geo_point(parser->call, take(parser, 2), &parser->query->area.centre);
+}
+
+static bool parse_member(struct parser *parser) {
+    struct bzs_slice member = parser->call->argv[take(parser, 1)];
+    double score = 0;
+
+    if (parser->query->length > 0 &&
+        blitzdb_sorted_set_score(parser->source, NULL, 0, member.data, member.size, &score) != BLITZDB_OK)
+        return bzs_refuse(parser->call, "ERR could not decode requested zset member");
+    parser->has_member = true;
+    parser->query->area.centre = bzs_geohash_decode(score);
+    return true;
+}
+
+static bool parse_number(struct parser *parser, const char *error, double *number_out) {
+    return bzs_parse_double(parser->call->argv[take(parser, 1)], number_out) ||
+           bzs_refuse(parser->call, error);
+}
+
+static bool parse_unit(struct parser *parser, double east, double north) {
+    struct bzs_geo_query *query = parser->query;
+    bool is_known = bzs_geo_unit(parser->call, take(parser, 1), &query->unit_m);
+
+    query->area.east_m = east * query->unit_m;
+    query->area.north_m = north * query->unit_m;
+    return is_known;
+}
+
+static bool parse_circle(struct parser *parser) {
+    double radius = 0;
+
+    if (!parse_number(parser, "ERR need numeric radius", &radius))
+        return false;
+    if (radius < 0)
+        return bzs_refuse(parser->call, "ERR radius cannot be negative");
+    return parse_unit(parser, radius, radius);
+}
+
+static bool parse_box(struct parser *parser) {
+    double width = 0, height = 0;
+
+    if (!parse_number(parser, "ERR need numeric width", &width) ||
+        !parse_number(parser, "ERR need numeric height", &height))
+        return false;
+    if (width < 0 || height < 0)
+        return bzs_refuse(parser->call, "ERR height or width cannot be negative");
+    parser->query->area.is_box = true;
+    return parse_unit(parser, width / 2, height / 2);
+}
+
+/** An option that only GEOSEARCH and GEOSEARCHSTORE have. */
+static bool parse_search_option(struct parser *parser) {
+    struct bzs_geo_query *query = parser->query;
+
+    if (!parser->has_point && takes_word(parser, "frommember", 1))
+        return parse_member(parser);
+    if (!parser->has_member && takes_word(parser, "fromlonlat", 2))
+        return parse_point(parser);
+    if (!query->area.is_box && takes_word(parser, "byradius", 2))
+        return parse_circle(parser);
+    if ((query->area.is_box || query->unit_m == 0) && takes_word(parser, "bybox", 3))
+        return parse_box(parser);
+    query->stores_distance = query->target != 0 && takes_word(parser, "storedist", 0);
+    return query->stores_distance || bzs_refuse(parser->call, "ERR syntax error");
+}
+
+static bool may_store(const struct bzs_call *call) {
+    return (call->command->flags & BZS_WRITE) != 0;
+}
+
+static bool parse_target(struct parser *parser) {
+    struct bzs_geo_query *query = parser->query;
+
+    query->stores_distance = takes_word(parser, "storedist", 1);
+    if (!may_store(parser->call) || !(query->stores_distance || takes_word(parser, "store", 1)))
+        return bzs_refuse(parser->call, "ERR syntax error");
+    query->target = take(parser, 1);
+    return true;
+}
+
+static bool parse_option(struct parser *parser, enum bzs_geo_form form) {
+    struct bzs_geo_query *query = parser->query;
+
+    if (takes_word(parser, "withdist", 0))
+        query->with_distance = true;
+    else if (takes_word(parser, "withhash", 0))
+        query->with_hash = true;
+    else if (takes_word(parser, "withcoord", 0))
+        query->with_point = true;
+    else if (takes_word(parser, "any", 0))
+        query->takes_any = true;
+    else if (takes_word(parser, "asc", 0))
+        query->order = 1;
+    else if (takes_word(parser, "desc", 0))
+        query->order = -1;
+    else if (takes_word(parser, "count", 1))
+        return bzs_arg_integer(parser->call, take(parser, 1), &query->count) &&
+               (query->count > 0 || bzs_refuse(parser->call, "ERR COUNT must be > 0"));
+    else
+        return form == BZS_GEO_BY_OPTIONS ? parse_search_option(parser) : parse_target(parser);
+    return true;
+}
+
+/** What stands between the key and the options. */
+static bool parse_head(struct parser *parser, enum bzs_geo_form form) {
+    if (form == BZS_GEO_AROUND_POINT)
+        return parse_point(parser) && parse_circle(parser);
+    if (form == BZS_GEO_AROUND_MEMBER && parser->query->length > 0)
+        return parse_member(parser) && parse_circle(parser);
+    if (form == BZS_GEO_AROUND_MEMBER) /* without a key Redis does not look at them */
+        take(parser, 3);
+    return true;
+}
+
+static bool is_complete(const struct parser *parser, bool is_search) {
+    const struct bzs_geo_query *query = parser->query;
+    struct bzs_call *call = parser->call;
+    struct bzs_slice name = call->argv[0];
+
+    if (query->target != 0 && (query->with_distance || query->with_hash || query->with_point))
+        bzs_reply_error(call->reply, "ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options",
+                        is_search ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS");
+    else if (is_search && !parser->has_member && !parser->has_point)
+        bzs_reply_error(call->reply, "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %.*s",
+                        bzs_shown_size(name), name.data);
+    else if (is_search && query->unit_m == 0)
+        bzs_reply_error(call->reply, "ERR exactly one of BYRADIUS and BYBOX can be specified for %.*s",
+                        bzs_shown_size(name), name.data);
+    else if (query->takes_any && query->count == 0)
+        bzs_reply_error(call->reply, "ERR the ANY argument requires COUNT argument");
+    else
+        return true;
+    return false;
+}
+
+size_t bzs_geo_query_source(const struct bzs_call *call, enum bzs_geo_form form) {
+    return form == BZS_GEO_BY_OPTIONS && may_store(call) ? 2 : 1;
+}
+
+bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enum bzs_geo_form form,
+                         blitzdb *source) {
+    size_t key = bzs_geo_query_source(call, form);
+    struct parser parser = {call, query, source, .next = key + 1};
+
+    *query = (struct bzs_geo_query){.target = key - 1};
+    if (!bzs_data_succeeded(
+            call, blitzdb_collection_length(source, NULL, 0, BLITZDB_TYPE_SORTED_SET, &query->length)) ||
+        !parse_head(&parser, form))
+        return false;
+    while (parser.next < call->argc)
+        if (!parse_option(&parser, form))
+            return false;
+    if (query->order == 0 && query->count > 0 && !query->takes_any)
+        query->order = 1;
+    return is_complete(&parser, form == BZS_GEO_BY_OPTIONS);
+}

@@ -1,0 +1,21 @@
+/**
+ * @file
+ * @brief Adding to a sorted set, which ZADD and GEOADD share.
+ */
+#ifndef BLITZDB_SERVER_SORTED_SET_H
+#define BLITZDB_SERVER_SORTED_SET_H
+
+#include "commands/collections/elements.h"
+
+/** Options beside the conditions of ::blitzdb_element_flags. */
+enum { BZS_ADD_COUNTS_CHANGED = 1 << 8, BZS_ADD_INCREMENTS = 1 << 9 };
+
+#define BZS_NOT_A_FLOAT "ERR value is not a valid float"
+
+/** Reads the options behind the key, as far as they are `allowed`; returns the argument behind them. */
+size_t bzs_sorted_set_options(const struct bzs_call *call, unsigned allowed, unsigned *options_out);
+
+/** Adds members to the key in argument 1, with the reply and the event. */
+void bzs_sorted_set_add(struct bzs_call *call, const struct bzs_elements *members, unsigned options);
+
+#endif
