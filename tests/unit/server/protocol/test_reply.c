@@ -1,5 +1,6 @@
 /* The reply writer: what every kind of answer looks like in both protocols, and how its buffer behaves. */
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
@@ -256,4 +257,23 @@ Test(decimal, parse) {
         cr_assert_eq(bzs_parse_integer(text, &number), cases[i].valid, "'%s'", cases[i].text);
         cr_assert_eq(number, cases[i].number, "'%s'", cases[i].text);
     }
+}
+
+/* Bulk strings on both sides of every size at which they are copied in another way. */
+Test(reply, short_bulks) {
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    for (int size = 40; size >= 0; size--) {
+        char wanted[80];
+        snprintf(wanted, sizeof(wanted), "$%d\r\n%.*s\r\n", size, size, letters + size % 7);
+        bzs_reply_bulk(&reply, letters + size % 7, (size_t)size);
+        expect(wanted);
+    }
+}
+
+/* A double is a string in RESP2, and has a type of its own in RESP3. */
+Test(reply, doubles) {
+    bzs_reply_double(&reply, 0.1);
+    reply.protocol = 3;
+    bzs_reply_double(&reply, -2);
+    expect("$3\r\n0.1\r\n,-2\r\n");
 }
