@@ -103,19 +103,17 @@ struct listing {
 
 static int read_one(void *caller, const char *name) {
     struct listing *listing = caller;
-    static struct raw_file raw;
+    static uint8_t raw[1 << 17];
     char path[128];
     need(listing->directory->count < FILES_MAX, "more files than expected");
     struct file *file = &listing->directory->files[listing->directory->count++];
     (void)snprintf(file->name, sizeof file->name, "%s", name);
     (void)snprintf(path, sizeof path, "db/%s", name);
-    raw_file_read(listing->env, path, &raw);
-    need(raw.size < sizeof raw.bytes, "a file is larger than expected");
-    uint8_t *bytes = malloc(raw.size + 1);
+    file->size = raw_file_read_into(listing->env, path, raw, sizeof raw);
+    need(file->size < sizeof raw, "a file is larger than expected");
+    uint8_t *bytes = malloc(file->size + 1);
     need(bytes != NULL, "no memory");
-    memcpy(bytes, raw.bytes, raw.size);
-    file->bytes = bytes;
-    file->size = raw.size;
+    file->bytes = memcpy(bytes, raw, file->size);
     return 0;
 }
 
@@ -163,6 +161,8 @@ static void note_state(struct image *image, struct mem_env *env, blitzdb *db) {
     read_directory(env, &image->moments[image->moment_count++]);
 }
 
+static uint32_t large_type;
+
 /** What the databases are made of: a letter is an operation. */
 static struct operation operation_of(char letter, size_t number) {
     char key[8];
@@ -190,6 +190,12 @@ static struct operation operation_of(char letter, size_t number) {
     case 'w':
         set = operation_joined(OPERATION_SWAP_KEYSPACES, set, other);
         return set;
+    case 'c':
+        return operation_each_type(OPERATION_BATCH, STEP_ADD, (unsigned)number, 1);
+    case 'C':
+        return operation_large(STEP_STORE, large_type);
+    case 'r':
+        return operation_large(STEP_RENAME, large_type);
     case 'n':
         set.kind = OPERATION_SNAPSHOT;
         return set;
@@ -345,12 +351,16 @@ static bool is_allowed(const struct image *image, const struct directory *damage
     return model_equal(shown, last - lacking, MEM_ENV_START_MS);
 }
 
-/** Whether every value was that of its key at some time, in any keyspace: a swap may have been lost. */
+/** Whether every value was that of its key at some time, in any keyspace: a swap may have been lost. A
+ * collection may be what it was before it got its key. */
 static bool was_written(const struct image *image, const struct model_entry *entry) {
     for (size_t i = 0; i < image->state_count; i++) {
         for (size_t k = 0; k < image->states[i].count; k++) {
             const struct model_entry *other = &image->states[i].entries[k];
-            if (other->key_size == entry->key_size && other->value_size == entry->value_size &&
+            if (entry->collection != 0 && model_rows_equal(other, entry, MEM_ENV_START_MS))
+                return true;
+            if (entry->collection + other->collection == 0 && other->key_size == entry->key_size &&
+                other->value_size == entry->value_size &&
                 memcmp(other->key, entry->key, entry->key_size) == 0 &&
                 memcmp(other->value, entry->value, entry->value_size) == 0)
                 return true;

@@ -13,7 +13,8 @@
  * blitzdb_salvage() of what is refused gives a database with values that were once written, and no others.
  *
  * Usage: corruption_sweep [--all | SHARE [SEED]]; without --all every 17th byte in the middle of files above
- * 1 KiB. Of all that, every SHARE-th damage is tried, beginning with one that the seed chooses.
+ * 1 KiB. Of all that, every SHARE-th damage is tried, beginning with one that the seed chooses, as it does
+ * the type of the large collections.
  */
 #include "corruption_image.h"
 #include "rng.h"
@@ -73,10 +74,16 @@ static struct scratch scratch_of(const struct file *file) {
     return scratch;
 }
 
+/** A file with a large collection is mostly the same: so many times fewer places are tried in it. */
+static size_t thinning_of(const struct file *file) {
+    return file->size > 16384 ? 101 : 1;
+}
+
 /** Bytes from one damaged place to the next: all of a small file, some of a larger one. */
 static size_t step_of(const struct file *file, size_t at) {
-    bool is_small = file->size <= 1024 || wants_all;
-    return is_small || at < 2 * SEGMENT_HEADER || at + 2 * SEGMENT_HEADER > file->size ? 1 : 17;
+    if (file->size <= 1024 || at < 2 * SEGMENT_HEADER || at + 2 * SEGMENT_HEADER > file->size)
+        return 1;
+    return (wants_all ? 1 : 17) * thinning_of(file);
 }
 
 static void flip_and_set(const struct image *image, size_t index) {
@@ -132,7 +139,7 @@ static void shift(const struct image *image, size_t index) {
     const struct file *file = &image->directory.files[index];
     static const size_t sizes[] = {1, 7, 32, 100};
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
-        for (size_t at = 0; at < file->size; at += wants_all ? 1 : 5) {
+        for (size_t at = 0; at < file->size; at += (wants_all ? 1 : 5) * thinning_of(file)) {
             struct scratch scratch = scratch_of(file);
             size_t taken = file->size - at < sizes[i] ? file->size - at : sizes[i];
             memmove(scratch.bytes + at, file->bytes + at + taken, file->size - at - taken);
@@ -271,19 +278,21 @@ int main(int argc, char *argv[]) {
         {"crashed", 0, "ssbsndewsb"},
         {"closed, log only", 0, "ssbdef."},
         {"crashed, log only", 0, "ssbdef"},
-        {"closed twice", 0, "ssn|sde|bs."},
-        {"crashed after a close", 0, "ssn|sde|bs"},
+        {"closed twice", 0, "sscn|cde|bc."},
+        {"crashed after a close", 0, "ssn|cde|bc"},
         {"closed, several segments", 0, "SSSSnSSSSSSSSs."},
         {"crashed, several segments", 0, "SSSSnSSSSSSSSss"},
-        {"without a log", BLITZDB_OPEN_NO_LOG, "ssbsn."},
+        {"without a log", BLITZDB_OPEN_NO_LOG, "ssbcn."},
+        {"closed, large collections", 0, "CcnrCc."},
     };
     wants_all = argc > 1 && strcmp(argv[1], "--all") == 0;
+    uint64_t seed = rng_seed(argc > 2 ? argv[2] : NULL);
+    (void)printf("seed %" PRIu64 "\n", seed);
+    large_type = BLITZDB_TYPE_HASH + seed % OPERATION_TYPES;
     if (argc > 1 && !wants_all) {
-        uint64_t seed = rng_seed(argc > 2 ? argv[2] : NULL);
         share = strtoull(argv[1], NULL, 10);
         need(share > 0, "SHARE is a number above 0");
         turn = seed % share;
-        (void)printf("seed %" PRIu64 "\n", seed);
     }
     static struct image image;
     static struct image stranger;

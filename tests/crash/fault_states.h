@@ -25,13 +25,16 @@ struct setup {
     const char *path;
     uint32_t flags;
     uint32_t durability;
+    bool has_collections; /**< they are written in the place of strings */
 };
 
 static const struct setup setups[] = {
-    {"always", "db", 0, BLITZDB_DURABILITY_ALWAYS},
-    {"interval", "db", 0, BLITZDB_DURABILITY_INTERVAL},
-    {"no log", "db", BLITZDB_OPEN_NO_LOG, BLITZDB_DURABILITY_DEFAULT},
-    {"memory only", NULL, 0, BLITZDB_DURABILITY_DEFAULT},
+    {"always", "db", 0, BLITZDB_DURABILITY_ALWAYS, false},
+    {"interval", "db", 0, BLITZDB_DURABILITY_INTERVAL, false},
+    {"no log", "db", BLITZDB_OPEN_NO_LOG, BLITZDB_DURABILITY_DEFAULT, false},
+    {"memory only", NULL, 0, BLITZDB_DURABILITY_DEFAULT, false},
+    {"collections, always", "db", 0, BLITZDB_DURABILITY_ALWAYS, true},
+    {"collections, no log", "db", BLITZDB_OPEN_NO_LOG, BLITZDB_DURABILITY_DEFAULT, true},
 };
 
 /** One run of the scenario. */

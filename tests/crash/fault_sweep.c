@@ -135,6 +135,20 @@ static void do_writes(struct sweep *sweep) {
         do_operation(sweep, &operations[i]);
 }
 
+/** Small ones of each type, and a large one whose type changes from fault to fault. */
+static void do_collections(struct sweep *sweep) {
+    uint32_t type = BLITZDB_TYPE_HASH + (totals.seed + sweep->fault.nth) % OPERATION_TYPES;
+    const struct operation operations[] = {
+        operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 3),
+        operation_large(STEP_STORE, type),
+        {.kind = OPERATION_SNAPSHOT},
+        operation_each_type(OPERATION_TXN, STEP_ADD, 2, 2),
+        operation_large(STEP_RENAME, type),
+    };
+    for (size_t i = 0; i < sizeof(operations) / sizeof(operations[0]); i++)
+        do_operation(sweep, &operations[i]);
+}
+
 /** Writes whose results come back through pointers. */
 static void do_results(struct sweep *sweep) {
     blitzdb_key key = {"result", 6, 0};
@@ -307,7 +321,7 @@ static void run_scenario(struct sweep *sweep) {
     do_open(sweep);
     if (sweep->db == NULL)
         return;
-    do_writes(sweep);
+    (sweep->setup->has_collections ? do_collections : do_writes)(sweep);
     do_results(sweep);
     do_reads(sweep);
     pause_fault(sweep);

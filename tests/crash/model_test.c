@@ -112,7 +112,8 @@ static void compare_readings(struct round *round, const struct operation *operat
     const char *wrong = NULL;
     for (size_t i = 0; wrong == NULL && i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];
-        wrong = reading_check_key(&reading, &(blitzdb_key){step->key, strlen(step->key), step->keyspace});
+        blitzdb_key key = step->kind >= STEP_MOVE ? step_other(step) : step_key(step);
+        wrong = reading_check_key(&reading, &key);
     }
     if (wrong == NULL && rng_below(&round->rng, 64) == 0)
         wrong = reading_check_database(&reading);

@@ -48,6 +48,19 @@ static void run_length(struct power_spec *spec, size_t length, unsigned letters,
     }
 }
 
+/** What takes a large collection through log and snapshot, and is too long to be among all sequences. */
+static void run_stories(uint64_t seed, struct power_counts *counts) {
+    static const char *const stories[] = {"store,elements,snapshot,rename",
+                                          "store,rename,reopen,elements,snapshot"};
+    struct power_spec spec;
+    for (unsigned i = 0; i < sizeof stories / sizeof stories[0] * POWER_MODES; i++) {
+        counts->failures += !power_spec_set(&spec, stories[i / POWER_MODES]);
+        spec.mode = i % POWER_MODES;
+        spec.seed = seed + i;
+        power_run(&spec, counts);
+    }
+}
+
 static uint64_t number_at(int argc, char **argv, int index, uint64_t otherwise) {
     return argc > index ? strtoull(argv[index], NULL, 10) : otherwise;
 }
@@ -66,6 +79,7 @@ static int gate(int argc, char **argv) {
         run_length(&spec, length, POWER_LETTERS, &seeds, &counts);
     for (size_t length = all + 1; length <= core; length++)
         run_length(&spec, length, POWER_CORE_LETTERS, &seeds, &counts);
+    run_stories(seed, &counts);
     (void)printf(
         "sequences %" PRIu64 ": all of %d operations up to length %zu and of %d up to length %zu, in "
         "%d modes\n",

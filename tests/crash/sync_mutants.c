@@ -41,6 +41,7 @@
 static const char *const long_sequences[] = {
     "set,set,snapshot,set", "set,set,snapshot,set,set", "rotate,set,snapshot,rotate", "snapshot,snapshot",
     "set,snapshot,reopen",  "snapshot,set,snapshot",    "set,reopen,set,reopen",      "set,late-set",
+    "set,elements",
 };
 /** How often each of them is run, with other seeds. */
 #define LONG_TIMES 4

@@ -45,12 +45,14 @@ static bool stands_at(const struct model *model, size_t index, const blitzdb_key
 }
 
 static bool expired(const struct model_entry *entry, int64_t now_ms) {
-    return entry->expire_at_ms != 0 && entry->expire_at_ms <= now_ms;
+    return model_is_past(entry->expire_at_ms, now_ms) ||
+           (entry->collection != 0 && model_rows_next(entry, 0, now_ms) == entry->row_count);
 }
 
 static void release(struct model_entry *entry) {
     free(entry->key);
     free(entry->value);
+    free(entry->rows);
 }
 
 static void remove_at(struct model *model, size_t index) {
@@ -85,31 +87,40 @@ void model_deinit(struct model *model) {
     *model = (struct model){0};
 }
 
+static struct model_entry duplicate_entry(struct model_entry entry, const blitzdb_key *key) {
+    entry.keyspace = key->keyspace;
+    entry.key = duplicate(key->data, key->size);
+    entry.key_size = key->size;
+    entry.value = duplicate(entry.value, entry.value_size);
+    entry.rows = entry.row_count > 0 ? duplicate(entry.rows, entry.row_count * sizeof *entry.rows) : NULL;
+    return entry;
+}
+
 void model_copy(struct model *to, const struct model *from) {
     model_deinit(to);
     for (size_t i = 0; i < from->count; i++) {
-        struct model_entry *entry = insert_at(to, i);
-        *entry = from->entries[i];
-        entry->key = duplicate(entry->key, entry->key_size);
-        entry->value = duplicate(entry->value, entry->value_size);
+        const struct model_entry *entry = &from->entries[i];
+        *insert_at(to, i) =
+            duplicate_entry(*entry, &(blitzdb_key){entry->key, entry->key_size, entry->keyspace});
     }
+}
+
+void model_put(struct model *model, const blitzdb_key *key, const struct model_entry *entry) {
+    /* Copied before anything is released: it may be the one that is replaced. */
+    struct model_entry copy = duplicate_entry(*entry, key);
+    size_t index = position(model, key);
+    if (stands_at(model, index, key))
+        release(&model->entries[index]);
+    else
+        (void)insert_at(model, index);
+    model->entries[index] = copy;
 }
 
 void model_set(struct model *model, const blitzdb_key *key, const void *value, size_t value_size,
                int64_t expire_at_ms) {
-    /* Copied before anything is released: the value may be the one that is replaced. */
-    uint8_t *copy = duplicate(value, value_size);
-    size_t index = position(model, key);
-    if (stands_at(model, index, key)) {
-        free(model->entries[index].value);
-    } else {
-        struct model_entry *entry = insert_at(model, index);
-        *entry = (struct model_entry){.keyspace = key->keyspace, .key_size = key->size};
-        entry->key = duplicate(key->data, key->size);
-    }
-    model->entries[index].value = copy;
-    model->entries[index].value_size = value_size;
-    model->entries[index].expire_at_ms = expire_at_ms;
+    const struct model_entry entry = {
+        .value = (uint8_t *)(uintptr_t)value, .value_size = value_size, .expire_at_ms = expire_at_ms};
+    model_put(model, key, &entry);
 }
 
 bool model_del(struct model *model, const blitzdb_key *key) {
@@ -148,7 +159,7 @@ void model_swap_keyspaces(struct model *model, unsigned first, unsigned second) 
             key.keyspace = second;
         else if (entry->keyspace == second)
             key.keyspace = first;
-        model_set(&swapped, &key, entry->value, entry->value_size, entry->expire_at_ms);
+        model_put(&swapped, &key, entry);
     }
     model_deinit(model);
     *model = swapped;
@@ -170,7 +181,8 @@ bool model_equal(const struct model *left, const struct model *right, int64_t no
     size_t i = skip_expired(left, 0, now_ms);
     size_t j = skip_expired(right, 0, now_ms);
     while (i < left->count && j < right->count) {
-        if (!same_entry(&left->entries[i], &right->entries[j]))
+        if (!same_entry(&left->entries[i], &right->entries[j]) ||
+            !model_rows_equal(&left->entries[i], &right->entries[j], now_ms))
             return false;
         i = skip_expired(left, i + 1, now_ms);
         j = skip_expired(right, j + 1, now_ms);
@@ -190,6 +202,16 @@ static void collect(void *user, const blitzdb_scan_entry *entry) {
     model_set(target->model, &key, entry->value, entry->value_size, entry->expire_at_ms);
 }
 
+blitzdb_status model_read_collections(struct model *model, blitzdb *db) {
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; status == BLITZDB_OK && i < model->count; i++) {
+        struct model_entry *entry = &model->entries[i];
+        if (entry->value_size == 0 && (status = blitzdb_keyspace(db, entry->keyspace, &db)) == BLITZDB_OK)
+            status = model_rows_read(entry, db);
+    }
+    return status;
+}
+
 blitzdb_status model_read_database(struct model *model, blitzdb *db) {
     model_deinit(model);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
@@ -204,7 +226,7 @@ blitzdb_status model_read_database(struct model *model, blitzdb *db) {
         if (status != BLITZDB_OK)
             return status;
     }
-    return BLITZDB_OK;
+    return model_read_collections(model, db);
 }
 
 bool model_matches(const struct model *model, blitzdb *db, int64_t now_ms) {
@@ -233,5 +255,6 @@ void model_print(const struct model *model, const char *title) {
         (void)fprintf(stderr, " = ");
         print_bytes(entry->value, entry->value_size);
         (void)fprintf(stderr, ", expires %" PRId64 "\n", entry->expire_at_ms);
+        model_rows_print(entry, stderr);
     }
 }

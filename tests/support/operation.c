@@ -94,7 +94,7 @@ static blitzdb_status run_single(blitzdb *db, const struct operation *operation)
         status = blitzdb_exists(handle, step->key, key_size);
         break;
     default:
-        status = BLITZDB_INVALID;
+        status = step->kind >= STEP_ADD ? step_run_elements(handle, step) : BLITZDB_INVALID;
         break;
     }
     free(value);
@@ -104,6 +104,9 @@ static blitzdb_status run_single(blitzdb *db, const struct operation *operation)
 static blitzdb_status add_to_batch(blitzdb_batch *batch, const struct step *step, const uint8_t *value) {
     size_t key_size = strlen(step->key);
     blitzdb_set_options options = set_options(step);
+    blitzdb *inside;
+    if (step->kind >= STEP_ADD && blitzdb_batch_handle(batch, &inside) == BLITZDB_OK)
+        return step_run_elements(inside, step);
     switch (step->kind) {
     case STEP_SET:
         return blitzdb_batch_set(batch, step->key, key_size, value, step->value_size, &options);
@@ -140,10 +143,18 @@ static blitzdb_status run_batch(blitzdb *db, const struct operation *operation) 
     return status;
 }
 
-/** An absent key is an answer, and the transaction goes on. */
+/** Whether an answer says that a call did what its key allowed. */
+static bool is_answer(blitzdb_status status) {
+    return status == BLITZDB_OK || status == BLITZDB_NOT_FOUND || status == BLITZDB_CONDITION_FAILED ||
+           status == BLITZDB_NOT_A_NUMBER || status == BLITZDB_OUT_OF_RANGE || status == BLITZDB_TOO_LARGE ||
+           status == BLITZDB_WRONG_TYPE;
+}
+
+/** The transaction goes on after such an answer. */
 static blitzdb_status add_to_txn(blitzdb_txn *txn, size_t index, const struct step *step,
                                  const uint8_t *value) {
-    blitzdb_status status = BLITZDB_OK;
+    blitzdb_status status = BLITZDB_INVALID;
+    blitzdb *inside;
     switch (step->kind) {
     case STEP_SET:
         return blitzdb_txn_set(txn, index, value, step->value_size, step->expire_at_ms);
@@ -154,17 +165,17 @@ static blitzdb_status add_to_txn(blitzdb_txn *txn, size_t index, const struct st
         status = blitzdb_txn_expire_at(txn, index, step->expire_at_ms);
         break;
     default:
-        return BLITZDB_INVALID;
+        if (step->kind >= STEP_ADD && blitzdb_txn_handle(txn, step->keyspace, &inside) == BLITZDB_OK)
+            status = step_run_elements(inside, step);
+        break;
     }
-    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+    return is_answer(status) ? BLITZDB_OK : status;
 }
 
 static blitzdb_status run_txn(blitzdb *db, const struct operation *operation) {
     blitzdb_key keys[OPERATION_STEPS_MAX];
-    for (size_t i = 0; i < operation->step_count; i++) {
-        const struct step *step = &operation->steps[i];
-        keys[i] = (blitzdb_key){step->key, strlen(step->key), step->keyspace};
-    }
+    for (size_t i = 0; i < operation->step_count; i++)
+        keys[i] = step_key(&operation->steps[i]);
     blitzdb_txn *txn = NULL;
     blitzdb_status status = blitzdb_txn_begin(db, keys, operation->step_count, &txn);
     if (status != BLITZDB_OK)
@@ -181,23 +192,17 @@ static blitzdb_status run_txn(blitzdb *db, const struct operation *operation) {
     return blitzdb_txn_commit(txn, operation->durability);
 }
 
-/** Whether an answer says that a call did what its key allowed. */
-static bool is_answer(blitzdb_status status) {
-    return status == BLITZDB_OK || status == BLITZDB_NOT_FOUND || status == BLITZDB_CONDITION_FAILED ||
-           status == BLITZDB_NOT_A_NUMBER || status == BLITZDB_OUT_OF_RANGE || status == BLITZDB_TOO_LARGE;
-}
-
 static blitzdb_status run_section(blitzdb *db, const struct operation *operation) {
-    blitzdb_key keys[OPERATION_STEPS_MAX];
+    blitzdb_key keys[2 * OPERATION_STEPS_MAX];
     blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     blitzdb_section *section = NULL;
     blitzdb *inside = NULL;
     for (size_t i = 0; i < operation->step_count; i++) {
-        const struct step *step = &operation->steps[i];
-        keys[i] = (blitzdb_key){step->key, strlen(step->key), step->keyspace};
+        keys[options.key_count++] = step_key(&operation->steps[i]);
+        if (operation->steps[i].kind >= STEP_MOVE)
+            keys[options.key_count++] = step_other(&operation->steps[i]);
     }
     options.keys = keys;
-    options.key_count = operation->step_count;
     blitzdb_status status = blitzdb_section_begin(db, &options, &section);
     if (status != BLITZDB_OK)
         return status;

@@ -11,6 +11,7 @@
 #define BLITZDB_TESTS_OPERATION_H
 
 #include <stdio.h>
+#include <string.h>
 
 #include "model.h"
 #include "rng.h"
@@ -22,6 +23,11 @@
 
 /** The value that a set on condition of equality expects. */
 #define OPERATION_EXPECTED "expected"
+
+/** Types of collections, from ::BLITZDB_TYPE_HASH on. */
+#define OPERATION_TYPES 4
+/** An element is a number in decimal; from this one on, filled up with dots to as many bytes as it says. */
+#define OPERATION_LONG 240
 
 /** What a step does to its key. */
 enum step_kind {
@@ -35,6 +41,18 @@ enum step_kind {
     STEP_PERSIST,
     STEP_CHECK_PRESENT,
     STEP_CHECK_ABSENT,
+    STEP_ADD,    /**< the first of those on collections; step_takes() tells their types */
+    STEP_REMOVE, /**< of a list: all that are equal to the first element */
+    STEP_RAISE,  /**< increments the first element */
+    STEP_EXPIRE_FIELDS,
+    STEP_PUSH,    /**< at the head */
+    STEP_REPLACE, /**< the first element takes the `count`-th place */
+    STEP_CUT,     /**< `first` and `count` are ranks */
+    STEP_STORE,   /**< a value of the elements; the first that no batch or transaction takes */
+    STEP_MOVE,    /**< the first element, or the head of a list; the first that has another key */
+    STEP_COPY,
+    STEP_RENAME,
+    STEP_UNITE, /**< the other key gets the union of both */
     STEP_KINDS,
 };
 
@@ -45,11 +63,15 @@ struct step {
     char key[OPERATION_TEXT_MAX];
     char text[OPERATION_TEXT_MAX]; /**< value or data: repeated up to `value_size` bytes */
     size_t value_size;
-    int64_t number;       /**< increment (in quarters for a double), or time to live of a set or an expiry */
-    int64_t expire_at_ms; /**< of a set or an expiry; 0: never */
-    uint32_t condition;   /**< of a set: ::blitzdb_condition */
-    bool keep_ttl;        /**< of a set */
-    unsigned flags;       /**< of an expiry: ::blitzdb_expire_flags, not in a batch or transaction */
+    int64_t number;        /**< increment (in quarters for a double), or time to live of a set or an expiry */
+    int64_t expire_at_ms;  /**< of a set or an expiry; 0: never */
+    uint32_t condition;    /**< of a set: ::blitzdb_condition */
+    bool keep_ttl;         /**< of a set */
+    unsigned flags;        /**< of an expiry: ::blitzdb_expire_flags, not in a batch or transaction */
+    uint32_t type;         /**< of a collection */
+    unsigned first, count; /**< its elements, at least one; fields get `text`, a number, and the expiry */
+    unsigned other_keyspace;
+    char other[OPERATION_TEXT_MAX];
 };
 
 /** What kind of call it is. */
@@ -86,6 +108,16 @@ struct operation operation_sized(struct operation operation, size_t value_size);
 /** A batch or transaction of the first steps of two operations. */
 struct operation operation_joined(enum operation_kind kind, struct operation first, struct operation second);
 
+/** A step on the key "h0", "s0", "z0" or "l0", as the type says; the other key ends in 1. */
+struct operation operation_elements(enum step_kind kind, uint32_t type, unsigned first, unsigned count);
+
+/** The same with four elements that take two PART records. */
+struct operation operation_large(enum step_kind kind, uint32_t type);
+
+/** A batch, transaction or section with the same step for each type. */
+struct operation operation_each_type(enum operation_kind kind, enum step_kind step, unsigned first,
+                                     unsigned count);
+
 /** Makes the call; `db` is the handle of keyspace 0. */
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation);
 
@@ -103,5 +135,22 @@ struct operation operation_random(struct rng *rng, int64_t now_ms);
 
 /** Prints an operation in one line. */
 void operation_print(const struct operation *operation, FILE *out);
+
+/* Steps on collections */
+
+static inline blitzdb_key step_key(const struct step *step) {
+    return (blitzdb_key){step->key, strlen(step->key), step->keyspace};
+}
+
+static inline blitzdb_key step_other(const struct step *step) {
+    return (blitzdb_key){step->other, strlen(step->other), step->other_keyspace};
+}
+
+bool step_takes(enum step_kind kind, uint32_t type);
+/** Release them with free(). */
+blitzdb_element *step_elements(const struct step *step);
+/** `db` is a handle of any kind for the keyspace of the step. */
+blitzdb_status step_run_elements(blitzdb *db, const struct step *step);
+blitzdb_status step_apply_elements(struct model *model, const struct step *step, int64_t now_ms);
 
 #endif

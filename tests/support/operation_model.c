@@ -135,9 +135,16 @@ static blitzdb_status apply_persist(struct model *model, const blitzdb_key *key,
     return BLITZDB_OK;
 }
 
+static bool needs_string(const struct step *step) {
+    return (step->kind >= STEP_INCREMENT && step->kind <= STEP_APPEND) || step->condition == BLITZDB_IF_EQUAL;
+}
+
 static blitzdb_status apply_step(struct model *model, const struct step *step, int64_t now_ms) {
-    blitzdb_key key = {step->key, strlen(step->key), step->keyspace};
-    bool is_present = model_find(model, &key, now_ms) != NULL;
+    blitzdb_key key = step_key(step);
+    const struct model_entry *entry = model_find(model, &key, now_ms);
+    bool is_present = entry != NULL;
+    if (is_present && entry->collection != 0 && needs_string(step))
+        return BLITZDB_WRONG_TYPE;
     switch (step->kind) {
     case STEP_SET:
         return apply_set(model, &key, step, now_ms);
@@ -160,7 +167,7 @@ static blitzdb_status apply_step(struct model *model, const struct step *step, i
     case STEP_CHECK_ABSENT:
         return is_present ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
     default:
-        return BLITZDB_INVALID;
+        return step_apply_elements(model, step, now_ms);
     }
 }
 

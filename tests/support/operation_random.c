@@ -49,8 +49,59 @@ static void random_value(struct rng *rng, struct step *step) {
         step->value_size = random_size(rng, step->value_size);
 }
 
+static uint32_t random_type(struct rng *rng) {
+    return BLITZDB_TYPE_HASH + (uint32_t)rng_below(rng, OPERATION_TYPES);
+}
+
+/** One of the few keys of a type, now and then of another one; answers its keyspace. */
+static unsigned random_collection_key(struct rng *rng, uint32_t type, char key[OPERATION_TEXT_MAX]) {
+    key[0] = blitzdb_type_name(rng_below(rng, 16) == 0 ? random_type(rng) : type)[0];
+    key[1] = (char)('0' + rng_below(rng, 2));
+    return rng_below(rng, 8) == 0;
+}
+
+/** Mostly a few short ones; sometimes enough bytes for PART records, or enough elements for a tree as well.
+ */
+static void random_elements(struct rng *rng, struct step *step) {
+    uint64_t chance = rng_below(rng, step->kind == STEP_STORE ? 16 : 128);
+    step->first = (unsigned)rng_below(rng, 8);
+    step->count = 1 + (unsigned)rng_below(rng, 4);
+    if (chance == 0) {
+        step->first += OPERATION_LONG - 70;
+        step->count += 140;
+    } else if (chance < 5) {
+        step->first += 5500;
+        step->count++;
+    } else if (chance > 110) {
+        step->first = (unsigned)rng_below(rng, OPERATION_LONG + 70);
+    }
+}
+
+static void random_collection_step(struct rng *rng, enum operation_kind kind, struct step *step,
+                                   int64_t now_ms) {
+    unsigned end = kind == OPERATION_SINGLE || kind == OPERATION_SECTION ? STEP_KINDS : STEP_STORE;
+    step->type = random_type(rng);
+    do
+        step->kind =
+            (enum step_kind)(STEP_ADD + (rng_below(rng, 8) == 0 ? 0 : rng_below(rng, end - STEP_ADD)));
+    while (!step_takes(step->kind, step->type));
+    step->keyspace = random_collection_key(rng, step->type, step->key);
+    step->other_keyspace = random_collection_key(rng, step->type, step->other);
+    if (step->kind == STEP_MOVE)
+        step->other_keyspace = step->keyspace;
+    random_elements(rng, step);
+    step->number = (int64_t)rng_below(rng, 21) - 10;
+    (void)snprintf(step->text, sizeof(step->text), "%" PRIu64, rng_below(rng, 2000));
+    if (rng_below(rng, 4) < (step->kind == STEP_EXPIRE_FIELDS ? 3u : 1u))
+        step->expire_at_ms = random_expiry(rng, now_ms);
+}
+
 static void random_key(struct rng *rng, struct step *step) {
     static const char kinds[] = "kkkknnd";
+    if (rng_below(rng, step->kind == STEP_DEL || step->kind >= STEP_EXPIRE ? 5 : 32) == 0) {
+        step->keyspace = random_collection_key(rng, random_type(rng), step->key);
+        return;
+    }
     step->keyspace = (unsigned)rng_below(rng, KEYSPACES);
     char kind = kinds[rng_below(rng, sizeof(kinds) - 1)];
     unsigned number = (unsigned)rng_below(rng, kind == 'k' ? 24 : 6);
@@ -165,6 +216,10 @@ struct operation operation_random(struct rng *rng, int64_t now_ms) {
     if (operation.kind == OPERATION_SWAP_KEYSPACES)
         operation.step_count = 2;
     for (size_t i = 0; i < operation.step_count; i++) {
+        if (operation.kind <= OPERATION_ABORTED_TXN && rng_below(rng, 5) < 2) {
+            random_collection_step(rng, operation.kind, &operation.steps[i], now_ms);
+            continue;
+        }
         operation.steps[i].kind = random_step_kind(rng, operation.kind);
         random_step(rng, operation.kind, &operation.steps[i], now_ms);
     }
@@ -175,9 +230,12 @@ void operation_print(const struct operation *operation, FILE *out) {
     static const char *const kinds[] = {"single",      "batch",          "txn",       "section",
                                         "aborted txn", "flush keyspace", "flush all", "swap keyspaces",
                                         "snapshot",    "sync",           "write out", "pump"};
-    static const char *const steps[] = {"set",           "del",         "increment", "increment double",
-                                        "append",        "expire",      "expire at", "persist",
-                                        "check present", "check absent"};
+    static const char *const steps[] = {"set",           "del",           "increment", "increment double",
+                                        "append",        "expire",        "expire at", "persist",
+                                        "check present", "check absent",  "add",       "remove",
+                                        "raise",         "expire fields", "push",      "replace",
+                                        "cut",           "store",         "move",      "copy",
+                                        "rename",        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
     for (size_t i = 0; i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];
@@ -186,6 +244,9 @@ void operation_print(const struct operation *operation, FILE *out) {
                       steps[step->kind], step->keyspace, step->key, step->text, step->value_size,
                       step->number, step->expire_at_ms, step->condition, step->keep_ttl ? " keep ttl" : "");
         (void)fprintf(out, " flags %u", step->flags);
+        if (step->kind >= STEP_ADD)
+            (void)fprintf(out, " %s %u+%u other %u:\"%s\"", blitzdb_type_name(step->type), step->first,
+                          step->count, step->other_keyspace, step->other);
     }
     (void)fprintf(out, "\n");
 }

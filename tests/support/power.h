@@ -12,6 +12,7 @@
  *
  *   - the database opens, and nothing is left in the directory that should be gone: no temporary file, no
  *     second snapshot, no segment before the log's start, no more bytes than the operations explain;
+ *   - if a collection is there, a file says format 2, so that an older program does not take it for damage;
  *   - what is there equals the state after some prefix of the operations, and that prefix holds everything
  *     that was acknowledged as durable, so nothing is lost, invented, reordered or applied by half;
  *   - if the power fails again right after the open, or after the next operation and a sync, the next open
@@ -34,7 +35,7 @@
 /** Longest sequence. */
 #define POWER_LENGTH_MAX 6
 /** Operations there are; the first ::POWER_CORE_LETTERS of them are those that matter most. */
-#define POWER_LETTERS 14
+#define POWER_LETTERS 17
 #define POWER_CORE_LETTERS 7
 /** Ways to use the database. */
 #define POWER_MODES 8

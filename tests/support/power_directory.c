@@ -7,6 +7,8 @@
 #define BYTES_PER_OPERATION (4 * (uint64_t)POWER_SEGMENT_BYTES)
 /** Operations' worth of bytes that are there without one. */
 #define OPERATIONS_AT_FIRST 4
+/** And of a large collection. */
+#define OPERATIONS_PER_STORE 4
 /** Segments kept for later use. */
 #define SPARES_MAX 2
 /** Longest MANIFEST that is read. */
@@ -21,7 +23,8 @@ struct directory {
     uint64_t first;        /**< start of the first segment */
     unsigned snapshots;
     unsigned spares;
-    const char *fault; /**< NULL: none was found */
+    bool says_format_2; /**< a segment or the snapshot */
+    const char *fault;  /**< NULL: none was found */
 };
 
 /** Reads a whole small file and answers its size, which may be larger than what was read. */
@@ -47,6 +50,7 @@ static int look_at_name(void *caller, const char *name) {
     directory->bytes += read_file(directory->env, name, text);
     directory->snapshots += strncmp(name, "snapshot-", 9) == 0;
     directory->spares += strncmp(name, "spare-", 6) == 0;
+    directory->says_format_2 |= text[8] == 2 && strncmp(name, "spare-", 6) != 0;
     if (sscanf(name, "log-%16" SCNx64, &start) == 1) {
         directory->first = start < directory->first ? start : directory->first;
         if (start <= directory->log_start && start > directory->first_needed)
@@ -57,7 +61,14 @@ static int look_at_name(void *caller, const char *name) {
     return 0;
 }
 
-void power_check_directory(const struct power_sight *sight, struct mem_env *env) {
+static uint64_t bytes_allowed(const struct power_state *run) {
+    uint64_t operations = OPERATIONS_AT_FIRST;
+    for (size_t i = 0; i < run->count; i++)
+        operations += run->operations[i].steps[0].kind == STEP_STORE ? OPERATIONS_PER_STORE : 1;
+    return operations * BYTES_PER_OPERATION;
+}
+
+void power_check_directory(const struct power_sight *sight, struct mem_env *env, const struct model *state) {
     struct directory directory = {.env = mem_env_table(env), .first = UINT64_MAX};
     char text[TEXT_MAX];
     (void)read_file(directory.env, "MANIFEST", text);
@@ -73,8 +84,11 @@ void power_check_directory(const struct power_sight *sight, struct mem_env *env)
         directory.fault = "a segment before the log's start was left";
     if (directory.spares > SPARES_MAX)
         directory.fault = "too many spare segments";
-    if (directory.bytes > (OPERATIONS_AT_FIRST + sight->run->count) * BYTES_PER_OPERATION)
+    if (directory.bytes > bytes_allowed(sight->run))
         directory.fault = "the files are too large";
+    for (size_t i = 0; i < state->count; i++)
+        if (state->entries[i].collection != 0 && !directory.says_format_2)
+            directory.fault = "a collection stands in files of format 1";
     if (directory.fault != NULL)
         power_report(sight, &sight->run->counts->failures, directory.fault);
 }

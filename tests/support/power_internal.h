@@ -68,8 +68,9 @@ struct power_sight {
     uint64_t index;
 };
 
-/** The operation of a letter; its values tell the position, so that states of different lengths differ. */
-struct operation power_operation(unsigned letter, size_t position);
+/** The operation of a letter; its values tell the position, so that states of different lengths differ. The
+ * seed chooses the type of a large collection, and what joins several steps. */
+struct operation power_operation(unsigned letter, size_t position, uint64_t seed);
 
 /** Opens the database of an environment as the run does now. */
 blitzdb_status power_open(const struct power_state *run, const struct mem_env *env, blitzdb_error *error,
@@ -82,8 +83,9 @@ void power_report(const struct power_sight *sight, uint64_t *counter, const char
 void power_report_status(const struct power_sight *sight, const char *what, blitzdb_status status,
                          const blitzdb_error *error);
 
-/** Notes what is left in the directory of an open database that should not be there. */
-void power_check_directory(const struct power_sight *sight, struct mem_env *env);
+/** Notes what is left in the directory of an open database that should not be there, or does not fit its
+ * state. */
+void power_check_directory(const struct power_sight *sight, struct mem_env *env, const struct model *state);
 
 /** Looks at the present moment: all images of every class, or a sample of them. */
 void power_explore(struct power_state *run);

@@ -67,8 +67,8 @@ static blitzdb *recover(const struct power_sight *sight, struct mem_env *image, 
         power_report_status(sight, "recovery failed", status, &error);
         return NULL;
     }
-    power_check_directory(sight, image);
     status = model_read_database(state, db);
+    power_check_directory(sight, image, state);
     if (status != BLITZDB_OK)
         power_report_status(sight, "reading failed", status, &error);
     return db;

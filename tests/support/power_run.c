@@ -149,7 +149,7 @@ static bool takes_durability(const struct operation *operation) {
 static void add(struct power_state *run, unsigned letter) {
     size_t i = run->count++;
     run->letters[i] = letter;
-    run->operations[i] = power_operation(letter, i);
+    run->operations[i] = power_operation(letter, i, run->spec->seed);
     if (run->mode->mixes && i % 2 == 1 && takes_durability(&run->operations[i]))
         run->operations[i].durability = BLITZDB_DURABILITY_ALWAYS;
 }

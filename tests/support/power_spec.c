@@ -19,10 +19,11 @@ const struct power_mode power_modes[POWER_MODES] = {
 
 /* Without a thread the pump syncs after one interval of a second, and after two the next write does. */
 const struct power_letter power_letters[POWER_LETTERS] = {
-    {"set", 0, false},         {"del", 0, false},     {"batch", 0, false},  {"set-ttl", 0, false},
-    {"snapshot", 0, false},    {"rotate", 0, false},  {"sync", 0, false},   {"reopen", 0, true},
-    {"late-set", 2000, false}, {"pump", 1000, false}, {"append", 0, false}, {"increment", 0, false},
-    {"flush-all", 0, false},   {"txn", 0, false},
+    {"set", 0, false},         {"del", 0, false},     {"batch", 0, false},    {"set-ttl", 0, false},
+    {"snapshot", 0, false},    {"rotate", 0, false},  {"sync", 0, false},     {"reopen", 0, true},
+    {"late-set", 2000, false}, {"pump", 1000, false}, {"append", 0, false},   {"increment", 0, false},
+    {"flush-all", 0, false},   {"txn", 0, false},     {"elements", 0, false}, {"store", 0, false},
+    {"rename", 0, false},
 };
 
 /** A single operation whose value tells the position. */
@@ -36,7 +37,8 @@ static struct operation of_kind(enum operation_kind kind) {
     return (struct operation){.kind = kind};
 }
 
-struct operation power_operation(unsigned letter, size_t position) {
+struct operation power_operation(unsigned letter, size_t position, uint64_t seed) {
+    uint32_t type = BLITZDB_TYPE_HASH + seed % OPERATION_TYPES;
     struct operation operation;
     switch (letter) {
     case 0:
@@ -67,9 +69,18 @@ struct operation power_operation(unsigned letter, size_t position) {
         return single(STEP_INCREMENT, "n", position, 0);
     case 12:
         return of_kind(OPERATION_FLUSH_ALL);
-    default:
+    case 13:
         return operation_joined(position % 2 == 0 ? OPERATION_TXN : OPERATION_SECTION,
                                 single(STEP_SET, "t", position, 30), single(STEP_DEL, "a", position, 0));
+    case 14:
+        return operation_each_type((enum operation_kind)(OPERATION_BATCH + (seed + position) % 3), STEP_ADD,
+                                   (unsigned)position, 2);
+    case 15:
+        operation = operation_large(STEP_STORE, type);
+        operation.steps[0].first += (unsigned)position;
+        return operation;
+    default:
+        return operation_large(STEP_RENAME, type);
     }
 }
 

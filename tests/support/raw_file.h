@@ -29,13 +29,19 @@ static inline void raw_file_check(int failure, const char *what, const char *pat
     }
 }
 
+/** Reads as much of a file as there is room for; answers how much that was. */
+static inline size_t raw_file_read_into(const blitzdb_env *env, const char *path, void *bytes, size_t room) {
+    blitzdb_file *file;
+    size_t size;
+    raw_file_check(env->open(env->user, path, BLITZDB_FILE_READ, &file), "open", path);
+    raw_file_check(env->read_at(env->user, file, bytes, room, 0, &size), "read", path);
+    raw_file_check(env->close(env->user, file), "close", path);
+    return size;
+}
+
 /** Reads a file that fits. */
 static inline void raw_file_read(const blitzdb_env *env, const char *path, struct raw_file *file_out) {
-    blitzdb_file *file;
-    raw_file_check(env->open(env->user, path, BLITZDB_FILE_READ, &file), "open", path);
-    raw_file_check(env->read_at(env->user, file, file_out->bytes, sizeof file_out->bytes, 0, &file_out->size),
-                   "read", path);
-    raw_file_check(env->close(env->user, file), "close", path);
+    file_out->size = raw_file_read_into(env, path, file_out->bytes, sizeof file_out->bytes);
 }
 
 /** Makes a file hold just these bytes, on disk. */

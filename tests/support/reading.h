@@ -9,6 +9,7 @@
 #ifndef BLITZDB_TESTS_READING_H
 #define BLITZDB_TESTS_READING_H
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "model.h"
@@ -90,6 +91,10 @@ struct seen {
 static void compare_view(void *user, const blitzdb_view_entry *view) {
     struct seen *seen = user;
     const struct model_entry *entry = seen->entry;
+    if (entry != NULL && entry->collection != 0) {
+        seen->is_same = view->value == NULL && view->type == entry->collection;
+        return;
+    }
     if (entry == NULL || view->value == NULL) {
         seen->is_same = entry == NULL && view->value == NULL;
         return;
@@ -112,12 +117,26 @@ static const char *check_expiry(struct reading *reading, blitzdb *db, const blit
         return "inspect";
     if (entry == NULL)
         return NULL;
-    if (info.value_size != entry->value_size || info.expire_at_ms != entry->expire_at_ms ||
-        info.memory_bytes < key->size + info.value_size)
+    if ((entry->collection == 0 && info.value_size != entry->value_size) ||
+        info.expire_at_ms != entry->expire_at_ms || info.memory_bytes < key->size + info.value_size)
         return "what inspect tells";
     bool is_good = expire_at_ms == entry->expire_at_ms &&
                    ttl_ms == (expire_at_ms == 0 ? -1 : expire_at_ms - reading->now_ms);
     return is_good ? NULL : "time of ttl or expire_time";
+}
+
+static const char *check_collection(struct reading *reading, blitzdb *db, const blitzdb_key *key,
+                                    const struct model_entry *entry) {
+    struct model_entry found = {.key = entry->key, .key_size = entry->key_size};
+    size_t size;
+    if (!is_right(reading, blitzdb_get(db, key->data, key->size, NULL, 0, &size), BLITZDB_WRONG_TYPE))
+        return "get of a collection";
+    bool is_good = is_right(reading, model_rows_read(&found, db), BLITZDB_OK) &&
+                   model_rows_equal(&found, entry, reading->now_ms);
+    for (size_t i = 0; i < found.row_count; i++)
+        is_good = is_good && !model_is_past(found.rows[i].expire_at_ms, reading->now_ms);
+    free(found.rows);
+    return is_good ? check_expiry(reading, db, key, entry) : "elements of a collection";
 }
 
 /** Reads one key in every way there is. */
@@ -133,6 +152,8 @@ static const char *reading_check_key(struct reading *reading, const blitzdb_key 
     status = blitzdb_view(db, 1, &key->data, &key->size, compare_view, &seen);
     if (!is_right(reading, status, BLITZDB_OK) || (status == BLITZDB_OK && !seen.is_same))
         return "view";
+    if (entry != NULL && entry->collection != 0)
+        return check_collection(reading, db, key, entry);
     const char *wrong = check_get(reading, db, key, entry);
     wrong = wrong == NULL ? check_get_alloc(reading, db, key, entry) : wrong;
     wrong = wrong == NULL ? check_get_pinned(reading, db, key, entry) : wrong;
@@ -205,6 +226,8 @@ static const char *check_walk(struct reading *reading) {
     struct model found = {0};
     for (unsigned keyspace = 0; wrong == NULL && keyspace < BLITZDB_KEYSPACES; keyspace++)
         wrong = walk(reading, keyspace, &found);
+    if (wrong == NULL && !is_right(reading, model_read_collections(&found, reading->db), BLITZDB_OK))
+        wrong = "range";
     if (wrong == NULL && !reading->may_lack_memory && !model_equal(&found, reading->model, reading->now_ms))
         wrong = "entries of the iterator";
     model_deinit(&found);

@@ -288,7 +288,7 @@ Test(snapshot, refuses_what_cannot_be) {
         uint8_t byte;
         blitzdb_status status;
     } changes[] = {
-        {8, 2, BLITZDB_VERSION},      /* version */
+        {8, 3, BLITZDB_VERSION},      /* version */
         {8, 0, BLITZDB_CORRUPT},      /* version */
         {47, 0xfe, BLITZDB_CORRUPT},  /* database id */
         {25, 0x20, BLITZDB_CORRUPT},  /* start position, behind the end */
