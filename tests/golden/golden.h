@@ -4,7 +4,8 @@
  *
  * The text has a line for each entry, in the order of keyspaces and keys: keyspace, expiry (Unix time in
  * milliseconds, 0: never), key, value. In keys and values every byte but letters and digits is written as %
- * and two hexadecimal digits; nothing at all is "-".
+ * and two hexadecimal digits; nothing at all is "-". A collection has no value, and a line for each element
+ * (model_rows_print()).
  */
 #ifndef BLITZDB_TESTS_GOLDEN_H
 #define BLITZDB_TESTS_GOLDEN_H
@@ -46,6 +47,7 @@ static inline blitzdb_status golden_print(FILE *out, blitzdb *db) {
         (void)fputc(' ', out);
         golden_print_bytes(out, entry->value, entry->value_size);
         (void)fputc('\n', out);
+        model_rows_print(entry, out);
     }
     model_deinit(&model);
     return status;

@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 
 #include "golden.h"
+#include "operation.h"
 #include "tmpdir.h"
 
 /** Random numbers that are the same in every run. */
@@ -202,6 +203,50 @@ static blitzdb *make_torn(const char *path) {
     return db;
 }
 
+static void run(blitzdb *db, struct operation operation) {
+    need_ok(operation_run(db, &operation), "an operation");
+}
+
+/** Each type in the snapshot, and in the log every step that it takes. */
+static blitzdb *make_collections(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    struct operation first = operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 12);
+    first.steps[0].expire_at_ms = MEM_ENV_START_MS + 1000;
+    run(db, first);
+    need_ok(blitzdb_expire(db, "z0", 2, 60000), "expire");
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++)
+        for (enum step_kind kind = STEP_ADD; kind <= STEP_MOVE; kind++)
+            if (step_takes(kind, type) && kind != STEP_STORE)
+                run(db, operation_elements(kind, type, kind - STEP_ADD, 2));
+    note(db);
+    return db;
+}
+
+/** PARTs and ADOPT in snapshot and log, a COPY, and edits behind them. */
+static blitzdb *make_large_collections(const char *path) {
+    blitzdb *db = open_golden(path, BLITZDB_OPEN_NO_LOG);
+    run(db, operation_large(STEP_STORE, BLITZDB_TYPE_LIST));
+    run(db, operation_elements(STEP_PUSH, BLITZDB_TYPE_LIST, 7, 1));
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    need_ok(blitzdb_close(db), "close");
+    db = open_golden(path, 0);
+    run(db, operation_large(STEP_STORE, BLITZDB_TYPE_SORTED_SET));
+    run(db, operation_large(STEP_COPY, BLITZDB_TYPE_LIST));
+    run(db, operation_each_type(OPERATION_TXN, STEP_ADD, 0, 1));
+    note(db);
+    return db;
+}
+
+/** A snapshot of format 1, and a segment that was begun in it. */
+static blitzdb *make_carried_on(const char *path) {
+    need_ok(blitzdb_close(make_snapshot_and_log(path)), "close");
+    blitzdb *db = open_golden(path, 0);
+    run(db, operation_each_type(OPERATION_SECTION, STEP_ADD, 0, 2));
+    note(db);
+    return db;
+}
+
 /** Overwrites the middle of the last group with zeros, as if a sector had not been written. */
 static void tear(const char *dir) {
     static uint8_t bytes[8192];
@@ -259,6 +304,9 @@ static const struct {
     {"segments", make_segments, false, false},
     {"running", make_running, true, false},
     {"torn", make_torn, true, true},
+    {"collections", make_collections, false, false},
+    {"large_collections", make_large_collections, false, false},
+    {"carried_on", make_carried_on, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

@@ -7,12 +7,14 @@
 
 struct model_text model_text_of(const void *bytes, size_t size) {
     struct model_text text = {.size = (uint32_t)size};
-    uint64_t sum = 0;
+    uint64_t sum = 0, word;
     if (size > 0)
         memcpy(text.head, bytes, size < sizeof text.head ? size : sizeof text.head - 1);
-    for (size_t i = sizeof text.head - 1; i < size; i++)
-        sum = sum * 31 + ((const uint8_t *)bytes)[i];
-    text.sum = (uint32_t)sum;
+    for (size_t i = sizeof text.head - 1; i < size; i += sizeof word) {
+        memcpy(&word, (const char *)bytes + (size - i < sizeof word ? size - sizeof word : i), sizeof word);
+        sum = (sum + word) * UINT64_C(0x9E3779B97F4A7C15);
+    }
+    text.sum = (uint32_t)(sum >> 32);
     return text;
 }
 

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "golden.h"
+#include "operation.h"
 #include "tmpdir.h"
 
 enum { FILE_MAX = 65536, PATH_ROOM = 1024 };
@@ -128,9 +129,58 @@ static unsigned check_version(const char *version) {
     return count;
 }
 
-/* Version 1. A new one is a line here. */
+/* A new version is a line here. */
 Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
+    cr_assert_geq(check_version("v2"), 4);
+}
+
+/** The newest format among the segments and snapshots of a directory. */
+static unsigned format_of(const char *path) {
+    static uint8_t bytes[FILE_MAX];
+    unsigned format = 0;
+    DIR *dir = opendir(path);
+    cr_assert_not_null(dir);
+    for (struct dirent *entry = readdir(dir); entry != NULL; entry = readdir(dir)) {
+        char file[PATH_ROOM];
+        (void)snprintf(file, sizeof file, "%s/%s", path, entry->d_name);
+        if (strchr(entry->d_name, '-') != NULL && read_file(file, bytes) > 8 && bytes[8] > format)
+            format = bytes[8];
+    }
+    (void)closedir(dir);
+    return format;
+}
+
+/** Opens, makes an operation, closes, and tells the format. */
+static unsigned format_after(const char *path, struct operation operation) {
+    blitzdb_options options = options_of(NULL);
+    blitzdb *db = NULL;
+    cr_assert_eq(blitzdb_open(path, &options, &db), BLITZDB_OK);
+    cr_assert_eq(operation_run(db, &operation), BLITZDB_OK);
+    cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
+    return format_of(path);
+}
+
+/* A directory stays format 1 until a collection is written, and a salvage without any leads back. */
+Test(golden, only_collections_need_format_2) {
+    const struct operation snapshot = {.kind = OPERATION_SNAPSHOT};
+    struct tmpdir work;
+    char path[PATH_ROOM / 2], saved[PATH_ROOM / 2];
+    tmpdir_create(&work);
+    tmpdir_join(&work, "db", path, sizeof path);
+    tmpdir_join(&work, "saved", saved, sizeof saved);
+    copy_directory(BLITZDB_GOLDEN "/v1/snapshot_and_log", path);
+
+    cr_assert_eq(format_after(path, operation_single(STEP_SET, 0, "l0", "a string")), 1);
+    cr_assert_eq(format_after(path, operation_large(STEP_RENAME, BLITZDB_TYPE_LIST)), 1);
+    cr_assert_eq(format_after(path, operation_each_type(OPERATION_ABORTED_TXN, STEP_ADD, 0, 1)), 1);
+    cr_assert_eq(format_after(path, operation_each_type(OPERATION_BATCH, STEP_REMOVE, 0, 1)), 1);
+    cr_assert_eq(format_after(path, snapshot), 1);
+    cr_assert_eq(format_after(path, operation_elements(STEP_ADD, BLITZDB_TYPE_SET, 0, 1)), 2);
+    cr_assert_eq(format_after(path, operation_single(STEP_DEL, 0, "s0", "")), 2);
+    cr_assert_eq(blitzdb_salvage(path, saved, NULL, NULL), BLITZDB_OK);
+    cr_assert_eq(format_of(saved), 1);
+    tmpdir_remove(&work);
 }
 
 /** Makes a file of a copy one of a later version and opens it: refused, with the file's name, unchanged. */

@@ -32,6 +32,17 @@ static const struct bzd_record examples[] = {
     {.type = BZD_RECORD_BATCH, .number = UINT64_MAX},
     {.type = BZD_RECORD_FLUSH, .number = 0xffff},
     {.type = BZD_RECORD_MAP, .number = UINT64_C(0xfedcba9876543210)},
+    {BZD_RECORD_MAKE, 2, {"h", 1}, {"\x51\1f\1v\x7f", 6}, 9, .version = 300, .collection = BLITZDB_TYPE_HASH},
+    {BZD_RECORD_EDIT,
+     0,
+     {"l", 1},
+     {"\3\0\1a\4\1\0\5\2\3", 10},
+     .version = (UINT64_C(1) << 48) - 1,
+     .collection = BLITZDB_TYPE_LIST},
+    {BZD_RECORD_PART, .value = {"\x21\1m\0\0\0\0\0\0\xf8\x3f", 11}, .number = UINT64_MAX, .count = 5,
+     .collection = BLITZDB_TYPE_SORTED_SET},
+    {BZD_RECORD_ADOPT, 1, {"z", 1}, .expire_at_ms = 9, .number = 7, .version = 3, .count = UINT32_MAX},
+    {BZD_RECORD_COPY, 1, {"to", 2}, {"from", 4}, 9, .number = 15},
 };
 
 enum { EXAMPLES = sizeof examples / sizeof examples[0], ROOM = 512 };
@@ -78,6 +89,9 @@ Test(record, round_trip) {
         cr_assert(bzd_slice_equal(read.value, record->value));
         cr_assert_eq(read.expire_at_ms, record->expire_at_ms);
         cr_assert_eq(read.number, record->number);
+        cr_assert_eq(read.version, record->version);
+        cr_assert_eq(read.count, record->count);
+        cr_assert_eq(read.collection, record->collection);
     }
 }
 
@@ -140,11 +154,59 @@ static bool is_valid(const void *bytes, size_t size) {
 /* Types, keyspaces and bit sets that do not exist are refused. */
 Test(record, refuses_what_does_not_exist) {
     cr_assert_not(is_valid("\x00\x00\x00", 3));
-    cr_assert_not(is_valid("\x08\x00\x00", 3));
+    cr_assert_not(is_valid("\x0d\x00\x00", 3));
     cr_assert(is_valid("\x03\x0f\x00", 3));
     cr_assert_not(is_valid("\x03\x10\x00", 3));
     cr_assert(is_valid("\x06\xff\xff\x03", 4));
     cr_assert_not(is_valid("\x06\x80\x80\x04", 4));
+}
+
+static bool takes(enum bzd_record_type kind, unsigned type, const char *edits, size_t size) {
+    uint8_t bytes[ROOM];
+    return is_valid(bytes,
+                    encode(&(struct bzd_record){kind, .value = {edits, size}, .collection = type}, bytes));
+}
+
+/* Each type takes its own edits, and the parts of elements that it has; a PART takes PUTs only. */
+Test(record, edits_fit_their_type) {
+    static const struct {
+        const char *bytes;
+        size_t size;
+        const char *types; /* the numbers of those that take it */
+    } edits[] = {
+        {"\1\1a", 3, "2345"},
+        {"\2\1a", 3, "234"},
+        {"\3\0\1a", 4, "5"},
+        {"\4\0\1a", 4, "5"},
+        {"\5\0\1", 3, "45"},
+        {"\x11\1a\1v", 5, "2"},
+        {"\x41\1a\1", 4, "2"},
+        {"\x21\0\0\0\0\0\0\0\xf0\x7f", 10, "4"},
+        {"\x21\0\0\0\0\0\0\0\xf8\x7f", 10, ""},        /* NaN */
+        {"\x41\0\x81\x80\x80\x80\x80\x80\x20", 9, ""}, /* 2^47 + 1 */
+        {"", 0, ""},
+        {"\0\1a", 3, ""},
+        {"\6\0\1a", 4, ""},
+        {"\x81\1a", 3, ""},
+        {"\1\2a", 3, ""},
+    };
+    for (size_t i = 0; i < sizeof edits / sizeof edits[0]; i++)
+        for (unsigned type = 0; type <= BLITZDB_TYPE_LIST + 1; type++) {
+            bool fits = strchr(edits[i].types, '0' + (int)type) != NULL;
+            bool is_put = (edits[i].bytes[0] & 0x0f) == 1;
+            cr_assert(takes(BZD_RECORD_EDIT, type, edits[i].bytes, edits[i].size) == fits, "%zu, %u", i,
+                      type);
+            cr_assert(takes(BZD_RECORD_PART, type, edits[i].bytes, edits[i].size) == (fits && is_put));
+        }
+}
+
+/* A version is below 2^48, a count below 2^32, and the source of a COPY is in a keyspace. */
+Test(record, limits_the_numbers_of_collections) {
+    uint8_t bytes[ROOM];
+    cr_assert_not(
+        is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_ADOPT, .version = UINT64_C(1) << 48}, bytes)));
+    cr_assert_not(is_valid("\x0b\0\0\0\0\x80\x80\x80\x80\x10\0", 11));
+    cr_assert_not(is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_COPY, .number = 16}, bytes)));
 }
 
 /* The latest expiry is 2^47; one more is refused, and so is what looks negative. */
