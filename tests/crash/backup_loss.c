@@ -3,11 +3,11 @@
  * @brief Lets the power fail before every file call of a copy to another directory, and of the snapshot that
  *        replaces a failed log, in every way the simulated disk knows.
  *
- * Every write is a batch that sets three keys to the same version; some are made while the snapshot is being
- * written. Of every image is expected:
+ * Every write is a batch that sets three keys to the same version and adds it to a collection of each type;
+ * some are made while the snapshot is being written. Of every image is expected:
  *
  *   - the database opens and shows a version that is not older than the last one known to be durable, and not
- *     newer than the last one begun, in all three keys;
+ *     newer than the last one begun, in all these keys;
  *   - the copy is no database yet, or one with a version that is not older than the call: whole or not at
  *     all. Once the call has succeeded it is there;
  *   - what was opened can be written, and shows that after the next power failure;
@@ -23,6 +23,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "../support/mem_env.h"
+#include "../support/operation.h"
 
 /** One image in so many is recovered with a power failure in the middle. */
 #define DEEP_SAMPLE 16
@@ -92,12 +93,18 @@ static blitzdb_status open_in(struct mem_env *env, const char *path, uint32_t fl
     return blitzdb_open(path, &options, db_out);
 }
 
-/** Sets all three keys to the next version. */
+/** Brings all keys to the next version. The key of a collection is its type, in a byte. */
 static blitzdb_status write_version(blitzdb *db, uint64_t version) {
+    const blitzdb_element element = {.data = &version, .size = sizeof version};
     blitzdb_batch *batch = NULL;
+    blitzdb *inside = NULL;
     blitzdb_status status = blitzdb_batch_create(db, &batch);
     for (size_t i = 0; i < VERSIONED_KEYS && status == BLITZDB_OK; i++)
         status = blitzdb_batch_set(batch, versioned_keys[i], 1, &version, sizeof(version), NULL);
+    if (status == BLITZDB_OK)
+        status = blitzdb_batch_handle(batch, &inside);
+    for (uint8_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST && status == BLITZDB_OK; type++)
+        status = blitzdb_collection_add(inside, &type, 1, type, 1, &element, 0, NULL);
     if (status == BLITZDB_OK)
         status = blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL);
     blitzdb_batch_destroy(batch);
@@ -115,8 +122,13 @@ static uint64_t read_version(blitzdb *db) {
             return UINT64_MAX;
         version = found;
     }
+    for (uint8_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
+        uint64_t length = 0;
+        if (blitzdb_collection_length(db, &type, 1, type, &length) != BLITZDB_OK || length != version)
+            return UINT64_MAX;
+    }
     uint64_t keys = 0;
-    if (blitzdb_count(db, &keys, NULL) != BLITZDB_OK || keys != BULK_KEYS + VERSIONED_KEYS)
+    if (blitzdb_count(db, &keys, NULL) != BLITZDB_OK || keys != BULK_KEYS + VERSIONED_KEYS + OPERATION_TYPES)
         return UINT64_MAX;
     return version;
 }
@@ -307,6 +319,7 @@ static void run_world(const struct world *world) {
 }
 
 int main(int argc, char **argv) {
+    mem_env_keep_mappings();
     totals.images_per_class = argc > 1 ? strtoull(argv[1], NULL, 10) : 12;
     for (size_t i = 0; i < sizeof(worlds) / sizeof(worlds[0]); i++)
         run_world(&worlds[i]);

@@ -15,7 +15,7 @@
 #include <blitzdb/packed.h>
 
 #include "../support/reading.h"
-#include "../support/sweep.h"
+#include "call_sweep_collections.h"
 
 /* Calls. Each gives back what it took, whatever happens, and answers the first status that is not OK. */
 
@@ -480,11 +480,6 @@ static blitzdb_status do_salvage(struct probe *probe) {
     return is_whole ? BLITZDB_OK : BLITZDB_CORRUPT;
 }
 
-struct call {
-    const char *name;
-    blitzdb_status (*run)(struct probe *probe);
-};
-
 static const struct call calls[] = {
     {"open", do_open},
     {"set", do_set},
@@ -520,12 +515,18 @@ static const struct call calls[] = {
 
 /* Sweeps */
 
+static void open_filled(struct probe *probe) {
+    open_probe(probe);
+    if (counts_blocks)
+        add_collections(probe);
+}
+
 /** Makes the call with the fault; answers whether it came to that allocation at all. */
 static bool run_call(struct probe *probe, const struct call *call, const struct model *before,
                      const struct model *after) {
     struct mem_env_fault fault = {
         .call = MEM_CALL_ANY_MEMORY, .nth = probe->nth, .for_good = probe->manner == FOR_GOOD};
-    open_probe(probe);
+    open_filled(probe);
     mem_env_fail(probe->env, &fault);
     blitzdb_status status;
     do
@@ -545,6 +546,8 @@ static bool run_call(struct probe *probe, const struct call *call, const struct 
     if (!shows(probe, after))
         violation(probe, "the second try does something else", status);
     check_usable(probe);
+    if (counts_blocks && probe->manner == FOR_GOOD) /* it empties what the other manners look at next */
+        check_pages(probe);
     check_reopened(probe);
     close_probe(probe);
     mem_env_destroy(probe->env);
@@ -556,7 +559,7 @@ static void sweep_call(const struct world *world, const struct call *call) {
     struct probe probe = {.world = world, .call = call->name};
     struct model before = {0};
     struct model after = {0};
-    open_probe(&probe);
+    open_filled(&probe);
     expect(&probe, model_read_database(&before, probe.db), "read everything");
     expect(&probe, call->run(&probe), "the call without a fault");
     expect(&probe, model_read_database(&after, probe.db), "read everything");
@@ -574,12 +577,15 @@ static void sweep_call(const struct world *world, const struct call *call) {
 int main(int argc, char **argv) {
     if (!read_share(argc, argv))
         return 2;
+    mem_env_keep_mappings();
     for (size_t i = 0; i < sizeof(worlds) / sizeof(worlds[0]); i++) {
         uint64_t points = totals.points;
         for (size_t k = 0; k < sizeof(calls) / sizeof(calls[0]); k++)
             sweep_call(&worlds[i], &calls[k]);
         (void)printf("%s: %" PRIu64 " allocations failed\n", worlds[i].name, totals.points - points);
     }
-    (void)printf("%" PRIu64 " violations\n", totals.violations);
+    sweep_collections(sweep_call);
+    (void)printf("with collections %" PRIu64 " in all, %" PRIu64 " violations\n", totals.points,
+                 totals.violations);
     return totals.violations == 0 && totals.points > 0 ? 0 : 1;
 }

@@ -74,6 +74,8 @@ char *__wrap_strndup(const char *text, size_t size) {
 /* What a key may be after a line. */
 static const char look[] =
     "SELECT 0\r\nMGET a b n e none new new2\r\nSTRLEN large\r\nEXPIRETIME e\r\nEXISTS a b n e\r\n"
+    "HMGET h f g new\r\nHEXPIRETIME h FIELDS 2 f g\r\nSCARD s\r\nZRANGE z 0 -1 WITHSCORES\r\nLRANGE l 0 "
+    "-1\r\nTYPE new\r\n"
     "DBSIZE\r\nSELECT 1\r\nMGET a b n e new\r\nSTRLEN large\r\nDBSIZE\r\nSELECT 0\r\n";
 
 enum { LONG_WORD = 20000, TEXT_MAX = 4 * LONG_WORD, VIOLATIONS_SHOWN = 200 };
@@ -177,7 +179,8 @@ static void open_place(struct place *place) {
         bzs_link_append(&worker->sessions, &place->clients[i]->session.all); /* released by the loop */
     }
     run_quietly(place->clients[MAIN],
-                "MSET a text b other n 7\r\nSETRANGE large 100000 x\r\nSET e v EXAT 4000000000\r\n");
+                "MSET a text b other n 7\r\nSETRANGE large 100000 x\r\nSET e v EXAT 4000000000\r\n"
+                "HSET h f 1 g 2\r\nSADD s 1 2\r\nZADD z 1 m 2 n\r\nRPUSH l 1 2 3\r\n");
     run_quietly(place->clients[LISTENER],
                 "HELLO 3\r\nSUBSCRIBE heard\r\nPSUBSCRIBE h* __key*\r\nCLIENT TRACKING ON BCAST\r\n");
     run_quietly(place->clients[MONITOR], "MONITOR\r\n");

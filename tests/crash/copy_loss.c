@@ -17,9 +17,11 @@
 #include <blitzdb/check.h>
 
 #include "../support/mem_env.h"
+#include "../support/operation.h"
 
-static const char *const keys[] = {"a", "b", "c"};
-enum { KEYS = 3, VALUE_SIZE = 2000, REPORTS_MAX = 20 };
+enum { REPORTS_MAX = 20 };
+
+static struct model whole; /**< what the database holds */
 
 static struct {
     uint64_t crash_points;
@@ -49,19 +51,6 @@ static blitzdb_status open_in(const struct mem_env *env, const char *path, uint3
     return blitzdb_open(path, &options, db_out);
 }
 
-/** Whether all keys are there with their values, and nothing else. */
-static bool is_whole(blitzdb *db) {
-    char value[VALUE_SIZE];
-    uint64_t count = 0;
-    bool is_same = blitzdb_count(db, &count, NULL) == BLITZDB_OK && count == KEYS;
-    for (size_t i = 0; i < KEYS && is_same; i++) {
-        size_t size = 0;
-        is_same = blitzdb_get(db, keys[i], 1, value, sizeof(value), &size) == BLITZDB_OK &&
-                  size == VALUE_SIZE && value[0] == keys[i][0] && value[VALUE_SIZE - 1] == keys[i][0];
-    }
-    return is_same;
-}
-
 static void check_image(const struct run *run, struct mem_env *image) {
     blitzdb *db = NULL;
     blitzdb_status status = open_in(image, "new", BLITZDB_OPEN_MUST_EXIST, &db);
@@ -73,7 +62,7 @@ static void check_image(const struct run *run, struct mem_env *image) {
         violation(run, "cannot be opened", status);
         return;
     }
-    if (!is_whole(db))
+    if (!model_matches(&whole, db, MEM_ENV_START_MS))
         violation(run, "something is missing", status);
     if (blitzdb_close(db) != BLITZDB_OK)
         violation(run, "cannot be closed", status);
@@ -95,14 +84,20 @@ static void explore(void *user, enum mem_env_call call, const char *path) {
     }
 }
 
+/** A string and a collection of each type; they take turns in being large. */
 static blitzdb *make_database(struct run *run) {
-    char value[VALUE_SIZE];
+    static unsigned turn;
+    const struct operation operations[] = {
+        operation_sized(operation_single(STEP_SET, 0, "a", "text"), 2000),
+        operation_large(STEP_STORE, BLITZDB_TYPE_HASH + turn++ % OPERATION_TYPES),
+        operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 3),
+    };
     blitzdb *db = NULL;
     blitzdb_status status = open_in(run->env, "db", 0, &db);
-    for (size_t i = 0; i < KEYS && status == BLITZDB_OK; i++) {
-        memset(value, keys[i][0], sizeof(value));
-        status = blitzdb_set(db, keys[i], 1, value, sizeof(value));
-    }
+    for (size_t i = 0; i < sizeof operations / sizeof operations[0] && status == BLITZDB_OK; i++)
+        status = operation_run(db, &operations[i]);
+    if (status == BLITZDB_OK)
+        status = model_read_database(&whole, db);
     if (status != BLITZDB_OK) {
         violation(run, "the database cannot be made", status);
         exit(1);
@@ -163,6 +158,7 @@ int main(int argc, char **argv) {
         failed++;
     for (uint64_t nth = 1; run_salvage(MEM_CALL_SYNC_DIR, nth); nth++)
         failed++;
+    model_deinit(&whole);
     (void)printf("failed %" PRIu64 ", crash points %" PRIu64 ", images %" PRIu64 ", violations %" PRIu64 "\n",
                  failed, totals.crash_points, totals.images, totals.violations);
     return totals.violations == 0 && failed > 0 ? 0 : 1;

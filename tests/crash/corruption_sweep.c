@@ -81,7 +81,8 @@ static size_t thinning_of(const struct file *file) {
 
 /** Bytes from one damaged place to the next: all of a small file, some of a larger one. */
 static size_t step_of(const struct file *file, size_t at) {
-    if (file->size <= 1024 || at < 2 * SEGMENT_HEADER || at + 2 * SEGMENT_HEADER > file->size)
+    size_t edge = thinning_of(file) > 1 ? BLOCK_HEADER : 2 * SEGMENT_HEADER;
+    if (file->size <= 1024 || at < edge || at + edge > file->size)
         return 1;
     return (wants_all ? 1 : 17) * thinning_of(file);
 }
@@ -294,6 +295,7 @@ int main(int argc, char *argv[]) {
         need(share > 0, "SHARE is a number above 0");
         turn = seed % share;
     }
+    mem_env_keep_mappings();
     static struct image image;
     static struct image stranger;
     for (size_t i = 0; i < sizeof images / sizeof images[0]; i++) {

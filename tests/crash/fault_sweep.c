@@ -20,7 +20,7 @@
  *
  * Usage: fault_sweep [--all | SHARE [SEED]]. File calls fail with EIO, with ENOSPC and with one of the
  * others, which take turns; with --all, with each. Of the calls every SHARE-th fails, beginning with one that
- * the seed chooses, as it does the errors.
+ * the seed chooses, as it does the errors; with collections a fifth of those, unless with --all.
  */
 #include <signal.h>
 #include <stdlib.h>
@@ -358,9 +358,11 @@ static bool run_fault(const struct setup *setup, const struct mem_env_fault *fau
 
 /** Fails each call in each setup. */
 static void sweep_calls(struct mem_env_fault fault, uint64_t *points) {
-    for (size_t i = 0; i < sizeof(setups) / sizeof(setups[0]); i++)
-        for (fault.nth = 1 + totals.seed % share; run_fault(&setups[i], &fault); fault.nth += share)
+    for (size_t i = 0; i < sizeof(setups) / sizeof(setups[0]); i++) {
+        uint64_t step = setups[i].has_collections && !wants_all ? 5 * share : share;
+        for (fault.nth = 1 + (totals.seed + *points) % step; run_fault(&setups[i], &fault); fault.nth += step)
             (*points)++;
+    }
 }
 
 /* A failed sync */

@@ -7,7 +7,7 @@
  *     power_loss gate [LENGTH_OF_ALL [LENGTH_OF_CORE [IMAGES [SEED]]]]
  *         all sequences of all operations up to a length (2), and of the core operations up to another (4),
  *         in all modes; where a class of damage has more than IMAGES (1) images at a crash point, so many
- *         are drawn from the seed
+ *         are drawn from the seed, as is the one mode of a longer sequence with collections
  *     power_loss campaign SECONDS [SEED]
  *         sequences, modes and images drawn from the seed until the time is over; ends at the first failure
  *     power_loss replay FILE...
@@ -36,12 +36,20 @@ static int finish(const struct power_counts *counts) {
     return power_violations(counts) == 0 && counts->recovered > 0 ? 0 : 1;
 }
 
-/** Runs all sequences of a length over the first letters, in all modes. */
+static bool has_collections(const struct power_spec *spec) {
+    bool has_them = false;
+    for (size_t i = 0; i < spec->length; i++)
+        has_them |= spec->letters[i] >= POWER_STRING_LETTERS;
+    return has_them;
+}
+
+/** Runs all sequences of a length over the first letters, in their modes. */
 static void run_length(struct power_spec *spec, size_t length, unsigned letters, struct rng *seeds,
                        struct power_counts *counts) {
     for (uint64_t number = 0; number < power_sequences(length, letters); number++) {
         power_spec_number(spec, length, letters, number);
-        for (spec->mode = 0; spec->mode < POWER_MODES; spec->mode++) {
+        unsigned step = length > 1 && has_collections(spec) ? POWER_MODES : 1;
+        for (spec->mode = (unsigned)rng_below(seeds, step); spec->mode < POWER_MODES; spec->mode += step) {
             spec->seed = rng_next(seeds) >> 32;
             power_run(spec, counts);
         }

@@ -1,6 +1,7 @@
 /* Is every call linearizable? Eight threads call BlitzDB on a few keys in many short rounds and note when
  * each call began and ended and what it answered; then an order of the calls is looked for that explains all
  * of it (tests/support/linear.h). Every other round has calls on several keys: looks, batches, transactions.
+ * The same is done with the fields of one hash, and with lists between which elements move.
  *
  * Beside the keys that are watched, every thread fills and empties a few hundred of its own, so that the
  * tables split and merge all the time, and one more thread takes snapshots, empties and exchanges other
@@ -36,13 +37,16 @@ struct setting {
     uint32_t shards;
     uint32_t background;
     uint32_t durability;
+    enum linear_subject subject;
 };
 
 static const struct setting settings[] = {
-    {"memory, 1 shard", false, 1, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_DEFAULT},
-    {"memory, 8 shards", false, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_DEFAULT},
-    {"logged, 4 shards", true, 4, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL},
-    {"always, 8 shards", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_ALWAYS},
+    {"memory, 1 shard", false, 1, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_DEFAULT, LINEAR_STRINGS},
+    {"memory, 8 shards", false, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_DEFAULT, LINEAR_STRINGS},
+    {"logged, 4 shards", true, 4, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_STRINGS},
+    {"always, 8 shards", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_ALWAYS, LINEAR_STRINGS},
+    {"fields of a hash", true, 4, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_FIELDS},
+    {"lists", true, 8, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_LISTS},
 };
 
 enum { SETTINGS = sizeof settings / sizeof settings[0] };
@@ -88,7 +92,11 @@ static void fill(struct worker *worker) {
         worker->fills = worker->filled == 0;
     unsigned number = worker->fills ? worker->filled++ : --worker->filled;
     size_t size = (size_t)snprintf(key, sizeof(key), "%u of %u", number, worker->caller.thread);
-    if (worker->fills)
+    if (worker->caller.subject == LINEAR_FIELDS)
+        check(worker->fills ? blitzdb_hash_set(worker->team->db, "h", 1, key, size, key, size)
+                            : blitzdb_hash_del(worker->team->db, "h", 1, key, size),
+              "fill or empty the hash");
+    else if (worker->fills)
         check(blitzdb_set(worker->team->db, key, size, key, size), "fill");
     else
         check(blitzdb_del(worker->team->db, key, size), "empty");
@@ -226,14 +234,16 @@ static void run_setting(const struct setting *setting, const char *path, uint64_
                         struct totals *all) {
     static struct worker workers[WORKERS + 1]; /* the last one disturbs */
     struct team team = {.is_logged = setting->is_logged, .workers = workers};
-    struct linear_caller reader = {.thread = WORKERS, .rng = {seed}};
+    struct linear_caller reader = {.thread = WORKERS, .rng = {seed}, .subject = setting->subject};
     struct totals totals = {0};
     team.db = reader.db = open_database(setting, path);
-    for (unsigned key = 0; key < LINEAR_KEYS_MAX; key++)
-        reader.seen[key] = LINEAR_ABSENT;
+    for (char digit = '1'; setting->subject == LINEAR_LISTS && digit <= '7'; digit++)
+        check(blitzdb_list_push(team.db, "a", 1, BLITZDB_LIST_TAIL, &digit, 1), "push");
+    (void)read_end(&reader, (struct linear_call[KEYS_ONE]){0});
     expect(pthread_barrier_init(&team.barrier, NULL, WORKERS + 2) == 0, "make a barrier");
     for (unsigned i = 0; i <= WORKERS; i++) {
-        workers[i] = (struct worker){.team = &team, .caller = {team.db, i, {seed + 1 + i}, {0}}};
+        workers[i] =
+            (struct worker){.team = &team, .caller = {team.db, i, {seed + 1 + i}, {0}, setting->subject}};
         expect(pthread_create(&workers[i].thread, NULL, i < WORKERS ? work : disturb, &workers[i]) == 0,
                "start a thread");
     }

@@ -73,6 +73,20 @@ static const char *const command_lines[] = {
     "FUNCTION KILL", "FUNCTION LIST", "FUNCTION LOAD x", "FUNCTION RESTORE x", "FUNCTION STATS", "FAILOVER",
     "SYNC", "PSYNC ? -1", "READONLY", "READWRITE", "ASKING", "NOSUCH @", "GET", "CLIENT NOSUCH",
     "LATENCY NOSUCH",
+    "HSET h f @ new 1", "HSET new f 1", "HSETNX h new 1", "HDEL h f g", "HINCRBY h f 1",
+    "HINCRBYFLOAT h f 0.5", "HGETALL h", "HMGET h f none", "~HRANDFIELD h 1 WITHVALUES", "HSCAN h 0",
+    "HEXPIREAT h 4000000000 FIELDS 2 f g", "HGETDEL h FIELDS 1 f", "HGETEX h EXAT 4000000000 FIELDS 1 f",
+    "HSETEX h FXX FIELDS 1 f @", "SADD s @ 3", "SREM s 1", "SPOP s 2", "SMOVE s new 1", "SMISMEMBER s 1 3",
+    "SINTER s s", "SUNIONSTORE new s none", "SDIFFSTORE s s s", "SINTERCARD 2 s s", "ZADD z 3 @ 4 m",
+    "ZINCRBY z 1 m", "ZREM z m", "ZPOPMIN z 2", "ZMPOP 2 none z MAX", "BZPOPMIN z 0",
+    "ZRANGE z 0 -1 WITHSCORES", "ZRANGESTORE new z 0 0", "ZREMRANGEBYSCORE z 0 1",
+    "ZUNIONSTORE z 2 z s WEIGHTS 2 3", "ZINTER 2 z z", "GEOADD z 1 2 place",
+    "GEOSEARCH z FROMMEMBER m BYRADIUS 1 km ASC", "GEOSEARCHSTORE new z FROMMEMBER m BYBOX 1 1 km",
+    "LPUSH l @ x", "RPOP l 2", "LSET l 0 @", "LINSERT l AFTER 1 x", "LREM l 0 1", "LTRIM l 1 1",
+    "LPOS l 1 COUNT 0", "LMOVE l new LEFT RIGHT", "LMPOP 2 none l LEFT", "BLPOP l 0",
+    "BLMOVE l l LEFT RIGHT 0", "SORT l DESC STORE l", "SORT s BY h->* GET #", "COPY h new", "RENAME z new",
+    "MOVE l 1", "DUMP h", "DUMP z", "PFADD new a b", "PFADD new a|PFMERGE new2 new",
+    "*MULTI|HSET h f 2|LPOP l|EXEC",
 };
 /* clang-format on */
 

@@ -58,6 +58,12 @@ static void *need(size_t count, size_t size) {
 
 /* Steps */
 
+static int64_t with_first_digit(int64_t digit, int64_t digits) {
+    for (int64_t left = digits; left > 0; left /= 10)
+        digit *= 10;
+    return digits == LINEAR_ABSENT ? digit : digit + digits;
+}
+
 /** Changes the value as the step would; returns whether it is done, and what it answers. */
 static bool run_step(const struct linear_step *step, int64_t *value, int64_t *result_out) {
     int64_t before = *value;
@@ -82,6 +88,13 @@ static bool run_step(const struct linear_step *step, int64_t *value, int64_t *re
         *value = (before == LINEAR_ABSENT ? 0 : before) + step->argument;
         *result_out = *value;
         return true;
+    case LINEAR_POP:
+        *result_out = before % 10;
+        *value = before < 10 ? LINEAR_ABSENT : before / 10;
+        return before != LINEAR_ABSENT;
+    case LINEAR_PUSH:
+        *value = with_first_digit(step->argument, before);
+        return true;
     case LINEAR_REMOVE:
         *value = LINEAR_ABSENT;
         return before != LINEAR_ABSENT;
@@ -97,7 +110,7 @@ static bool play_step(const struct linear_step *step, int64_t *value) {
         return true;
     if (is_done != (step->outcome == LINEAR_DONE))
         return false;
-    bool answers = step->kind == LINEAR_GET || step->kind == LINEAR_ADD;
+    bool answers = step->kind == LINEAR_GET || step->kind == LINEAR_ADD || step->kind == LINEAR_POP;
     return !is_done || !answers || result == step->result;
 }
 
@@ -369,8 +382,8 @@ static void print_number(FILE *to, int64_t number) {
 }
 
 static void print_step(FILE *to, const struct linear_step *step) {
-    static const char *const names[] = {"get",          "set", "set if absent", "set if present",
-                                        "set if equal", "add", "remove"};
+    static const char *const names[] = {
+        "get", "set", "set if absent", "set if present", "set if equal", "add", "remove", "pop", "push"};
     static const char *const outcomes[] = {"?", "done", "refused"};
     (void)fprintf(to, "  %s %c", names[step->kind], (char)('a' + (int)step->key));
     if (step->kind == LINEAR_SET_IF_EQUAL)

@@ -46,6 +46,8 @@ enum linear_kind {
     LINEAR_SET_IF_EQUAL,   /**< done if its value was `expected` */
     LINEAR_ADD,            /**< adds `argument`, to 0 if there is no key; `result` is the sum */
     LINEAR_REMOVE,         /**< done if there was something to remove */
+    LINEAR_POP,            /**< a list is its elements, 1 to 9, as digits: takes the last one as `result` */
+    LINEAR_PUSH,           /**< puts `argument` before the first digit */
 };
 
 /** What is known of how a step went. */

@@ -259,6 +259,103 @@ static void call_change(struct linear_caller *caller, struct linear_call *call) 
     check(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT), "commit a transaction");
 }
 
+/* Fields and lists */
+
+static int see_field(void *user, const blitzdb_element *field) {
+    struct linear_step **next = user;
+    note_value((*next)++, field != NULL ? field->value : NULL, field != NULL ? field->value_size : 0);
+    return sched_yield();
+}
+
+/** Reads the fields of one step, or of two. */
+static void find_fields(blitzdb *db, struct linear_step *steps, size_t count) {
+    const char names[] = {key_name(steps[0].key), key_name(steps[count - 1].key)};
+    const blitzdb_element fields[] = {{.data = &names[0], .size = 1}, {.data = &names[1], .size = 1}};
+    check(blitzdb_collection_find(db, "h", 1, BLITZDB_TYPE_HASH, count, fields, see_field, &steps), "find");
+}
+
+static void set_field(blitzdb *db, struct linear_step *step) {
+    char name = key_name(step->key), text[TEXT_MAX];
+    const blitzdb_element field = {&name, 1, text, write_value(text, step->argument), 0, 0};
+    blitzdb_outcome outcome;
+    if (step->kind == LINEAR_SET_IF_EQUAL) /* fields have no such condition */
+        step->kind = LINEAR_SET;
+    unsigned flags = step->kind == LINEAR_SET_IF_ABSENT ? BLITZDB_ONLY_NEW : BLITZDB_ONLY_EXISTING;
+    check(blitzdb_collection_add(db, "h", 1, BLITZDB_TYPE_HASH, 1, &field,
+                                 step->kind == LINEAR_SET ? 0 : flags, &outcome),
+          "set a field");
+    step->outcome = outcome.added + outcome.updated > 0 ? LINEAR_DONE : LINEAR_REFUSED;
+}
+
+static void step_on_field(blitzdb *db, struct linear_step *step) {
+    char name = key_name(step->key);
+    if (step->kind == LINEAR_GET)
+        find_fields(db, step, 1);
+    else if (step->kind == LINEAR_ADD)
+        note(step, blitzdb_hash_increment(db, "h", 1, &name, 1, step->argument, &step->result), "increment");
+    else if (step->kind == LINEAR_REMOVE)
+        note(step, blitzdb_hash_del(db, "h", 1, &name, 1), "delete a field");
+    else
+        set_field(db, step);
+}
+
+/** Any steps as a transaction; what rolls back is aborted at a refusal. */
+static void change_fields(blitzdb *db, struct linear_call *call) {
+    blitzdb_txn *txn = NULL;
+    check(blitzdb_txn_begin(db, &(blitzdb_key){"h", 1, 0}, 1, &txn), "begin");
+    check(blitzdb_txn_handle(txn, 0, &db), "handle");
+    for (unsigned i = 0; i < call->step_count; i++) {
+        step_on_field(db, &call->steps[i]);
+        if (call->rolls_back && call->steps[i].outcome == LINEAR_REFUSED) {
+            blitzdb_txn_abort(txn);
+            return;
+        }
+    }
+    check(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT), "commit a transaction");
+}
+
+static int see_digit(void *user, const blitzdb_element *element) {
+    struct linear_step *step = user;
+    if (step->outcome != LINEAR_DONE)
+        sched_yield();
+    step->outcome = LINEAR_DONE;
+    step->result = step->result * 10 + read_value(element->data, element->size);
+    return 0;
+}
+
+/** Reads a list for a call that begins with a look; any other becomes a move to the key of its last step. */
+static void call_lists(blitzdb *db, struct linear_call *call) {
+    struct linear_step *step = call->steps;
+    unsigned target = call->steps[call->step_count - 1].key;
+    char from = key_name(step->key), to = key_name(target);
+    call->step_count = 1;
+    step->outcome = LINEAR_REFUSED;
+    if (step->kind == LINEAR_GET) {
+        check(blitzdb_collection_range(db, &from, 1, BLITZDB_TYPE_LIST, NULL, see_digit, step, NULL),
+              "range");
+        return;
+    }
+    step->kind = LINEAR_POP;
+    note(step,
+         blitzdb_list_move(db, &from, 1, BLITZDB_LIST_TAIL, &to, 1, BLITZDB_LIST_HEAD, see_digit, step, NULL),
+         "move");
+    if (step->outcome == LINEAR_DONE)
+        call->steps[call->step_count++] =
+            (struct linear_step){LINEAR_PUSH, LINEAR_DONE, target, .argument = step->result};
+}
+
+static void call_elements(struct linear_caller *caller, enum linear_shape shape, struct linear_call *call) {
+    if (caller->subject == LINEAR_LISTS)
+        call_lists(caller->db, call);
+    else if (shape == LINEAR_SHAPE_ONE)
+        step_on_field(caller->db, call->steps);
+    else if (shape == LINEAR_SHAPE_LOOK)
+        find_fields(caller->db, call->steps, 2);
+    else
+        change_fields(caller->db, call);
+    call->returned = now_ns();
+}
+
 /** Fills in what a compare-and-set expects: the value this thread saw last. */
 static void choose_expected(struct linear_caller *caller, struct linear_call *call) {
     for (unsigned i = 0; i < call->step_count; i++) {
@@ -284,6 +381,10 @@ void linear_caller_call(struct linear_caller *caller, const struct linear_mix *m
     call_out->thread = caller->thread;
     choose_expected(caller, call_out);
     call_out->invoked = now_ns();
+    if (caller->subject != LINEAR_STRINGS) {
+        call_elements(caller, shape, call_out);
+        return;
+    }
     switch (shape) {
     case LINEAR_SHAPE_ONE:
         call_one(caller, call_out);
@@ -310,7 +411,10 @@ void linear_caller_read(struct linear_caller *caller, unsigned key, struct linea
     *call_out = (struct linear_call){.thread = caller->thread, .step_count = 1};
     call_out->steps[0] = (struct linear_step){.kind = LINEAR_GET, .key = key};
     call_out->invoked = now_ns();
-    call_get(caller, call_out);
+    if (caller->subject == LINEAR_STRINGS)
+        call_get(caller, call_out);
+    else
+        call_elements(caller, LINEAR_SHAPE_ONE, call_out);
     call_out->returned = now_ns();
     remember_seen(caller, call_out);
 }

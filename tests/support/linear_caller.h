@@ -14,12 +14,20 @@
 
 #include "linear.h"
 
+/** What the keys of a history are in the database. */
+enum linear_subject {
+    LINEAR_STRINGS,
+    LINEAR_FIELDS, /**< of the hash "h" */
+    LINEAR_LISTS,  /**< "a", "b" and so on, between which digits are moved */
+};
+
 /** One thread. */
 struct linear_caller {
     blitzdb *db;
     unsigned thread;
     struct rng rng;
     int64_t seen[LINEAR_KEYS_MAX]; /**< the value of each key as this thread saw it last */
+    enum linear_subject subject;
 };
 
 /** Makes up a call (see linear_make_up()), makes it, and notes it. */

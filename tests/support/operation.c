@@ -143,8 +143,7 @@ static blitzdb_status run_batch(blitzdb *db, const struct operation *operation) 
     return status;
 }
 
-/** Whether an answer says that a call did what its key allowed. */
-static bool is_answer(blitzdb_status status) {
+bool operation_is_answer(blitzdb_status status) {
     return status == BLITZDB_OK || status == BLITZDB_NOT_FOUND || status == BLITZDB_CONDITION_FAILED ||
            status == BLITZDB_NOT_A_NUMBER || status == BLITZDB_OUT_OF_RANGE || status == BLITZDB_TOO_LARGE ||
            status == BLITZDB_WRONG_TYPE;
@@ -169,7 +168,7 @@ static blitzdb_status add_to_txn(blitzdb_txn *txn, size_t index, const struct st
             status = step_run_elements(inside, step);
         break;
     }
-    return is_answer(status) ? BLITZDB_OK : status;
+    return operation_is_answer(status) ? BLITZDB_OK : status;
 }
 
 static blitzdb_status run_txn(blitzdb *db, const struct operation *operation) {
@@ -211,7 +210,7 @@ static blitzdb_status run_section(blitzdb *db, const struct operation *operation
         struct operation single = {.kind = OPERATION_SINGLE, .step_count = 1};
         single.steps[0] = operation->steps[i];
         status = run_single(inside, &single);
-        status = is_answer(status) ? BLITZDB_OK : status;
+        status = operation_is_answer(status) ? BLITZDB_OK : status;
     }
     blitzdb_status ended = blitzdb_section_end(section, operation->durability);
     return status == BLITZDB_OK ? ended : status;

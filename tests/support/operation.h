@@ -121,6 +121,9 @@ struct operation operation_each_type(enum operation_kind kind, enum step_kind st
 /** Makes the call; `db` is the handle of keyspace 0. */
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation);
 
+/** Whether a status says that a call did what its keys allowed. */
+bool operation_is_answer(blitzdb_status status);
+
 /** Makes the same call on the model and answers what the database must answer. */
 blitzdb_status operation_apply(struct model *model, const struct operation *operation, int64_t now_ms);
 

@@ -37,6 +37,8 @@
 /** Operations there are; the first ::POWER_CORE_LETTERS of them are those that matter most. */
 #define POWER_LETTERS 17
 #define POWER_CORE_LETTERS 7
+/** Those behind so many are on collections. */
+#define POWER_STRING_LETTERS 14
 /** Ways to use the database. */
 #define POWER_MODES 8
 

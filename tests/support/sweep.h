@@ -55,6 +55,11 @@ struct probe {
     unsigned retries;
 };
 
+struct call {
+    const char *name;
+    blitzdb_status (*run)(struct probe *probe);
+};
+
 static struct {
     uint64_t points;
     uint64_t violations;

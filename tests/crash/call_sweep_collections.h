@@ -1,0 +1,182 @@
+/**
+ * @file
+ * @brief The calls on collections, and what they find in the database.
+ *
+ * Pages come from arenas, which seldom ask the environment. So the linker sends bzd_arena_alloc() here, and
+ * each block is an allocation that may fail. Part of call_sweep.c, kept apart for its length.
+ */
+#ifndef BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
+#define BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
+
+#include <blitzdb/packed.h>
+
+#include "base/alloc.h"
+#include "sweep.h"
+#include "write/core.h"
+
+static bool counts_blocks;
+static struct operation swept; /**< by do_operation() */
+
+blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
+                          bzd_ref *ref_out) __asm__("__real_bzd_arena_alloc");
+blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size,
+                             bzd_ref *ref_out) __asm__("__wrap_bzd_arena_alloc");
+
+blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
+    if (counts_blocks) {
+        void *token = bzd_alloc(arena->env, 1);
+        if (token == NULL)
+            return BLITZDB_NO_MEMORY;
+        bzd_free(arena->env, token);
+    }
+    return real_alloc(arena, size, ref_out);
+}
+
+/** One of each type with the elements 0 to 3. That of the swept operation is large if its elements are. */
+static void add_collections(struct probe *probe) {
+    struct operation small = operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 4);
+    expect(probe, operation_run(probe->db, &small), "add");
+    if (swept.steps[0].first >= OPERATION_LONG) {
+        struct operation large = operation_large(STEP_ADD, swept.steps[0].type);
+        expect(probe, operation_run(probe->db, &large), "add");
+    }
+}
+
+/** Closing gives whole arenas back, and would hide a page that nobody has released. */
+static void check_pages(struct probe *probe) {
+    struct bzd_heap *heap = &probe->db->core->store.heap;
+    for (unsigned i = 0; i < 2 * OPERATION_TYPES; i++) {
+        blitzdb_status status = blitzdb_del(probe->db, (char[]){"hszl"[i / 2], "01"[i % 2]}, 2);
+        expect(probe, status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status, "del");
+    }
+    bzd_heap_collect_bytes(heap, UINT64_MAX);
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        if (atomic_load(&heap->arenas[i].used_bytes) != 0)
+            violation(probe, "a page leaks", BLITZDB_OK);
+}
+
+static blitzdb_status do_operation(struct probe *probe) {
+    return operation_run(probe->db, &swept);
+}
+
+static int count_element(void *count, const blitzdb_element *element) {
+    *(unsigned *)count += element != NULL;
+    return 0;
+}
+
+static blitzdb_status copy_last(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
+    char element;
+    (void)user;
+    blitzdb_status status = blitzdb_list_get(sources[count - 1], NULL, 0, -1, &element, 1, NULL);
+    return status == BLITZDB_OK ? blitzdb_set_add(result, NULL, 0, &element, 1) : status;
+}
+
+/** Shows 1 + 4 + 2 elements. */
+static blitzdb_status read_elements(blitzdb *db, unsigned *seen) {
+    const blitzdb_element name = {.data = "1", .size = 1};
+    blitzdb_value *value = NULL;
+    uint64_t cursor = 0, number;
+    double score;
+    char text;
+    blitzdb_status status = blitzdb_hash_get(db, "h0", 2, "1", 1, &text, 1, NULL);
+    status = status == BLITZDB_OK ? blitzdb_set_contains(db, "s0", 2, "1", 1) : status;
+    status = status == BLITZDB_OK ? blitzdb_sorted_set_score(db, "z0", 2, "1", 1, &score) : status;
+    status = status == BLITZDB_OK ? blitzdb_sorted_set_rank(db, "z0", 2, "1", 1, 0, &number, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_collection_length(db, "l0", 2, 0, &number) : status;
+    if (status == BLITZDB_OK)
+        status = blitzdb_collection_find(db, "h0", 2, 0, 1, &name, count_element, seen);
+    if (status == BLITZDB_OK)
+        status = blitzdb_collection_walk(db, "z0", 2, 0, &cursor, 10, count_element, seen);
+    if (status == BLITZDB_OK)
+        status = blitzdb_collection_sample(db, "s0", 2, 0, 2, count_element, seen, NULL);
+    status = status == BLITZDB_OK ? blitzdb_value_freeze(db, "l0", 2, 0, &value) : status;
+    blitzdb_value_destroy(value);
+    return status == BLITZDB_OK && *seen != 7 ? BLITZDB_CORRUPT : status;
+}
+
+static blitzdb_status read_packed_elements(blitzdb *db) {
+    blitzdb_packed_elements packed = {.db = db};
+    blitzdb_status status =
+        blitzdb_collection_range(db, "h0", 2, 0, NULL, blitzdb_pack_element, &packed, NULL);
+    blitzdb_free(db, packed.data);
+    return status == BLITZDB_OK ? packed.status : status;
+}
+
+enum { OTHER_CALLS = 15 };
+static unsigned other_call;
+
+/** The calls that no operation makes. */
+static blitzdb_status do_other_call(struct probe *probe) {
+    static const blitzdb_key keys[] = {{"l0", 2, 0}, {"s1", 2, 0}};
+    blitzdb *db = probe->db;
+    unsigned seen = 0;
+    char text;
+    switch (other_call) {
+    case 0:
+        return blitzdb_hash_set(db, "h0", 2, "field", 5, "a longer value", 14);
+    case 1:
+        return blitzdb_hash_del(db, "h0", 2, "1", 1);
+    case 2:
+        return blitzdb_hash_increment_double(db, "h0", 2, "1", 1, 0.0078125, NULL);
+    case 3:
+        return blitzdb_set_remove(db, "s0", 2, "1", 1);
+    case 4:
+        return blitzdb_set_pop(db, "s0", 2, 4, count_element, &seen, NULL);
+    case 5:
+        return blitzdb_sorted_set_add(db, "z0", 2, "1", 1, -0.1);
+    case 6:
+        return blitzdb_sorted_set_remove(db, "z0", 2, "1", 1);
+    case 7:
+        return blitzdb_list_push(db, "l1", 2, BLITZDB_LIST_TAIL, "element", 7);
+    case 8:
+        return blitzdb_list_pop(db, "l0", 2, BLITZDB_LIST_HEAD, &text, 1, NULL);
+    case 9:
+        return blitzdb_list_insert(db, "l0", 2, BLITZDB_LIST_TAIL, "1", 1, "a longer element", 16, NULL);
+    case 10:
+        return blitzdb_list_trim(db, "l0", 2, 1, 2, NULL);
+    case 11:
+        return blitzdb_derive(db, 1, &keys[0], &keys[1], copy_last, NULL, NULL);
+    case 12:
+        return blitzdb_list_splice(db, "l0", 2, 1, 3, 1, &(blitzdb_element){.data = "new", .size = 3}, NULL);
+    case 13:
+        return read_packed_elements(db);
+    default:
+        return read_elements(db, &seen);
+    }
+}
+
+/** Sweeps a call in one of the databases that do not evict, which take turns. */
+static void sweep_in_turn(blitzdb_status (*run)(struct probe *), unsigned number,
+                          void (*sweep)(const struct world *, const struct call *)) {
+    static const unsigned turns[] = {0, 1, 2, 1};
+    static unsigned turn;
+    char name[64];
+    uint64_t violations = totals.violations;
+    (void)snprintf(name, sizeof name, "call %u on collections", number);
+    sweep(&worlds[turns[(seed + turn++) % 4]], &(struct call){name, run});
+    if (totals.violations > violations && run == do_operation)
+        operation_print(&swept, stderr);
+}
+
+static void sweep_collections(void (*sweep)(const struct world *, const struct call *)) {
+    counts_blocks = true;
+    for (other_call = 0; other_call < OTHER_CALLS; other_call++)
+        sweep_in_turn(do_other_call, other_call, sweep);
+    for (enum operation_kind kind = OPERATION_BATCH; kind <= OPERATION_TXN; kind++) {
+        swept = operation_each_type(kind, STEP_ADD, 3, 2);
+        sweep_in_turn(do_operation, kind, sweep);
+    }
+    for (enum step_kind kind = STEP_ADD; kind < STEP_KINDS; kind++)
+        for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
+            struct rng dice = {seed + (uint64_t)kind * OPERATION_TYPES + type};
+            bool is_large = kind >= STEP_STORE && rng_below(&dice, 2) == 0;
+            swept = is_large ? operation_large(kind, type)
+                             : operation_elements(kind, type, kind == STEP_ADD ? 3 : 1, 2);
+            swept.kind = rng_below(&dice, 3) == 0 ? OPERATION_SECTION : OPERATION_SINGLE;
+            swept.steps[0].expire_at_ms = MEM_ENV_START_MS + 90000;
+            if (step_takes(kind, type))
+                sweep_in_turn(do_operation, kind, sweep);
+        }
+}
+
+#endif

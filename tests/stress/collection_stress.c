@@ -1,0 +1,135 @@
+/* Threads make random operations of every kind on the same few keys: edits, moves, copies and unions, alone
+ * and joined, while time passes, fields expire and snapshots are written. Each holds a frozen view meanwhile,
+ * which must stay as it was. What the database shows in the end, it must show again when it is opened.
+ *
+ * Then collections that span several blocks of a snapshot are loaded by several threads.
+ *
+ * Arguments: rounds (default 12), seed. */
+#include <inttypes.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdatomic.h>
+
+#include "expect.h"
+#include "operation.h"
+#include "tmpdir.h"
+
+enum { WRITERS = 4, VIEWS = 12, OPERATIONS_PER_VIEW = 16 };
+
+static blitzdb *db;
+static _Atomic int64_t clock_ms = 1000000; /* relaxed: it must not put the threads in order */
+
+static int64_t now_ms(void *user) {
+    (void)user;
+    return atomic_load_explicit(&clock_ms, memory_order_relaxed);
+}
+
+static int yield_instead(void *user, blitzdb_file *file) {
+    (void)user;
+    (void)file;
+    return sched_yield();
+}
+
+static void open_database(const char *path, uint32_t flags) {
+    blitzdb_env env = *blitzdb_env_default();
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    env.now_ms = now_ms;
+    env.sync = yield_instead;
+    options.env = &env;
+    options.flags = flags;
+    options.shard_count = 8;
+    options.recovery_threads = 4;
+    options.log_segment_bytes = 256 * 1024;
+    check(blitzdb_open(path, &options, &db), "open");
+    check(blitzdb_set_snapshot_share(db, 100), "share of snapshots");
+}
+
+static void reopen_and_compare(const char *path, uint32_t flags) {
+    struct model shown = {0};
+    check(model_read_database(&shown, db), "read everything");
+    check(blitzdb_close(db), "close");
+    open_database(path, flags);
+    expect(model_matches(&shown, db, now_ms(NULL)), "all is there after opening again");
+    model_deinit(&shown);
+}
+
+static void operate(struct rng *rng) {
+    struct operation operation;
+    do /* strings have their own tests */
+        operation = operation_random(rng, now_ms(NULL));
+    while (operation_is_write(&operation) && operation.steps[0].kind < STEP_ADD && rng_below(rng, 8) != 0);
+    blitzdb_status status = operation_run(db, &operation);
+    if (!operation_is_answer(status) && status != BLITZDB_BUSY)
+        check(status, "an operation");
+    atomic_fetch_add_explicit(&clock_ms, 10, memory_order_relaxed);
+}
+
+static void operate_beside_view(struct rng *rng) {
+    const char key[] = {"hszl"[rng_below(rng, 4)], "01"[rng_below(rng, 2)]};
+    struct model_entry before = {0}, after = {0};
+    blitzdb_value *view;
+    blitzdb_status status = blitzdb_value_freeze(db, key, sizeof key, BLITZDB_TYPE_NONE, &view);
+    check(status == BLITZDB_WRONG_TYPE ? blitzdb_value_create(db, &view) : status, "freeze");
+    check(model_rows_read(&before, blitzdb_value_handle(view)), "read a view");
+    for (unsigned i = 0; i < OPERATIONS_PER_VIEW; i++)
+        operate(rng);
+    check(blitzdb_pump(db, NULL), "pump");
+    check(model_rows_read(&after, blitzdb_value_handle(view)), "read it again");
+    expect(model_rows_equal(&before, &after, 0), "a frozen view stays as it was");
+    blitzdb_value_destroy(view);
+    free(before.rows);
+    free(after.rows);
+}
+
+static void *work(void *rng) {
+    for (unsigned i = 0; i < VIEWS; i++)
+        operate_beside_view(rng);
+    return NULL;
+}
+
+static void run_writers(struct rng *seeds) {
+    pthread_t threads[WRITERS];
+    struct rng rngs[WRITERS];
+    for (unsigned i = 0; i < WRITERS; i++) {
+        rngs[i].state = rng_next(seeds);
+        expect(pthread_create(&threads[i], NULL, work, &rngs[i]) == 0, "start a thread");
+    }
+    for (unsigned i = 0; i < WRITERS; i++)
+        expect(pthread_join(threads[i], NULL) == 0, "join a thread");
+}
+
+/** A block has 1 MiB: the list spans three at least, each of the others two. */
+static void store_huge(void) {
+    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
+        struct operation store =
+            operation_elements(STEP_STORE, type, 3000, type == BLITZDB_TYPE_LIST ? 900 : 350);
+        check(operation_run(db, &store), "store");
+    }
+    check(blitzdb_snapshot(db, NULL), "snapshot");
+}
+
+static uint32_t flags_of(uint64_t round) {
+    return round % 4 == 3 ? BLITZDB_OPEN_NO_LOG : 0;
+}
+
+int main(int argc, char **argv) {
+    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 12;
+    struct rng seeds = {rng_seed(argc > 2 ? argv[2] : NULL)};
+    struct tmpdir dir;
+    char path[TMPDIR_PATH_MAX];
+    printf("seed %" PRIu64 "\n", seeds.state);
+    tmpdir_create(&dir);
+    tmpdir_join(&dir, "db", path, sizeof path);
+    open_database(path, flags_of(0));
+    for (uint64_t round = 0; round < rounds; round++) {
+        run_writers(&seeds);
+        if (flags_of(round) == BLITZDB_OPEN_NO_LOG)
+            check(blitzdb_snapshot(db, NULL), "snapshot");
+        reopen_and_compare(path, flags_of(round + 1));
+    }
+    store_huge();
+    reopen_and_compare(path, 0);
+    check(blitzdb_close(db), "close");
+    tmpdir_remove(&dir);
+    return 0;
+}
