@@ -5,9 +5,9 @@
  * Every collection is a B+tree whose nodes count the items of each child; a small one is a single page. The
  * *shape* says what the keys of its nodes are:
  *
- *     hashed    the least hash that belongs to a child. Within a page the items stand as they came, with
- * tags. ordered   the key of a child's first item; between equal keys the items themselves decide. neither
- * nothing: items stand where they were put.
+ *     hashed    the least hash that belongs to a child; in a page the items stand as they came, with tags
+ *     ordered   the key of a child's first item; between equal keys the items themselves decide
+ *     neither   nothing: items stand where they were put
  *
  * Whoever owns the root, or holds the lock of one who does, may read. A change ends all places of that tree.
  */
