@@ -9,6 +9,8 @@
 docs/bindings.md of the source tree is the manual.
 """
 
+from .collection import Outcome
+from .containers import Hash, Range, Set, SortedSet
 from .database import Database, open
 from .errors import (
     BusyError,
@@ -33,9 +35,11 @@ from .errors import (
     TooLargeError,
     UnsupportedError,
     VersionError,
+    WrongTypeError,
 )
 from .library import __version__
-from .terms import Condition, Durability, Eviction
+from .sequence import List
+from .terms import Aggregate, Combination, Condition, Durability, End, Eviction, FieldResult, Only
 from .together import Batch, Section, Transaction
 
 __all__ = [name for name in dir() if name[0].isupper()] + ["open"]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ctypes
 import os
-import struct
 import sys
 import weakref
 from array import array
@@ -16,20 +15,21 @@ from . import library as lib
 from .core import LARGE, Core, ThreadState
 from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
 from .library import KeyInfo, Options, ScanOptions, StatsInfo
+from .place import Place
 from .terms import Bytes, Condition, Durability, Eviction, address, in_bits, no_such_option, pack, set_options, term
-from .terms import to_bytes
+from .terms import to_bytes, unpack, unpack_entries
 
 if TYPE_CHECKING:
     from .together import Batch, Section, Transaction
 
 T = TypeVar("T")
 KEYSPACE_MAX = 15
-ABSENT = 0xFFFFFFFF  # the size of a value that is not there
 SCAN_BYTES = 65536
-_HEAD = struct.Struct("=IIq")  # of an entry that a scan found: key size, value size, expiry
+SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
+COPY_REPLACE, COPY_MOVE = 1, 2
 
 
-class Database(MutableMapping[bytes, bytes]):
+class Database(Place, MutableMapping[bytes, bytes]):
     """A database, or one of its keyspaces. Every method may be called from any thread.
 
     Keys and values are bytes; bytearray and memoryview are accepted and copied, text is not. Times are integers in
@@ -93,6 +93,9 @@ class Database(MutableMapping[bytes, bytes]):
         if status == OK or status == NOT_FOUND:
             return status == OK
         raise self._error(status)
+
+    def _alone(self, key: bytes) -> Transaction:
+        return self.transaction(key)
 
     # One key. get() is written out, because it is what programs do most.
 
@@ -245,6 +248,19 @@ class Database(MutableMapping[bytes, bytes]):
         self._do(self._lib.append, key, len(key), data, len(data), byref(size))
         return size.value
 
+    def copy(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
+        """Copies a key of any type with its expiry; False if it is absent, or `to` is there and not to be replaced."""
+        return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace))
+
+    def rename(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
+        """As copy(), and the key is gone."""
+        return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace) | COPY_MOVE)
+
+    def _copy(self, key: Bytes, to: Bytes, keyspace: int | None, flags: int) -> bool:
+        key, to = to_bytes(key), to_bytes(to)
+        target = lib.Key(to, len(to), self._number if keyspace is None else in_bits(keyspace, 32))
+        return self._took_place(self._lib.copy, lib.Key(key, len(key), self._number), target, flags)
+
     # Expiry.
 
     def expire(self, key: Bytes, ttl_ms: int) -> bool:
@@ -299,7 +315,7 @@ class Database(MutableMapping[bytes, bytes]):
             values = view[: state.size.value].tobytes()
         finally:
             self._leave(state)
-        return _unpack(values, value_sizes)
+        return unpack(values, value_sizes)
 
     def mset(self, items: Mapping[bytes, bytes] | Iterable[tuple[Bytes, Bytes]], *, ttl_ms: int | None = None) -> None:
         """Sets many keys, all of them or none, for readers, for errors and for crashes."""
@@ -379,10 +395,12 @@ class Database(MutableMapping[bytes, bytes]):
         """Walks over the keys: key, value, Unix time of its end in milliseconds or 0. The pattern is a glob.
 
         Keys there from the first to the last step are seen, and may be seen twice; the database may be changed
-        meanwhile. Nothing is held between two steps, so a walk that is given up costs nothing.
+        meanwhile. Nothing is held between two steps, so a walk that is given up costs nothing. Collections are
+        left out, unless `keys_only`.
         """
         text = pattern.encode() if isinstance(pattern, str) else None if pattern is None else to_bytes(pattern)
-        options = ScanOptions(struct_size=ctypes.sizeof(ScanOptions), pattern=text, flags=int(keys_only))
+        options = ScanOptions(struct_size=ctypes.sizeof(ScanOptions), pattern=text)
+        options.flags = SCAN_KEYS_ONLY if keys_only else SCAN_STRINGS_ONLY
         options.pattern_size = len(text) if text is not None else 0
         cursor, size = ctypes.c_uint64(), ctypes.c_size_t()
         buffer = ctypes.create_string_buffer(SCAN_BYTES)
@@ -395,7 +413,7 @@ class Database(MutableMapping[bytes, bytes]):
                 continue
             if status != OK:
                 raise self._error(status)
-            yield from _entries(memoryview(buffer)[: size.value].tobytes())
+            yield from unpack_entries(memoryview(buffer)[: size.value].tobytes())
             if cursor.value == 0:
                 return
 
@@ -509,29 +527,6 @@ class Database(MutableMapping[bytes, bytes]):
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {'closed' if self.closed else 'open'}>"
-
-
-def _unpack(values: bytes, sizes: array) -> list[bytes | None]:
-    result: list[bytes | None] = []
-    at = 0
-    for size in sizes:
-        if size == ABSENT:
-            result.append(None)
-        else:
-            result.append(values[at : at + size])
-            at += size
-    return result
-
-
-def _entries(packed: bytes) -> Iterator[tuple[bytes, bytes, int]]:
-    at = 0
-    while at < len(packed):
-        key_size, value_size, expire_at_ms = _HEAD.unpack_from(packed, at)
-        key_at = at + _HEAD.size
-        value_at = key_at + key_size
-        end = value_at + value_size
-        yield packed[key_at:value_at], packed[value_at:end], expire_at_ms
-        at = (end + 7) & ~7
 
 
 class _Owner:

@@ -7,6 +7,7 @@ NOT_FOUND = -1
 CONDITION_FAILED = -2
 BUFFER_TOO_SMALL = -3
 INVALID = -4
+OUT_OF_RANGE = -7
 INVALID_TEXT = "an argument is out of range, or the call is not possible here"  # the library's words are about C
 
 
@@ -113,6 +114,10 @@ class CanceledError(Error):
     """Somebody asked for the end of the work."""
 
 
+class WrongTypeError(Error, TypeError):
+    """The key holds another type than the call is for."""
+
+
 BY_STATUS: dict[int, type[Error]] = {
     -1: NotFoundError,
     -2: ConditionFailedError,
@@ -133,4 +138,5 @@ BY_STATUS: dict[int, type[Error]] = {
     -18: BusyError,
     -19: NotADatabaseError,
     -20: CanceledError,
+    -21: WrongTypeError,
 }

@@ -121,6 +121,56 @@ class KeyInfo(ctypes.Structure):
     ]
 
 
+class Element(ctypes.Structure):
+    _fields_ = [
+        ("data", c_char_p),
+        ("size", c_size_t),
+        ("value", c_char_p),
+        ("value_size", c_size_t),
+        ("score", c_double),
+        ("expire_at_ms", c_int64),
+    ]
+
+
+class PackedElements(ctypes.Structure):
+    _fields_ = [("db", c_void_p), ("data", POINTER(c_char)), ("size", c_size_t), ("room", c_size_t), ("status", c_int)]
+
+
+class Outcome(ctypes.Structure):
+    _fields_ = [(name, c_uint64) for name in ("added", "updated", "removed", "length")]
+
+
+class Range(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("kind", c_uint32),
+        ("flags", c_uint32),
+        ("first", c_int64),
+        ("last", c_int64),
+        ("min_score", c_double),
+        ("max_score", c_double),
+        ("min", c_char_p),
+        ("min_size", c_size_t),
+        ("max", c_char_p),
+        ("max_size", c_size_t),
+        ("offset", c_uint64),
+        ("limit", c_uint64),
+    ]
+
+
+class CombineOptions(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("kind", c_uint32),
+        ("type", c_uint32),
+        ("aggregate", c_uint32),
+        ("reserved", c_uint32),
+        ("weights", POINTER(c_double)),
+        ("limit", c_uint64),
+        ("target", POINTER(Key)),
+    ]
+
+
 STRUCTURES = {
     "blitzdb_key": Key,
     "blitzdb_error": ErrorDetail,
@@ -130,11 +180,21 @@ STRUCTURES = {
     "blitzdb_section_options": SectionOptions,
     "blitzdb_stats_info": StatsInfo,
     "blitzdb_key_info": KeyInfo,
+    "blitzdb_element": Element,
+    "blitzdb_packed_elements": PackedElements,
+    "blitzdb_outcome": Outcome,
+    "blitzdb_range": Range,
+    "blitzdb_combine_options": CombineOptions,
 }
 
 _BYTES = (c_char_p, c_size_t)  # bytes of Python go in without a copy
 _PACKED = (c_size_t, c_char_p, c_void_p)  # a count, bytes one behind the other, an array of sizes
 _SIZE_OUT = c_void_p  # of a c_size_t; its address as a number is what ctypes converts fastest
+_KEY = (c_void_p, *_BYTES)  # behind its handle
+_TYPED = (*_KEY, c_uint32)
+_ELEMENTS = (c_size_t, POINTER(Element))
+_SEE = (c_void_p, c_void_p)  # a blitzdb_element_fn and what it is handed
+_OUTCOME = POINTER(Outcome)
 
 #: What is called: name without its prefix, result, arguments. A handle is a c_void_p; None is NULL.
 FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
@@ -198,6 +258,35 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("pump", c_int, (c_void_p, POINTER(c_uint32))),
     ("set_memory_limit", c_int, (c_void_p, c_uint64, c_uint)),
     ("stats", c_int, (c_void_p, POINTER(StatsInfo))),
+    ("type_of", c_int, (*_KEY, POINTER(c_uint32))),
+    ("type_name", c_char_p, (c_uint32,)),
+    ("copy", c_int, (c_void_p, POINTER(Key), POINTER(Key), c_uint)),
+    ("combine", c_int, (c_void_p, c_size_t, POINTER(Key), POINTER(CombineOptions), *_SEE, _OUTCOME)),
+    ("txn_handle", c_int, (c_void_p, c_uint, POINTER(c_void_p))),
+    ("batch_handle", c_int, (c_void_p, POINTER(c_void_p))),
+    ("pack_element", c_int, (c_void_p, POINTER(Element))),
+    ("collection_length", c_int, (*_TYPED, POINTER(c_uint64))),
+    ("collection_range", c_int, (*_TYPED, POINTER(Range), *_SEE, POINTER(c_uint64))),
+    ("collection_find", c_int, (*_TYPED, *_ELEMENTS, *_SEE)),
+    ("collection_walk", c_int, (*_TYPED, POINTER(c_uint64), c_size_t, *_SEE)),
+    ("collection_sample", c_int, (*_TYPED, c_int64, *_SEE, POINTER(c_uint64))),
+    ("collection_add", c_int, (*_TYPED, *_ELEMENTS, c_uint, _OUTCOME)),
+    ("collection_remove", c_int, (*_TYPED, *_ELEMENTS, _OUTCOME)),
+    ("collection_take", c_int, (*_TYPED, POINTER(Range), *_SEE, _OUTCOME)),
+    ("hash_increment", c_int, (*_KEY, *_BYTES, c_int64, POINTER(c_int64))),
+    ("hash_increment_double", c_int, (*_KEY, *_BYTES, c_double, POINTER(c_double))),
+    ("hash_expire_at", c_int, (*_KEY, *_ELEMENTS, c_int64, c_uint, POINTER(c_int32), _OUTCOME)),
+    ("set_pop", c_int, (*_KEY, c_uint64, *_SEE, _OUTCOME)),
+    ("set_move", c_int, (*_KEY, *_BYTES, *_BYTES, _OUTCOME)),
+    ("sorted_set_rank", c_int, (*_KEY, *_BYTES, c_uint, POINTER(c_uint64), POINTER(c_double))),
+    ("sorted_set_increment", c_int, (*_KEY, *_BYTES, c_double, c_uint, POINTER(c_double), _OUTCOME)),
+    ("list_push_many", c_int, (*_KEY, c_uint, *_ELEMENTS, c_uint, _OUTCOME)),
+    ("list_set", c_int, (*_KEY, c_int64, *_BYTES)),
+    ("list_insert", c_int, (*_KEY, c_uint, *_BYTES, *_BYTES, _OUTCOME)),
+    ("list_splice", c_int, (*_KEY, c_int64, c_int64, *_ELEMENTS, _OUTCOME)),
+    ("list_remove", c_int, (*_KEY, c_int64, *_BYTES, _OUTCOME)),
+    ("list_trim", c_int, (*_KEY, c_int64, c_int64, _OUTCOME)),
+    ("list_move", c_int, (*_KEY, c_uint, *_BYTES, c_uint, *_SEE, _OUTCOME)),
 )
 
 

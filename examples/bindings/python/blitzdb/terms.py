@@ -6,14 +6,17 @@ import ctypes
 import difflib
 import enum
 import inspect
+import struct
 from array import array
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Union
 
 from .errors import INVALID, InvalidError
 from .library import SetOptions
 
 Bytes = Union[bytes, bytearray, memoryview]
+ABSENT = 0xFFFFFFFF  # the size of a value that is not there
+_HEAD = struct.Struct("=IIq")  # of an entry that a scan found: key size, value size, expiry
 
 
 class Durability(enum.IntEnum):
@@ -47,11 +50,53 @@ class Condition(enum.IntEnum):
     EQUAL = 3
 
 
-def term(kind: type[enum.IntEnum], given: int | str) -> int:
-    """A durability, an eviction or a condition, which may be given by its name: "allkeys-lru"."""
+class Only(enum.IntFlag):
+    """When an element, a score or the expiry of a field is written; combined with `|`."""
+
+    NEW = 1  #: there is none yet
+    EXISTING = 2
+    GREATER = 4  #: than the score or expiry that is there
+    LESS = 8
+
+
+class FieldResult(enum.IntEnum):
+    """What became of a field whose expiry was to change."""
+
+    ABSENT = -2
+    NO_EXPIRY = -1  #: it had none to take away
+    REFUSED = 0
+    CHANGED = 1
+    REMOVED = 2  #: the time is past
+
+
+class End(enum.IntEnum):
+    """Of a list."""
+
+    HEAD = 0
+    TAIL = 1
+
+
+class Combination(enum.IntEnum):
+    """Of sets."""
+
+    UNION = 0
+    INTERSECTION = 1
+    DIFFERENCE = 2
+
+
+class Aggregate(enum.IntEnum):
+    """What becomes of several scores of one member."""
+
+    SUM = 0
+    MIN = 1
+    MAX = 2
+
+
+def term(kind: type[enum.Enum], given: int | str) -> int:
+    """One of the above, which may be given by its name: "allkeys-lru"."""
     if not isinstance(given, str):
         return in_bits(given, 32)
-    names = {one.name.lower().replace("_", "-"): one for one in kind}
+    names = {one.name.lower().replace("_", "-"): one.value for one in kind}
     if given not in names:
         raise ValueError(f"there is no {kind.__name__.lower()} {given!r}; there are {', '.join(names)}")
     return names[given]
@@ -88,6 +133,29 @@ def pack(items: Iterable[Bytes]) -> tuple[bytes, array]:
     """The bytes of all one behind the other, and their sizes."""
     parts = [item if type(item) is bytes else to_bytes(item) for item in items]
     return b"".join(parts), array("I", map(len, parts))
+
+
+def unpack(values: bytes, sizes: array) -> list[bytes | None]:
+    result: list[bytes | None] = []
+    at = 0
+    for size in sizes:
+        if size == ABSENT:
+            result.append(None)
+        else:
+            result.append(values[at : at + size])
+            at += size
+    return result
+
+
+def unpack_entries(packed: bytes) -> Iterator[tuple[bytes, bytes, int]]:
+    at = 0
+    while at < len(packed):
+        key_size, value_size, expire_at_ms = _HEAD.unpack_from(packed, at)
+        key_at = at + _HEAD.size
+        value_at = key_at + key_size
+        end = value_at + value_size
+        yield packed[key_at:value_at], packed[value_at:end], expire_at_ms
+        at = (end + 7) & ~7
 
 
 def address(numbers: array) -> int:

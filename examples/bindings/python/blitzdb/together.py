@@ -11,19 +11,26 @@ from .core import ThreadState
 from .database import Database
 from .errors import NOT_FOUND, OK, ClosedError, InvalidError
 from .library import Key, SectionOptions
+from .place import Place
 from .terms import Bytes, Condition, in_bits, set_options, to_bytes
 
 
-class Batch:
+class Batch(Place):
     """Changes that are collected here, and applied together at the end of the `with` block, or not at all."""
 
+    _what = "batch"
+
     def __init__(self, db: Database, durability: int) -> None:
-        self._db = db
+        self._db, self._core, self._number = db, db._core, db._number
         self._durability = in_bits(durability, 32)
         self._changes: list[tuple[str, tuple]] = []
 
-    def _add(self, name: str, *arguments: Any) -> None:
+    def _change(self, name: str, *arguments: Any) -> int:
         self._changes.append((name, arguments))
+        return OK
+
+    def _call(self, function: Any, *arguments: Any) -> int:
+        raise InvalidError(-4, "INVALID", "a batch takes only writes to one key that read nothing: use a section")
 
     def __setitem__(self, key: Bytes, value: Bytes) -> None:
         self.set(key, value)
@@ -48,48 +55,48 @@ class Batch:
         """Sets a key; a condition that does not hold fails the batch."""
         key, value = to_bytes(key), to_bytes(value)
         options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected)
-        self._add("batch_set", key, len(key), value, len(value), options)
+        self._change("batch_set", key, len(key), value, len(value), options)
 
     def delete(self, key: Bytes) -> None:
         """Deletes a key; an absent one is no error."""
         key = to_bytes(key)
-        self._add("batch_del", key, len(key))
+        self._change("batch_del", key, len(key))
 
     def increment(self, key: Bytes, delta: int = 1) -> None:
         key = to_bytes(key)
-        self._add("batch_increment", key, len(key), in_bits(delta))
+        self._change("batch_increment", key, len(key), in_bits(delta))
 
     def append(self, key: Bytes, data: Bytes) -> None:
         key, data = to_bytes(key), to_bytes(data)
-        self._add("batch_append", key, len(key), data, len(data))
+        self._change("batch_append", key, len(key), data, len(data))
 
     def expire_at(self, key: Bytes, expire_at_ms: int) -> None:
         """Lets a key end at a Unix time, 0: never; an absent key fails the batch."""
         key = to_bytes(key)
-        self._add("batch_expire_at", key, len(key), in_bits(expire_at_ms))
+        self._change("batch_expire_at", key, len(key), in_bits(expire_at_ms))
 
     def check_present(self, key: Bytes) -> None:
         """The batch fails if there is no such key."""
         key = to_bytes(key)
-        self._add("batch_check_present", key, len(key))
+        self._change("batch_check_present", key, len(key))
 
     def check_absent(self, key: Bytes) -> None:
         """The batch fails if there is such a key."""
         key = to_bytes(key)
-        self._add("batch_check_absent", key, len(key))
+        self._change("batch_check_absent", key, len(key))
 
     def commit(self) -> None:
         """Applies all changes, or none; then the batch is empty. An Error tells with `failed_index` which one failed."""
         library = self._db._lib
-        batch, failed = ctypes.c_void_p(), ctypes.c_size_t(len(self._changes))
+        batch, handle, failed = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_size_t(len(self._changes))
         state = self._db._enter()
         try:
-            status = library.batch_create(self._db._handle, byref(batch))
+            status = library.batch_create(self._db._handle, byref(batch)) or library.batch_handle(batch, byref(handle))
             for index, (name, arguments) in enumerate(self._changes):
                 if status != OK:
                     break
                 failed.value = index
-                status = getattr(library, name)(batch, *arguments)
+                status = getattr(library, name)(batch if name.startswith("batch_") else handle, *arguments)
             if status == OK:
                 status = library.batch_commit(batch, self._durability, byref(failed))
         finally:
@@ -115,7 +122,7 @@ class _Step:
     _what = "step"
 
     def __init__(self, db: Database, keys: tuple[Bytes, ...], durability: int) -> None:
-        self._db = db
+        self._db, self._core, self._number = db, db._core, db._number
         self._keys = [to_bytes(key) for key in keys]
         self._durability = in_bits(durability, 32)
         self._pointer = ctypes.c_void_p()
@@ -159,7 +166,7 @@ class _Step:
             raise self._db._lib.error(status)
 
 
-class Transaction(_Step):
+class Transaction(_Step, Place):
     """Named keys that are read and changed as one step. An exception in the block drops the changes.
 
     Others wait for these keys meanwhile, so the block should be short. It must not use the database itself.
@@ -179,7 +186,12 @@ class Transaction(_Step):
         else:
             self._end(library.txn_abort)
 
-    def _call(self, function: Any, key: Bytes, *arguments: Any) -> int:
+    def _call(self, function: Any, *arguments: Any) -> int:
+        self._check()
+        handle = ctypes.c_void_p()
+        return self._db._lib.txn_handle(self._pointer, self._number, byref(handle)) or function(handle, *arguments)
+
+    def _call_on(self, function: Any, key: Bytes, *arguments: Any) -> int:
         self._check()
         index = self._index.get(to_bytes(key))
         if index is None:
@@ -187,7 +199,7 @@ class Transaction(_Step):
         return function(self._pointer, index, *arguments)
 
     def _do(self, function: Any, key: Bytes, *arguments: Any) -> None:
-        status = self._call(function, key, *arguments)
+        status = self._call_on(function, key, *arguments)
         if status == NOT_FOUND:
             raise KeyError(key)
         if status != OK:
@@ -195,7 +207,7 @@ class Transaction(_Step):
 
     def get(self, key: Bytes, default: bytes | None = None) -> bytes | None:
         value, size = ctypes.c_void_p(), ctypes.c_size_t()
-        status = self._call(self._db._lib.txn_get, key, byref(value), byref(size), None)
+        status = self._call_on(self._db._lib.txn_get, key, byref(value), byref(size), None)
         if status == NOT_FOUND:
             return default
         if status != OK:
@@ -209,7 +221,7 @@ class Transaction(_Step):
         return value
 
     def __contains__(self, key: Bytes) -> bool:
-        return self.get(key) is not None
+        return self.type_of(key) is not None
 
     def set(self, key: Bytes, value: Bytes, expire_at_ms: int = 0) -> None:
         value = to_bytes(value)

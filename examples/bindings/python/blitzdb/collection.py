@@ -1,0 +1,183 @@
+"""What the collections have in common: elements on their way in and out, and ranges.
+
+The library never calls Python, whose finalizers and signal handlers would run under the lock of a key: it packs what it
+shows, and that is read when the call is over.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import struct
+from collections.abc import Iterable, Iterator
+from ctypes import byref
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+
+from . import library as lib
+from .errors import INVALID, NOT_FOUND, OK, InvalidError
+from .terms import ABSENT, Bytes, in_bits, to_bytes
+
+if TYPE_CHECKING:
+    from .place import Place
+
+C = TypeVar("C", bound="Collection")
+TYPES = {"hash": 2, "set": 3, "sorted_set": 4, "list": 5}
+RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
+RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
+WALK_STEP = 256  # elements
+_HEAD = struct.Struct("=IIdq")  # blitzdb_packed_element
+
+
+class Outcome(NamedTuple):
+    """What a write did to the elements, and how many there are now."""
+
+    added: int
+    updated: int
+    removed: int
+    length: int
+
+
+class Element(NamedTuple):
+    data: bytes
+    value: bytes
+    score: float
+    expire_at_ms: int
+
+
+def sized(data: Bytes) -> tuple[bytes, int]:
+    data = to_bytes(data)
+    return data, len(data)
+
+
+def elements(rows: Iterable[tuple]) -> tuple[int, Any]:
+    """A count and an array, of the first fields of a blitzdb_element for each."""
+    listed: list[Any] = list(rows)
+    return len(listed), (lib.Element * len(listed))(*listed)
+
+
+def names(items: Iterable[Bytes]) -> tuple[int, Any]:
+    return elements(map(sized, items))
+
+
+def stretch(reverse: bool = False, offset: int = 0, limit: int | None = None, **fields: Any) -> lib.Range:
+    """A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset."""
+    made = lib.Range(ctypes.sizeof(lib.Range), limit=in_bits(limit or 0, 64), **fields)
+    made.offset = (1 << 64) - 1 if limit == 0 else in_bits(offset, 64)
+    made.flags |= RANGE_FLAGS["reverse"] if reverse else 0
+    return made
+
+
+def ranks(first: int, last: int) -> dict[str, Any]:
+    return {"kind": RANGE_KINDS["rank"], "first": in_bits(first), "last": in_bits(last)}
+
+
+def _unpack(packed: bytes) -> Iterator[Element | None]:
+    at = 0
+    while at < len(packed):
+        size, value_size, score, expire_at_ms = _HEAD.unpack_from(packed, at)
+        at += _HEAD.size
+        if size == ABSENT:
+            yield None
+        else:
+            end = at + size + value_size
+            yield Element(packed[at : at + size], packed[at + size : end], score, expire_at_ms)
+            at = (end + 7) & ~7
+
+
+class Collection:
+    """A key and where it is; nothing of its contents is kept here."""
+
+    _TYPE: int
+
+    def __init__(self, place: Place, key: Bytes) -> None:
+        self.key = to_bytes(key)
+        self._place = place
+        self._lib = place._core.library
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__} {self.key!r}>"
+
+    def __len__(self) -> int:
+        length = ctypes.c_uint64()
+        self._ask(self._lib.collection_length, self._TYPE, length)
+        return length.value
+
+    def clear(self) -> None:
+        """Deletes the key."""
+        if self._place._what == "batch" or len(self) > 0:  # which refuses another type
+            with contextlib.suppress(KeyError):
+                del self._place[self.key]
+
+    def sample(self, count: int) -> list[bytes]:
+        """So many different fields, members or elements at random, or all; below 0: so many, which may repeat."""
+        return [one.data for one in self._show(self._lib.collection_sample, self._TYPE, in_bits(count))]
+
+    def _is_ok(self, status: int, *answers: int) -> bool:
+        """False for one of the answers; any other failure is raised."""
+        if status != OK and status not in answers:
+            raise self._place._error(status)
+        return status == OK
+
+    def _ask(self, function: Any, *arguments: Any) -> bool:
+        """Whether the call found what it is about."""
+        return self._is_ok(self._place._call(function, self.key, len(self.key), *arguments), NOT_FOUND)
+
+    def _try(self, name: str, *arguments: Any) -> int:
+        return self._place._change(name, self.key, len(self.key), *arguments)
+
+    def _write(self, name: str, *arguments: Any) -> Outcome:
+        done = lib.Outcome()
+        self._is_ok(self._try(name, *arguments, done))
+        return Outcome(done.added, done.updated, done.removed, done.length)
+
+    def _show(self, function: Any, *arguments: Any, behind: tuple = (None,)) -> Iterator[Any]:
+        return self._gather(function, (self.key, len(self.key), *arguments), behind)
+
+    def _gather(self, function: Any, before: tuple, behind: tuple) -> Iterator[Any]:
+        """The Elements that a call shows; its arguments stand before and behind the callback."""
+        copy = b""
+
+        def call(handle: int | None) -> int:
+            nonlocal copy
+            packed = lib.PackedElements(handle)
+            try:
+                status = function(handle, *before, self._lib.pack_element, byref(packed), *behind)
+                copy = packed.data[: packed.size]
+                return status or packed.status
+            finally:
+                self._lib.free(handle, packed.data)
+
+        self._is_ok(self._place._call(call), NOT_FOUND)
+        return _unpack(copy)
+
+    def _range(self, which: lib.Range | None) -> Iterator[Element]:
+        return self._show(self._lib.collection_range, self._TYPE, which)
+
+    def _take(self, which: lib.Range) -> Iterator[Element]:
+        return self._show(self._lib.collection_take, self._TYPE, which)
+
+    def _find(self, items: Iterable[Bytes]) -> Iterator[Element | None]:
+        return self._show(self._lib.collection_find, self._TYPE, *names(items), behind=())
+
+    def _walk(self) -> Iterator[Element]:
+        cursor = ctypes.c_uint64()
+        while True:
+            yield from self._show(self._lib.collection_walk, self._TYPE, cursor, WALK_STEP, behind=())
+            if cursor.value == 0:
+                return
+
+    def _is_beside(self, other: Collection) -> bool:
+        return other._place._core is self._place._core and other._place._number == self._place._number
+
+    def _key_of(self, other: Collection | Bytes) -> tuple[bytes, int]:
+        if not isinstance(other, Collection):
+            return sized(other)
+        if not self._is_beside(other):
+            raise InvalidError(INVALID, "INVALID", f"{other!r} is of another database or keyspace")
+        return sized(other.key)
+
+    @contextlib.contextmanager
+    def _alone(self: C) -> Iterator[C]:
+        """The same collection, for calls that are one step. Arguments are converted before: that may run anything."""
+        with self._place._alone(self.key) as place:
+            yield type(self)(place, self.key)

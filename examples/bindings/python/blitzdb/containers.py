@@ -1,0 +1,383 @@
+"""The collections whose elements have names: hashes and sorted sets as mappings, sets as sets."""
+
+from __future__ import annotations
+
+import abc
+import ctypes
+import itertools
+import math
+from collections.abc import ItemsView, Iterable, Iterator, Mapping, MutableMapping, MutableSet, ValuesView
+from typing import Any, TypeVar, Union
+
+from . import library as lib
+from .collection import RANGE_FLAGS, RANGE_KINDS, TYPES, Collection, Element, Outcome, elements, names, ranks, sized
+from .collection import stretch
+from .errors import CONDITION_FAILED
+from .terms import Aggregate, Bytes, Combination, FieldResult, Only, in_bits, term, to_bytes
+
+V = TypeVar("V")
+Source = Union[Collection, Bytes]  #: a collection of the same keyspace, or its key
+KEEP_EXPIRY = 16
+EXPIRE_FROM_NOW = 16
+_RAISE: Any = object()
+
+
+class _Named(Collection):
+    def __iter__(self) -> Iterator[bytes]:
+        return (one.data for one in self._walk())
+
+    def __contains__(self, name: Any) -> bool:
+        return next(self._find([name])) is not None
+
+    def contains_many(self, items: Iterable[Bytes]) -> list[bool]:
+        return [one is not None for one in self._find(items)]
+
+    def delete_many(self, items: Iterable[Bytes]) -> int:
+        """Gives how many of them were there."""
+        return self._write("collection_remove", self._TYPE, *names(items)).removed
+
+    def _remove(self, name: Bytes) -> None:
+        if self.delete_many([name]) == 0 and self._place._what != "batch":
+            raise KeyError(name)
+
+
+class _Items(ItemsView):
+    _mapping: _Map
+
+    def __iter__(self) -> Iterator[Any]:
+        return map(self._mapping._item, self._mapping._walk())
+
+
+class _Values(ValuesView):
+    _mapping: _Map
+
+    def __iter__(self) -> Iterator[Any]:
+        return (value for _, value in self._mapping.items())
+
+    def __contains__(self, value: object) -> bool:
+        return value in iter(self)
+
+
+class _Map(_Named, MutableMapping[bytes, V]):
+    """What MutableMapping would make of several calls is one step here."""
+
+    @abc.abstractmethod
+    def _item(self, element: Element) -> tuple[bytes, V]:
+        """What comes out."""
+
+    @abc.abstractmethod
+    def _row(self, name: Bytes, value: V) -> tuple:
+        """What goes in: the fields of a blitzdb_element but the expiry."""
+
+    def _put(self, items: Any, flags: int = 0, expire_at_ms: int = 0) -> Outcome:
+        pairs = items.items() if isinstance(items, Mapping) else items
+        rows = elements((*self._row(name, value), expire_at_ms) for name, value in pairs)
+        return self._write("collection_add", self._TYPE, *rows, flags)
+
+    def __getitem__(self, name: Bytes) -> V:
+        found = next(self._find([name]))
+        if found is None:
+            raise KeyError(name)
+        return self._item(found)[1]
+
+    def __setitem__(self, name: Bytes, value: V) -> None:
+        self._put([(name, value)])
+
+    def __delitem__(self, name: Bytes) -> None:
+        self._remove(name)
+
+    def mget(self, items: Iterable[Bytes]) -> list[V | None]:
+        """Many, all of one moment; None where there is none."""
+        return [None if one is None else self._item(one)[1] for one in self._find(items)]
+
+    def update(self, items: Mapping[bytes, V] | Iterable[tuple[Bytes, V]] = ()) -> None:  # type: ignore[override]
+        self._put(items)
+
+    def items(self) -> ItemsView[bytes, V]:
+        return _Items(self)
+
+    def values(self) -> ValuesView[V]:
+        return _Values(self)
+
+    def copy(self) -> dict[bytes, V]:
+        """All of it, of one moment."""
+        return dict(map(self._item, self._range(None)))
+
+    def setdefault(self, name: Bytes, default: V) -> V:  # type: ignore[override]
+        row = self._row(name, default)
+        with self._alone() as alone:
+            if row[0] not in alone:
+                alone._write("collection_add", self._TYPE, *elements([row]), 0)
+            return alone[row[0]]
+
+    def pop(self, name: Bytes, default: Any = _RAISE) -> Any:
+        name = to_bytes(name)
+        with self._alone() as alone:
+            value = alone.get(name, default)
+            alone.delete_many([name])
+        if value is _RAISE:
+            raise KeyError(name)
+        return value
+
+    def popitem(self) -> tuple[bytes, V]:
+        """Takes one out, at random."""
+        with self._alone() as alone:
+            for name in alone.sample(1):
+                return name, alone.pop(name)
+        raise KeyError(f"{self!r} is empty")
+
+
+class Hash(_Map[bytes]):
+    """Fields with values, each of which may expire."""
+
+    _TYPE = TYPES["hash"]
+
+    def _item(self, element: Element) -> tuple[bytes, bytes]:
+        return element.data, element.value
+
+    def _row(self, name: Bytes, value: Bytes) -> tuple:
+        return (*sized(name), *sized(value), 0)
+
+    def mset(
+        self,
+        items: Mapping[bytes, bytes] | Iterable[tuple[Bytes, Bytes]],
+        *,
+        only: Only | str = Only(0),
+        expire_at_ms: int = 0,
+        keep_ttl: bool = False,
+    ) -> Outcome:
+        """Sets each field for which `only` holds."""
+        return self._put(items, term(Only, only) | (KEEP_EXPIRY if keep_ttl else 0), in_bits(expire_at_ms))
+
+    def increment(self, field: Bytes, delta: int = 1) -> int:
+        """Adds to a decimal integer, and gives the sum; an absent field counts as 0."""
+        result = ctypes.c_int64()
+        self._is_ok(self._try("hash_increment", *sized(field), ctypes.c_int64(in_bits(delta)), result))
+        return result.value
+
+    def increment_double(self, field: Bytes, delta: float) -> float:
+        result = ctypes.c_double()
+        self._is_ok(self._try("hash_increment_double", *sized(field), ctypes.c_double(delta), result))
+        return result.value
+
+    def expire(self, fields: Iterable[Bytes], ttl_ms: int, *, only: Only | str = Only(0)) -> list[FieldResult]:
+        """Lets fields end in some milliseconds; `only` is about the expiry that each has."""
+        return self._expire(fields, ttl_ms, term(Only, only) | EXPIRE_FROM_NOW)
+
+    def expire_at(self, fields: Iterable[Bytes], expire_at_ms: int, *, only: Only | str = Only(0)) -> list[FieldResult]:
+        """The same at a Unix time; 0 without `only`: never."""
+        return self._expire(fields, expire_at_ms, term(Only, only))
+
+    def persist(self, fields: Iterable[Bytes]) -> list[FieldResult]:
+        return self.expire_at(fields, 0)
+
+    def expire_times(self, fields: Iterable[Bytes]) -> list[int | None]:
+        """When each ends, as a Unix time; 0: never; None: there is no such field."""
+        return [None if one is None else one.expire_at_ms for one in self._find(fields)]
+
+    def _expire(self, fields: Iterable[Bytes], time_ms: int, flags: int) -> list[FieldResult]:
+        count, named = names(fields)
+        results = (ctypes.c_int32 * count)()
+        self._write("hash_expire_at", count, named, in_bits(time_ms), flags, results)
+        return [FieldResult(result) for result in results]
+
+
+class _Members(_Named):
+    """What can be combined."""
+
+    def store(self, kind: Combination | str, *sources: Source, **scoring: Any) -> int:
+        """Becomes the "union", "intersection" or "difference" of the sources, and gives its length."""
+        count, keys, options = self._combination(kind, sources, **scoring)
+        options.target = ctypes.pointer(lib.Key(*sized(self.key), self._place._number))
+        done = lib.Outcome()
+        self._is_ok(self._place._call(self._lib.combine, count, keys, options, None, None, done))
+        return done.length
+
+    def _combine(self, kind: str, others: Iterable[Source], **scoring: Any) -> Iterator[Element]:
+        return self._gather(self._lib.combine, self._combination(kind, (self, *others), **scoring), (None,))
+
+    def _combination(
+        self,
+        kind: Combination | str,
+        sources: Iterable[Source],
+        weights: Iterable[float] | None = None,
+        aggregate: Aggregate | str = Aggregate.SUM,
+    ) -> tuple[int, Any, lib.CombineOptions]:
+        keys = [lib.Key(*self._key_of(source), self._place._number) for source in sources]
+        options = lib.CombineOptions(ctypes.sizeof(lib.CombineOptions), type=self._TYPE)
+        options.kind, options.aggregate = term(Combination, kind), term(Aggregate, aggregate)
+        if weights is not None:
+            factors = list(weights)
+            if len(factors) != len(keys):
+                raise ValueError(f"there are {len(factors)} weights for {len(keys)} sets")
+            options.weights = (ctypes.c_double * len(keys))(*factors)
+        return len(keys), (lib.Key * len(keys))(*keys), options
+
+
+class Set(_Members, MutableSet[bytes]):
+    """Different members. Operators give a set of Python."""
+
+    _TYPE = TYPES["set"]
+    _from_iterable = set
+
+    def add(self, member: Bytes) -> None:
+        self.update([member])
+
+    def discard(self, member: Bytes) -> None:
+        self.delete_many([member])
+
+    def remove(self, member: Bytes) -> None:
+        self._remove(member)
+
+    def update(self, *members: Iterable[Bytes]) -> int:
+        """Gives how many of them are new."""
+        return self._write("collection_add", self._TYPE, *names(itertools.chain(*members)), 0).added
+
+    def pop(self) -> bytes:
+        for member in self.pop_many(1):
+            return member
+        raise KeyError(f"{self!r} is empty")
+
+    def pop_many(self, count: int) -> list[bytes]:
+        """Takes so many out at random, or all."""
+        return [one.data for one in self._show(self._lib.set_pop, in_bits(count, 64))]
+
+    def move(self, to: Set | Bytes, member: Bytes) -> bool:
+        """Moves a member to another set; False if it is not here."""
+        return self._ask(self._lib.set_move, *self._key_of(to), *sized(member), None)
+
+    def copy(self) -> set[bytes]:
+        """All of it, of one moment."""
+        return {one.data for one in self._range(None)}
+
+    def union(self, *others: Source) -> set[bytes]:
+        return {one.data for one in self._combine("union", others)}
+
+    def intersection(self, *others: Source) -> set[bytes]:
+        return {one.data for one in self._combine("intersection", others)}
+
+    def difference(self, *others: Source) -> set[bytes]:
+        return {one.data for one in self._combine("difference", others)}
+
+    def _can_combine(self, other: object) -> bool:
+        return isinstance(other, Set) and self._is_beside(other) and self._place._what == "database"
+
+    def __or__(self, other: Any) -> Any:
+        return self.union(other) if self._can_combine(other) else super().__or__(other)
+
+    def __and__(self, other: Any) -> Any:
+        return self.intersection(other) if self._can_combine(other) else super().__and__(other)
+
+    def __sub__(self, other: Any) -> Any:
+        return self.difference(other) if self._can_combine(other) else super().__sub__(other)
+
+    def __ior__(self, members: Any) -> Set:  # type: ignore[override]
+        self.update(members)
+        return self
+
+    def __isub__(self, members: Any) -> Set:
+        self.delete_many(members)
+        return self
+
+
+class SortedSet(_Members, _Map[float]):
+    """Members and their scores, in the order of these, then of their bytes."""
+
+    _TYPE = TYPES["sorted_set"]
+
+    def _item(self, element: Element) -> tuple[bytes, float]:
+        return element.data, element.score
+
+    def _row(self, name: Bytes, value: float) -> tuple:
+        return (*sized(name), None, 0, ctypes.c_double(value))
+
+    def _walk(self) -> Iterator[Element]:
+        return self._range(None)  # the library's walk has no order
+
+    def __reversed__(self) -> Iterator[bytes]:
+        return (one.data for one in self._range(stretch(reverse=True)))
+
+    def mset(self, items: Mapping[bytes, float] | Iterable[tuple[Bytes, float]], *, only: Only | str = Only(0)) -> Outcome:
+        """Sets each score for which `only` holds."""
+        return self._put(items, term(Only, only))
+
+    def increment(self, member: Bytes, delta: float = 1, *, only: Only | str = Only(0)) -> float | None:
+        """Adds to a score, and gives the sum; None if `only` did not hold. An absent member counts as 0."""
+        score = ctypes.c_double()
+        status = self._try("sorted_set_increment", *sized(member), ctypes.c_double(delta), term(Only, only), score, None)
+        return score.value if self._is_ok(status, CONDITION_FAILED) else None
+
+    def rank(self, member: Bytes, *, reverse: bool = False) -> int | None:
+        """How many stand before a member, or behind it; None if it is absent."""
+        rank = ctypes.c_uint64()
+        return rank.value if self._ask(self._lib.sorted_set_rank, *sized(member), reverse, rank, None) else None
+
+    def by_rank(self, first: int = 0, last: int = -1, *, reverse: bool = False) -> Range:
+        """Both are in it; with `reverse` they count from the greatest score."""
+        return Range(self, reverse=reverse, **ranks(first, last))
+
+    def by_score(
+        self, min: float = -math.inf, max: float = math.inf, *, reverse: bool = False, without_min: bool = False,
+        without_max: bool = False,
+    ) -> Range:
+        return self._between("score", without_min, without_max, reverse=reverse, min_score=min, max_score=max)
+
+    def by_bytes(
+        self, min: Bytes | None = None, max: Bytes | None = None, *, reverse: bool = False, without_min: bool = False,
+        without_max: bool = False,
+    ) -> Range:
+        """Of members that all have the same score; None is no end."""
+        ends: dict[str, Any] = {}
+        for name, end in (("min", min), ("max", max)):
+            ends[name], ends[name + "_size"] = (None, 0) if end is None else sized(end)
+        return self._between("bytes", without_min, without_max, reverse=reverse, **ends)
+
+    def _between(self, kind: str, without_min: bool, without_max: bool, **fields: Any) -> Range:
+        flags = RANGE_FLAGS["without_min"] * bool(without_min) | RANGE_FLAGS["without_max"] * bool(without_max)
+        return Range(self, kind=RANGE_KINDS[kind], flags=flags, **fields)
+
+    def pop_min(self, count: int = 1) -> list[tuple[bytes, float]]:
+        return Range(self, limit=count).take()
+
+    def pop_max(self, count: int = 1) -> list[tuple[bytes, float]]:
+        return Range(self, limit=count, reverse=True).take()
+
+    def union(self, *others: Source, **scoring: Any) -> dict[bytes, float]:
+        """With sorted sets, or sets, whose scores are 1. Options: `weights`, one for each with this one first, and
+        `aggregate`: "sum", "min" or "max"; intersection() and store() have them, too."""
+        return dict(map(self._item, self._combine("union", others, **scoring)))
+
+    def intersection(self, *others: Source, **scoring: Any) -> dict[bytes, float]:
+        return dict(map(self._item, self._combine("intersection", others, **scoring)))
+
+    def difference(self, *others: Source) -> dict[bytes, float]:
+        return dict(map(self._item, self._combine("difference", others)))
+
+
+class Range:
+    """A stretch of a sorted set, which is looked up whenever it is used: pairs of a member and its score."""
+
+    def __init__(self, of: SortedSet, **fields: Any) -> None:
+        self._of = of
+        self._fields = fields
+        self._which = stretch(**fields)
+
+    def page(self, offset: int = 0, limit: int | None = None) -> Range:
+        """What is between the same ends, without the first `offset`, and at most `limit` of the rest."""
+        return Range(self._of, **{**self._fields, "offset": offset, "limit": limit})
+
+    def __iter__(self) -> Iterator[tuple[bytes, float]]:
+        return map(self._of._item, self._of._range(self._which))
+
+    def __len__(self) -> int:
+        count = ctypes.c_uint64()
+        self._of._ask(self._of._lib.collection_range, self._of._TYPE, self._which, None, None, count)
+        return count.value
+
+    def take(self) -> list[tuple[bytes, float]]:
+        """Removes them, and gives them."""
+        return list(map(self._of._item, self._of._take(self._which)))
+
+    def clear(self) -> int:
+        """Removes them, and gives their number."""
+        return self._of._write("collection_take", self._of._TYPE, self._which, None, None).removed

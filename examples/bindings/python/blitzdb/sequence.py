@@ -1,0 +1,157 @@
+"""Lists: a sequence with the verbs of a deque."""
+
+from __future__ import annotations
+
+import operator
+import sys
+from collections.abc import Iterable, Iterator, MutableSequence
+from typing import Any, SupportsIndex, overload
+
+from .collection import TYPES, Collection, names, ranks, sized, stretch
+from .errors import CONDITION_FAILED, NOT_FOUND, OUT_OF_RANGE
+from .terms import Bytes, End, Only, in_bits, term, to_bytes
+
+
+def _index(index: SupportsIndex) -> int:
+    """An index that fits 64 bits; every list ends before."""
+    return max(-sys.maxsize, min(operator.index(index), sys.maxsize))
+
+
+def _ends(part: slice) -> tuple[int, int, int]:
+    """Start, stop and step, without knowing the length. With a step below 0, the two count from the tail."""
+    step = 1 if part.step is None else _index(part.step)
+    if step == 0:
+        raise ValueError("slice step cannot be zero")
+    turn = operator.invert if step < 0 else operator.pos
+    start = 0 if part.start is None else turn(_index(part.start))
+    stop = sys.maxsize if part.stop is None else turn(_index(part.stop))
+    return start, _index(stop), step
+
+
+class List(Collection, MutableSequence[bytes]):
+    """Elements in a row. A slice is a list of Python."""
+
+    _TYPE = TYPES["list"]
+
+    def __iter__(self) -> Iterator[bytes]:
+        return (one.data for one in self._range(None))
+
+    def __reversed__(self) -> Iterator[bytes]:
+        return (one.data for one in self._range(stretch(reverse=True)))
+
+    def __eq__(self, other: object) -> bool:
+        return self[:] == other[:] if isinstance(other, (list, List)) else NotImplemented
+
+    @overload
+    def __getitem__(self, index: int) -> bytes:
+        ...
+
+    @overload
+    def __getitem__(self, index: slice) -> list[bytes]:
+        ...
+
+    def __getitem__(self, index: int | slice) -> bytes | list[bytes]:
+        if not isinstance(index, slice):
+            return self._one(self._range, index)
+        start, stop, step = _ends(index)
+        which = stretch(step < 0, limit=None if stop else 0, **ranks(start, stop - 1))
+        return [one.data for one in self._range(which)][:: abs(step)]
+
+    def __setitem__(self, index: int | slice, value: Any) -> None:
+        if isinstance(index, slice):
+            self._replace(index, [to_bytes(one) for one in value])
+        elif not self._is_ok(self._try("list_set", _index(index), *sized(value)), NOT_FOUND, OUT_OF_RANGE):
+            raise IndexError("list index out of range")
+
+    def __delitem__(self, index: int | slice) -> None:
+        if isinstance(index, slice):
+            self._replace(index, None)
+        else:
+            self.pop(index)
+
+    def _one(self, get: Any, index: int) -> bytes:
+        for one in get(stretch(**ranks(_index(index), _index(index)))):
+            return one.data
+        raise IndexError("list index out of range")
+
+    def _replace(self, part: slice, items: list[bytes] | None) -> None:
+        start, stop, step = _ends(part)
+        if step == 1:
+            self._write("list_splice", start, stop, *names(items or ()))
+            return
+        with self._alone() as alone:
+            indexes = range(len(alone))[:: -1 if step < 0 else 1][start : stop : abs(step)]
+            if items is None:
+                for index in sorted(indexes, reverse=True):
+                    del alone[index]
+            elif len(items) != len(indexes):
+                raise ValueError(f"there are {len(items)} elements for an extended slice of {len(indexes)}")
+            for index, item in zip(indexes, items or ()):
+                alone[index] = item
+
+    def copy(self) -> list[bytes]:
+        return self[:]
+
+    def index(self, item: Any, start: int = 0, stop: int = sys.maxsize) -> int:
+        return self[:].index(item, start, stop)
+
+    def append(self, item: Bytes) -> None:
+        self.push([item])
+
+    def appendleft(self, item: Bytes) -> None:
+        self.push([item], End.HEAD)
+
+    def extend(self, items: Iterable[Bytes]) -> None:
+        self.push(items)
+
+    def extendleft(self, items: Iterable[Bytes]) -> None:
+        self.push(items, End.HEAD)
+
+    def push(self, items: Iterable[Bytes], end: End | str = End.TAIL, *, only: Only | str = Only(0)) -> int:
+        """Adds one after the other, and gives the length; only "existing": not to an absent key."""
+        return self._write("list_push_many", term(End, end), *names(items), term(Only, only)).length
+
+    def insert(self, index: int, item: Bytes) -> None:
+        self[index:index] = [item]
+
+    def insert_beside(self, pivot: Bytes, item: Bytes, side: End | str = End.HEAD) -> bool:
+        """Inserts beside the first element that is equal to the pivot; False if there is none."""
+        status = self._try("list_insert", term(End, side), *sized(pivot), *sized(item), None)
+        return self._is_ok(status, NOT_FOUND, CONDITION_FAILED)
+
+    def pop(self, index: int = -1) -> bytes:
+        return self._one(self._take, index)
+
+    def popleft(self) -> bytes:
+        return self.pop(0)
+
+    def pop_many(self, count: int, end: End | str = End.TAIL) -> list[bytes]:
+        """Takes so many out one after the other, or all."""
+        return [one.data for one in self._take(stretch(term(End, end) == End.TAIL, limit=count))]
+
+    def remove(self, item: Bytes) -> None:
+        if self.discard(item, 1) == 0 and self._place._what != "batch":
+            raise ValueError(f"{item!r} is not in the list")
+
+    def discard(self, item: Bytes, count: int = 0) -> int:
+        """Removes equal elements and gives their number: all, the first `count`, or below 0 the last."""
+        return self._write("list_remove", in_bits(count), *sized(item)).removed
+
+    def trim(self, first: int, last: int) -> None:
+        """Removes all but these two and what is between them."""
+        self._write("list_trim", _index(first), _index(last))
+
+    def move(self, to: List | Bytes, end: End | str = End.HEAD, to_end: End | str = End.TAIL) -> bytes | None:
+        """Moves an element to another list, or within this one, and gives it; None if there is none."""
+        moved = self._show(self._lib.list_move, term(End, end), *self._key_of(to), term(End, to_end))
+        return next((one.data for one in moved), None)
+
+    def rotate(self, steps: int = 1) -> None:
+        steps = operator.index(steps)
+        end, to_end = (End.TAIL, End.HEAD) if steps > 0 else (End.HEAD, End.TAIL)
+        with self._alone() as alone:
+            alone.push(alone.pop_many(abs(steps) % (len(alone) or 1), end), to_end)
+
+    def reverse(self) -> None:
+        with self._alone() as alone:
+            alone[:] = alone[::-1]
