@@ -27,6 +27,11 @@ import blitzdb.library  # noqa: E402
 
 SIGNED = {1: "i8", 4: "i32", 8: "i64"}
 UNSIGNED = {4: "u32", 8: "u64"}
+# The tables of names and numbers that every binding has, and how these names begin in the headers.
+TABLES = {
+    "CONDITIONS": "IF_", "DURABILITIES": "DURABILITY_", "EVICTIONS": "EVICTION_", "TYPES": "TYPE_", "ONLY": "ONLY_",
+    "RANGE_KINDS": "RANGE_", "RANGE_FLAGS": "RANGE_", "ENDS": "LIST_", "COMBINATIONS": "", "AGGREGATES": "AGGREGATE_",
+}
 
 
 class Headers:
@@ -60,7 +65,7 @@ class Headers:
         return fields, self.ffi.sizeof(name)
 
     def number(self, name):
-        return getattr(self.library, "BLITZDB_" + name.upper().replace("-", "_"))
+        return getattr(self.library, "BLITZDB_" + re.sub(r"-|(?<=[a-z])(?=[A-Z])", "_", name).upper())
 
 
 def statements_of(text):
@@ -89,8 +94,9 @@ class Check:
             print(f"{what}: the binding says {found}, the headers {wanted}")
             self.wrong += 1
 
-    def numbers(self, language, conditions, durabilities, evictions):
-        for prefix, names in (("IF_", conditions), ("DURABILITY_", durabilities), ("EVICTION_", evictions)):
+    def numbers(self, language, tables):
+        for table, prefix in TABLES.items():
+            names = tables[table]
             assert names, f"{language}: nothing found for {prefix}"
             for name, number in names.items():
                 self.equal(f"{language} {prefix}{name}", number, self.headers.number(prefix + name))
@@ -119,8 +125,11 @@ def check_python(check):
     for name, structure in blitzdb.library.STRUCTURES.items():
         fields = [(field, getattr(structure, field).offset, kind_of_ctypes(kind)) for field, kind in structure._fields_]
         check.equal(f"Python {name}", (fields, ctypes.sizeof(structure)), check.headers.structure(name))
-    kinds = (blitzdb.Condition, blitzdb.Durability, blitzdb.Eviction)
-    check.numbers("Python", *({name: int(number) for name, number in kind.__members__.items()} for kind in kinds))
+    kinds = {
+        "CONDITIONS": blitzdb.Condition, "DURABILITIES": blitzdb.Durability, "EVICTIONS": blitzdb.Eviction,
+        "ONLY": blitzdb.Only, "ENDS": blitzdb.End, "COMBINATIONS": blitzdb.Combination, "AGGREGATES": blitzdb.Aggregate,
+    }
+    check.numbers("Python", vars(blitzdb.collection) | {table: kind.__members__ for table, kind in kinds.items()})
     check.version("Python", "%d.%d" % blitzdb.library.VERSION)
 
 
@@ -141,7 +150,11 @@ def table_of(text, name):
 
 
 def check_tables(check, language, text):
-    check.numbers(language, *(table_of(text, name) for name in ("CONDITIONS", "DURABILITIES", "EVICTIONS")))
+    check.numbers(language, {name: table_of(text, name) for name in TABLES})
+
+
+def text_of(*paths):
+    return "".join((HERE / path).read_text() for path in paths)
 
 
 def check_node(check):
@@ -162,7 +175,7 @@ def check_node(check):
             found.append((field, at, kind))
             at += size
         check.equal(f"Node {name}", (found, at + -at % 8), check.headers.structure(name))
-    check_tables(check, "Node", (HERE / "node/blitzdb.cjs").read_text())
+    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs"))
     check.equal("Node ERROR_BYTES", int(re.search(r"ERROR_BYTES = (\d+)", text).group(1)),
                 check.headers.ffi.sizeof("blitzdb_error"))
     check.version("Node", re.search(r"VERSION = '([\d.]+)'", text).group(1))
@@ -170,7 +183,7 @@ def check_node(check):
 
 
 def check_lua(check):
-    text = (HERE / "lua/blitzdb.lua").read_text()
+    text = text_of("lua/blitzdb.lua", "lua/blitzdb/declarations.lua", "lua/blitzdb/collections.lua")
     for statement in statements_of(re.search(r"ffi\.cdef \[\[(.*?)\]\]", text, re.S).group(1)):
         found = normal(statement)
         opaque = re.fullmatch(r"typedef struct (\w+) (\w+)", found)

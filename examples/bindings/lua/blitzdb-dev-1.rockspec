@@ -7,4 +7,12 @@ description = {
   license = "MIT",
 }
 dependencies = { "lua == 5.1" } -- LuaJIT's
-build = { type = "builtin", modules = { blitzdb = "blitzdb.lua" } }
+build = {
+  type = "builtin",
+  modules = {
+    blitzdb = "blitzdb.lua",
+    ["blitzdb.collections"] = "blitzdb/collections.lua",
+    ["blitzdb.declarations"] = "blitzdb/declarations.lua",
+    ["blitzdb.terms"] = "blitzdb/terms.lua",
+  },
+}

@@ -12,128 +12,15 @@ text, detail and errno that prints as a sentence. docs/bindings.md of the source
 local has_ffi, ffi = pcall(require, "ffi")
 if not has_ffi then error("blitzdb.lua needs LuaJIT: run the program with luajit", 0) end
 local bit = require "bit"
+require "blitzdb.declarations"
+local Holder = require "blitzdb.collections"
+local terms = require "blitzdb.terms"
+local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
+local check, found, took_place, refuse, fail = terms.check, terms.found, terms.took_place, terms.refuse, terms.fail
+local check_options, option_names = terms.check_options, terms.option_names
 
--- From the headers, word for word; a test compares them.
-ffi.cdef [[
-typedef int blitzdb_status;
-typedef struct blitzdb blitzdb;
-typedef struct blitzdb_batch blitzdb_batch;
-typedef struct blitzdb_txn blitzdb_txn;
-typedef struct blitzdb_section blitzdb_section;
-typedef struct blitzdb_watch blitzdb_watch;
-typedef struct blitzdb_env blitzdb_env;
-typedef struct blitzdb_progress blitzdb_progress;
-typedef void (*blitzdb_log_fn)(void *user, int level, const char *module, const char *message);
-typedef int (*blitzdb_progress_fn)(void *user, const blitzdb_progress *progress);
-typedef struct blitzdb_error { blitzdb_status status; int system_errno; char text[512]; } blitzdb_error;
-typedef struct blitzdb_key { const void *data; size_t size; unsigned keyspace; } blitzdb_key;
-typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t durability;
-    uint32_t sync_interval_ms; uint32_t eviction; uint64_t memory_limit_bytes; uint32_t background;
-    uint32_t snapshot_interval_s; uint64_t snapshot_min_changes; uint64_t snapshot_log_bytes;
-    uint32_t shard_count; uint32_t reserved; uint64_t log_segment_bytes; uint64_t log_buffer_bytes;
-    const blitzdb_env *env; blitzdb_log_fn log; void *log_user; uint32_t log_level; uint32_t reserved2;
-    blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
-    uint32_t reserved3; } blitzdb_options;
-typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
-    int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
-    size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
-typedef struct blitzdb_packed_entry { uint32_t key_size; uint32_t value_size;
-    int64_t expire_at_ms; } blitzdb_packed_entry;
-typedef struct blitzdb_scan_options { size_t struct_size; const void *pattern; size_t pattern_size;
-    size_t count; uint32_t flags; uint32_t reserved; } blitzdb_scan_options;
-typedef struct blitzdb_section_options { size_t struct_size; const blitzdb_key *keys; size_t key_count;
-    blitzdb_watch *const *watches; size_t watch_count; uint32_t kind; uint32_t whole; } blitzdb_section_options;
-typedef struct blitzdb_key_info { size_t struct_size; uint64_t value_size; uint64_t memory_bytes;
-    int64_t expire_at_ms; uint32_t use; uint32_t reserved; } blitzdb_key_info;
-typedef struct blitzdb_stats_info { size_t struct_size; uint64_t keys; uint64_t keys_with_expiry;
-    uint64_t memory_bytes; uint64_t entry_bytes; uint64_t arena_bytes; uint64_t table_bytes;
-    uint64_t log_buffer_bytes; uint64_t writes; uint64_t expired; uint64_t evicted; uint64_t log_position;
-    uint64_t written_position; uint64_t durable_position; uint64_t log_bytes; uint64_t syncs;
-    uint64_t snapshots; uint64_t changes_since_snapshot; int64_t last_snapshot_ms;
-    int32_t last_snapshot_status; uint32_t snapshot_running; uint32_t log_enabled; int32_t log_status;
-    uint64_t recovered_entries; uint64_t recovered_records; uint64_t truncated_bytes;
-    uint64_t snapshot_took_ms; uint64_t snapshot_entries; uint64_t snapshot_entries_total;
-    uint64_t snapshot_bytes; uint64_t snapshot_bytes_total; uint64_t last_snapshot_took_ms;
-    uint64_t last_snapshot_bytes; } blitzdb_stats_info;
-const char *blitzdb_version(void);
-uint32_t blitzdb_version_number(void);
-const char *blitzdb_status_text(blitzdb_status status);
-const char *blitzdb_status_name(blitzdb_status status);
-blitzdb_status blitzdb_open(const char *path, const blitzdb_options *options, blitzdb **db_out);
-blitzdb_status blitzdb_close(blitzdb *db);
-void blitzdb_free(blitzdb *db, void *memory);
-blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspace_out);
-blitzdb_status blitzdb_with_durability(blitzdb *db, uint32_t durability, blitzdb **handle_out);
-blitzdb_status blitzdb_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
-    size_t *value_size_out);
-blitzdb_status blitzdb_exists(blitzdb *db, const void *key, size_t key_size);
-blitzdb_status blitzdb_set(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size);
-blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, const void *value,
-    size_t value_size, const blitzdb_set_options *options);
-blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size);
-blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
-    int64_t *result_out);
-blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key_size, double delta,
-    double *result_out);
-blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, const void *data,
-    size_t data_size, size_t *value_size_out);
-blitzdb_status blitzdb_expire(blitzdb *db, const void *key, size_t key_size, int64_t ttl_ms);
-blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
-    unsigned flags);
-blitzdb_status blitzdb_persist(blitzdb *db, const void *key, size_t key_size);
-blitzdb_status blitzdb_ttl(blitzdb *db, const void *key, size_t key_size, int64_t *ttl_ms_out);
-blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info);
-blitzdb_status blitzdb_mget_packed(blitzdb *db, size_t count, const void *keys, const uint32_t key_sizes[],
-    void *buffer, size_t buffer_size, uint32_t value_sizes_out[], size_t *size_out);
-blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out);
-void blitzdb_batch_destroy(blitzdb_batch *batch);
-blitzdb_status blitzdb_batch_set(blitzdb_batch *batch, const void *key, size_t key_size, const void *value,
-    size_t value_size, const blitzdb_set_options *options);
-blitzdb_status blitzdb_batch_del(blitzdb_batch *batch, const void *key, size_t key_size);
-blitzdb_status blitzdb_batch_increment(blitzdb_batch *batch, const void *key, size_t key_size, int64_t delta);
-blitzdb_status blitzdb_batch_append(blitzdb_batch *batch, const void *key, size_t key_size, const void *data,
-    size_t data_size);
-blitzdb_status blitzdb_batch_expire_at(blitzdb_batch *batch, const void *key, size_t key_size,
-    int64_t expire_at_ms);
-blitzdb_status blitzdb_batch_check_present(blitzdb_batch *batch, const void *key, size_t key_size);
-blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key, size_t key_size);
-blitzdb_status blitzdb_batch_set_packed(blitzdb_batch *batch, size_t count, const void *keys,
-    const uint32_t key_sizes[], const void *values, const uint32_t value_sizes[],
-    const blitzdb_set_options *options);
-blitzdb_status blitzdb_batch_del_packed(blitzdb_batch *batch, size_t count, const void *keys,
-    const uint32_t key_sizes[]);
-blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out);
-blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t count, blitzdb_txn **txn_out);
-blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
-    int64_t *expire_at_ms_out);
-blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, size_t index, const void *value, size_t value_size,
-    int64_t expire_at_ms);
-blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index);
-blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability);
-void blitzdb_txn_abort(blitzdb_txn *txn);
-blitzdb_status blitzdb_section_begin(blitzdb *db, const blitzdb_section_options *options,
-    blitzdb_section **section_out);
-blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspace, blitzdb **handle_out);
-blitzdb_status blitzdb_section_end(blitzdb_section *section, unsigned durability);
-blitzdb_status blitzdb_scan_packed(blitzdb *db, uint64_t *cursor, const blitzdb_scan_options *options,
-    void *buffer, size_t buffer_size, size_t *size_out);
-blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_out);
-blitzdb_status blitzdb_count(blitzdb *db, uint64_t *keys_out, uint64_t *keys_with_expiry_out);
-blitzdb_status blitzdb_flush_keyspace(blitzdb *db);
-blitzdb_status blitzdb_flush_all(blitzdb *db);
-blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned second);
-blitzdb_status blitzdb_sync(blitzdb *db);
-blitzdb_status blitzdb_write_out(blitzdb *db);
-blitzdb_status blitzdb_pump(blitzdb *db, uint32_t *next_ms_out);
-blitzdb_status blitzdb_snapshot(blitzdb *db, blitzdb_error *error);
-blitzdb_status blitzdb_snapshot_to(blitzdb *db, const char *dir, blitzdb_error *error);
-blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes, unsigned eviction);
-blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats);
-]]
-
-local OK, NOT_FOUND, CONDITION_FAILED, BUFFER_TOO_SMALL, INVALID = 0, -1, -2, -3, -4
--- The library's own words for INVALID are about arguments of C.
-local INVALID_TEXT = "an argument is out of range, or the call is not possible here"
+local OK, NOT_FOUND, BUFFER_TOO_SMALL = 0, -1, -3
+local SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
 local KEYSPACE_MAX = 15
 local ABSENT = 0xffffffff -- the size of a value that is not there
 local SMALL, LARGE, SCAN_BYTES = 4096, 1048576, 65536
@@ -150,112 +37,12 @@ local EVICTIONS = {
   ["volatile-ttl"] = 5, ["allkeys-lfu"] = 6, ["volatile-lfu"] = 7,
 }
 
-local function number_of(names, name, what)
-  if name == nil then return 0 end
-  return names[name] or error(("no such %s: %s"):format(what, tostring(name)), 3)
-end
-
--- Options that a call does not have are refused: a misspelt ttl_ms that nobody reads would let a key stay for ever.
-
-local function plain(name)
-  return (name:lower():gsub("_", ""))
-end
-
-local function same_at_start(one, other)
-  local same = 0
-  while same < #one and one:byte(same + 1) == other:byte(same + 1) do same = same + 1 end
-  return same
-end
-
--- The name that begins most like this one, or nil.
-local function nearest(name, names)
-  local best, most = nil, 1
-  for _, candidate in ipairs(names) do
-    local same = same_at_start(plain(name), plain(candidate))
-    if same > most then best, most = candidate, same end
-  end
-  return best
-end
-
-local function check_options(options, names)
-  if type(options) ~= "table" then error("options are a table, not " .. type(options), 3) end
-  for name in pairs(options) do
-    name = tostring(name)
-    if not names[name] then
-      local meant = nearest(name, names)
-      error(("there is no option %s%s (the options are %s)"):format(name,
-        meant and (": did you mean %s?"):format(meant) or "", table.concat(names, ", ")), 3)
-    end
-  end
-end
-
--- A list of names in which one can be looked up, too.
-local function option_names(text)
-  local names = {}
-  for name in text:gmatch("%S+") do
-    names[#names + 1] = name
-    names[name] = true
-  end
-  return names
-end
-
 local SET_OPTIONS = option_names "ttl_ms expire_at_ms keep_ttl condition expected durability"
 local SECTION_OPTIONS = option_names "reads durability"
 local SCAN_OPTIONS = option_names "keys_only"
 local OPEN_OPTIONS = option_names [[library must_exist must_create no_log background durability eviction
   memory_limit_bytes sync_interval_ms snapshot_interval_s snapshot_min_changes snapshot_log_bytes shard_count
   log_segment_bytes log_buffer_bytes recovery_threads]]
-
-local function bytes(data)
-  if type(data) == "string" then return data end
-  error("keys and values are strings, not " .. type(data), 3)
-end
-
--- The first integer of a type of C, and the one behind its last; both are exact.
-local RANGES = { uint32_t = { 0, 2 ^ 32 }, int64_t = { -2 ^ 63, 2 ^ 63 }, uint64_t = { 0, 2 ^ 64 } }
-
-local function fits(number, type_name)
-  if type(number) == "number" then
-    local range = RANGES[type_name]
-    return number >= range[1] and number < range[2] and number == math.floor(number)
-  end
-  if not ffi.istype("int64_t", number) and not ffi.istype("uint64_t", number) then return false end
-  local converted = ffi.cast(type_name, number)
-  return converted == number and (converted < 0) == (number < 0)
-end
-
--- The number, which must be an integer of this type: the FFI would cut it off.
-local function in_range(what, number, type_name)
-  if fits(number, type_name) then return number end
-  error(("%s is no integer, or out of range: %s"):format(what, tostring(number)), 3)
-end
-
--- Errors.
-
-local Error = {}
-Error.__index = Error
-function Error.__tostring(self)
-  return self.detail ~= "" and self.text .. ": " .. self.detail or self.text
-end
-
-local function raise(fields)
-  fields.detail = fields.detail or ""
-  error(setmetatable(fields, Error), 0)
-end
-
-local function fail(lib, status, detail, more)
-  local fields = more or {}
-  fields.status = status
-  fields.name = ffi.string(lib.blitzdb_status_name(status))
-  fields.text = status == INVALID and INVALID_TEXT or ffi.string(lib.blitzdb_status_text(status))
-  fields.detail = detail and ffi.string(detail.text)
-  fields.errno = detail and detail.system_errno or 0
-  raise(fields)
-end
-
-local function refuse(text)
-  raise { status = INVALID, name = "INVALID", text = text, errno = 0 }
-end
 
 -- The library.
 
@@ -287,7 +74,7 @@ end
 
 -- The database. A core is shared by the handles of all keyspaces; `held` is the transaction or section that is open.
 
-local Database = {}
+local Database = setmetatable({}, { __index = Holder })
 Database.__index = Database
 
 local function make_room(core, room)
@@ -314,28 +101,7 @@ local function enter(self)
   if core.held ~= self.scope or core.pointer == nil then refuse_use(self) end
   return core.lib, self.handle, core
 end
-
-local function check(lib, status)
-  if status ~= OK then fail(lib, status) end
-end
-
--- Whether the call found its key.
-local function found(lib, status)
-  if status == OK then return true end
-  if status == NOT_FOUND then return false end
-  fail(lib, status)
-end
-
--- Whether the call found its key, and its condition held.
-local function took_place(lib, status)
-  return status ~= CONDITION_FAILED and found(lib, status)
-end
-
--- A number of Lua if it is exact, otherwise the int64_t.
-local function exact(number)
-  local converted = tonumber(number)
-  return converted >= -9007199254740992 and converted <= 9007199254740992 and converted or number
-end
+Database.enter = enter
 
 local FLAGS = { must_exist = 1, must_create = 2, no_log = 4 }
 
@@ -650,13 +416,19 @@ function Database:delete_many(keys)
 end
 
 -- Changes that take place together, in the order in which a function adds them.
-local Batch = {}
+local Batch = setmetatable({ what = "batch" }, { __index = Holder })
 Batch.__index = Batch
 
 local function add(batch, status)
   if batch.pointer == nil then refuse("the batch is closed") end
   batch.count = batch.count + 1
   check(batch.lib, status(batch.lib, batch.pointer))
+end
+
+function Batch:enter()
+  local out = ffi.new("blitzdb *[1]")
+  add(self, function(lib, batch) return lib.blitzdb_batch_handle(batch, out) end)
+  return self.lib, out[0]
 end
 
 function Batch:set(key, value, options)
@@ -702,7 +474,7 @@ function Database:batch(fill, durability)
   local chosen = number_of(DURABILITIES, durability, "durability") -- before there is anything to give back
   local out = ffi.new("blitzdb_batch *[1]")
   check(lib, lib.blitzdb_batch_create(handle, out))
-  local batch = setmetatable({ lib = lib, pointer = out[0], count = 0 }, Batch)
+  local batch = setmetatable({ lib = lib, core = core, number = self.number, pointer = out[0], count = 0 }, Batch)
   core.batches = core.batches + 1
   local is_filled, problem = pcall(fill, batch)
   core.batches = core.batches - 1
@@ -727,12 +499,19 @@ local function key_array(keys, keyspace)
 end
 
 -- Named keys that are read and changed as one step.
-local Transaction = { what = "transaction" }
+local Transaction = setmetatable({ what = "transaction" }, { __index = Holder })
 Transaction.__index = Transaction
 
 local function index_of(self, key)
   if self.pointer == nil then refuse("the transaction is closed") end
   return self.indexes[bytes(key)] or refuse("not a key of this transaction: " .. key)
+end
+
+function Transaction:enter()
+  if self.pointer == nil then refuse("the transaction is closed") end
+  local out = ffi.new("blitzdb *[1]")
+  check(self.lib, self.lib.blitzdb_txn_handle(self.pointer, self.number, out))
+  return self.lib, out[0]
 end
 
 function Transaction:abandon()
@@ -765,7 +544,7 @@ function Database:transaction(keys, step, durability)
   for i = 1, #keys do indexes[bytes(keys[i])] = i - 1 end
   check(lib, lib.blitzdb_txn_begin(handle, key_array(keys, self.number), #keys, out))
   local txn = setmetatable({ lib = lib, pointer = out[0], indexes = indexes, outer = core.held }, Transaction)
-  core.held = txn
+  txn.core, txn.number, core.held = core, self.number, txn
   local is_done, result = pcall(step, txn)
   txn.pointer = nil
   core.held = txn.outer
@@ -809,12 +588,13 @@ end
 -- Walking over the keys.
 
 -- `for key, value, expire_at_ms in db:scan("user:*")`. Keys there throughout are seen, and may be seen twice; the
--- database may be changed meanwhile. Options: keys_only. A walk that is given up costs nothing.
+-- database may be changed meanwhile. A walk that is given up costs nothing. Options: keys_only, without which
+-- collections are left out.
 function Database:scan(pattern, options)
   local chosen = ffi.new("blitzdb_scan_options")
   chosen.struct_size = ffi.sizeof(chosen)
   if options then check_options(options, SCAN_OPTIONS) end
-  chosen.flags = options and options.keys_only and 1 or 0
+  chosen.flags = options and options.keys_only and SCAN_KEYS_ONLY or SCAN_STRINGS_ONLY
   pattern = pattern and bytes(pattern)
   local cursor, size = ffi.new("uint64_t[1]"), ffi.new("size_t[1]")
   local buffer, room, at, filled, is_begun = ffi.new("char[?]", SCAN_BYTES), SCAN_BYTES, 0, 0, false

@@ -513,6 +513,8 @@ function tests.leaks()
         db:mget { key, "none" }
         if i % 10 == 0 then
           db:scan()()
+          db:as_list("list"):push(("x"):rep(500))
+          db:as_list("list"):pop()
           pcall(db.increment, db, key)
           db:batch(function(batch) batch:set(key, "1") end)
           db:transaction({ key }, function(step) step:set(key, step:get(key)) end)
@@ -528,6 +530,8 @@ function tests.leaks()
     assert(heap_after - heap_before < 100000, heap_after - heap_before)
   end)
 end
+
+assert(loadfile(here .. "/test_collections.lua"))(tests, equal, raises, folder)
 
 local failures = 0
 for _, test in ipairs(order) do

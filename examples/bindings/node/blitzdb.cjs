@@ -5,8 +5,9 @@
  */
 
 const { isMainThread } = require('node:worker_threads');
-const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
-const { checkList, checkOptions } = require('./options.cjs');
+const { Hash, Holder, List, MemberSet, PLACE, SortedSet } = require('./collections.cjs');
+const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load, structures } = require('./library.cjs');
+const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 
 const OK = 0;
 const NOT_FOUND = -1;
@@ -18,6 +19,8 @@ const KEYSPACE_MAX = 15;
 const SMALL = 4096;
 const LARGE = 1 << 20;
 const SCAN_BYTES = 65536;
+const [SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY] = [1, 2];
+const [COPY_REPLACE, COPY_MOVE] = [1, 2];
 const HEAD_BYTES = 16; // of an entry that a scan found: key size, value size, expiry
 
 const CONDITIONS = { any: 0, absent: 1, present: 2 };
@@ -32,19 +35,6 @@ const FLAGS = { mustExist: 1, mustCreate: 2, noLog: 4 };
 const WITH_THREAD = isMainThread ? 0 : 16;
 
 const EMPTY = Buffer.alloc(0);
-
-function numberOf(names, name, what) {
-  if (name === undefined) return 0;
-  if (!Object.hasOwn(names, name)) throw new TypeError(`no such ${what}: ${name}`);
-  return names[name];
-}
-
-/** Text becomes UTF-8; bytes stay as they are. */
-function toBytes(data) {
-  if (typeof data === 'string') return Buffer.from(data);
-  if (data instanceof Uint8Array) return data;
-  throw new TypeError(`keys and values are strings or Uint8Arrays, not ${data === null ? 'null' : typeof data}`);
-}
 
 function refuse(text) {
   throw new BlitzError('INVALID', INVALID, text);
@@ -130,15 +120,17 @@ class Core {
   copyOut(from, size) {
     if (size === 0) return Buffer.alloc(0);
     const copy = Buffer.allocUnsafe(size);
-    this.library.copy(copy, from, size);
+    this.library.memcpy(copy, from, size);
     return copy;
   }
 
   /** Copies what the library allocated, and gives it back. */
   take(from, size) {
-    const copy = this.copyOut(from, size);
-    this.library.free(this.handle, from);
-    return copy;
+    try {
+      return this.copyOut(from, size);
+    } finally {
+      this.library.free(this.handle, from);
+    }
   }
 }
 
@@ -219,7 +211,7 @@ function refusePromise(result, what) {
   return result;
 }
 
-class Database {
+class Database extends Holder {
   #core;
   #handle;
   #number;
@@ -228,6 +220,7 @@ class Database {
 
   /** @hidden Use open(). */
   constructor(core, handle, number, scope, owner) {
+    super();
     this.#core = core;
     this.#handle = handle;
     this.#number = number;
@@ -240,6 +233,11 @@ class Database {
     const core = this.#core;
     if (core.held !== this.#scope || core.handle === null) this.#refuseUse();
     return core.library;
+  }
+
+  get [PLACE]() {
+    const enter = () => this.#enter() && this.#handle;
+    return { core: this.#core, number: this.#number, enter, alone: (key, run) => this.transaction([key], run) };
   }
 
   #refuseUse() {
@@ -389,6 +387,22 @@ class Database {
     return this.#found(library.inspect(this.#handle, given, keyScratch.size, info.bytes)) ? info.toObject() : undefined;
   }
 
+  copy(key, to, options) {
+    return this.#copy(0, toBytes(key), toBytes(to), options);
+  }
+
+  rename(key, to, options) {
+    return this.#copy(COPY_MOVE, toBytes(key), toBytes(to), options);
+  }
+
+  #copy(flags, key, to, options = {}) {
+    checkOptions(options, ['replace', 'keyspace']);
+    const source = structures('blitzdb_key', [{ data: key, size: key.length, keyspace: this.#number }]);
+    const target = structures('blitzdb_key', [{ data: to, size: to.length, keyspace: options.keyspace ?? this.#number }]);
+    const chosen = flags | (options.replace ? COPY_REPLACE : 0);
+    return this.#tookPlace(this.#enter().copy(this.#handle, source, target, chosen));
+  }
+
   // Many keys.
 
   mget(keys, ...more) {
@@ -453,7 +467,7 @@ class Database {
     const chosen = numberOf(DURABILITIES, options.durability, 'durability');
     this.#check(library.batch_create(this.#handle, pointer));
     const handle = pointer[0];
-    const batch = new Batch(library, handle);
+    const batch = new Batch(this.#core, handle, this.#number);
     this.#core.batches++;
     try {
       refusePromise(fill(batch), 'batch');
@@ -474,7 +488,7 @@ class Database {
     const chosen = numberOf(DURABILITIES, options.durability, 'durability');
     const list = Array.from(keys, toBytes);
     this.#check(library.txn_begin(this.#handle, keyArray(list, this.#number), list.length, pointer));
-    const transaction = new Transaction(core, pointer[0], list);
+    const transaction = new Transaction(core, pointer[0], this.#number, list);
     const { handle } = transaction;
     core.held = transaction;
     let result;
@@ -533,7 +547,7 @@ class Database {
     // An empty pattern is a pattern, too, and needs an address.
     const given = pattern === undefined ? EMPTY : Buffer.concat([glob, Buffer.alloc(1)]);
     about.set('pattern_size', glob.length);
-    about.set('flags', options.keysOnly ? 1 : 0);
+    about.set('flags', options.keysOnly ? SCAN_KEYS_ONLY : SCAN_STRINGS_ONLY);
     const cursor = new BigUint64Array(1);
     let buffer = Buffer.allocUnsafeSlow(SCAN_BYTES);
     for (;;) {
@@ -675,13 +689,6 @@ class Database {
 
 if (Symbol.dispose) Database.prototype[Symbol.dispose] = Database.prototype.close;
 
-/** Keys and values of a Map, a list of pairs or an object. */
-function pairsOf(entries) {
-  if (entries === null || typeof entries !== 'object')
-    throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
-  return entries[Symbol.iterator] ? Array.from(entries) : Object.entries(entries);
-}
-
 function* entriesOf(bytes) {
   let at = 0;
   while (at < bytes.length) {
@@ -693,10 +700,24 @@ function* entriesOf(bytes) {
   }
 }
 
+/** The place of a batch or transaction, whose handle `ask` writes to `pointer`. */
+function placeOf(step, core, number, ask) {
+  const enter = () => {
+    if (step.handle === null) refuseClosed(step.what);
+    const status = ask(core.library);
+    if (status !== OK) throw core.library.error(status);
+    return pointer[0];
+  };
+  return { core, number, enter, alone: (key, run) => run(step), isBatch: step.what === 'batch' };
+}
+
 /** Changes that take place together, at the end of the function that adds them. */
-class Batch {
-  constructor(library, handle) {
-    this.library = library;
+class Batch extends Holder {
+  constructor(core, handle, number) {
+    super();
+    this.what = 'batch';
+    this[PLACE] = placeOf(this, core, number, (library) => library.batch_handle(handle, pointer));
+    this.library = core.library;
     this.handle = handle;
   }
 
@@ -739,12 +760,14 @@ class Batch {
 }
 
 /** Named keys that are read and changed as one step. */
-class Transaction {
+class Transaction extends Holder {
   #core;
   #indexes;
 
-  constructor(core, handle, keys) {
+  constructor(core, handle, number, keys) {
+    super();
     this.what = 'transaction';
+    this[PLACE] = placeOf(this, core, number, (library) => library.txn_handle(handle, number, pointer));
     this.handle = handle;
     this.outer = core.held;
     this.#core = core;
@@ -827,4 +850,4 @@ function open(path = null, options = {}) {
   return new Database(core, core.handle, 0, undefined, owner);
 }
 
-module.exports = { BlitzError, Database, open };
+module.exports = { BlitzError, Database, Hash, List, MemberSet, SortedSet, open };

@@ -2,6 +2,10 @@
 
 /// <reference types="node" />
 
+import type { Batched, Hash, Holder, List, MemberSet, SortedSet } from './collections';
+
+export * from './collections';
+
 export type Bytes = string | Uint8Array;
 /** An integer of 64 bits: a number as long as it is exact. */
 export type Integer = number | bigint;
@@ -45,6 +49,12 @@ export interface SetOptions {
   durability?: Durability;
 }
 
+export interface CopyOptions {
+  replace?: boolean;
+  /** Of the new key. */
+  keyspace?: number;
+}
+
 export interface StepOptions {
   durability?: Durability;
 }
@@ -82,7 +92,14 @@ export class Batch {
   expireAt(key: Bytes, expireAtMs: Integer): void;
   checkPresent(key: Bytes): void;
   checkAbsent(key: Bytes): void;
+  asHash(key: Bytes): Batched<Hash>;
+  asSet(key: Bytes): Batched<MemberSet>;
+  asSortedSet(key: Bytes): Batched<SortedSet>;
+  asList(key: Bytes): Batched<List>;
 }
+
+export interface Transaction extends Holder {}
+export interface Database extends Holder {}
 
 export class Transaction {
   private constructor();
@@ -114,6 +131,9 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   incrementDouble(key: Bytes, delta: number): number;
   /** Gives the new size. */
   append(key: Bytes, data: Bytes): number;
+  /** Of any type, with the expiry; false if the key is absent, or `to` is there and not to be replaced. */
+  copy(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
+  rename(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
 
   /** False if there is no such key. */
   expire(key: Bytes, ttlMs: Integer): boolean;
@@ -140,6 +160,7 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   /**
    * Walks over the keys: key, value, Unix time of its end in milliseconds or 0. Keys there throughout are seen, and
    * may be seen twice; the database may be changed meanwhile. A walk that is given up costs nothing.
+   * Collections are left out wherever values are given.
    */
   scan(pattern?: Bytes, options?: { keysOnly?: boolean }): Generator<[Buffer, Buffer, number], void, undefined>;
   keys(): Generator<Buffer, void, undefined>;

@@ -70,9 +70,37 @@ int blitzdb_snapshot(void *db, void *error);
 int blitzdb_snapshot_to(void *db, const char *dir, void *error);
 int blitzdb_set_memory_limit(void *db, uint64_t limit_bytes, unsigned int eviction);
 int blitzdb_stats(void *db, void *stats);
+int blitzdb_type_of(void *db, void *key, size_t key_size, void *type_out);
+const char *blitzdb_type_name(uint32_t type);
+int blitzdb_copy(void *db, void *from, void *to, unsigned int flags);
+int blitzdb_combine(void *db, size_t count, void *sources, void *options, void *see, void *user, void *outcome_out);
+int blitzdb_txn_handle(void *txn, unsigned int keyspace, void *handle_out);
+int blitzdb_batch_handle(void *batch, void *handle_out);
+int blitzdb_collection_length(void *db, void *key, size_t key_size, uint32_t type, void *length_out);
+int blitzdb_collection_range(void *db, void *key, size_t key_size, uint32_t type, void *range, void *see, void *user, void *count_out);
+int blitzdb_collection_find(void *db, void *key, size_t key_size, uint32_t type, size_t count, void *names, void *see, void *user);
+int blitzdb_collection_walk(void *db, void *key, size_t key_size, uint32_t type, void *cursor, size_t count, void *see, void *user);
+int blitzdb_collection_sample(void *db, void *key, size_t key_size, uint32_t type, int64_t count, void *see, void *user, void *count_out);
+int blitzdb_collection_add(void *db, void *key, size_t key_size, uint32_t type, size_t count, void *elements, unsigned int flags, void *outcome_out);
+int blitzdb_collection_remove(void *db, void *key, size_t key_size, uint32_t type, size_t count, void *names, void *outcome_out);
+int blitzdb_collection_take(void *db, void *key, size_t key_size, uint32_t type, void *range, void *see, void *user, void *outcome_out);
+int blitzdb_hash_increment(void *db, void *key, size_t key_size, void *field, size_t field_size, int64_t delta, void *result_out);
+int blitzdb_hash_increment_double(void *db, void *key, size_t key_size, void *field, size_t field_size, double delta, void *result_out);
+int blitzdb_hash_expire_at(void *db, void *key, size_t key_size, size_t count, void *fields, int64_t expire_at_ms, unsigned int flags, void *results_out, void *outcome_out);
+int blitzdb_set_pop(void *db, void *key, size_t key_size, uint64_t count, void *see, void *user, void *outcome_out);
+int blitzdb_set_move(void *db, void *key, size_t key_size, void *to, size_t to_size, void *member, size_t member_size, void *outcome_out);
+int blitzdb_sorted_set_rank(void *db, void *key, size_t key_size, void *member, size_t member_size, unsigned int flags, void *rank_out, void *score_out);
+int blitzdb_sorted_set_increment(void *db, void *key, size_t key_size, void *member, size_t member_size, double delta, unsigned int flags, void *score_out, void *outcome_out);
+int blitzdb_list_push_many(void *db, void *key, size_t key_size, unsigned int end, size_t count, void *elements, unsigned int flags, void *outcome_out);
+int blitzdb_list_set(void *db, void *key, size_t key_size, int64_t index, void *data, size_t size);
+int blitzdb_list_insert(void *db, void *key, size_t key_size, unsigned int side, void *pivot, size_t pivot_size, void *data, size_t size, void *outcome_out);
+int blitzdb_list_splice(void *db, void *key, size_t key_size, int64_t start, int64_t stop, size_t count, void *elements, void *outcome_out);
+int blitzdb_list_remove(void *db, void *key, size_t key_size, int64_t count, void *data, size_t size, void *outcome_out);
+int blitzdb_list_trim(void *db, void *key, size_t key_size, int64_t first, int64_t last, void *outcome_out);
+int blitzdb_list_move(void *db, void *key, size_t key_size, unsigned int end, void *to, size_t to_size, unsigned int to_end, void *see, void *user, void *outcome_out);
 `;
 
-/** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64 and ptr; a size_t is a u64. */
+/** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
 const STRUCTURES = {
   blitzdb_key: 'data:ptr size:u64 keyspace:u32',
   blitzdb_options: `struct_size:u64 flags:u32 durability:u32 sync_interval_ms:u32 eviction:u32
@@ -91,9 +119,16 @@ const STRUCTURES = {
     recovered_entries:u64 recovered_records:u64 truncated_bytes:u64 snapshot_took_ms:u64 snapshot_entries:u64
     snapshot_entries_total:u64 snapshot_bytes:u64 snapshot_bytes_total:u64 last_snapshot_took_ms:u64
     last_snapshot_bytes:u64`,
+  blitzdb_element: 'data:ptr size:u64 value:ptr value_size:u64 score:f64 expire_at_ms:i64',
+  blitzdb_packed_element: 'size:u32 value_size:u32 score:f64 expire_at_ms:i64',
+  blitzdb_packed_elements: 'db:ptr data:ptr size:u64 room:u64 status:i32',
+  blitzdb_outcome: 'added:u64 updated:u64 removed:u64 length:u64',
+  blitzdb_range: `struct_size:u64 kind:u32 flags:u32 first:i64 last:i64 min_score:f64 max_score:f64 min:ptr
+    min_size:u64 max:ptr max_size:u64 offset:u64 limit:u64`,
+  blitzdb_combine_options: 'struct_size:u64 kind:u32 type:u32 aggregate:u32 reserved:u32 weights:ptr limit:u64 target:ptr',
 };
 
-const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, ptr: 8 };
+const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };
 
 /** Offsets and size of a structure, by the rules of C. */
 function layoutOf(text) {
@@ -112,9 +147,9 @@ const LAYOUTS = Object.fromEntries(Object.entries(STRUCTURES).map(([name, text])
 
 /** A structure of C in memory that the library may be given. */
 class Structure {
-  constructor(name) {
+  constructor(name, bytes = Buffer.alloc(LAYOUTS[name].size)) {
     this.layout = LAYOUTS[name];
-    this.bytes = Buffer.alloc(this.layout.size);
+    this.bytes = bytes;
     this.view = new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.length);
     if (this.layout.fields.struct_size) this.set('struct_size', this.layout.size);
   }
@@ -131,6 +166,9 @@ class Structure {
         return this.view.setUint32(field.at, Number(inRange(name, value, 32n)), true);
       case 'i64':
         return this.view.setBigInt64(field.at, BigInt.asIntN(64, inRange(name, value, 63n)), true);
+      case 'f64':
+        if (typeof value !== 'number') throw new TypeError(`${name} is a number, not ${typeof value}`);
+        return this.view.setFloat64(field.at, value, true);
       default:
         return this.view.setBigUint64(field.at, inRange(name, value, 64n), true);
     }
@@ -148,6 +186,27 @@ class Structure {
     const names = Object.keys(this.layout.fields).filter((name) => !/^(struct_size|reserved)/.test(name));
     return Object.fromEntries(names.map((name) => [name, this.get(name)]));
   }
+}
+
+/** An array of structures, from objects of their fields. Bytes are copied behind it, so that they live as long. */
+function structures(name, rows) {
+  const { fields, size } = LAYOUTS[name];
+  const isBytes = (row, field) => row[field] instanceof Uint8Array && fields[field].kind === 'ptr';
+  let at = rows.length * size;
+  let total = at;
+  for (const row of rows) for (const field of Object.keys(row)) if (isBytes(row, field)) total += row[field].length;
+  const bytes = Buffer.allocUnsafe(total).fill(0, 0, at);
+  const start = address(bytes);
+  rows.forEach((row, index) => {
+    const one = new Structure(name, bytes.subarray(index * size));
+    for (const field of Object.keys(row)) {
+      one.set(field, isBytes(row, field) ? start + BigInt(at) : row[field]);
+      if (!isBytes(row, field)) continue;
+      bytes.set(row[field], at);
+      at += row[field].length;
+    }
+  });
+  return bytes;
 }
 
 /** An integer of so many bits, signed if `bits` is 63; a fraction is refused by BigInt(). */
@@ -192,11 +251,12 @@ class Library {
     }
     this.checkVersion(handle);
     // The end of a worker unloads its libraries before the library closes what is still open: keep this one for good.
-    handle.func('void *dlopen(const char *path, int mode)')(path, RTLD_LAZY);
+    const kept = handle.func('void *dlopen(const char *path, int mode)')(path, RTLD_LAZY);
+    this.packElement = handle.func('void *dlsym(void *library, const char *name)')(kept, 'blitzdb_pack_element');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));
     // Found through the library, which needs the C library itself.
-    this.copy = handle.func('void *memcpy(void *to, void *from, size_t size)');
+    this.memcpy = handle.func('void *memcpy(void *to, void *from, size_t size)');
   }
 
   checkVersion(handle) {
@@ -234,7 +294,9 @@ function load(path) {
   return loaded.get(chosen);
 }
 
-module.exports = { BlitzError, ERROR_BYTES, LAYOUTS, Library, PROTOTYPES, Structure, address, exact, inRange, load };
+module.exports = {
+  BlitzError, ERROR_BYTES, LAYOUTS, Library, PROTOTYPES, Structure, address, exact, inRange, load, structures,
+};
 
 /** Where a Buffer is in memory; it must live as long as the address is used. */
 function address(buffer) {

@@ -39,4 +39,24 @@ function checkList(keys, call) {
     throw new TypeError(`${call}() takes a list of keys, as in ['a', 'b']`);
 }
 
-module.exports = { checkList, checkOptions };
+function numberOf(names, name, what) {
+  if (name === undefined) return 0;
+  if (!Object.hasOwn(names, name)) throw new TypeError(`no such ${what}: ${name}`);
+  return names[name];
+}
+
+/** Text becomes UTF-8; bytes stay as they are. */
+function toBytes(data) {
+  if (typeof data === 'string') return Buffer.from(data);
+  if (data instanceof Uint8Array) return data;
+  throw new TypeError(`keys and values are strings or Uint8Arrays, not ${data === null ? 'null' : typeof data}`);
+}
+
+/** Keys and values of a Map, a list of pairs or an object. */
+function pairsOf(entries) {
+  if (entries === null || typeof entries !== 'object')
+    throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
+  return entries[Symbol.iterator] ? Array.from(entries) : Object.entries(entries);
+}
+
+module.exports = { checkList, checkOptions, numberOf, pairsOf, toBytes };

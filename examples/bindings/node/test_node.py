@@ -14,8 +14,8 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-BINDING = "package.json options.cjs library.cjs blitzdb.cjs blitzdb.mjs index.d.ts".split()
-FILES = [*BINDING, "test_blitzdb.mjs", "test_types.ts", "example.mjs"]
+BINDING = "package.json options.cjs library.cjs collections.cjs blitzdb.cjs blitzdb.mjs index.d.ts collections.d.ts".split()
+FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_types.ts", "example.mjs"]
 
 
 def run(folder, *command):
@@ -53,6 +53,7 @@ def main(folder):
     types = "--noEmit --strict --target es2022 --module node16 --lib es2022,esnext.disposable".split()
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
     run(folder, "node", "--expose-gc", "test_blitzdb.mjs")
+    run(folder, "node", "test_collections.mjs")
     with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as place:
         command = ["node", str(folder / "example.mjs")]
         printed = subprocess.run(command, cwd=place, check=True, stdout=subprocess.PIPE, text=True, timeout=60).stdout

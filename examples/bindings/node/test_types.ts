@@ -1,5 +1,5 @@
 // Checked, not run: what index.d.ts allows, and what it does not.
-import { BlitzError, Database, open, type Integer } from './index';
+import { BlitzError, Database, Hash, open, type Integer } from './index';
 
 const db: Database = open('data', { background: true, memoryLimitBytes: 1n << 30n, eviction: 'allkeys-lru' });
 const value: Buffer | undefined = db.get('key');
@@ -15,6 +15,12 @@ db.mset({ a: 'b' });
 const done: Promise<void> = db.snapshot();
 new BlitzError('IO', -10, 'text').failedIndex?.toFixed();
 db[Symbol.dispose]();
+const hash: Hash = db.asHash('h');
+for (const [field, bytes] of hash) field.equals(bytes);
+for (const [member, score] of db.asSortedSet('z').range({ score: [1], limit: 5 })) member.length + score;
+db.asSortedSet('z').store('union', [db.asSet('s'), 'other'], { weights: [1, 2] }).toFixed();
+db.transaction(['l'], (step) => step.asList('l').forEach((item, index) => item.length + index));
+db.batch((batch) => batch.asHash('h').set('f', 'v', { only: 'new' }));
 
 // @ts-expect-error keys are bytes or text
 db.get(5);
@@ -28,5 +34,13 @@ new Database();
 open(null, { eviction: 'fifo' });
 // @ts-expect-error a batch as a whole is durable or not
 db.batch((batch) => batch.set('k', 'v', { durability: 'always' }));
+// @ts-expect-error a batch reads nothing
+db.batch((batch) => batch.asList('l').pop());
+// @ts-expect-error and has no results
+db.batch((batch) => batch.asList('l').push('x').toFixed());
+// @ts-expect-error values have no order
+hash.set('f', 'v', { only: 'greater' });
+// @ts-expect-error a list has no scores
+db.asList('l').range({ score: [1, 2] });
 
 export { value, isSet, sum, many, length, count, done };

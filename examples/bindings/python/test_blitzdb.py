@@ -692,6 +692,8 @@ class Leaks(unittest.TestCase):
             db.mget([key, b"none"])
             if i % 10 == 0:
                 next(db.scan())
+                db.as_list(b"list").append(b"x" * 500)
+                db.as_list(b"list").pop()
                 self.assertRaises(blitzdb.NotANumberError, db.increment, key)
                 with db.batch() as batch:
                     batch[key] = b"1"

@@ -130,6 +130,10 @@ class Collection:
         self._is_ok(self._try(name, *arguments, done))
         return Outcome(done.added, done.updated, done.removed, done.length)
 
+    def _missed(self, removed: int) -> bool:
+        """Whether there was nothing to remove, which a batch does not know."""
+        return removed == 0 and self._place._what != "batch"
+
     def _show(self, function: Any, *arguments: Any, behind: tuple = (None,)) -> Iterator[Any]:
         return self._gather(function, (self.key, len(self.key), *arguments), behind)
 

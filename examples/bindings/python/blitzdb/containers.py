@@ -37,7 +37,7 @@ class _Named(Collection):
         return self._write("collection_remove", self._TYPE, *names(items)).removed
 
     def _remove(self, name: Bytes) -> None:
-        if self.delete_many([name]) == 0 and self._place._what != "batch":
+        if self._missed(self.delete_many([name])):
             raise KeyError(name)
 
 

@@ -9,6 +9,7 @@ from typing import Any, SupportsIndex, overload
 
 from .collection import TYPES, Collection, names, ranks, sized, stretch
 from .errors import CONDITION_FAILED, NOT_FOUND, OUT_OF_RANGE
+from .library import Range
 from .terms import Bytes, End, Only, in_bits, term, to_bytes
 
 
@@ -17,12 +18,16 @@ def _index(index: SupportsIndex) -> int:
     return max(-sys.maxsize, min(operator.index(index), sys.maxsize))
 
 
+def _only(index: int) -> Range:
+    return stretch(**ranks(_index(index), _index(index)))
+
+
 def _ends(part: slice) -> tuple[int, int, int]:
     """Start, stop and step, without knowing the length. With a step below 0, the two count from the tail."""
     step = 1 if part.step is None else _index(part.step)
     if step == 0:
         raise ValueError("slice step cannot be zero")
-    turn = operator.invert if step < 0 else operator.pos
+    turn = lambda index: -1 - index if step < 0 else index
     start = 0 if part.start is None else turn(_index(part.start))
     stop = sys.maxsize if part.stop is None else turn(_index(part.stop))
     return start, _index(stop), step
@@ -40,7 +45,9 @@ class List(Collection, MutableSequence[bytes]):
         return (one.data for one in self._range(stretch(reverse=True)))
 
     def __eq__(self, other: object) -> bool:
-        return self[:] == other[:] if isinstance(other, (list, List)) else NotImplemented
+        if not isinstance(other, (list, List)):
+            return NotImplemented
+        return self[:] == other[:]
 
     @overload
     def __getitem__(self, index: int) -> bytes:
@@ -66,11 +73,11 @@ class List(Collection, MutableSequence[bytes]):
     def __delitem__(self, index: int | slice) -> None:
         if isinstance(index, slice):
             self._replace(index, None)
-        else:
-            self.pop(index)
+        elif self._missed(self._write("collection_take", self._TYPE, _only(index), None, None).removed):
+            raise IndexError("list index out of range")
 
     def _one(self, get: Any, index: int) -> bytes:
-        for one in get(stretch(**ranks(_index(index), _index(index)))):
+        for one in get(_only(index)):
             return one.data
         raise IndexError("list index out of range")
 
@@ -130,7 +137,7 @@ class List(Collection, MutableSequence[bytes]):
         return [one.data for one in self._take(stretch(term(End, end) == End.TAIL, limit=count))]
 
     def remove(self, item: Bytes) -> None:
-        if self.discard(item, 1) == 0 and self._place._what != "batch":
+        if self._missed(self.discard(item, 1)):
             raise ValueError(f"{item!r} is not in the list")
 
     def discard(self, item: Bytes, count: int = 0) -> int:

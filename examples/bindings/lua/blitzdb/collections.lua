@@ -1,0 +1,580 @@
+--[[ Hashes, sets, sorted sets and lists, and the methods by which a database, transaction or batch gives them.
+
+Indexes and ranks count from 1, and -1 is the last. The library never calls Lua, whose finalizers would run under the
+lock of a key: it packs what it shows, and that is read when the call is over.
+]]
+local ffi = require "ffi"
+local bit = require "bit"
+require "blitzdb.declarations"
+local terms = require "blitzdb.terms"
+local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
+local check, found, took_place, refuse = terms.check, terms.found, terms.took_place, terms.refuse
+local check_options, option_names = terms.check_options, terms.option_names
+
+local OUT_OF_RANGE = -7
+local ABSENT = 0xffffffff -- the size of an element that is not there
+local KEEP_EXPIRY, EXPIRE_FROM_NOW = 16, 16
+local COPY_REPLACE, COPY_MOVE = 1, 2
+local WALK_STEP = 256 -- elements
+local FAR = 2 ^ 53 -- beyond the end of any collection
+
+local TYPES = { hash = 2, set = 3, sorted_set = 4, list = 5 }
+local ONLY = { new = 1, existing = 2, greater = 4, less = 8 }
+local RANGE_KINDS = { rank = 1, score = 2, bytes = 3 }
+local RANGE_FLAGS = { reverse = 1, without_min = 2, without_max = 4 }
+local ENDS = { head = 0, tail = 1 }
+local COMBINATIONS = { union = 0, intersection = 1, difference = 2 }
+local AGGREGATES = { sum = 0, min = 1, max = 2 }
+local FIELD_RESULTS = { [-2] = "absent", [-1] = "no-expiry", [0] = "refused", "changed", "removed" }
+
+local ONLY_OPTIONS = option_names "only"
+local FIELD_OPTIONS = option_names "only expire_at_ms keep_ttl"
+local RANK_OPTIONS = option_names "reverse"
+local RANGE_OPTIONS = option_names "rank score bytes reverse without_min without_max offset limit"
+local SCORING_OPTIONS = option_names "weights aggregate"
+local COPY_OPTIONS = option_names "replace keyspace"
+
+-- Arguments.
+
+local function checked(options, names)
+  if options ~= nil then check_options(options, names) end
+  return options or {}
+end
+
+local function of_type(wanted, given)
+  return type(given) == wanted and given or error(("a %s is needed, not %s"):format(wanted, type(given)), 3)
+end
+
+-- Gives what makes an array of structures from tables of their fields. Strings are copied behind the array, so that
+-- they live as long as it does.
+local function array_of(name)
+  local array_type, size = ffi.typeof(name .. "[?]"), ffi.sizeof(name)
+  return function(rows)
+    local total = 0
+    for _, row in ipairs(rows) do
+      for _, value in pairs(row) do total = total + (type(value) == "string" and #value or 0) end
+    end
+    local array = array_type(#rows + math.ceil(total / size))
+    local at = ffi.cast("char *", array + #rows)
+    for i, row in ipairs(rows) do
+      for field, value in pairs(row) do
+        if type(value) == "string" then
+          ffi.copy(at, value, #value)
+          value, at = ffi.cast("void *", at), at + #value
+        end
+        array[i - 1][field] = value
+      end
+    end
+    return array
+  end
+end
+
+local new_elements, new_keys = array_of "blitzdb_element", array_of "blitzdb_key"
+local new_ranges, new_combinations = array_of "blitzdb_range", array_of "blitzdb_combine_options"
+
+local function slice(data, keyspace)
+  return { data = bytes(data), size = #data, keyspace = keyspace }
+end
+
+-- The count and the elements of a list of strings.
+local function names(items)
+  local rows = {}
+  for i = 1, #of_type("table", items) do rows[i] = slice(items[i]) end
+  return #rows, new_elements(rows)
+end
+
+-- The index of C; 0 is before the first.
+local function position(index)
+  if in_range("index", index, "int64_t") == 0 then return -FAR end
+  return index > 0 and index - 1 or index
+end
+
+-- The flags for the option `only`: a name, or a list of them.
+local function conditions(options, allowed)
+  local only, flags = checked(options, allowed or ONLY_OPTIONS).only, 0
+  for _, name in ipairs(type(only) == "table" and only or { only }) do
+    flags = bit.bor(flags, number_of(ONLY, name, "condition"))
+  end
+  return flags
+end
+
+local function range_ends(kind, min, max)
+  if kind == "rank" then return { first = position(min or 1), last = position(max or -1) } end
+  if kind == "score" then return { min_score = min or -math.huge, max_score = max or math.huge } end
+  return { min = min and bytes(min), min_size = min and #min, max = max and bytes(max), max_size = max and #max }
+end
+
+-- A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset.
+local function range_of(which)
+  which = checked(which, RANGE_OPTIONS)
+  local row = {}
+  for kind, number in pairs(RANGE_KINDS) do
+    if which[kind] then
+      if row.kind then error("a range has one of rank, score and bytes", 3) end
+      row = range_ends(kind, unpack(of_type("table", which[kind]), 1, 2))
+      row.kind = number
+    end
+  end
+  row.struct_size, row.flags = ffi.sizeof("blitzdb_range"), 0
+  for name, flag in pairs(RANGE_FLAGS) do row.flags = row.flags + (which[name] and flag or 0) end
+  row.limit = in_range("limit", which.limit or FAR, "uint64_t")
+  row.offset = row.limit == 0 and FAR or in_range("offset", which.offset or 0, "uint64_t")
+  return new_ranges { row }
+end
+
+-- The key of a collection of the same keyspace, or the key itself.
+local function key_of(self, other)
+  if type(other) ~= "table" or other.holder == nil then return bytes(other) end
+  if other.holder.core ~= self.holder.core or other.holder.number ~= self.holder.number then
+    refuse(other.key .. " is of another database or keyspace")
+  end
+  return other.key
+end
+
+-- Calls.
+
+-- Gives the library and the status, as check() and its like take them.
+local function call(self, name, ...)
+  local lib, handle = self.holder:enter()
+  return lib, lib["blitzdb_" .. name](handle, self.key, #self.key, ...)
+end
+
+-- Makes a write whose other arguments run(outcome) knows; gives added, updated, removed and length.
+local function write(run)
+  local done = ffi.new("blitzdb_outcome")
+  check(run(done))
+  return {
+    added = tonumber(done.added), updated = tonumber(done.updated), removed = tonumber(done.removed),
+    length = tonumber(done.length),
+  }
+end
+
+-- An iterator over packed elements: data, value, score, expiry; false for one that is absent.
+local function unpacked(copy)
+  local head, at = ffi.new("blitzdb_packed_element"), 0
+  return function()
+    if at >= #copy then return nil end
+    ffi.copy(head, ffi.cast("const char *", copy) + at, ffi.sizeof(head))
+    at = at + ffi.sizeof(head)
+    if head.size == ABSENT then return false end
+    local first, middle, last = at + 1, at + head.size, at + head.size + head.value_size
+    at = last + -last % 8
+    return copy:sub(first, middle), copy:sub(middle + 1, last), head.score, tonumber(head.expire_at_ms)
+  end
+end
+
+-- The same over what the call in run(see, user) shows.
+local function gather(self, run)
+  local lib, handle = self.holder:enter()
+  if self.holder.what == "batch" then refuse("a batch takes only writes to one key that read nothing: use a section") end
+  local packed = ffi.new("blitzdb_packed_elements", handle)
+  local _, status = run(lib.blitzdb_pack_element, packed)
+  local is_copied, copy = pcall(ffi.string, packed.data, packed.size)
+  lib.blitzdb_free(handle, packed.data)
+  if not is_copied then error(copy, 0) end
+  found(lib, status)
+  check(lib, packed.status)
+  return unpacked(copy)
+end
+
+-- For the calls that take the type and one more argument.
+local function show(self, name, argument)
+  return gather(self, function(see, user) return call(self, name, self.TYPE, argument, see, user, nil) end)
+end
+
+-- A list of fields, members or elements, and one of their values or scores if they have any.
+local function listed(self, shown)
+  local items, seconds = {}, {}
+  for data, value, score in shown do
+    items[#items + 1], seconds[#items + 1] = data, self.second(data, value, score)
+  end
+  if self.has_second then return items, seconds end
+  return items
+end
+
+-- What pick() makes of each, at the same indexes; nil where there is none.
+local function find(self, items, pick)
+  local count, named = names(items)
+  local shown = gather(self, function(see, user) return call(self, "collection_find", self.TYPE, count, named, see, user) end)
+  local results = {}
+  for i = 1, count do
+    local data, value, score, expire_at_ms = shown()
+    results[i] = data and pick(data, value, score, expire_at_ms) or nil
+  end
+  return results
+end
+
+local function add(self, flags, count, elements)
+  return write(function(done) return call(self, "collection_add", self.TYPE, count, elements, flags, done) end)
+end
+
+-- What every collection can do.
+
+local Any = {}
+
+function Any.second() end
+
+function Any:count()
+  local length = ffi.new("uint64_t[1]")
+  check(call(self, "collection_length", self.TYPE, length))
+  return tonumber(length[0])
+end
+
+-- Deletes the key.
+function Any:clear()
+  if self.holder.what == "batch" or self:count() > 0 then self.holder:delete(self.key) end -- count() refuses another type
+end
+
+-- So many different ones at random, or all; below 0: so many, which may repeat. Lists as of range().
+function Any:sample(count)
+  return listed(self, show(self, "collection_sample", in_range("count", count, "int64_t")))
+end
+
+-- All of it, or a range of a list or sorted set, of one moment: a list, and a second one of values or scores. A range
+-- has one of rank, score and bytes, each { min, max } with nil for no end; reverse, without_min, without_max, offset, limit.
+function Any:range(which)
+  return listed(self, show(self, "collection_range", range_of(which)))
+end
+
+-- Hashes, sets and sorted sets.
+
+local Named = {}
+
+function Named:exists(name)
+  return self:exists_many({ bytes(name) })[1] == true
+end
+
+-- A table of the same indexes: true, or nil.
+function Named:exists_many(items)
+  return find(self, items, function() return true end)
+end
+
+-- False if there was none.
+function Named:delete(name)
+  return self:delete_many { bytes(name) } > 0
+end
+
+-- Gives how many of them were there.
+function Named:delete_many(items)
+  local count, named = names(items)
+  return write(function(done) return call(self, "collection_remove", self.TYPE, count, named, done) end).removed
+end
+
+-- `for field, value in hash:pairs()`, `for member in set:pairs()`.
+function Named:pairs()
+  local cursor, shown, is_last = ffi.new("uint64_t[1]"), unpacked "", false
+  local function step(see, user) return call(self, "collection_walk", self.TYPE, cursor, WALK_STEP, see, user) end
+  return function()
+    while true do
+      local data, value = shown()
+      if data or is_last then return data, self.second(data, value) end
+      shown = gather(self, step)
+      is_last = cursor[0] == 0
+    end
+  end
+end
+
+-- Hashes and sorted sets.
+
+local Mapping = { has_second = true }
+
+function Mapping:get(name)
+  return self:mget({ bytes(name) })[1]
+end
+
+-- A table of the same indexes, all of one moment; nil where there is none.
+function Mapping:mget(items)
+  return find(self, items, self.second)
+end
+
+-- Options as of mset(). False if `only` did not hold, a score is the same as before, or the expiry is past.
+function Mapping:set(name, value, options)
+  local done = self:mset({ [bytes(name)] = value or error("there is nothing to set: see delete()", 2) }, options)
+  return done.added + done.updated > 0
+end
+
+-- Sorted sets and lists.
+
+local Ordered = {}
+
+function Ordered:count(which)
+  local count = ffi.new("uint64_t[1]")
+  check(call(self, "collection_range", self.TYPE, range_of(which), nil, nil, count))
+  return tonumber(count[0])
+end
+
+-- Removes a range, and gives it as range() does.
+function Ordered:take(which)
+  return listed(self, show(self, "collection_take", range_of(which)))
+end
+
+-- Removes a range, and gives its length.
+function Ordered:delete_range(which)
+  return write(function(done) return call(self, "collection_take", self.TYPE, range_of(which), nil, nil, done) end).removed
+end
+
+-- `for member, score in sorted_set:pairs(which)`, `for i, element in list:pairs(which)`: over a copy of the range.
+function Ordered:pairs(which)
+  local shown, count = show(self, "collection_range", range_of(which)), 0
+  return function()
+    local data, _, score = shown()
+    if self.has_second or not data then return data, score end
+    count = count + 1
+    return count, data
+  end
+end
+
+-- Sets and sorted sets. Sources are a collection of the same keyspace, a key, or a list of these. Options for sorted
+-- sets: weights (one for each that is combined; the scores of a set are 1), aggregate ("sum", "min", "max").
+
+local Combined = {}
+
+-- The collection itself is the target if there is an outcome, otherwise the first source.
+local function combine(self, kind, sources, options, see, user, outcome)
+  options = checked(options, SCORING_OPTIONS)
+  local rows = {}
+  for i, source in ipairs(type(sources) == "table" and not sources.holder and sources or { key_of(self, sources) }) do
+    rows[i] = slice(key_of(self, source), self.holder.number)
+  end
+  table.insert(rows, outcome and #rows + 1 or 1, slice(self.key, self.holder.number))
+  local count, keys, weights = outcome and #rows - 1 or #rows, new_keys(rows), options.weights
+  if weights and #weights ~= count then error(("there are %d weights for %d sets"):format(#weights, count), 0) end
+  local chosen = new_combinations { {
+    struct_size = ffi.sizeof("blitzdb_combine_options"), type = self.TYPE, target = outcome and keys + count,
+    kind = number_of(COMBINATIONS, kind, "combination"), aggregate = number_of(AGGREGATES, options.aggregate, "aggregate"),
+    weights = weights and ffi.string(ffi.new("double[?]", count, weights), 8 * count),
+  } }
+  local lib, handle = self.holder:enter()
+  return lib, lib.blitzdb_combine(handle, count, keys, chosen, see, user, outcome)
+end
+
+-- union(), intersection() and difference() give lists as range() does.
+for kind in pairs(COMBINATIONS) do
+  Combined[kind] = function(self, others, options)
+    return listed(self, gather(self, function(see, user) return combine(self, kind, others, options, see, user) end))
+  end
+end
+
+-- Becomes the "union", "intersection" or "difference" of the sources, and gives its length.
+function Combined:store(kind, sources, options)
+  return write(function(done) return combine(self, kind, sources, options, nil, nil, done) end).length
+end
+
+-- What a database, a transaction and a batch can do. Each has its core, the number of its keyspace, and enter(), which
+-- gives the library and the handle if it may be used.
+local Holder = {}
+
+-- A type with the methods of its parts, of which the later ones win, and Holder:as_NAME(key).
+local function class(name, ...)
+  local made = { TYPE = TYPES[name] }
+  made.__index = made
+  for _, part in ipairs { Any, ... } do
+    for method, body in pairs(part) do made[method] = body end
+  end
+  Holder["as_" .. name] = function(holder, key) return setmetatable({ holder = holder, key = bytes(key) }, made) end
+  return made
+end
+
+local Hash = class("hash", Named, Mapping)
+
+function Hash.second(_, value)
+  return value
+end
+
+-- Sets a table of fields; gives added, updated, removed and length in a table. Options: only ("new", "existing"),
+-- expire_at_ms, keep_ttl.
+function Hash:mset(items, options)
+  options = options or {}
+  local flags, rows = conditions(options, FIELD_OPTIONS) + (options.keep_ttl and KEEP_EXPIRY or 0), {}
+  local at_ms = in_range("expire_at_ms", options.expire_at_ms or 0, "int64_t")
+  for field, value in pairs(items) do
+    rows[#rows + 1] = { data = bytes(field), size = #field, value = bytes(value), value_size = #value, expire_at_ms = at_ms }
+  end
+  return add(self, flags, #rows, new_elements(rows))
+end
+
+-- Adds to an integer, and gives the sum; an absent field counts as 0.
+function Hash:increment(field, delta)
+  local sum = ffi.new("int64_t[1]")
+  check(call(self, "hash_increment", bytes(field), #field, in_range("delta", delta or 1, "int64_t"), sum))
+  return exact(sum[0])
+end
+
+function Hash:increment_double(field, delta)
+  local sum = ffi.new("double[1]")
+  check(call(self, "hash_increment_double", bytes(field), #field, delta, sum))
+  return sum[0]
+end
+
+local function expire(self, fields, time_ms, flags)
+  local count, named = names(fields)
+  local numbers, results = ffi.new("int32_t[?]", count), {}
+  check(call(self, "hash_expire_at", count, named, in_range("the time", time_ms, "int64_t"), flags, numbers, nil))
+  for i = 1, count do results[i] = FIELD_RESULTS[numbers[i - 1]] end
+  return results
+end
+
+-- Lets a list of fields end in some milliseconds; gives one of FIELD_RESULTS for each. Options: only, about the expiry
+-- that each has.
+function Hash:expire(fields, ttl_ms, options)
+  return expire(self, fields, ttl_ms, conditions(options) + EXPIRE_FROM_NOW)
+end
+
+-- The same at a Unix time; 0 without `only`: never.
+function Hash:expire_at(fields, expire_at_ms, options)
+  return expire(self, fields, expire_at_ms, conditions(options))
+end
+
+function Hash:persist(fields)
+  return expire(self, fields, 0, 0)
+end
+
+-- When each ends, as a Unix time; 0: never; nil: there is no such field.
+function Hash:expire_times(fields)
+  return find(self, fields, function(_, _, _, expire_at_ms) return expire_at_ms end)
+end
+
+local Set = class("set", Named, Combined)
+
+-- False if it was there.
+function Set:add(member)
+  return self:add_many { bytes(member) } > 0
+end
+
+-- Gives how many of them are new.
+function Set:add_many(members)
+  return add(self, 0, names(members)).added
+end
+
+-- Takes one out at random, or gives nil.
+function Set:pop()
+  return self:pop_many(1)[1]
+end
+
+function Set:pop_many(count)
+  in_range("count", count, "uint64_t")
+  return listed(self, gather(self, function(see, user) return call(self, "set_pop", count, see, user, nil) end))
+end
+
+-- Moves a member to another set; false if it is not here.
+function Set:move(to, member)
+  to = key_of(self, to)
+  return found(call(self, "set_move", to, #to, bytes(member), #member, nil))
+end
+
+local SortedSet = class("sorted_set", Named, Mapping, Ordered, Combined)
+
+function SortedSet.second(_, _, score)
+  return score
+end
+
+-- Sets a table of members and scores; gives what that of a hash does. Options: only ("greater" and "less", too).
+function SortedSet:mset(items, options)
+  local rows = {}
+  for member, score in pairs(items) do
+    rows[#rows + 1] = { data = bytes(member), size = #member, score = of_type("number", score) }
+  end
+  return add(self, conditions(options), #rows, new_elements(rows))
+end
+
+-- Adds to a score, and gives the sum; nil if `only` did not hold.
+function SortedSet:increment(member, delta, options)
+  local sum = ffi.new("double[1]")
+  return took_place(call(self, "sorted_set_increment", bytes(member), #member, delta or 1, conditions(options), sum, nil))
+    and sum[0] or nil
+end
+
+-- The place of a member, or nil. Options: reverse.
+function SortedSet:rank(member, options)
+  local rank, flags = ffi.new("uint64_t[1]"), checked(options, RANK_OPTIONS).reverse and RANGE_FLAGS.reverse or 0
+  return found(call(self, "sorted_set_rank", bytes(member), #member, flags, rank, nil)) and tonumber(rank[0]) + 1 or nil
+end
+
+function SortedSet:pop_min(count)
+  return self:take { limit = count or 1 }
+end
+
+function SortedSet:pop_max(count)
+  return self:take { limit = count or 1, reverse = true }
+end
+
+-- An end of a list is "head" or "tail"; pushes and pops are at the tail unless it is named.
+local List = class("list", Ordered)
+
+function List:get(index)
+  return self:range({ rank = { in_range("index", index, "int64_t"), index } })[1]
+end
+
+-- False if there is no such index.
+function List:set(index, item)
+  local lib, status = call(self, "list_set", position(index), bytes(item), #item)
+  return status ~= OUT_OF_RANGE and found(lib, status)
+end
+
+function List:push(item, side, options)
+  return self:push_many({ bytes(item) }, side, options)
+end
+
+-- Adds one after the other, and gives the length. Options: only ("existing": not to an absent key).
+function List:push_many(items, side, options)
+  local at, flags, count, named = number_of(ENDS, side or "tail", "end"), conditions(options), names(items)
+  return write(function(done) return call(self, "list_push_many", at, count, named, flags, done) end).length
+end
+
+function List:pop(side)
+  return self:pop_many(1, side)[1]
+end
+
+function List:pop_many(count, side)
+  local reverse = number_of(ENDS, side or "tail", "end") == ENDS.tail
+  return self:take { limit = in_range("count", count, "uint64_t"), reverse = reverse }
+end
+
+-- Inserts before an index, or at the nearest end.
+function List:insert(index, item)
+  check(call(self, "list_splice", position(index), position(index), 1, new_elements { slice(item) }, nil))
+end
+
+-- Inserts beside the first that is equal to the pivot, by default towards the head; false if there is none.
+function List:insert_beside(pivot, item, side)
+  return took_place(call(self, "list_insert", number_of(ENDS, side, "end"), bytes(pivot), #pivot, bytes(item), #item, nil))
+end
+
+-- Removes equal elements and gives their number: all, the first `count`, or below 0 the last.
+function List:remove(item, count)
+  count = in_range("count", count or 0, "int64_t")
+  return write(function(done) return call(self, "list_remove", count, bytes(item), #item, done) end).removed
+end
+
+-- Removes all but these two and what is between them.
+function List:trim(first, last)
+  check(call(self, "list_trim", position(first), position(last), nil))
+end
+
+-- Moves an element, by default from the head to the tail of that list, and gives it, or nil.
+function List:move(to, side, to_side)
+  to, side, to_side = key_of(self, to), number_of(ENDS, side, "end"), number_of(ENDS, to_side or "tail", "end")
+  return (gather(self, function(see, user) return call(self, "list_move", side, to, #to, to_side, see, user, nil) end)())
+end
+
+-- Keys of any type.
+
+-- What a key holds: "string", "hash", "set", "zset" or "list"; nil if it is absent.
+function Holder:type_of(key)
+  local number = ffi.new("uint32_t[1]")
+  check(call({ holder = self, key = bytes(key) }, "type_of", number))
+  return number[0] ~= 0 and ffi.string(self.core.lib.blitzdb_type_name(number[0])) or nil
+end
+
+-- Both keep the expiry; false if the key is absent, or `to` is there and not to be replaced. Options: replace, keyspace.
+for name, flags in pairs { copy = 0, rename = COPY_MOVE } do
+  Holder[name] = function(self, key, to, options)
+    options = checked(options, COPY_OPTIONS)
+    local source = new_keys { slice(key, self.number) }
+    local target = new_keys { slice(to, in_range("keyspace", options.keyspace or self.number, "uint32_t")) }
+    local lib, handle = self:enter()
+    return took_place(lib, lib.blitzdb_copy(handle, source, target, flags + (options.replace and COPY_REPLACE or 0)))
+  end
+end
+
+return Holder

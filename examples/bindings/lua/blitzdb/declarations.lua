@@ -1,0 +1,187 @@
+-- What the binding calls, from the headers, word for word; a test compares them.
+local ffi = require "ffi"
+
+ffi.cdef [[
+typedef int blitzdb_status;
+typedef struct blitzdb blitzdb;
+typedef struct blitzdb_batch blitzdb_batch;
+typedef struct blitzdb_txn blitzdb_txn;
+typedef struct blitzdb_section blitzdb_section;
+typedef struct blitzdb_watch blitzdb_watch;
+typedef struct blitzdb_env blitzdb_env;
+typedef struct blitzdb_progress blitzdb_progress;
+typedef void (*blitzdb_log_fn)(void *user, int level, const char *module, const char *message);
+typedef int (*blitzdb_progress_fn)(void *user, const blitzdb_progress *progress);
+typedef struct blitzdb_error { blitzdb_status status; int system_errno; char text[512]; } blitzdb_error;
+typedef struct blitzdb_key { const void *data; size_t size; unsigned keyspace; } blitzdb_key;
+typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t durability;
+    uint32_t sync_interval_ms; uint32_t eviction; uint64_t memory_limit_bytes; uint32_t background;
+    uint32_t snapshot_interval_s; uint64_t snapshot_min_changes; uint64_t snapshot_log_bytes;
+    uint32_t shard_count; uint32_t reserved; uint64_t log_segment_bytes; uint64_t log_buffer_bytes;
+    const blitzdb_env *env; blitzdb_log_fn log; void *log_user; uint32_t log_level; uint32_t reserved2;
+    blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
+    uint32_t reserved3; } blitzdb_options;
+typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
+    int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
+    size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
+typedef struct blitzdb_packed_entry { uint32_t key_size; uint32_t value_size;
+    int64_t expire_at_ms; } blitzdb_packed_entry;
+typedef struct blitzdb_scan_options { size_t struct_size; const void *pattern; size_t pattern_size;
+    size_t count; uint32_t flags; uint32_t reserved; } blitzdb_scan_options;
+typedef struct blitzdb_section_options { size_t struct_size; const blitzdb_key *keys; size_t key_count;
+    blitzdb_watch *const *watches; size_t watch_count; uint32_t kind; uint32_t whole; } blitzdb_section_options;
+typedef struct blitzdb_key_info { size_t struct_size; uint64_t value_size; uint64_t memory_bytes;
+    int64_t expire_at_ms; uint32_t use; uint32_t reserved; } blitzdb_key_info;
+typedef struct blitzdb_stats_info { size_t struct_size; uint64_t keys; uint64_t keys_with_expiry;
+    uint64_t memory_bytes; uint64_t entry_bytes; uint64_t arena_bytes; uint64_t table_bytes;
+    uint64_t log_buffer_bytes; uint64_t writes; uint64_t expired; uint64_t evicted; uint64_t log_position;
+    uint64_t written_position; uint64_t durable_position; uint64_t log_bytes; uint64_t syncs;
+    uint64_t snapshots; uint64_t changes_since_snapshot; int64_t last_snapshot_ms;
+    int32_t last_snapshot_status; uint32_t snapshot_running; uint32_t log_enabled; int32_t log_status;
+    uint64_t recovered_entries; uint64_t recovered_records; uint64_t truncated_bytes;
+    uint64_t snapshot_took_ms; uint64_t snapshot_entries; uint64_t snapshot_entries_total;
+    uint64_t snapshot_bytes; uint64_t snapshot_bytes_total; uint64_t last_snapshot_took_ms;
+    uint64_t last_snapshot_bytes; } blitzdb_stats_info;
+const char *blitzdb_version(void);
+uint32_t blitzdb_version_number(void);
+const char *blitzdb_status_text(blitzdb_status status);
+const char *blitzdb_status_name(blitzdb_status status);
+blitzdb_status blitzdb_open(const char *path, const blitzdb_options *options, blitzdb **db_out);
+blitzdb_status blitzdb_close(blitzdb *db);
+void blitzdb_free(blitzdb *db, void *memory);
+blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspace_out);
+blitzdb_status blitzdb_with_durability(blitzdb *db, uint32_t durability, blitzdb **handle_out);
+blitzdb_status blitzdb_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
+    size_t *value_size_out);
+blitzdb_status blitzdb_exists(blitzdb *db, const void *key, size_t key_size);
+blitzdb_status blitzdb_set(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size);
+blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, const void *value,
+    size_t value_size, const blitzdb_set_options *options);
+blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size);
+blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
+    int64_t *result_out);
+blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key_size, double delta,
+    double *result_out);
+blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, const void *data,
+    size_t data_size, size_t *value_size_out);
+blitzdb_status blitzdb_expire(blitzdb *db, const void *key, size_t key_size, int64_t ttl_ms);
+blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
+    unsigned flags);
+blitzdb_status blitzdb_persist(blitzdb *db, const void *key, size_t key_size);
+blitzdb_status blitzdb_ttl(blitzdb *db, const void *key, size_t key_size, int64_t *ttl_ms_out);
+blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info);
+blitzdb_status blitzdb_mget_packed(blitzdb *db, size_t count, const void *keys, const uint32_t key_sizes[],
+    void *buffer, size_t buffer_size, uint32_t value_sizes_out[], size_t *size_out);
+blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out);
+void blitzdb_batch_destroy(blitzdb_batch *batch);
+blitzdb_status blitzdb_batch_set(blitzdb_batch *batch, const void *key, size_t key_size, const void *value,
+    size_t value_size, const blitzdb_set_options *options);
+blitzdb_status blitzdb_batch_del(blitzdb_batch *batch, const void *key, size_t key_size);
+blitzdb_status blitzdb_batch_increment(blitzdb_batch *batch, const void *key, size_t key_size, int64_t delta);
+blitzdb_status blitzdb_batch_append(blitzdb_batch *batch, const void *key, size_t key_size, const void *data,
+    size_t data_size);
+blitzdb_status blitzdb_batch_expire_at(blitzdb_batch *batch, const void *key, size_t key_size,
+    int64_t expire_at_ms);
+blitzdb_status blitzdb_batch_check_present(blitzdb_batch *batch, const void *key, size_t key_size);
+blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key, size_t key_size);
+blitzdb_status blitzdb_batch_set_packed(blitzdb_batch *batch, size_t count, const void *keys,
+    const uint32_t key_sizes[], const void *values, const uint32_t value_sizes[],
+    const blitzdb_set_options *options);
+blitzdb_status blitzdb_batch_del_packed(blitzdb_batch *batch, size_t count, const void *keys,
+    const uint32_t key_sizes[]);
+blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out);
+blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t count, blitzdb_txn **txn_out);
+blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
+    int64_t *expire_at_ms_out);
+blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, size_t index, const void *value, size_t value_size,
+    int64_t expire_at_ms);
+blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index);
+blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability);
+void blitzdb_txn_abort(blitzdb_txn *txn);
+blitzdb_status blitzdb_section_begin(blitzdb *db, const blitzdb_section_options *options,
+    blitzdb_section **section_out);
+blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspace, blitzdb **handle_out);
+blitzdb_status blitzdb_section_end(blitzdb_section *section, unsigned durability);
+blitzdb_status blitzdb_scan_packed(blitzdb *db, uint64_t *cursor, const blitzdb_scan_options *options,
+    void *buffer, size_t buffer_size, size_t *size_out);
+blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_out);
+blitzdb_status blitzdb_count(blitzdb *db, uint64_t *keys_out, uint64_t *keys_with_expiry_out);
+blitzdb_status blitzdb_flush_keyspace(blitzdb *db);
+blitzdb_status blitzdb_flush_all(blitzdb *db);
+blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned second);
+blitzdb_status blitzdb_sync(blitzdb *db);
+blitzdb_status blitzdb_write_out(blitzdb *db);
+blitzdb_status blitzdb_pump(blitzdb *db, uint32_t *next_ms_out);
+blitzdb_status blitzdb_snapshot(blitzdb *db, blitzdb_error *error);
+blitzdb_status blitzdb_snapshot_to(blitzdb *db, const char *dir, blitzdb_error *error);
+blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes, unsigned eviction);
+blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats);
+typedef struct blitzdb_element { const void *data; size_t size; const void *value; size_t value_size; double
+    score; int64_t expire_at_ms; } blitzdb_element;
+typedef struct blitzdb_outcome { uint64_t added; uint64_t updated; uint64_t removed; uint64_t length; }
+    blitzdb_outcome;
+typedef struct blitzdb_range { size_t struct_size; uint32_t kind; uint32_t flags; int64_t first; int64_t last;
+    double min_score; double max_score; const void *min; size_t min_size; const void *max; size_t max_size;
+    uint64_t offset; uint64_t limit; } blitzdb_range;
+typedef struct blitzdb_combine_options { size_t struct_size; uint32_t kind; uint32_t type; uint32_t aggregate;
+    uint32_t reserved; const double *weights; uint64_t limit; const blitzdb_key *target; }
+    blitzdb_combine_options;
+typedef struct blitzdb_packed_element { uint32_t size; uint32_t value_size; double score; int64_t expire_at_ms; }
+    blitzdb_packed_element;
+typedef struct blitzdb_packed_elements { blitzdb *db; void *data; size_t size; size_t room; blitzdb_status status;
+    } blitzdb_packed_elements;
+typedef int (*blitzdb_element_fn)(void *user, const blitzdb_element *element);
+blitzdb_status blitzdb_type_of(blitzdb *db, const void *key, size_t key_size, uint32_t *type_out);
+const char *blitzdb_type_name(uint32_t type);
+blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to, unsigned flags);
+blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sources[], const
+    blitzdb_combine_options *options, blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn, unsigned keyspace, blitzdb **handle_out);
+blitzdb_status blitzdb_batch_handle(blitzdb_batch *batch, blitzdb **handle_out);
+int blitzdb_pack_element(void *user, const blitzdb_element *element);
+blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t key_size, uint32_t type, uint64_t
+    *length_out);
+blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key, size_t key_size, uint32_t type, const
+    blitzdb_range *range, blitzdb_element_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_size, uint32_t type, size_t count,
+    const blitzdb_element names[], blitzdb_element_fn see, void *user);
+blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key, size_t key_size, uint32_t type, uint64_t
+    *cursor, size_t count, blitzdb_element_fn see, void *user);
+blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t key_size, uint32_t type, int64_t
+    count, blitzdb_element_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t type, size_t count,
+    const blitzdb_element elements[], unsigned flags, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t key_size, uint32_t type, size_t
+    count, const blitzdb_element names[], blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key, size_t key_size, uint32_t type, const
+    blitzdb_range *range, blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_hash_increment(blitzdb *db, const void *key, size_t key_size, const void *field, size_t
+    field_size, int64_t delta, int64_t *result_out);
+blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key, size_t key_size, const void *field,
+    size_t field_size, double delta, double *result_out);
+blitzdb_status blitzdb_hash_expire_at(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element fields[], int64_t expire_at_ms, unsigned flags, int32_t results_out[], blitzdb_outcome
+    *outcome_out);
+blitzdb_status blitzdb_set_pop(blitzdb *db, const void *key, size_t key_size, uint64_t count, blitzdb_element_fn
+    see, void *user, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_set_move(blitzdb *db, const void *key, size_t key_size, const void *to, size_t to_size,
+    const void *member, size_t member_size, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_sorted_set_rank(blitzdb *db, const void *key, size_t key_size, const void *member, size_t
+    member_size, unsigned flags, uint64_t *rank_out, double *score_out);
+blitzdb_status blitzdb_sorted_set_increment(blitzdb *db, const void *key, size_t key_size, const void *member,
+    size_t member_size, double delta, unsigned flags, double *score_out, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned end, size_t count,
+    const blitzdb_element elements[], unsigned flags, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_set(blitzdb *db, const void *key, size_t key_size, int64_t index, const void *data,
+    size_t size);
+blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key, size_t key_size, unsigned side, const void
+    *pivot, size_t pivot_size, const void *data, size_t size, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key, size_t key_size, int64_t start, int64_t stop,
+    size_t count, const blitzdb_element elements[], blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key, size_t key_size, int64_t count, const void *data,
+    size_t size, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size, int64_t first, int64_t last,
+    blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
+    size_t to_size, unsigned to_end, blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+]]

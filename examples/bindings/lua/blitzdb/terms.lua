@@ -1,0 +1,133 @@
+-- What every call is made of: arguments that are checked, and statuses that become answers or errors.
+local ffi = require "ffi"
+
+local OK, NOT_FOUND, CONDITION_FAILED, INVALID = 0, -1, -2, -4
+-- The library's own words for INVALID are about arguments of C.
+local INVALID_TEXT = "an argument is out of range, or the call is not possible here"
+
+local function number_of(names, name, what)
+  if name == nil then return 0 end
+  return names[name] or error(("no such %s: %s"):format(what, tostring(name)), 3)
+end
+
+-- Options that a call does not have are refused: a misspelt ttl_ms that nobody reads would let a key stay for ever.
+
+local function plain(name)
+  return (name:lower():gsub("_", ""))
+end
+
+local function same_at_start(one, other)
+  local same = 0
+  while same < #one and one:byte(same + 1) == other:byte(same + 1) do same = same + 1 end
+  return same
+end
+
+-- The name that begins most like this one, or nil.
+local function nearest(name, names)
+  local best, most = nil, 1
+  for _, candidate in ipairs(names) do
+    local same = same_at_start(plain(name), plain(candidate))
+    if same > most then best, most = candidate, same end
+  end
+  return best
+end
+
+local function check_options(options, names)
+  if type(options) ~= "table" then error("options are a table, not " .. type(options), 3) end
+  for name in pairs(options) do
+    name = tostring(name)
+    if not names[name] then
+      local meant = nearest(name, names)
+      error(("there is no option %s%s (the options are %s)"):format(name,
+        meant and (": did you mean %s?"):format(meant) or "", table.concat(names, ", ")), 3)
+    end
+  end
+end
+
+-- A list of names in which one can be looked up, too.
+local function option_names(text)
+  local names = {}
+  for name in text:gmatch("%S+") do
+    names[#names + 1] = name
+    names[name] = true
+  end
+  return names
+end
+
+local function bytes(data)
+  if type(data) == "string" then return data end
+  error("keys and values are strings, not " .. type(data), 3)
+end
+
+-- The first integer of a type of C, and the one behind its last; both are exact.
+local RANGES = { uint32_t = { 0, 2 ^ 32 }, int64_t = { -2 ^ 63, 2 ^ 63 }, uint64_t = { 0, 2 ^ 64 } }
+
+local function fits(number, type_name)
+  if type(number) == "number" then
+    local range = RANGES[type_name]
+    return number >= range[1] and number < range[2] and number == math.floor(number)
+  end
+  if not ffi.istype("int64_t", number) and not ffi.istype("uint64_t", number) then return false end
+  local converted = ffi.cast(type_name, number)
+  return converted == number and (converted < 0) == (number < 0)
+end
+
+-- The number, which must be an integer of this type: the FFI would cut it off.
+local function in_range(what, number, type_name)
+  if fits(number, type_name) then return number end
+  error(("%s is no integer, or out of range: %s"):format(what, tostring(number)), 3)
+end
+
+-- Errors.
+
+local Error = {}
+Error.__index = Error
+function Error.__tostring(self)
+  return self.detail ~= "" and self.text .. ": " .. self.detail or self.text
+end
+
+local function raise(fields)
+  fields.detail = fields.detail or ""
+  error(setmetatable(fields, Error), 0)
+end
+
+local function fail(lib, status, detail, more)
+  local fields = more or {}
+  fields.status = status
+  fields.name = ffi.string(lib.blitzdb_status_name(status))
+  fields.text = status == INVALID and INVALID_TEXT or ffi.string(lib.blitzdb_status_text(status))
+  fields.detail = detail and ffi.string(detail.text)
+  fields.errno = detail and detail.system_errno or 0
+  raise(fields)
+end
+
+local function refuse(text)
+  raise { status = INVALID, name = "INVALID", text = text, errno = 0 }
+end
+
+local function check(lib, status)
+  if status ~= OK then fail(lib, status) end
+end
+
+-- Whether the call found its key.
+local function found(lib, status)
+  if status == OK then return true end
+  if status == NOT_FOUND then return false end
+  fail(lib, status)
+end
+
+-- Whether the call found its key, and its condition held.
+local function took_place(lib, status)
+  return status ~= CONDITION_FAILED and found(lib, status)
+end
+
+-- A number of Lua if it is exact, otherwise the int64_t.
+local function exact(number)
+  local converted = tonumber(number)
+  return converted >= -9007199254740992 and converted <= 9007199254740992 and converted or number
+end
+
+return {
+  number_of = number_of, check_options = check_options, option_names = option_names, bytes = bytes, in_range = in_range,
+  fail = fail, refuse = refuse, check = check, found = found, took_place = took_place, exact = exact,
+}

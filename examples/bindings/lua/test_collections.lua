@@ -1,0 +1,184 @@
+-- The collections of the Lua binding: tests that test_blitzdb.lua loads and runs with its own.
+local tests, equal, raises, folder = ...
+local blitzdb = require "blitzdb"
+
+local FAR = 2 ^ 42 -- a time in the future
+local LETTERS, MANY = { "a", "b", "c", "d" }, {}
+for i = 1, 700 do MANY[i] = tostring(i) end
+
+-- The arguments as one text, with lists in braces.
+local function text(...)
+  local words = {}
+  for i = 1, select("#", ...) do
+    local one = select(i, ...)
+    words[i] = type(one) == "table" and "{" .. text(unpack(one, 1, table.maxn(one))) .. "}" or tostring(one)
+  end
+  return table.concat(words, " ")
+end
+
+local function sorted(list)
+  table.sort(list)
+  return list
+end
+
+local function on_memory(name, run)
+  tests[name] = function()
+    local db = blitzdb.open()
+    run(db:keyspace(3))
+    db:close()
+  end
+end
+
+local function fill(holder, items)
+  local hash, set, board, list = holder:as_hash "a", holder:as_set "b", holder:as_sorted_set "c", holder:as_list "d"
+  local values, scores = {}, {}
+  for i, item in ipairs(items or LETTERS) do values[item], scores[item] = item, i end
+  hash:mset(values)
+  set:add_many(items or LETTERS)
+  board:mset(scores)
+  list:push_many(items or LETTERS)
+  return hash, set, board, list
+end
+
+on_memory("a_hash", function(db)
+  local hash, long = db:as_hash "", ("x\0"):rep(40000)
+  equal(hash:mset { [""] = "", a = long }.added, 2)
+  equal(text(hash:mget { "", "x", "a" }), "{ nil " .. long .. "}")
+  equal(text(hash:set("a", "x", { only = "new" }), hash:set("a", "1", { only = "existing" })), "false true")
+  equal(text(hash:increment("a", 2 ^ 62), hash:increment_double("b", 0.5)), "4611686018427387905LL 0.5")
+  equal(text(hash:delete "a", hash:delete "a", hash:exists "", hash:exists "a", hash:count()), "true false true false 2")
+  raises("NOT_A_NUMBER", hash.increment, hash, "b")
+  raises(nil, hash.mset, hash, { c = "", d = 5 })
+  raises(nil, hash.set, hash, "c")
+  raises(nil, hash.set, hash, "c", "", { ttl = 1 })
+  raises(nil, hash.delete_many, hash, "b")
+  equal(text(hash:get "b", hash:range()), "0.5 { b} { 0.5}")
+end)
+
+on_memory("fields_expire", function(db)
+  local hash = db:as_hash "h"
+  hash:mset({ a = "", b = "" }, { expire_at_ms = FAR })
+  hash:mset({ a = "", c = "" }, { keep_ttl = true })
+  equal(text(hash:expire_times(LETTERS)), text { FAR, FAR, 0 })
+  equal(text(hash:persist { "b", "c" }, hash:expire_at({ "c" }, 1)), "{changed no-expiry} {removed}")
+  equal(text(hash:expire({ "a", "b", "c" }, 1e7, { only = "new" })), "{refused changed absent}")
+end)
+
+on_memory("sets", function(db)
+  local one, two = db:as_set "1", db:as_set "2"
+  equal(text(one:pop(), one:add "a", one:add "a", one:add "b", two:add_many { "b", "c" }), "nil true false true 2")
+  equal(text(sorted(one:union(two)), one:intersection { two, "1" }, one:difference "2"), "{a b c} {b} {a}")
+  equal(text(one:move(two, "a"), one:move("2", "a"), one:sample(-2)), "true false {b b}")
+  equal(text(one:store("difference", { two, one }), sorted(one:pop_many(9))), "2 {a c}")
+  raises("INVALID", one.union, one, db:keyspace(1):as_set "2")
+end)
+
+on_memory("a_sorted_set", function(db)
+  local words, _, set, board = db:as_sorted_set "w", fill(db)
+  equal(words:store("union", set), 4)
+  for _, case in ipairs {
+    { board, { rank = { 1, 2 }, reverse = true }, "dc" },
+    { board, { score = { 2 }, without_min = true }, "cd" },
+    { board, { score = { nil, 4 }, without_max = true, reverse = true, offset = 1, limit = 1 }, "b" },
+    { board, { limit = 0 }, "" },
+    { words, { bytes = { "b", "d" }, without_max = true }, "bc" },
+    { words, { bytes = { "b" }, reverse = true }, "dcb" },
+    { words, { bytes = { nil, "" } }, "" },
+  } do
+    local of, which, wanted = unpack(case)
+    equal(text(table.concat((of:range(which))), of:count(which)), text(wanted, #wanted))
+  end
+  equal(text(board:rank "a", board:rank("a", { reverse = true }), board:rank "", board:pairs()()), "1 4 nil a 1")
+  equal(board:mset({ a = 5, b = 0, e = 1 }, { only = { "existing", "greater" } }).updated, 1)
+  equal(text(board:increment("a", 0.5), board:increment("a", 1, { only = "less" })), "5.5 nil")
+  equal(text(board:pop_min(), board:delete_range { score = { 4, 4 } }, board:pop_max()), "{b} 1 {a} {5.5}")
+  equal(text(board:intersection(set, { weights = { 2, 7 }, aggregate = "max" })), "{c} {7}")
+  raises("NOT_A_NUMBER", board.set, board, "a", 0 / 0)
+  raises(nil, board.union, board, set, { weights = { 1 } })
+  raises(nil, board.take, board, { rank = {}, score = {} })
+  raises(nil, board.take, board, { score = { "1" } })
+end)
+
+on_memory("indexes_are_those_of_strings", function(db)
+  local list = select(4, fill(db))
+  for first = -6, 6 do
+    equal(list:get(first) or "", ("abcd"):sub(first, first))
+    for last = -6, 6 do equal(table.concat(list:range { rank = { first, last } }), ("abcd"):sub(first, last)) end
+  end
+end)
+
+on_memory("a_queue", function(db)
+  local done, jobs = db:as_list "done", select(4, fill(db))
+  equal(text(done:pop(), done:move(jobs), done:push("a", nil, { only = "existing" })), "nil nil 0")
+  equal(text(jobs:push_many(LETTERS), jobs:move(done), jobs:move("done", "tail", "head"), done:pop()), "8 a d a")
+  equal(text(jobs:pop_many(0), jobs:pop_many(2, "head"), jobs:remove "b"), "{} {b c} 1")
+  equal(text(jobs:insert_beside("b", "b"), jobs:insert_beside("a", "b", "tail")), "false true")
+  jobs:trim(2, -2)
+  jobs:insert(2, "y")
+  equal(text(jobs:set(0, "x"), jobs:set(3, "x"), jobs:push("z", "head"), jobs:range()), "false true 4 {z a y x}")
+  raises(nil, jobs.pop_many, jobs)
+end)
+
+on_memory("changed_while_iterated", function(db)
+  for _, collection in ipairs { fill(db, MANY) } do
+    for first, second in collection:pairs() do
+      if collection.delete then assert(collection:delete(first)) else equal(collection:pop "head", second) end
+      collectgarbage("step")
+    end
+    equal(collection:count(), 0)
+  end
+end)
+
+on_memory("calls_on_keys_of_collections", function(db)
+  fill(db)
+  db:set("s", "")
+  local types, strings = {}, {}
+  for key in db:scan(nil, { keys_only = true }) do types[#types + 1] = key .. ":" .. db:type_of(key) end
+  for key in db:scan() do strings[#strings + 1] = key end
+  equal(text(sorted(types), strings, db:type_of "x", db:mget { "a" }), "{a:hash b:set c:zset d:list s:string} {s} nil {}")
+  raises("WRONG_TYPE", db.get, db, "a")
+  raises("WRONG_TYPE", function() db:as_hash("s"):get "" end)
+  raises("WRONG_TYPE", function() db:as_list("a"):clear() end)
+  equal(text(db:copy("d", "a"), db:copy("x", "y"), db:copy("d", "a", { replace = true })), "false false true")
+  equal(text(db:rename("a", "b", { keyspace = 0 }), db:count(), db:keyspace(0):type_of "b"), "true 4 list")
+end)
+
+on_memory("all_collections_or_none", function(db)
+  local function spoil(holder) return fill(holder), holder:as_list("a"):push "" end
+  equal(raises("WRONG_TYPE", db.batch, db, spoil).failed_index, 5)
+  raises("WRONG_TYPE", db.transaction, db, LETTERS, spoil)
+  raises("INVALID", db.transaction, db, { "a" }, fill)
+  raises("INVALID", db.transaction, db, LETTERS, function() fill(db) end)
+  raises("INVALID", db.batch, db, function(batch) select(4, fill(batch)):pop() end)
+  equal(db:count(), 0)
+  equal(db:transaction(LETTERS, function(step) return fill(step):get "b" end), "b")
+end)
+
+on_memory("collections_that_have_ended", function(db)
+  local hash, set
+  local function run(holder)
+    hash, set = fill(holder, MANY)
+    set:clear()
+  end
+  for what, arguments in pairs { batch = { run }, transaction = { LETTERS, run }, section = { LETTERS, run } } do
+    db:clear()
+    db[what](db, unpack(arguments))
+    equal(text(db:count(), db:as_list("d"):count()), "3 700")
+    equal(raises("INVALID", hash.get, hash, "a").text, "the " .. what .. " is closed")
+    raises("INVALID", set.add, set, "a")
+  end
+  equal(raises("INVALID", function()
+    for _ in db:as_hash("a"):pairs() do db:close() end
+  end).text, "the database is closed")
+end)
+
+function tests.durable_collections()
+  local db = blitzdb.open(folder .. "/collections", { durability = "none" })
+  db:with_durability("always"):batch(fill)
+  db:with_durability("always"):as_list("d"):pop()
+  equal(db:stats().durable_position, db:stats().log_position)
+  db:close()
+  db = blitzdb.open(folder .. "/collections")
+  equal(text(db:count(), db:as_list("d"):range()), "4 {a b c}")
+  db:close()
+end

@@ -1,0 +1,534 @@
+'use strict';
+/**
+ * Hashes, sets, sorted sets and lists; collections.d.ts says what each method does. The library never calls JavaScript:
+ * it packs what it shows, and that is read when the call is over.
+ */
+
+const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
+const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+
+const [OK, NOT_FOUND, CONDITION_FAILED, INVALID, OUT_OF_RANGE] = [0, -1, -2, -4, -7];
+const ABSENT = 0xffffffff; // the size of an element that is not there
+const KEEP_EXPIRY = 16;
+const EXPIRE_FROM_NOW = 16;
+const WALK_STEP = 256; // elements
+
+const TYPES = { hash: 2, set: 3, sorted_set: 4, list: 5 };
+const ONLY = { new: 1, existing: 2, greater: 4, less: 8 };
+const RANGE_KINDS = { rank: 1, score: 2, bytes: 3 };
+const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
+const ENDS = { head: 0, tail: 1 };
+const COMBINATIONS = { union: 0, intersection: 1, difference: 2 };
+const AGGREGATES = { sum: 0, min: 1, max: 2 };
+const FIELD_RESULTS = ['absent', 'no-expiry', 'refused', 'changed', 'removed']; // from -2
+const RANGE_OPTIONS = [...Object.keys(RANGE_KINDS), ...Object.keys(RANGE_FLAGS), 'offset', 'limit'];
+
+/**
+ * A database, transaction or batch has its place under this name: its `core`, the `number` of its keyspace, `enter()`,
+ * which gives the handle if it may be used, and `alone(key, run)`, which runs calls on a key as one step.
+ */
+const PLACE = Symbol('place');
+
+// Arguments.
+
+function sized(data) {
+  const bytes = toBytes(data);
+  return [bytes, bytes.length];
+}
+
+/** Two fields of a structure: bytes and their number. */
+function slice(data, name = 'data') {
+  const bytes = toBytes(data);
+  return { [name]: bytes, [name === 'data' ? 'size' : `${name}_size`]: bytes.length };
+}
+
+const elements = (rows) => [rows.length, structures('blitzdb_element', rows)];
+
+function names(items, call) {
+  checkList(items, call);
+  return elements(Array.from(items, (item) => slice(item)));
+}
+
+/** An index, which may be infinite as of an Array. */
+function position(index) {
+  return inRange('index', Math.max(Number.MIN_SAFE_INTEGER, Math.min(index, Number.MAX_SAFE_INTEGER)), 63n);
+}
+
+function conditions(options, ...others) {
+  checkOptions(options, ['only', ...others]);
+  return [options.only].flat().reduce((flags, name) => flags | numberOf(ONLY, name, 'condition'), 0);
+}
+
+const RANGE_ENDS = {
+  rank: (first, last) => ({ first: position(first ?? 0), last: position(last ?? -1) }),
+  score: (min, max) => ({ min_score: min ?? -Infinity, max_score: max ?? Infinity }),
+  bytes: (min = null, max = null) => ({ ...(min !== null && slice(min, 'min')), ...(max !== null && slice(max, 'max')) }),
+};
+
+/** A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset. */
+function rangeOf(options = {}) {
+  checkOptions(options, RANGE_OPTIONS);
+  const [kind, second] = Object.keys(RANGE_KINDS).filter((name) => options[name] !== undefined);
+  if (second !== undefined || (kind !== undefined && !Array.isArray(options[kind])))
+    throw new TypeError('a range has one of rank, score and bytes, as in { score: [1, 5] }');
+  const limit = position(options.limit ?? Infinity);
+  return structures('blitzdb_range', [{
+    ...(kind && { kind: RANGE_KINDS[kind], ...RANGE_ENDS[kind](...options[kind]) }),
+    flags: Object.entries(RANGE_FLAGS).reduce((flags, [name, flag]) => flags | (options[name] ? flag : 0), 0),
+    offset: position(limit === 0n ? Infinity : options.offset ?? 0),
+    limit,
+  }]);
+}
+
+// Calls. The handle is asked for last: converting an argument may run anything, also close().
+
+const outcome = new Structure('blitzdb_outcome');
+const packed = new Structure('blitzdb_packed_elements');
+
+/** False for one of the answers; any other failure is thrown. */
+function isOk(self, status, ...answers) {
+  if (status !== OK && !answers.includes(status)) throw self[PLACE].core.library.error(status);
+  return status === OK;
+}
+
+function call(self, name, ...more) {
+  const key = sized(self.key);
+  return self[PLACE].core.library[name](self[PLACE].enter(), ...key, ...more);
+}
+
+/** The number that a call gives in its last argument. */
+function ask(self, Kind, name, ...more) {
+  const result = new Kind(1);
+  isOk(self, call(self, name, ...more, result));
+  return Kind === Float64Array ? result[0] : exact(result[0]);
+}
+
+function write(self, name, ...more) {
+  outcome.bytes.fill(0); // a batch leaves it alone
+  isOk(self, call(self, name, ...more, outcome.bytes));
+  return outcome.toObject();
+}
+
+function* unpack(bytes) {
+  const { fields, size: headSize } = LAYOUTS.blitzdb_packed_element;
+  for (let at = 0, end; at < bytes.length; at = Math.ceil(end / 8) * 8) {
+    const size = bytes.readUInt32LE(at + fields.size.at);
+    const valueAt = at + headSize + size;
+    end = size === ABSENT ? at + headSize : valueAt + bytes.readUInt32LE(at + fields.value_size.at);
+    yield size === ABSENT ? undefined : {
+      data: bytes.subarray(at + headSize, valueAt),
+      value: bytes.subarray(valueAt, end),
+      score: bytes.readDoubleLE(at + fields.score.at),
+      expireAtMs: Number(bytes.readBigInt64LE(at + fields.expire_at_ms.at)),
+    };
+  }
+}
+
+function enterToRead(self) {
+  const handle = self[PLACE].enter();
+  if (self[PLACE].isBatch)
+    throw new BlitzError('INVALID', INVALID, 'a batch takes only writes to one key that read nothing: use a section');
+  return handle;
+}
+
+/** The elements that a call shows; its arguments stand before and behind the callback. */
+function gather(self, name, before, behind = [null]) {
+  const { core } = self[PLACE];
+  const handle = enterToRead(self);
+  packed.clear();
+  packed.set('db', handle);
+  const status = core.library[name](handle, ...before, core.library.packElement, packed.bytes, ...behind);
+  const bytes = core.take(BigInt(packed.get('data')), packed.get('size'));
+  isOk(self, status || packed.get('status'), NOT_FOUND);
+  return unpack(bytes);
+}
+
+const show = (self, name, before, behind) => gather(self, name, [...sized(self.key), ...before], behind);
+const range = (self, which) => show(self, 'collection_range', [typeOf(self), rangeOf(which)]);
+const take = (self, which) => show(self, 'collection_take', [typeOf(self), rangeOf(which)]);
+const find = (self, items, what) => [...show(self, 'collection_find', [typeOf(self), ...names(items, what)], [])];
+const typeOf = (self) => self.constructor.TYPE;
+const dataOf = (shown) => Array.from(shown, (one) => one.data);
+const itemsOf = (self, shown) => Array.from(shown, self.constructor.item);
+
+function* walk(self) {
+  const cursor = new BigUint64Array(1);
+  do yield* show(self, 'collection_walk', [typeOf(self), cursor, WALK_STEP], []);
+  while (cursor[0] !== 0n);
+}
+
+/** The key of a collection of the same keyspace, or the key itself. */
+function keyOf(self, other) {
+  if (!(other instanceof Collection)) return other;
+  if (other[PLACE].core !== self[PLACE].core || other[PLACE].number !== self[PLACE].number)
+    throw new BlitzError('INVALID', INVALID, `${other.key} is of another database or keyspace`);
+  return other.key;
+}
+
+/** The arguments of blitzdb_combine(); the target stands behind the sources. */
+function combination(self, kind, sources, options, isStored) {
+  checkOptions(options, ['weights', 'aggregate']);
+  const rows = [...sources, self].map((one) => ({ ...slice(keyOf(self, one)), keyspace: self[PLACE].number }));
+  const count = rows.length - 1;
+  const keys = structures('blitzdb_key', rows);
+  const weights = options.weights && Float64Array.from(options.weights);
+  if (weights && weights.length !== count) throw new RangeError(`there are ${weights.length} weights for ${count} sets`);
+  return [count, keys, structures('blitzdb_combine_options', [{
+    kind: numberOf(COMBINATIONS, kind, 'combination'),
+    type: typeOf(self),
+    aggregate: numberOf(AGGREGATES, options.aggregate, 'aggregate'),
+    weights: weights ? new Uint8Array(weights.buffer) : 0,
+    target: isStored ? address(keys) + BigInt(count * LAYOUTS.blitzdb_key.size) : 0,
+  }])];
+}
+
+function expireFields(self, fields, timeMs, flags) {
+  const [count, named] = names(fields, 'expire');
+  const results = new Int32Array(count);
+  write(self, 'hash_expire_at', count, named, inRange('the time', timeMs, 63n), flags, results);
+  return Array.from(results, (result) => FIELD_RESULTS[result + 2]);
+}
+
+/** A key and where it is. Each kind has its TYPE, says what `item` an element becomes, and how `all` are visited. */
+class Collection {
+  static item = (one) => one.data;
+  static all = walk;
+  #holder;
+
+  constructor(holder, key) {
+    this.#holder = holder;
+    this.key = Buffer.from(toBytes(key));
+    Object.defineProperty(this, PLACE, { value: holder[PLACE] });
+  }
+
+  get size() {
+    enterToRead(this);
+    return ask(this, BigUint64Array, 'collection_length', typeOf(this));
+  }
+
+  clear() {
+    if (this[PLACE].isBatch || this.size > 0) this.#holder.delete(this.key); // the size refuses another type
+  }
+
+  sample(count) {
+    return itemsOf(this, show(this, 'collection_sample', [typeOf(this), inRange('count', count, 63n)]));
+  }
+
+  toArray() {
+    return itemsOf(this, range(this));
+  }
+
+  *[Symbol.iterator]() {
+    for (const one of this.constructor.all(this)) yield this.constructor.item(one);
+  }
+
+  entries() {
+    return this[Symbol.iterator]();
+  }
+
+  *keys() {
+    for (const [key] of this.entries()) yield key;
+  }
+
+  *values() {
+    for (const [, value] of this.entries()) yield value;
+  }
+
+  forEach(see, self) {
+    for (const [key, value] of this.entries()) see.call(self, value, key, this);
+  }
+}
+
+class Named extends Collection {
+  has(name) {
+    return this.hasMany([name])[0];
+  }
+
+  hasMany(items) {
+    return find(this, items, 'hasMany').map(Boolean);
+  }
+
+  delete(name) {
+    return this.deleteMany([name]) > 0;
+  }
+
+  deleteMany(items) {
+    return write(this, 'collection_remove', typeOf(this), ...names(items, 'deleteMany')).removed;
+  }
+}
+
+class Mapping extends Named {
+  get(name) {
+    return this.mget([name])[0];
+  }
+
+  mget(items) {
+    return find(this, items, 'mget').map((one) => one && this.constructor.item(one)[1]);
+  }
+
+  set(name, value, options) {
+    const { added, updated } = this.mset([[name, value]], options);
+    return added + updated > 0;
+  }
+}
+
+const withSetOperations = (Base) => class extends Base {
+  #combine(kind, others, options = {}) {
+    return itemsOf(this, gather(this, 'combine', combination(this, kind, [this, others].flat(), options, false)));
+  }
+
+  union(others, options) {
+    return this.#combine('union', others, options);
+  }
+
+  intersection(others, options) {
+    return this.#combine('intersection', others, options);
+  }
+
+  difference(others) {
+    return this.#combine('difference', others);
+  }
+
+  store(kind, sources, options = {}) {
+    const given = combination(this, kind, [sources].flat(), options, true);
+    isOk(this, this[PLACE].core.library.combine(enterToRead(this), ...given, null, null, outcome.bytes));
+    return outcome.get('length');
+  }
+};
+
+class Hash extends Mapping {
+  static TYPE = TYPES.hash;
+  static item = (one) => [one.data, one.value];
+
+  getString(field) {
+    return this.get(field)?.toString();
+  }
+
+  mset(entries, options = {}) {
+    const flags = conditions(options, 'expireAtMs', 'keepTtl') | (options.keepTtl ? KEEP_EXPIRY : 0);
+    const row = ([field, value]) => ({ ...slice(field), ...slice(value, 'value'), expire_at_ms: options.expireAtMs ?? 0 });
+    return write(this, 'collection_add', TYPES.hash, ...elements(pairsOf(entries).map(row)), flags);
+  }
+
+  increment(field, delta = 1) {
+    return ask(this, BigInt64Array, 'hash_increment', ...sized(field), inRange('delta', delta, 63n));
+  }
+
+  incrementDouble(field, delta) {
+    return ask(this, Float64Array, 'hash_increment_double', ...sized(field), delta);
+  }
+
+  expire(fields, ttlMs, options = {}) {
+    return expireFields(this, fields, ttlMs, conditions(options) | EXPIRE_FROM_NOW);
+  }
+
+  expireAt(fields, expireAtMs, options = {}) {
+    return expireFields(this, fields, expireAtMs, conditions(options));
+  }
+
+  persist(fields) {
+    return this.expireAt(fields, 0);
+  }
+
+  expireTimes(fields) {
+    return find(this, fields, 'expireTimes').map((one) => one?.expireAtMs);
+  }
+}
+
+class MemberSet extends withSetOperations(Named) {
+  static TYPE = TYPES.set;
+
+  *entries() {
+    for (const member of this) yield [member, member];
+  }
+
+  add(member) {
+    return this.addMany([member]) > 0;
+  }
+
+  addMany(members) {
+    return write(this, 'collection_add', TYPES.set, ...names(members, 'addMany'), 0).added;
+  }
+
+  pop() {
+    return this.popMany(1)[0];
+  }
+
+  popMany(count) {
+    return dataOf(show(this, 'set_pop', [inRange('count', position(count), 64n)]));
+  }
+
+  move(to, member) {
+    return isOk(this, call(this, 'set_move', ...sized(keyOf(this, to)), ...sized(member), null), NOT_FOUND);
+  }
+}
+
+class SortedSet extends withSetOperations(Mapping) {
+  static TYPE = TYPES.sorted_set;
+  static item = (one) => [one.data, one.score];
+  static all = range; // a walk has no order
+
+  mset(entries, options = {}) {
+    const rows = pairsOf(entries).map(([member, score]) => ({ ...slice(member), score }));
+    return write(this, 'collection_add', TYPES.sorted_set, ...elements(rows), conditions(options));
+  }
+
+  increment(member, delta = 1, options = {}) {
+    const score = new Float64Array(1);
+    const status = call(this, 'sorted_set_increment', ...sized(member), delta, conditions(options), score, null);
+    return isOk(this, status, CONDITION_FAILED) ? score[0] : undefined;
+  }
+
+  rank(member, options = {}) {
+    checkOptions(options, ['reverse']);
+    const rank = new BigUint64Array(1);
+    const status = call(this, 'sorted_set_rank', ...sized(member), options.reverse ? RANGE_FLAGS.reverse : 0, rank, null);
+    return isOk(this, status, NOT_FOUND) ? Number(rank[0]) : undefined;
+  }
+
+  range(which) {
+    return itemsOf(this, range(this, which));
+  }
+
+  count(which) {
+    return ask(this, BigUint64Array, 'collection_range', TYPES.sorted_set, rangeOf(which), null, null);
+  }
+
+  take(which) {
+    return itemsOf(this, take(this, which));
+  }
+
+  deleteRange(which) {
+    return write(this, 'collection_take', TYPES.sorted_set, rangeOf(which), null, null).removed;
+  }
+
+  popMin(count = 1) {
+    return this.take({ limit: count });
+  }
+
+  popMax(count = 1) {
+    return this.take({ limit: count, reverse: true });
+  }
+}
+
+class List extends Collection {
+  static TYPE = TYPES.list;
+  static all = range; // a walk goes by indexes, which shift
+
+  get length() {
+    return this.size;
+  }
+
+  *entries() {
+    let index = 0;
+    for (const item of this) yield [index++, item];
+  }
+
+  at(index) {
+    return this.range({ rank: [index, index] })[0];
+  }
+
+  set(index, item) {
+    return isOk(this, call(this, 'list_set', position(index), ...sized(item)), NOT_FOUND, OUT_OF_RANGE);
+  }
+
+  range(which) {
+    return dataOf(range(this, which));
+  }
+
+  slice(start = 0, end = Infinity) {
+    return this.range(end === 0 ? { limit: 0 } : { rank: [start, end - 1] });
+  }
+
+  indexOf(item) {
+    const wanted = toBytes(item);
+    return this.toArray().findIndex((one) => one.equals(wanted));
+  }
+
+  includes(item) {
+    return this.indexOf(item) >= 0;
+  }
+
+  push(...items) {
+    return this.pushMany(items);
+  }
+
+  unshift(...items) {
+    return this.pushMany(items.reverse(), 'head');
+  }
+
+  pushMany(items, end = 'tail', options = {}) {
+    return write(this, 'list_push_many', numberOf(ENDS, end, 'end'), ...names(items, 'pushMany'), conditions(options)).length;
+  }
+
+  pop() {
+    return this.popMany(1)[0];
+  }
+
+  shift() {
+    return this.popMany(1, 'head')[0];
+  }
+
+  popMany(count, end = 'tail') {
+    return dataOf(take(this, { limit: Number(position(count)), reverse: numberOf(ENDS, end, 'end') === ENDS.tail }));
+  }
+
+  insert(index, ...items) {
+    return write(this, 'list_splice', position(index), position(index), ...names(items)).length;
+  }
+
+  insertBeside(pivot, item, side = 'head') {
+    const status = call(this, 'list_insert', numberOf(ENDS, side, 'end'), ...sized(pivot), ...sized(item), null);
+    return isOk(this, status, NOT_FOUND, CONDITION_FAILED);
+  }
+
+  splice(start, count = Infinity, ...items) {
+    const [from, limit, added] = [Number(position(start)), Math.max(count, 0), names(items)];
+    return this[PLACE].alone(this.key, (holder) => {
+      const list = holder.asList(this.key);
+      const first = from < 0 ? Math.max(list.size + from, 0) : from;
+      const removed = list.range({ offset: first, limit });
+      write(list, 'list_splice', first, first + removed.length, ...added);
+      return removed;
+    });
+  }
+
+  remove(item, count = 0) {
+    return write(this, 'list_remove', position(count), ...sized(item)).removed;
+  }
+
+  trim(first, last) {
+    write(this, 'list_trim', position(first), position(last));
+  }
+
+  move(to, end = 'head', toEnd = 'tail') {
+    const way = [numberOf(ENDS, end, 'end'), ...sized(keyOf(this, to)), numberOf(ENDS, toEnd, 'end')];
+    return dataOf(show(this, 'list_move', way))[0];
+  }
+}
+
+/** What has a PLACE. */
+class Holder {
+  asHash(key) {
+    return new Hash(this, key);
+  }
+
+  asSet(key) {
+    return new MemberSet(this, key);
+  }
+
+  asSortedSet(key) {
+    return new SortedSet(this, key);
+  }
+
+  asList(key) {
+    return new List(this, key);
+  }
+
+  typeOf(key) {
+    const type = ask(new Collection(this, key), Uint32Array, 'type_of');
+    return type === 0 ? undefined : this[PLACE].core.library.type_name(type);
+  }
+}
+
+module.exports = { Hash, Holder, List, MemberSet, PLACE, SortedSet };
