@@ -200,6 +200,17 @@ void bzs_elements_random(struct bzs_call *call, uint32_t type) {
 
 /* ---- Unions, intersections, differences ---- */
 
+/** Counts hits and misses, up to the first source of a wrong type. */
+static void count_sources(const struct bzs_call *call, const struct bzs_combination *combination) {
+    for (size_t i = combination->first; i < combination->first + combination->count; i++) {
+        uint32_t type = bzs_data_type(call, call->argv[i]);
+
+        bzs_data_looked_up(call, call->argv[i], type != BLITZDB_TYPE_NONE);
+        if (type != BLITZDB_TYPE_NONE && type != BLITZDB_TYPE_SET && type != combination->options.type)
+            return;
+    }
+}
+
 void bzs_elements_combine(struct bzs_call *call, const struct bzs_combination *combination) {
     bool is_shown = combination->result == BZS_COMBINED_SHOWN;
     blitzdb_combine_options options = combination->options;
@@ -210,8 +221,7 @@ void bzs_elements_combine(struct bzs_call *call, const struct bzs_combination *c
 
     if (!bzs_data_keys_init(&sources, call, combination->first, combination->count))
         return;
-    for (size_t i = 0; i < combination->count; i++)
-        bzs_elements_read(call, call->argv[combination->first + i], false);
+    count_sources(call, combination);
     options.struct_size = sizeof(options);
     options.target = combination->result == BZS_COMBINED_STORED ? &target : NULL;
     bzs_listing_begin(&listing, call, combination->shape, &outcome.length);
