@@ -50,6 +50,14 @@ size_t bzs_keys_find(const struct bzs_command *command, const struct bzs_slice *
     return count;
 }
 
+bool bzs_keys_are_miscounted(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc) {
+    struct bzs_key_range range;
+    for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++)
+        if (command->keys[i].is_counted && !find_range(&command->keys[i], argv, argc, &range))
+            return (command->flags & BZS_NO_MANDATORY_KEYS) == 0;
+    return false;
+}
+
 bool bzs_keys_are_declared(const struct bzs_command *command) {
     return command->keys[0].flags != 0 && (command->keys[0].flags & BZS_NOT_KEY) == 0;
 }

@@ -15,6 +15,9 @@
 size_t bzs_keys_find(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc,
                      struct bzs_key_range ranges_out[BZS_KEY_SPECS_MAX]);
 
+/** True if an argument that has to tell how many keys follow does not. */
+bool bzs_keys_are_miscounted(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc);
+
 /** True if a command may have keys at all. */
 bool bzs_keys_are_declared(const struct bzs_command *command);
 

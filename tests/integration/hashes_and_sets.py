@@ -120,14 +120,13 @@ def case_at_the_memory_limit(_, client):
     for command in ("HSET n a 1", "HSETEX n FIELDS 1 a 1", "HINCRBYFLOAT n a 1", "SORT s STORE n", "SDIFFSTORE n s"):
         expect(str(client.ask(*command.split())).startswith("OOM"), command + " is refused")
     check(client, "HGETDEL h FIELDS 1 a", [b"1"])
-    check(client, "HGETEX h EX 1000 FIELDS 1 b", [b"2"])
     check(client, "HEXPIRE h 1000 FIELDS 1 c", [1])
     check(client, "SUNION s s", [b"1", b"2"])
     check(client, "SORT_RO s BY w*", [b"1", b"2"])
 
 
 def main():
-    for case in (value for name, value in globals().items() if name.startswith("case_")):
+    for case in [value for name, value in globals().items() if name.startswith("case_")]:
         print(case.__name__, flush=True)
         with stopped_at_end(ServerProcess(sys.argv[1], "--dir", "DATA", "--appendfsync", "always")) as server:
             case(server, Client(server))

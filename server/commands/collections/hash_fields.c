@@ -26,7 +26,7 @@ static unsigned meaning_of(struct bzs_slice argument, const struct word *words) 
 }
 
 static bool refuse_unknown(struct bzs_call *call, struct bzs_slice word) {
-    bzs_reply_error(call->reply, "ERR unknown argument: %.*s", bzs_shown_size(word), word.data);
+    bzs_reply_error(call->reply, "ERR unknown argument: %.*s", (int)word.size, word.data);
     return false;
 }
 

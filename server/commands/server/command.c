@@ -174,6 +174,18 @@ static size_t write_keys(const struct bzs_slice *argv, const struct bzs_key_rang
     return count;
 }
 
+/** False: the error reply has been written. */
+static bool has_keys(struct bzs_call *call, const struct bzs_command *command) {
+    if (command == NULL)
+        return bzs_refuse(call, "ERR Invalid command specified");
+    if (!bzs_keys_are_declared(command))
+        return bzs_refuse(call, "ERR The command has no key arguments");
+    if (!bzs_command_fits_arity(command, call->argc - 2))
+        return bzs_refuse(call, "ERR Invalid number of arguments specified for command");
+    return !bzs_keys_are_miscounted(command, call->argv + 2, call->argc - 2) ||
+           bzs_refuse(call, "ERR Invalid arguments specified for command");
+}
+
 /** Answers with the keys of the command that the arguments from the third on are. */
 static void reply_keys(struct bzs_call *call, bool with_flags) {
     const struct bzs_slice *argv = call->argv + 2;
@@ -181,18 +193,8 @@ static void reply_keys(struct bzs_call *call, bool with_flags) {
     const struct bzs_command *command = bzs_command_find(argv[0]);
     if (command != NULL && command->subcommands != NULL)
         command = bzs_command_find_child(command, argv[1]);
-    if (command == NULL) {
-        bzs_reply_error(call->reply, "ERR Invalid command specified");
+    if (!has_keys(call, command))
         return;
-    }
-    if (!bzs_keys_are_declared(command)) {
-        bzs_reply_error(call->reply, "ERR The command has no key arguments");
-        return;
-    }
-    if (!bzs_command_fits_arity(command, argc)) {
-        bzs_reply_error(call->reply, "ERR Invalid number of arguments specified for command");
-        return;
-    }
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     size_t range_count = bzs_keys_find(command, argv, argc, ranges);
     size_t count = 0;
