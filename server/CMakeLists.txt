@@ -34,6 +34,7 @@ add_library(blitzdb_server_core STATIC)
 # In layer order: a file needs only what is in its own folder or one that stands before it (see tests/style).
 set(folders
     base
+    rdb
     protocol
     settings
     telemetry

@@ -32,7 +32,6 @@ target_sources(
             keys/scan.c
             keys/keyspace.c
             keys/dump.c
-            keys/rdb.c
             keys/sort.c
             keys/object.c
             connection/connection.c

@@ -89,8 +89,13 @@ struct bzs_playback *bzs_playback_create(void) {
 }
 
 bool bzs_playback_knows(const char *name, size_t name_size) {
-    const struct bzs_command *command = bzs_command_find((struct bzs_slice){name, name_size});
-    return command != NULL && ((command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0);
+    struct bzs_slice word = {name, name_size};
+    const struct bzs_command *command = bzs_command_find(word);
+    if (command == NULL)
+        return false;
+    /* PFCOUNT counts as reading, but notes its result in the value. */
+    return (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0 ||
+           bzs_slice_is(word, "pfcount");
 }
 
 /** Copies what follows the minus of an error, without the end of the line. */

@@ -1,6 +1,6 @@
 /*
- * Any bytes are a line of JSON with an entry or are refused; what is accepted lies in the line. Any bytes
- * survive base64 and, if they are UTF-8, a JSON string.
+ * Any bytes are a line of JSON with an entry or are refused; what is accepted lies in the line or is a
+ * well-formed collection. Any bytes survive base64 and, if they are UTF-8, a JSON string.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -54,14 +54,18 @@ static void check_string(const uint8_t *data, size_t size) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct bzx_entry entry;
+    struct bzx_packing elements = {0};
     char reason[BZX_JSON_REASON_SIZE];
     uint8_t *line = copy_of(data, size);
-    if (bzx_json_entry_decode(line, size, &entry, reason)) {
+    if (bzx_json_entry_decode(line, size, &elements, &entry, reason)) {
         const uint8_t *key = entry.key, *value = entry.value;
         require(key > line && key + entry.key_size < line + size);
-        require(value > line && value + entry.value_size < line + size);
+        require(entry.type != BLITZDB_TYPE_STRING ||
+                (value > line && value + entry.value_size < line + size));
+        require(bzx_entry_measure(&entry).is_valid);
         require(entry.expire_at_ms >= 0 && entry.keyspace <= UINT16_MAX);
     }
+    bzx_byte_buffer_deinit(&elements.bytes);
     free(line);
     check_base64(data, size);
     check_string(data, size);

@@ -1,13 +1,11 @@
-/* Any bytes are a payload of RESTORE or are refused, as they are and with a good footer behind them; what is
- * accepted can be packed again and reads the same. */
+/* Any bytes are a payload of RESTORE or are refused, as they are and with a good footer of Redis or of Valkey
+ * behind them; what is accepted can be packed again and reads the same. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/keys/rdb.h"
+#include "rdb/payload.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
-
-enum { SIZE_MAX_ACCEPTED = 1 << 20 };
 
 /** Ends the run: a property does not hold. */
 static void require(int holds) {
@@ -15,43 +13,57 @@ static void require(int holds) {
         abort();
 }
 
-/** Packs a value; the caller frees it. */
-static struct bzs_slice pack(struct bzs_slice value) {
-    uint8_t head[BZS_RDB_HEAD_MAX];
-    uint8_t tail[BZS_RDB_TAIL_SIZE];
-    size_t head_size = bzs_rdb_encode_head(head, &value);
-    bzs_rdb_encode_tail(tail, head, head_size, value);
-    char *payload = malloc(head_size + value.size + sizeof tail);
-    require(payload != NULL);
-    memcpy(payload, head, head_size);
-    if (value.size > 0)
-        memcpy(payload + head_size, value.data, value.size);
-    memcpy(payload + head_size + value.size, tail, sizeof tail);
-    return (struct bzs_slice){payload, head_size + value.size + sizeof tail};
+/** Shows all elements; answers the type, or none if the payload is refused. */
+static uint32_t show(struct bzs_slice bytes, blitzdb_element_fn see, void *user) {
+    struct bzs_rdb_cursor payload = bzs_rdb_over(bytes);
+    struct bzs_rdb_unpack unpack;
+    bzs_rdb_payload_open(&unpack, &payload);
+    for (blitzdb_element element; bzs_rdb_unpack_next(&unpack, &element);)
+        require(see(user, &element) == 0);
+    bzs_rdb_unpack_end(&unpack);
+    return bzs_rdb_is_good(&payload) ? unpack.type : BLITZDB_TYPE_NONE;
 }
 
-static void check(struct bzs_slice payload) {
-    struct bzs_rdb_value value, again;
-    if (bzs_rdb_decode(payload, SIZE_MAX_ACCEPTED, &value) != BZS_RDB_OK)
+static int add_to_digest(void *user, const blitzdb_element *element) {
+    uint64_t *digest = user;
+    *digest = bzs_rdb_crc(*digest + element->size + 1, element->data, element->size);
+    *digest = bzs_rdb_crc(*digest + element->value_size, element->value, element->value_size);
+    *digest = bzs_rdb_crc(*digest + (uint64_t)element->expire_at_ms, &element->score, sizeof element->score);
+    return 0;
+}
+
+static void check(struct bzs_slice bytes) {
+    struct bzs_rdb_outline outline = {.is_for_valkey = bytes.size % 2 == 0};
+    struct bzs_rdb_payload again;
+    uint64_t digest = 0, digest_again = 0;
+    outline.type = show(bytes, add_to_digest, &digest);
+    if (outline.type == BLITZDB_TYPE_NONE)
         return;
-    require(value.bytes.size <= SIZE_MAX_ACCEPTED);
-    struct bzs_slice packed = pack(value.bytes);
-    require(bzs_rdb_decode(packed, SIZE_MAX_ACCEPTED, &again) == BZS_RDB_OK);
-    require(again.bytes.size == value.bytes.size &&
-            memcmp(again.bytes.data, value.bytes.data, again.bytes.size) == 0);
-    free(again.unpacked);
-    free(value.unpacked);
-    free((void *)(uintptr_t)packed.data);
+    (void)show(bytes, bzs_rdb_outline_add, &outline);
+    bzs_rdb_payload_begin(&again, &outline);
+    (void)show(bytes, bzs_rdb_payload_add, &again);
+    require(bzs_rdb_payload_end(&again));
+    require(show((struct bzs_slice){again.data, again.size}, add_to_digest, &digest_again) == outline.type);
+    require(digest == digest_again);
+    free(again.data);
+}
+
+static void check_with_footer(const uint8_t *data, size_t size, enum bzs_rdb_version version) {
+    char *copy = calloc(1, size + BZS_RDB_FOOTER_SIZE);
+    require(copy != NULL);
+    if (size > 0)
+        memcpy(copy, data, size);
+    copy[size] = (char)version;
+    uint64_t crc = bzs_rdb_crc(0, copy, size + 2);
+    for (size_t i = 0; i < 8; i++)
+        copy[size + 2 + i] = (char)(crc >> 8 * i);
+    check((struct bzs_slice){copy, size + BZS_RDB_FOOTER_SIZE});
+    free(copy);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     check((struct bzs_slice){(const char *)data, size});
-    uint8_t *copy = malloc(size + BZS_RDB_TAIL_SIZE);
-    require(copy != NULL);
-    if (size > 0)
-        memcpy(copy, data, size);
-    bzs_rdb_encode_tail(copy + size, copy, size, (struct bzs_slice){"", 0});
-    check((struct bzs_slice){(const char *)copy, size + BZS_RDB_TAIL_SIZE});
-    free(copy);
+    check_with_footer(data, size, BZS_RDB_REDIS_8_8);
+    check_with_footer(data, size, BZS_RDB_VALKEY_9);
     return 0;
 }

@@ -4,7 +4,7 @@ and files. What arrives is compared with what was there: every key, its value, a
 
     transfer.py --server build/dev/bin/blitzdb-server --cli build/dev/bin/blitzdb-cli [--keys N] [--seed N] [CASE...]
 
-By hand with a million keys: --keys 1000000. It prints how long each run took and the digests compared.
+By hand with a million keys: --keys 1000000 --collections 0.5. It prints how long each run took and the digests compared.
 """
 
 import argparse
@@ -26,7 +26,8 @@ sys.dont_write_bytecode = True  # nothing of a run stays in the source tree
 from redis_process import RedisProcess  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 import transfer_hard  # noqa: E402
-from transfer_data import contents, digest, fill, write_history  # noqa: E402
+import transfer_rdb  # noqa: E402
+from transfer_data import contents, digest, fill, same, write_history  # noqa: E402
 from wire import client_of, encode, expect  # noqa: E402
 
 TIMEOUT_S = 900  # a watchdog for a million keys
@@ -105,10 +106,6 @@ class Place:
         return found
 
 
-def same(what, found, wanted):
-    expect(found == wanted, "%s: %s, and it should be %s" % (what, found, wanted))
-
-
 def report(place, what, found):
     if place.options.is_loud:
         print("%-44s %7.1f s  %s" % (what, place.took, found), flush=True)
@@ -118,7 +115,7 @@ def report(place, what, found):
 def round_trips(place):
     """Redis to a server, to a file, to a directory, through a pipe to Redis, and as lines: always the same."""
     source = place.redis()
-    fill(source, place.options.keys, place.options.seed)
+    fill(source, place.options.keys, place.options.seed, place.options.collections)
     wanted = digest(source)
     if place.options.is_loud:
         print("%-44s            %s" % ("redis-server", wanted))
@@ -126,7 +123,7 @@ def round_trips(place):
     server = place.blitzdb("--dir", "DATA")
     place.run(0, "import", "--from", "unix://" + source.socket, "-s", server.socket)
     same("import into a server", digest(server), wanted)
-    report(place, "import --from redis, into a server", digest(server))
+    report(place, "import --from redis, into a server", wanted)
 
     place.run(0, "dump", "-s", server.socket, "-o", "all.dump")
     report(place, "dump of the server", os.path.getsize(place.path("all.dump")))
@@ -176,7 +173,7 @@ def remover(place, name):
 
 def has_come_far(position):
     """Whether the state of an import or a restore is behind the beginning."""
-    return position != "" and not position.endswith(("keyspace 0 cursor 0", "block 0"))
+    return position != "" and not position.endswith(("keyspace 0 cursor 0", "block 0", "record 0"))
 
 
 def start_and_wait(place, state, reset, *words):
@@ -223,7 +220,7 @@ def killed(place):
     """An import and restores that are killed again and again arrive at the same."""
     chance = random.Random(place.options.seed)
     source = place.redis()
-    fill(source, place.options.keys, place.options.seed)
+    fill(source, place.options.keys, place.options.seed, place.options.collections)
     wanted = digest(source)
     from_redis = ("import", "--from", "unix://" + source.socket)
     place.run(0, *from_redis, "--dir", "whole", "--no-state")
@@ -242,6 +239,13 @@ def killed(place):
     same("a killed restore", place.digest_of_directory("restore"), wanted)
     report(place, "restore killed %d times, last run" % (kills + 1), wanted)
 
+    client_of(source).ask("SAVE")
+    from_file = ("import", "--rdb", os.path.join(source.folder, "dump.rdb"), "--dir", "rdb")
+    kill_at_position(place, "blitzdb-import.state", remover(place, "rdb"), *from_file)
+    kills = kill_at_random(place, chance, 2, longest_s, "blitzdb-import.state", *from_file)
+    same("a killed import of dump.rdb", place.digest_of_directory("rdb"), wanted)
+    report(place, "import --rdb killed %d times, last run" % (kills + 1), wanted)
+
     server = place.blitzdb()
     to_server = ("restore", "-i", "all.dump", "-s", server.socket)
     kill_at_position(place, "blitzdb-restore.state", lambda: client_of(server).ask("FLUSHALL"), *to_server)
@@ -255,7 +259,7 @@ def interrupted(place):
     """SIGINT ends a run in order: status 130, the state is there, and the same command goes on."""
     source = place.redis()
     fill(source, 20000, place.options.seed)
-    client_of(source).ask("RPUSH", "list", "1")
+    client_of(source).ask("XADD", "stream", "*", "a", "1")
     words = ("import", "--from", "unix://" + source.socket, "--dir", "target")
     process = start_and_wait(place, "blitzdb-import.state", remover(place, "target"), *words)
     process.send_signal(signal.SIGINT)
@@ -272,8 +276,8 @@ def interrupted(place):
     shutil.rmtree(place.path("target"))
     os.rename(place.path("moved"), place.path("target"))
     place.run(3, *words)
-    expect("1 x key of type list" in place.said or "1 x left out before the interruption" in place.said, place.said)
-    client_of(source).ask("DEL", "list")
+    expect("1 x key of type stream" in place.said or "1 x left out before the interruption" in place.said, place.said)
+    client_of(source).ask("DEL", "stream")
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
 
 
@@ -323,18 +327,19 @@ def append_only(place):
     same("a log by its manifest", place.digest_of_directory("target2"), wanted)
 
     client = client_of(place.redis_log)
-    client.ask("RPUSH", "list", "1", "2")
-    client.ask("SADD", "set", "1")
+    client.ask("CONFIG", "SET", "aof-use-rdb-preamble", "yes")
+    client.ask("XADD", "stream", "*", "a", "1")
     client.ask("SET", "last", "value")
     client.ask("BGREWRITEAOF")
     while client.info("persistence")["aof_rewrite_in_progress"] != "0":
         pass
+    client.ask("XADD", "stream", "*", "a", "2")
     client.ask("SET", "later", "value")
     # The older one is removed in the background.
     log = os.path.join(folder, max(name for name in os.listdir(folder) if name.endswith(".incr.aof")))
     place.run(3, "import", "--aof", folder, "--dir", "target3")
-    expect("1 x command RPUSH" in place.said and "1 x command SADD" in place.said, place.said)
-    client.ask("DEL", "list", "set")
+    expect("1 x key of type stream" in place.said and "1 x command XADD" in place.said, place.said)
+    client.ask("DEL", "stream")
     same("a log that was rewritten", place.digest_of_directory("target3"), digest(place.redis_log))
 
     with open(log, "rb") as file:
@@ -351,8 +356,8 @@ def append_only(place):
     expect(not os.path.exists(place.path("target5")), "something was done with a damaged log")
     with open(cut, "wb") as file:
         file.write(b"REDIS0009\xfa")
-    place.run(1, "import", "--aof", cut, "--dir", "target5")
-    expect("start redis-server on it and use import --from" in place.said, place.said)
+    place.run(4, "import", "--aof", cut, "--dir", "target5")
+    expect("the RDB is cut off" in place.said, place.said)
 
 
 @case
@@ -412,20 +417,17 @@ def targets_with_keys(place):
 
 @case
 def log_of_replaced_keys(place):
-    """A string that gave way to another type is gone, whichever command did it."""
+    """A string that gave way to a type that is left out is gone, whichever command did it."""
     source = place.redis("--appendonly", "yes", "--aof-use-rdb-preamble", "no", "--appendfsync", "always")
     client = client_of(source)
-    replacing = (("RENAME", "list", "a"), ("SINTERSTORE", "b", "set"), ("ZUNIONSTORE", "c", 1, "set"),
-                 ("COPY", "set", "d", "REPLACE"), ("RESTORE", "e", 0, "dumped", "REPLACE"), ("SORT", "set", "STORE", "f"),
-                 ("GEORADIUS", "places", 13, 38, 200, "km", "STORE", "g"), ("COPY", "set", "h", "DB", 1, "REPLACE"))
+    replacing = (("COPY", "stream", "d", "REPLACE"), ("RESTORE", "e", 0, "dumped", "REPLACE"),
+                 ("COPY", "stream", "h", "DB", 1, "REPLACE"), ("RENAME", "stream", "a"))
     client.ask("SELECT", 1)
-    client.ask("MSET", *"h 1 set 1".split())
+    client.ask("MSET", *"h 1 stream 1".split())
     client.ask("SELECT", 0)
-    client.ask("MSET", *"a 1 b 1 c 1 d 1 e 1 f 1 g 1 h 1 kept 1".split())
-    client.ask("GEOADD", "places", 13.3, 38.1, "Palermo")
-    client.ask("RPUSH", "list", 1)
-    client.ask("SADD", "set", 1)
-    dumped = client.ask("DUMP", "set")
+    client.ask("MSET", *"a 1 d 1 e 1 h 1 kept 1".split())
+    client.ask("XADD", "stream", "*", "a", 1)
+    dumped = client.ask("DUMP", "stream")
     client.ask("MULTI")
     for words in replacing:
         client.ask(*(dumped if word == "dumped" else word for word in words))
@@ -434,7 +436,7 @@ def log_of_replaced_keys(place):
     client.ask("RENAME", "kept", "renamed")
     place.run(3, "import", "--aof", os.path.join(source.folder, "appendonlydir"), "--dir", "target")
     lines = place.run(0, "export", "--dir", "target", "--format", "csv", "--quiet").decode().splitlines()
-    wanted = ["0,copy,text,1,text,", "0,h,text,1,text,", "0,renamed,text,1,text,", "1,set,text,1,text,"]
+    wanted = ["0,copy,text,1,text,", "0,h,text,1,text,", "0,renamed,text,1,text,", "1,stream,text,1,text,"]
     same("the strings", sorted(lines[1:]), wanted)
 
 
@@ -443,13 +445,14 @@ def log_of_newer_servers(place):
     """Commands as Redis 8.8 and Valkey 9.1 log them: those on strings are done, and what cannot be known is left out."""
     log = """SELECT 0|SET a 1|SET a 2 IFEQ 1|SET a 3 PXAT 4000000000000 IFNE 1 GET|SET b 1|DELEX b|SET c 1|DELIFEQ c 1
         MSETEX 2 d 1 e 2 PXAT 4000000000000 NX|MSETEX 1 d 3 KEEPTTL|SET h old|PFADD h 1|SET i old|PFMERGE i h|SET j 1
-        SET f 1|BITOP DIFF f a d|MULTI|SET g 1|SET g 2 IFEQ 1|PFADD j 1|EXEC|SET k old|PFADD k 1|SET k new|PFCOUNT k"""
+        SET f 1|BITOP DIFF f a d|MULTI|SET g 1|SET g 2 IFEQ 1|PFADD j 1|EXEC|SET k old|PFADD k 1|SET k new
+        SADD l 1|ZUNIONSTORE l 1 l AGGREGATE OTHER"""
     with open(place.path("newer.aof"), "wb") as file:
         for line in log.replace("\n", "|").split("|"):
             file.write(encode(*line.encode().split()))
     place.run(3, "import", "--aof", "newer.aof", "--dir", "target")
-    for left_out in ("3 x command PFADD", "1 x command PFMERGE", "1 x command BITOP (refused)"):
-        expect("left out: " + left_out in place.said, place.said)
+    for left_out in ("3 x command PFADD", "1 x command PFMERGE", "1 x command BITOP", "1 x command ZUNIONSTORE"):
+        expect("left out: " + left_out + " (refused)" in place.said, place.said)
     lines = place.run(0, "export", "--dir", "target", "--format", "csv", "--quiet").decode().splitlines()
     wanted = ["0,%s,text,%s,text,%s" % words for words in (
         ("a", 3, 4000000000000), ("d", 3, 4000000000000), ("e", 2, 4000000000000), ("g", 2, ""), ("k", "new", ""))]
@@ -464,15 +467,17 @@ def chosen_keys(place):
     for keyspace in (0, 3):
         client.ask("SELECT", keyspace)
         client.ask("MSET", "user:1", "x", "user:2", "y", "other", "z")
-    client.ask("RPUSH", "list", "1")
-    client.ask("HSET", "hash", "a", "1")
+    client.ask("XADD", "stream", "*", "a", "1")
+    for name, size in (("small", 1), ("large", 1 << 19)):
+        client.ask("RPUSH", name, "x" * size)
+        client.ask("PEXPIREAT", name, 1 << 48)
     client.ask("SET", "late", "x", "PXAT", 1 << 48)
     target = place.blitzdb("--dir", "DATA")
     place.run(3, "import", "--from", "unix://" + source.socket, "-s", target.socket, "--no-state")
-    expect("1 x expiry that the server refuses" in place.said, place.said)
+    expect("3 x expiry that the server refuses" in place.said and len(contents(target)) == 6, place.said)
     client.ask("DEL", "late")
     place.run(3, "dump", "-s", source.socket, "-o", "all.dump")
-    expect("1 x key of type list" in place.said and "1 x key of type hash" in place.said, place.said)
+    expect("1 x key of type stream" in place.said, place.said)
     place.run(0, "dump", "-s", source.socket, "-n", 0, "--pattern", "user:*", "-o", "few.dump")
     lines = place.run(0, "export", "--dump", "few.dump", "--quiet").decode().splitlines()
     same("one keyspace and a pattern", sorted(lines)[1], '{"keyspace":0,"key":"user:2","value":"y"}')
@@ -731,6 +736,8 @@ def main():
     parser.add_argument("--cli", required=True, help="path of blitzdb-cli")
     parser.add_argument("--redis", default="redis-server", help="Redis 7.0 or later")
     parser.add_argument("--keys", type=int, default=20000)
+    parser.add_argument("--collections", type=float, default=0.05, help="their share of the keys")
+    parser.add_argument("--large-mib", type=int, default=2, help="size of the largest hash")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
     parser.add_argument("cases", nargs="*", help="names of cases; all without")
     options = parser.parse_args()
@@ -738,7 +745,7 @@ def main():
     options.is_loud = options.keys != 20000
     if shutil.which(options.redis) is None:
         return 77
-    cases = CASES + transfer_hard.CASES
+    cases = CASES + transfer_hard.CASES + transfer_rdb.CASES
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
     for function in chosen:
         place = Place(options)

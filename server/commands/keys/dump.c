@@ -1,38 +1,85 @@
 /**
  * @file
- * @brief DUMP and RESTORE: values as Redis packs them; see rdb.h.
+ * @brief DUMP and RESTORE: values as Redis packs them; see rdb/payload.h.
+ *
+ * A collection is packed from a frozen view and unpacked into a value without a key: no lock is held
+ * meanwhile.
  */
 #include <stdlib.h>
 
 #include "commands/data.h"
-#include "commands/keys/rdb.h"
+#include "commands/long.h"
+#include "rdb/payload.h"
 #include "session/changes.h"
 
-static void reply_payload(void *user, const blitzdb_view_entry *entry) {
-    struct bzs_call *call = user;
-    uint8_t head[BZS_RDB_HEAD_MAX];
-    uint8_t tail[BZS_RDB_TAIL_SIZE];
-    struct bzs_slice value = {entry->value, entry->value_size};
+/** A key that is being packed. */
+struct packing {
+    struct bzs_rdb_outline outline; /**< without a count: the key is absent */
+    struct bzs_rdb_payload payload;
+};
 
-    if (entry->value == NULL) {
-        bzs_call_missed(call, call->argv[1]);
-        bzs_reply_null(call->reply);
+/** Notes the type, and packs a string. */
+static void look_at(void *user, const blitzdb_view_entry *entry) {
+    struct packing *packing = user;
+    packing->outline.type = entry->type;
+    if (entry->type != BLITZDB_TYPE_STRING)
         return;
+    packing->outline.count = 1;
+    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
+    (void)bzs_rdb_payload_add(&packing->payload,
+                              &(blitzdb_element){.data = entry->value, .size = entry->value_size});
+}
+
+static blitzdb_status show_all(blitzdb_value *value, blitzdb_element_fn see, void *user) {
+    return blitzdb_collection_range(blitzdb_value_handle(value), NULL, 0, BLITZDB_TYPE_NONE, NULL, see, user,
+                                    NULL);
+}
+
+/** ::BLITZDB_WRONG_TYPE: the key was replaced between the look at it and its freezing. */
+static blitzdb_status pack(struct bzs_call *call, struct packing *packing) {
+    blitzdb_value *value = NULL;
+    blitzdb_status status = bzs_data_view(call, 1, look_at, packing);
+    uint32_t type = packing->outline.type;
+    if (status != BLITZDB_OK || type == BLITZDB_TYPE_NONE || type == BLITZDB_TYPE_STRING)
+        return status;
+    status = blitzdb_value_freeze(call->db, call->argv[1].data, call->argv[1].size, type, &value);
+    if (status == BLITZDB_OK)
+        status = show_all(value, bzs_rdb_outline_add, &packing->outline);
+    if (status == BLITZDB_OK) {
+        bzs_rdb_payload_begin(&packing->payload, &packing->outline);
+        status = show_all(value, bzs_rdb_payload_add, &packing->payload);
     }
+    blitzdb_value_destroy(value);
+    return status;
+}
+
+/** A large payload passes to the reply, and is not copied. */
+static void reply_payload(struct bzs_call *call, struct bzs_rdb_payload *payload) {
+    enum { COPIED_MAX = 1 << 16 };
     bzs_call_hit(call);
-
-    size_t head_size = bzs_rdb_encode_head(head, &value);
-
-    bzs_rdb_encode_tail(tail, head, head_size, value);
-    bzs_reply_bulk_head(call->reply, head_size + value.size + sizeof(tail));
-    bzs_reply_raw(call->reply, head, head_size);
-    bzs_reply_raw(call->reply, value.data, value.size);
-    bzs_reply_raw(call->reply, tail, sizeof(tail));
-    bzs_reply_raw(call->reply, "\r\n", 2);
+    if (!bzs_rdb_payload_end(payload)) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    } else if (payload->size <= COPIED_MAX) {
+        bzs_reply_bulk(call->reply, payload->data, payload->size);
+    } else {
+        bzs_reply_bulk_kept(call->reply, payload->data, payload->size, free, payload->data);
+        payload->data = NULL;
+    }
 }
 
 static void run_dump(struct bzs_call *call) {
-    (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_payload, call));
+    struct packing packing = {.outline.is_for_valkey = call->server->config->dumps_for_valkey != 0};
+    blitzdb_status status;
+    do
+        status = pack(call, &packing);
+    while (status == BLITZDB_WRONG_TYPE);
+    if (status == BLITZDB_OK && packing.outline.count == 0) {
+        bzs_call_missed(call, call->argv[1]);
+        bzs_reply_null(call->reply);
+    } else if (bzs_data_succeeded(call, status)) {
+        reply_payload(call, &packing.payload);
+    }
+    free(packing.payload.data);
 }
 
 /** What stands behind the payload of RESTORE. */
@@ -92,12 +139,12 @@ static bool parse_expiry(struct bzs_call *call, const struct options *options, b
 
 /** Answers a payload that cannot be taken; true if it can. */
 static bool is_good(struct bzs_call *call, enum bzs_rdb_result result) {
-    if (result == BZS_RDB_BAD_FOOTER)
+    if (result == BZS_RDB_BAD_CHECKSUM)
         bzs_reply_error(call->reply, "ERR DUMP payload version or checksum are wrong");
-    else if (result == BZS_RDB_BAD_DATA)
-        bzs_reply_error(call->reply, "ERR Bad data format");
     else if (result == BZS_RDB_NO_MEMORY)
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    else if (result != BZS_RDB_OK)
+        bzs_reply_error(call->reply, "ERR Bad data format");
     return result == BZS_RDB_OK;
 }
 
@@ -116,10 +163,50 @@ static void replace_by_nothing(struct bzs_call *call, bool replaces) {
         bzs_reply_simple(call->reply, "OK");
 }
 
-/** Stores the value; a key that came in between is still in the way. */
-static void store(struct bzs_call *call, struct bzs_slice value, const blitzdb_set_options *how) {
+/** What a payload holds. */
+struct unpacked {
+    blitzdb_element string;
+    blitzdb_value *collection; /**< NULL: it is a string */
+    uint64_t length;           /**< of the collection, without fields that have expired */
+};
+
+/** False: the error reply has been written. */
+static bool unpack_all(struct bzs_call *call, struct bzs_rdb_unpack *unpack, struct unpacked *value) {
+    struct bzs_rdb_cursor *from = unpack->from;
+    blitzdb_element *element = &value->string;
+    if (!bzs_rdb_require(from, bzs_rdb_unpack_next(unpack, element)) || unpack->type == BLITZDB_TYPE_STRING)
+        return is_good(call, from->result);
+    blitzdb_status status = blitzdb_value_create(call->db, &value->collection);
+    for (bool has_more = true; status == BLITZDB_OK && has_more;
+         has_more = bzs_rdb_unpack_next(unpack, element))
+        status = bzs_rdb_collect(value->collection, unpack->type, element);
+    bzs_rdb_require(from, status == BLITZDB_OK ? from->at == from->end : status != BLITZDB_CORRUPT);
+    if (status == BLITZDB_OK)
+        status = blitzdb_collection_length(blitzdb_value_handle(value->collection), NULL, 0, unpack->type,
+                                           &value->length);
+    if (status != BLITZDB_OUT_OF_RANGE)
+        return is_good(call, from->result) && bzs_data_succeeded(call, status);
+    bzs_reply_error(call->reply, "ERR invalid expire time in 'restore' command");
+    return false;
+}
+
+static blitzdb_status write_value(struct bzs_call *call, const struct unpacked *value,
+                                  const blitzdb_set_options *how) {
     const struct bzs_slice *key = &call->argv[1];
-    blitzdb_status status = blitzdb_set_with(call->db, key->data, key->size, value.data, value.size, how);
+    if (value->collection == NULL)
+        return blitzdb_set_with(call->db, key->data, key->size, value->string.data, value->string.size, how);
+    return blitzdb_value_store(call->db, key->data, key->size, value->collection, how->expire_at_ms,
+                               how->condition == BLITZDB_IF_ANY ? BLITZDB_COPY_REPLACE : 0);
+}
+
+/** Stores the value; a key that came in between is still in the way. */
+static void store(struct bzs_call *call, const struct unpacked *value, blitzdb_set_options how) {
+    const struct bzs_slice *key = &call->argv[1];
+    bool needs_deadline = value->collection != NULL && how.ttl_ms != 0;
+
+    if (needs_deadline && !bzs_data_deadline(call, 2, BZS_TIME_RELATIVE, &how.expire_at_ms))
+        return;
+    blitzdb_status status = write_value(call, value, &how);
 
     if (status == BLITZDB_CONDITION_FAILED) {
         reply_busy(call);
@@ -129,10 +216,26 @@ static void store(struct bzs_call *call, struct bzs_slice value, const blitzdb_s
     }
 }
 
+static void restore(struct bzs_call *call, const blitzdb_set_options *how) {
+    struct bzs_rdb_cursor payload = bzs_rdb_over(call->argv[3]);
+    struct bzs_rdb_unpack unpack;
+    struct unpacked value = {.collection = NULL};
+
+    bzs_rdb_payload_open(&unpack, &payload);
+    if (unpack_all(call, &unpack, &value)) {
+        bool has_expired = how->expire_at_ms != 0 && how->expire_at_ms <= bzs_call_now_ms(call);
+        if (has_expired || (value.collection != NULL && value.length == 0))
+            replace_by_nothing(call, how->condition == BLITZDB_IF_ANY);
+        else
+            store(call, &value, *how);
+    }
+    blitzdb_value_destroy(value.collection);
+    bzs_rdb_unpack_end(&unpack);
+}
+
 static void run_restore(struct bzs_call *call) {
     struct options options = {false, false, false, false};
     const struct bzs_slice *key = &call->argv[1];
-    struct bzs_rdb_value value = {.unpacked = NULL};
     blitzdb_set_options how = {.struct_size = sizeof(how)};
 
     if (!parse_options(call, &options))
@@ -142,19 +245,14 @@ static void run_restore(struct bzs_call *call) {
         reply_busy(call); /* before anything is said about time and payload, as in Redis */
         return;
     }
-    if (parse_expiry(call, &options, &how) &&
-        is_good(call, bzs_rdb_decode(call->argv[3], BLITZDB_SIZE_MAX, &value))) {
-        if (how.expire_at_ms != 0 && how.expire_at_ms <= bzs_call_now_ms(call))
-            replace_by_nothing(call, options.replaces);
-        else
-            store(call, value.bytes, &how);
-    }
-    free(value.unpacked);
+    if (parse_expiry(call, &options, &how))
+        restore(call, &how);
 }
 
 const struct bzs_command bzs_commands_dump[] = {
     {.name = "dump",
      .handler = run_dump,
+     .is_long = bzs_long_keys,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -166,6 +264,7 @@ const struct bzs_command bzs_commands_dump[] = {
      .tips = "nondeterministic_output"},
     {.name = "restore",
      .handler = run_restore,
+     .is_long = bzs_long_arguments,
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .categories = BZS_AT_KEYSPACE | BZS_AT_DANGEROUS,

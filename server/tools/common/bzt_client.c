@@ -268,6 +268,10 @@ struct bzt_reply *bzt_client_call(struct bzt_client *client, struct bzt_error *e
     return NULL;
 }
 
+void bzt_client_take_any_size(struct bzt_client *client) {
+    client->reader.memory_max = SIZE_MAX / 2;
+}
+
 unsigned bzt_client_protocol(const struct bzt_client *client) {
     return client->protocol;
 }

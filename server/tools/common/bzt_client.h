@@ -78,6 +78,9 @@ struct bzt_reply *bzt_client_call(struct bzt_client *client, struct bzt_error *e
 enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, struct bzt_reply **reply_out,
                                  struct bzt_error *error);
 
+/** From now on a reply may be as large as memory allows. */
+void bzt_client_take_any_size(struct bzt_client *client);
+
 /** 2 or 3. */
 unsigned bzt_client_protocol(const struct bzt_client *client);
 /** Takes note of a HELLO that was sent as any command. */

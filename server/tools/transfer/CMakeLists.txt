@@ -1,5 +1,5 @@
 # The subcommands of blitzdb-cli that move data. They know the library's public headers, the client, for `check` what
-# blitzdb-check prints, for `import --aof` the server's replay.h, and its utf8.h.
+# blitzdb-check prints, for `import --aof` the server's playback.h, and its base/ and rdb/.
 add_library(
     blitzdb_transfer STATIC
     # bytes, files, what is said to the user
@@ -12,6 +12,8 @@ add_library(
     transfer_progress.c
     resume_state.c
     # sources and sinks
+    entry.c
+    entry_commands.c
     dump_writer.c
     dump_reader.c
     export_sink.c
@@ -22,6 +24,7 @@ add_library(
     server_keyspaces.c
     server_source.c
     server_sink.c
+    rdb_source.c
     aof_reader.c
     aof_command.c
     aof_files.c

@@ -55,28 +55,24 @@ static struct bzx_aof_replaced find_target_of_copy(const struct bzx_aof_reader *
 }
 
 struct bzx_aof_replaced bzx_aof_find_replaced(const struct bzx_aof_reader *reader, unsigned long keyspace) {
-    struct bzx_aof_replaced found = {0, keyspace};
-    size_t argc = reader->argc, size = 0;
-    const char *name = bzx_aof_reader_argument(reader, 0, &size);
     if (bzx_aof_argument_is(reader, 0, "COPY"))
         return find_target_of_copy(reader, keyspace);
-    if (size >= 5 && strncasecmp(name + size - 5, "STORE", 5) == 0) /* RESTORE, SINTERSTORE, ZUNIONSTORE... */
-        found.index = argc > 1 ? 1 : 0;
-    else if (bzx_aof_argument_is(reader, 0, "RENAME"))
-        found.index = argc == 3 && !are_equal(reader, 1, 2) ? 2 : 0;
-    else if (is_one_of(reader, 0, (const char *const[]){"GEORADIUS", "GEORADIUSBYMEMBER", NULL})) {
-        size_t store = index_behind(reader, "STORE", 5), distances = index_behind(reader, "STOREDIST", 5);
-        found.index = store > distances ? store : distances;
-    }
-    return found;
+    bool renames = bzx_aof_argument_is(reader, 0, "RENAME") && reader->argc == 3 && !are_equal(reader, 1, 2);
+    return (struct bzx_aof_replaced){renames ? 2 : 0, keyspace};
 }
 
 size_t bzx_aof_find_changed(const struct bzx_aof_reader *reader) {
-    /* Writers of strings by where their key stands; those of other types find no string under theirs. */
-    static const char *const first[] = {"PFADD",  "PFMERGE",  "SET",    "SETEX",       "PSETEX",   "SETNX",
-                                        "GETSET", "APPEND",   "INCR",   "INCRBY",      "DECR",     "DECRBY",
-                                        "SETBIT", "SETRANGE", "GETDEL", "INCRBYFLOAT", "BITFIELD", NULL};
-    size_t index = is_one_of(reader, 0, first) ? 1 : bzx_aof_argument_is(reader, 0, "BITOP") ? 2 : 0;
+    /* Writers that may be refused, for a new option or a late expiry, by where their key stands. */
+    static const char *const first[] = {"PFADD",       "PFMERGE",  "SET",    "SETEX",    "PSETEX",
+                                        "SETNX",       "GETSET",   "APPEND", "INCR",     "INCRBY",
+                                        "DECR",        "DECRBY",   "SETBIT", "SETRANGE", "GETDEL",
+                                        "INCRBYFLOAT", "BITFIELD", "HSETEX", "ZADD",     NULL};
+    size_t size = 0;
+    const char *name = bzx_aof_reader_argument(reader, 0, &size);
+    bool stores = size >= 5 && strncasecmp(name + size - 5, "STORE", 5) == 0; /* RESTORE, ZUNIONSTORE, ... */
+    size_t index = stores || is_one_of(reader, 0, first)     ? 1
+                   : bzx_aof_argument_is(reader, 0, "BITOP") ? 2
+                                                             : 0;
     return index < reader->argc ? index : 0;
 }
 

@@ -26,10 +26,10 @@ bool bzx_aof_argument_is(const struct bzx_aof_reader *reader, size_t index, cons
 /** The number that an argument begins with. */
 unsigned long bzx_aof_number_at(const struct bzx_aof_reader *reader, size_t index);
 
-/** What the command replaced; `keyspace` is that of the last SELECT. */
+/** What COPY or RENAME replaced; `keyspace` is that of the last SELECT. */
 struct bzx_aof_replaced bzx_aof_find_replaced(const struct bzx_aof_reader *reader, unsigned long keyspace);
 
-/** The argument that is the key of a string which the command changed; 0: it changed none. */
+/** The argument that is the key which the command changed; 0: none that is kept here. */
 size_t bzx_aof_find_changed(const struct bzx_aof_reader *reader);
 
 /** Most words of a translated command. */

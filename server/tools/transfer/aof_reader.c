@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LINE_MAX_SIZE = 64 * 1024, ARGUMENTS_MAX = 1 << 20, BULK_MAX = 1 << 29, KEEP_MAX = 1 << 20 };
+enum { LINE_MAX_SIZE = 64 * 1024, ARGUMENTS_MAX = INT32_MAX, BULK_MAX = 1 << 29, KEEP_MAX = 1 << 20 };
 
 /* What reading a part of a command came to. */
 enum part { PART_READ, PART_MISSING, PART_FAILED };
@@ -20,15 +20,6 @@ void bzx_aof_reader_deinit(struct bzx_aof_reader *reader) {
 static enum part fail_damaged(struct bzx_aof_reader *reader, const char *what, struct bzx_failure *failure) {
     (void)bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: offset %" PRIu64 ": %s", reader->in->name, reader->begin,
                    what);
-    return PART_FAILED;
-}
-
-static enum part fail_preamble(struct bzx_aof_reader *reader, struct bzx_failure *failure) {
-    (void)bzx_fail(
-        failure, BZX_EXIT_FAILED,
-        "%s: is in the format of RDB, or begins so, which is not read here; start redis-server on it and "
-        "use import --from, or let Redis write it anew with aof-use-rdb-preamble no and BGREWRITEAOF",
-        reader->in->name);
     return PART_FAILED;
 }
 
@@ -115,8 +106,6 @@ static enum part pass_times(struct bzx_aof_reader *reader, struct bzx_failure *f
     }
     if (byte < 0)
         return PART_MISSING;
-    if (byte == 'R' && reader->begin == 0)
-        return fail_preamble(reader, failure);
     return byte == '*' ? PART_READ : fail_damaged(reader, "not a command in the Redis protocol", failure);
 }
 

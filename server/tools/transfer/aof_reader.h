@@ -3,9 +3,8 @@
  * @brief Reads the commands of one append-only file of Redis, as they stand in it.
  *
  * Such a file is a row of commands in the protocol (`*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n...`), with lines
- * `#TS:...` between them if Redis was told to write times. A file that begins with `REDIS` has a preamble in
- * the format of RDB, which is not read here. What MULTI and EXEC bracket counts only with its EXEC, as Redis
- * sees it.
+ * `#TS:...` between them if Redis was told to write times. A preamble of RDB is read before, by
+ * rdb_source.h. What MULTI and EXEC bracket counts only with its EXEC, as Redis sees it.
  *
  * What is read is foreign: memory grows with the bytes that arrive.
  */

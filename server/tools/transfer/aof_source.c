@@ -11,6 +11,7 @@
 #include "bzt_interrupt.h"
 #include "database_door.h"
 #include "process/playback.h"
+#include "rdb_source.h"
 #include "text_encoding.h"
 
 /* A replay that is going on. */
@@ -31,7 +32,7 @@ struct replay {
 /* A command that waits for EXEC. */
 struct queued {
     size_t size;
-    struct bzx_aof_argument key;    /* the string that it changes; empty: none that is known */
+    struct bzx_aof_argument key;    /* the key that it changes; empty: none that is known */
     char name[BZX_TALLY_NAME_SIZE]; /* empty: not a command of the log */
 };
 
@@ -130,8 +131,8 @@ static bool run_added(struct replay *replay, bool is_added, struct bzx_failure *
     return replay->in_transaction || run_queue(replay, failure);
 }
 
-/* What stands in a log took effect: the key that it replaced is gone, although the command is left out here,
- * or finds nothing where Redis had a list. */
+/* What stands in a log took effect: the key that it replaced is gone, although the command finds nothing
+ * where Redis had a stream. */
 static bool delete_replaced(struct replay *replay, struct bzx_failure *failure) {
     struct bzx_aof_replaced found = bzx_aof_find_replaced(&replay->reader, replay->keyspace);
     if (found.index == 0 || found.keyspace >= BLITZDB_KEYSPACES)
@@ -154,7 +155,7 @@ static bool take_translated(struct replay *replay, bool *is_taken_out, struct bz
     return parts == 0 || run_added(replay, is_added, failure);
 }
 
-/* A command that is not known here is counted, and a string that it changed is gone. */
+/* A command that is not known here is counted, and a key that it changed is gone. */
 static bool leave_out(struct replay *replay, const struct queued *command, struct bzx_failure *failure) {
     size_t changed = bzx_aof_find_changed(&replay->reader);
     bzx_tally_skip(replay->tally, command->name, 1);
@@ -200,13 +201,28 @@ static bool take_truncated(struct replay *replay, bool is_last, struct bzx_failu
                                in->name, begin);
 }
 
+/* Loads the RDB with which a file may begin. */
+static bool load_preamble(struct replay *replay, struct bzx_file_in *in, struct bzx_failure *failure) {
+    const struct bzx_store store = {bzs_playback_database(replay->engine), in->name, false, replay->tally};
+    struct bzx_rdb_reader reader = {.in = in, .tally = replay->tally, .choice = {-1, NULL}};
+    struct bzx_entry entry;
+    int first = 0;
+    bool goes_on = bzx_file_in_peek(in, &first, failure) && bzx_rdb_may_begin_with(first) &&
+                   bzx_rdb_reader_begin(&reader, failure);
+    while (goes_on && bzx_rdb_reader_next(&reader, &entry, failure) == BZX_STEP_ENTRY)
+        goes_on = bzt_interrupted() ? bzx_fail_stopped(failure)
+                                    : bzx_database_store(&store, &entry, failure) != BZX_STORED_FAILED;
+    bzx_rdb_reader_deinit(&reader);
+    return failure->exit == BZX_EXIT_OK;
+}
+
 static bool replay_file(struct replay *replay, const char *path, bool is_last, struct bzx_failure *failure) {
     struct bzx_file_in in;
     if (!bzx_file_in_open(&in, path, failure))
         return false;
     bzx_aof_reader_begin(&replay->reader, &in);
-    enum bzx_aof_step step;
-    bool is_taken = true;
+    enum bzx_aof_step step = BZX_AOF_FAILED;
+    bool is_taken = load_preamble(replay, &in, failure);
     while (is_taken && (step = bzx_aof_reader_next(&replay->reader, failure)) == BZX_AOF_COMMAND) {
         is_taken = take_command(replay, failure);
         if (bzt_interrupted())

@@ -2,7 +2,7 @@
  * @file
  * @brief The outcome of an append-only log of Redis as a source.
  *
- * The whole log is replayed into a database in memory first (server/replay.h), then that database's entries
+ * The whole log is replayed into a database in memory first (playback.h), then that database's entries
  * are given out. So a log that is damaged is refused before anything is changed in the target, the target
  * gets final values only, and doing it twice does no harm.
  */
@@ -20,7 +20,7 @@ struct bzx_aof_outcome {
 
 /**
  * Replays the log that a path stands for (aof_files.h). Commands that the server does not have, such as those
- * on lists, and commands that it refuses are left out and counted.
+ * on streams, and commands that it refuses are left out and counted.
  */
 struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally,
                                        struct bzx_progress *progress, struct bzx_aof_outcome *outcome_out,

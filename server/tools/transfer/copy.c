@@ -1,9 +1,5 @@
 #include "copy.h"
 
-#include <string.h>
-
-#include <blitzdb/blitzdb.h>
-
 #include "base/clock.h"
 #include "bzt_interrupt.h"
 
@@ -41,16 +37,8 @@ static bool begin(struct bzx_copy *copy, struct bzx_failure *failure) {
     return save(copy, failure); /* from now on a second run knows that the target is its own */
 }
 
-/* Whether the user wants the entry. */
-static bool is_wanted(const struct bzx_copy *copy, const struct bzx_entry *entry) {
-    bool is_in_keyspace = copy->keyspace < 0 || entry->keyspace == (unsigned)copy->keyspace;
-    return is_in_keyspace &&
-           (copy->pattern == NULL || blitzdb_glob_match(copy->pattern, strlen(copy->pattern), entry->key,
-                                                        entry->key_size, 0) == BLITZDB_OK);
-}
-
 static bool put(struct bzx_copy *copy, const struct bzx_entry *entry, struct bzx_failure *failure) {
-    if (!is_wanted(copy, entry))
+    if (!bzx_choice_has((struct bzx_choice){copy->keyspace, copy->pattern}, entry))
         return true;
     if (!copy->sink->put(copy->sink, entry, failure))
         return false;

@@ -38,19 +38,38 @@ struct database_source {
     struct bzx_source source;
     blitzdb *db;
     enum bzx_database_owner owner;
-    blitzdb_iterator *iterator; /**< of the current keyspace */
+    blitzdb *handle;            /**< of the current keyspace */
+    blitzdb_iterator *iterator; /**< likewise */
+    struct bzx_packing elements;
     const char *pattern;
     unsigned keyspace; /**< the current one */
     unsigned end;      /**< behind the last one */
 };
 
 static bool next_keyspace(struct database_source *self, struct bzx_failure *failure) {
-    blitzdb *handle = NULL;
     size_t pattern_size = self->pattern != NULL ? strlen(self->pattern) : 0;
-    blitzdb_status status = blitzdb_keyspace(self->db, self->keyspace, &handle);
+    blitzdb_status status = blitzdb_keyspace(self->db, self->keyspace, &self->handle);
     if (status == BLITZDB_OK)
-        status = blitzdb_iterator_create(handle, self->pattern, pattern_size, &self->iterator);
+        status = blitzdb_iterator_create(self->handle, self->pattern, pattern_size, &self->iterator);
     return status == BLITZDB_OK || fail_status("cannot walk over the keys", status, failure);
+}
+
+/* The next key of the keyspace; one that expires just now is empty. */
+static blitzdb_status take_entry(struct database_source *self, struct bzx_entry *entry) {
+    blitzdb_scan_entry found;
+    blitzdb_status status = blitzdb_iterator_next(self->iterator, &found);
+    if (status != BLITZDB_OK)
+        return status;
+    *entry = (struct bzx_entry){found.key,          found.key_size, found.value,        found.value_size,
+                                found.expire_at_ms, self->keyspace, BLITZDB_TYPE_STRING};
+    if (found.value_size == 0)
+        status = blitzdb_type_of(self->handle, found.key, found.key_size, &entry->type);
+    if (status != BLITZDB_OK || entry->type == BLITZDB_TYPE_STRING)
+        return status;
+    bzx_packing_begin(&self->elements, entry->type);
+    status = blitzdb_collection_range(self->handle, found.key, found.key_size, entry->type, NULL,
+                                      bzx_packing_add, &self->elements, NULL);
+    return bzx_packing_end(&self->elements, entry) ? status : BLITZDB_NO_MEMORY;
 }
 
 static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out,
@@ -59,13 +78,10 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     for (; self->keyspace < self->end; self->keyspace++) {
         if (self->iterator == NULL && !next_keyspace(self, failure))
             return BZX_STEP_FAILED;
-        blitzdb_scan_entry found;
-        blitzdb_status status = blitzdb_iterator_next(self->iterator, &found);
-        if (status == BLITZDB_OK) {
-            *entry_out = (struct bzx_entry){found.key,        found.key_size,     found.value,
-                                            found.value_size, found.expire_at_ms, self->keyspace};
-            return BZX_STEP_ENTRY;
-        }
+        blitzdb_status status;
+        while ((status = take_entry(self, entry_out)) == BLITZDB_OK)
+            if (!bzx_entry_is_empty(entry_out))
+                return BZX_STEP_ENTRY;
         if (status != BLITZDB_NOT_FOUND) {
             (void)fail_status("cannot read the next key", status, failure);
             return BZX_STEP_FAILED;
@@ -79,6 +95,7 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
 static void close_source(struct bzx_source *source) {
     struct database_source *self = (struct database_source *)source;
     blitzdb_iterator_destroy(self->iterator);
+    bzx_byte_buffer_deinit(&self->elements.bytes);
     if (self->owner == BZX_DATABASE_OWNED)
         (void)blitzdb_close(self->db); /* it was only read */
     free(self);
@@ -119,72 +136,84 @@ struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owne
     return NULL;
 }
 
+static blitzdb_status store_string(blitzdb *handle, const struct bzx_entry *entry, bool keeps_existing) {
+    blitzdb_set_options options = BLITZDB_SET_OPTIONS_INIT;
+    options.expire_at_ms = entry->expire_at_ms;
+    options.condition = keeps_existing ? BLITZDB_IF_ABSENT : BLITZDB_IF_ANY;
+    return blitzdb_set_with(handle, entry->key, entry->key_size, entry->value, entry->value_size, &options);
+}
+
+static blitzdb_status store_collection(blitzdb *handle, const struct bzx_entry *entry, bool keeps_existing) {
+    blitzdb_value *value = NULL;
+    blitzdb_element element;
+    blitzdb_status status = blitzdb_value_create(handle, &value);
+    for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);)
+        status = bzs_rdb_collect(value, entry->type, &element);
+    if (status == BLITZDB_OK)
+        status = blitzdb_value_store(handle, entry->key, entry->key_size, value, entry->expire_at_ms,
+                                     keeps_existing ? 0 : BLITZDB_COPY_REPLACE);
+    blitzdb_value_destroy(value);
+    return status;
+}
+
+enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
+                                   struct bzx_failure *failure) {
+    blitzdb *handle = NULL;
+    blitzdb_status status = blitzdb_keyspace(store->db, entry->keyspace, &handle);
+    if (status == BLITZDB_OK)
+        status = entry->type == BLITZDB_TYPE_STRING ? store_string(handle, entry, store->keeps_existing)
+                                                    : store_collection(handle, entry, store->keeps_existing);
+    if (status == BLITZDB_OK)
+        return BZX_STORED;
+    if (entry->keyspace >= BLITZDB_KEYSPACES)
+        (void)bzx_fail(failure, BZX_EXIT_FAILED,
+                       "%s: an entry is of keyspace %u, and a database has keyspaces 0 to %d", store->name,
+                       entry->keyspace, BLITZDB_KEYSPACES - 1);
+    else if (status == BLITZDB_CONDITION_FAILED)
+        store->tally->existing++;
+    else if (status == BLITZDB_OUT_OF_RANGE)
+        bzx_tally_skip(store->tally, "expiry more than 2^47 ms after 1970", 1);
+    else if (status == BLITZDB_CORRUPT)
+        (void)bzx_fail(failure, BZX_EXIT_DAMAGED, "a collection has the same field or member twice");
+    else
+        (void)fail_status(store->name, status, failure);
+    return failure->exit == BZX_EXIT_OK ? BZX_STORED_NOT : BZX_STORED_FAILED;
+}
+
 /* The sink. */
 struct database_sink {
     struct bzx_sink sink;
-    blitzdb *db;
-    const char *dir;
-    enum bzx_put_mode mode;
-    blitzdb *handle;   /**< of the keyspace that was used last */
-    unsigned keyspace; /**< its number */
+    struct bzx_store store;
 };
 
-static bool choose_keyspace(struct database_sink *self, unsigned keyspace, struct bzx_failure *failure) {
-    if (self->handle != NULL && self->keyspace == keyspace)
-        return true;
-    if (keyspace >= BLITZDB_KEYSPACES)
-        return bzx_fail(failure, BZX_EXIT_FAILED,
-                        "%s: an entry is of keyspace %u, and a database has keyspaces 0 to %d", self->dir,
-                        keyspace, BLITZDB_KEYSPACES - 1);
-    self->keyspace = keyspace;
-    blitzdb_status status = blitzdb_keyspace(self->db, keyspace, &self->handle);
-    return status == BLITZDB_OK || fail_status(self->dir, status, failure);
-}
-
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
-    struct database_sink *self = (struct database_sink *)sink;
-    struct bzx_tally *tally = sink->tally;
-    if (bzx_is_expired(entry->expire_at_ms)) {
-        tally->expired++;
+    struct bzx_measure measure = bzx_entry_measure(entry);
+    if (bzx_is_expired(measure.gone_at_ms)) {
+        sink->tally->expired++;
         return true;
     }
-    if (entry->expire_at_ms > BLITZDB_EXPIRE_MAX_MS) {
-        bzx_tally_skip(tally, "expiry more than 2^47 ms after 1970", 1);
-        return true;
-    }
-    if (!choose_keyspace(self, entry->keyspace, failure))
-        return false;
-    blitzdb_set_options options = BLITZDB_SET_OPTIONS_INIT;
-    options.expire_at_ms = entry->expire_at_ms;
-    options.condition = self->mode == BZX_PUT_SKIP_EXISTING ? BLITZDB_IF_ABSENT : BLITZDB_IF_ANY;
-    blitzdb_status status = blitzdb_set_with(self->handle, entry->key, entry->key_size, entry->value,
-                                             entry->value_size, &options);
-    if (status == BLITZDB_CONDITION_FAILED) {
-        tally->existing++;
-        return true;
-    }
-    if (status != BLITZDB_OK)
-        return fail_status(self->dir, status, failure);
-    bzx_tally_count(tally, entry->key_size + entry->value_size, entry->expire_at_ms != 0);
-    return true;
+    enum bzx_stored stored = bzx_database_store(&((struct database_sink *)sink)->store, entry, failure);
+    if (stored == BZX_STORED)
+        bzx_tally_count(sink->tally, measure.bytes, entry->expire_at_ms != 0);
+    return stored != BZX_STORED_FAILED;
 }
 
 static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct database_sink *self = (struct database_sink *)sink;
-    blitzdb_status status = blitzdb_sync(self->db);
-    return status == BLITZDB_OK || fail_status(self->dir, status, failure);
+    blitzdb_status status = blitzdb_sync(self->store.db);
+    return status == BLITZDB_OK || fail_status(self->store.name, status, failure);
 }
 
 static bool finish(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct database_sink *self = (struct database_sink *)sink;
-    blitzdb_status status = blitzdb_close(self->db);
-    self->db = NULL;
-    return status == BLITZDB_OK || fail_status(self->dir, status, failure);
+    blitzdb_status status = blitzdb_close(self->store.db);
+    self->store.db = NULL;
+    return status == BLITZDB_OK || fail_status(self->store.name, status, failure);
 }
 
 static void close_sink(struct bzx_sink *sink) {
     struct database_sink *self = (struct database_sink *)sink;
-    (void)blitzdb_close(self->db); /* after a failure; what was to be durable was settled */
+    (void)blitzdb_close(self->store.db); /* after a failure; what was to be durable was settled */
     free(self);
 }
 
@@ -196,11 +225,10 @@ struct bzx_sink *bzx_database_sink_open(const char *dir, const struct bzx_put_ru
         return NULL;
     }
     self->sink = (struct bzx_sink){put, settle, finish, close_sink, tally};
-    self->dir = dir;
-    self->mode = rule->mode;
-    self->db = bzx_database_open(dir, BZX_DATABASE_WRITE, failure);
-    if (self->db != NULL &&
-        bzx_put_rule_admits(rule, dir, count_keys(self->db, 0, BLITZDB_KEYSPACES), failure))
+    self->store = (struct bzx_store){NULL, dir, rule->mode == BZX_PUT_SKIP_EXISTING, tally};
+    self->store.db = bzx_database_open(dir, BZX_DATABASE_WRITE, failure);
+    if (self->store.db != NULL &&
+        bzx_put_rule_admits(rule, dir, count_keys(self->store.db, 0, BLITZDB_KEYSPACES), failure))
         return &self->sink;
     close_sink(&self->sink);
     return NULL;

@@ -35,6 +35,25 @@ enum bzx_database_owner {
 struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owner, int keyspace,
                                        const char *pattern, struct bzx_failure *failure);
 
+/** What became of an entry. */
+enum bzx_stored {
+    BZX_STORED,
+    BZX_STORED_NOT, /**< the tally says why */
+    BZX_STORED_FAILED,
+};
+
+/** Where entries are stored. */
+struct bzx_store {
+    blitzdb *db;
+    const char *name; /**< for messages */
+    bool keeps_existing;
+    struct bzx_tally *tally;
+};
+
+/** Gives a key its whole value at one moment. */
+enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
+                                   struct bzx_failure *failure);
+
 /** A sink that sets entries in the database of a directory. */
 struct bzx_sink *bzx_database_sink_open(const char *dir, const struct bzx_put_rule *rule,
                                         struct bzx_tally *tally, struct bzx_failure *failure);

@@ -12,7 +12,7 @@
  *
  *     offset   size  what
  *     0        8     magic `BLITZDMP`
- *     8        4     format version, 1
+ *     8        4     format version, 2
  *     12       4     CRC-32C of bytes 16 to 31
  *     16       8     dump id, random
  *     24       8     Unix time of the start in milliseconds
@@ -24,20 +24,29 @@
  *     4        4     CRC-32C of the payload
  *     8        4     payload size in bytes
  *     12       4     block number, from 0
- *     16       4     number of entries; 0xFFFFFFFF: this is the end block
+ *     16       4     number of entries; 0: the payload goes on in the next block; 0xFFFFFFFF: the end
  *     20       ..    the entries, one behind the other
  *
  * Entry:
  *
- *     varint   keyspace, 0 to 65535
+ *     varint   keyspace, 0 to 65535, + 65536 * type: 0 string, 1 hash, 2 set, 3 sorted set, 4 list
  *     varint   expiry, Unix time in milliseconds, at most 2^63 - 1; 0: never
  *     varint   key size, at most 2^29
- *     varint   value size, at most 2^29
+ *     varint   value size; of a string at most 2^29
  *     ..       key
  *     ..       value
  *
- * A block holds entries of at most 1 MiB together, or one larger entry. The end block's payload is 8 bytes:
- * the number of all entries. The stream ends with it.
+ * The value of a collection is one element or more, each of them:
+ *
+ *     varint   size, at most 2^29, and so many bytes: the field, member or element
+ *     varint   hash only: size, at most 2^29, and so many bytes: the field's value
+ *     varint   hash only: the field's expiry
+ *     8        sorted set only: the score, IEEE 754, no NaN
+ *
+ * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
+ * block's payload is 8 bytes: the number of all entries. The stream ends with it.
+ *
+ * Version 1 has strings only, and a larger entry in one block.
  *
  * **Valid** is a dump in which every checksum fits, the blocks are numbered without a gap, every payload is
  * just its entries, the end block is there, its number is right, and no byte follows. The dump id in the
@@ -59,13 +68,14 @@
 #define BZX_DUMP_END UINT32_MAX
 
 enum {
-    BZX_DUMP_VERSION = 1,
+    BZX_DUMP_VERSION = 2,
     BZX_DUMP_HEADER_SIZE = 32,
     BZX_DUMP_BLOCK_HEADER_SIZE = 20,
     BZX_DUMP_BLOCK_MAX = 1 << 20, /**< a payload of several entries */
     BZX_DUMP_END_SIZE = 8,
     BZX_DUMP_KEYSPACE_MAX = 65535,
-    BZX_DUMP_TEXT_MAX = 1 << 29, /**< key or value */
+    BZX_DUMP_TYPE_SHIFT = 16,
+    BZX_DUMP_TEXT_MAX = 1 << 29, /**< of a key */
     BZX_DUMP_PAYLOAD_MAX = (1 << 30) + 64,
 };
 

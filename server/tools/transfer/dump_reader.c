@@ -15,10 +15,9 @@ static bool fail_damaged(const struct bzx_dump_reader *reader, uint64_t offset, 
     return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: offset %" PRIu64 ": %s", reader->in->name, offset, what);
 }
 
-/* Reads just so many bytes into the payload buffer. */
+/* Appends just so many bytes to the payload buffer. */
 static bool read_exactly(struct bzx_dump_reader *reader, size_t size, struct bzx_failure *failure) {
     size_t got = 0;
-    bzx_byte_buffer_clear(&reader->payload, BZX_DUMP_BLOCK_MAX);
     if (!bzx_file_in_read(reader->in, size, &reader->payload, &got, failure))
         return false;
     if (got == size)
@@ -44,8 +43,7 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
                         in->name, bzd_load_u32(header + 8));
     if (got < BZX_DUMP_HEADER_SIZE)
         return fail_damaged(reader, in->offset, "the dump is cut off in its header", failure);
-    if (bzd_load_u32(header + 8) != BZX_DUMP_VERSION ||
-        bzd_load_u32(header + 12) != bzd_crc32c(0, header + 16, 16))
+    if (bzd_load_u32(header + 8) == 0 || bzd_load_u32(header + 12) != bzd_crc32c(0, header + 16, 16))
         return fail_damaged(reader, 0, "the checksum of the header does not fit", failure);
     memcpy(reader->id, header + 16, sizeof reader->id);
     reader->started_ms = (int64_t)bzd_load_u64(header + 24);
@@ -55,17 +53,22 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
 
 /* Takes an entry out of a payload; false: these are not the bytes of one. */
 static bool parse_entry(struct bzd_cursor *from, struct bzx_entry *entry_out) {
-    uint64_t keyspace = bzd_cursor_varint(from);
+    uint64_t first = bzd_cursor_varint(from);
+    uint64_t type = BLITZDB_TYPE_STRING + (first >> BZX_DUMP_TYPE_SHIFT);
     uint64_t expire_at_ms = bzd_cursor_varint(from);
     uint64_t key_size = bzd_cursor_varint(from);
     uint64_t value_size = bzd_cursor_varint(from);
-    if (keyspace > BZX_DUMP_KEYSPACE_MAX || expire_at_ms > INT64_MAX || key_size > BZX_DUMP_TEXT_MAX ||
-        value_size > BZX_DUMP_TEXT_MAX)
+    if (type > BLITZDB_TYPE_LIST || expire_at_ms > INT64_MAX || key_size > BZX_DUMP_TEXT_MAX)
         return false;
     struct bzd_slice key = bzd_cursor_bytes(from, key_size);
     struct bzd_slice value = bzd_cursor_bytes(from, value_size);
-    *entry_out = (struct bzx_entry){
-        key.data, key.size, value.data, value.size, (int64_t)expire_at_ms, (unsigned)keyspace};
+    *entry_out = (struct bzx_entry){key.data,
+                                    key.size,
+                                    value.data,
+                                    value.size,
+                                    (int64_t)expire_at_ms,
+                                    (unsigned)(first & BZX_DUMP_KEYSPACE_MAX),
+                                    (uint32_t)type};
     return !from->failed;
 }
 
@@ -75,14 +78,14 @@ static struct bzd_cursor rest_of(const struct bzx_dump_reader *reader) {
         bzd_slice_of(reader->payload.data + reader->at, reader->payload.size - reader->at));
 }
 
-/* Whether the payload is just so many entries, and no more than a block may hold. */
+/* Whether the payload is just so many entries. */
 static bool is_entries(const struct bzx_dump_reader *reader, uint32_t count) {
     struct bzd_cursor from = rest_of(reader);
     struct bzx_entry entry;
     for (uint32_t i = 0; i < count; i++)
-        if (!parse_entry(&from, &entry))
+        if (!parse_entry(&from, &entry) || !bzx_entry_measure(&entry).is_valid)
             return false;
-    return bzd_cursor_left(&from) == 0 && count > 0;
+    return bzd_cursor_left(&from) == 0;
 }
 
 /* The end block is right, and nothing follows. */
@@ -99,13 +102,15 @@ static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bz
     return true;
 }
 
-/* Reads the next block and checks all of it. */
-static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
+/* Appends the payload of the next block, if its checksums fit. */
+static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, struct bzx_failure *failure) {
+    size_t before = reader->payload.size;
     uint64_t offset = reader->in->offset;
     uint8_t header[BZX_DUMP_BLOCK_HEADER_SIZE];
     if (!read_exactly(reader, sizeof header, failure))
         return false;
-    memcpy(header, reader->payload.data, sizeof header);
+    memcpy(header, reader->payload.data + before, sizeof header);
+    reader->payload.size = before;
     uint32_t seed = bzd_crc32c(0, reader->id, sizeof reader->id);
     uint32_t size = bzd_load_u32(header + 8);
     uint32_t count = bzd_load_u32(header + 16);
@@ -117,10 +122,23 @@ static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failu
         return fail_damaged(reader, offset, "a block is too large", failure);
     if (!read_exactly(reader, size, failure))
         return false;
-    if (bzd_load_u32(header + 4) != bzd_crc32c(0, reader->payload.data, size))
+    if (bzd_load_u32(header + 4) != bzd_crc32c(0, reader->payload.data + before, size))
         return fail_damaged(reader, offset, "the checksum of a block does not fit", failure);
-    reader->at = 0;
     reader->block++;
+    *count_out = count;
+    return true;
+}
+
+/* Reads the next block, with those in which it goes on, and checks all of it. */
+static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
+    uint64_t offset = reader->in->offset;
+    uint32_t count = 0;
+    bzx_byte_buffer_clear(&reader->payload, BZX_DUMP_BLOCK_MAX);
+    reader->at = 0;
+    reader->first_block = reader->block;
+    while (count == 0)
+        if (!append_block(reader, &count, failure))
+            return false;
     if (count == BZX_DUMP_END)
         return check_end(reader, offset, failure);
     if (!is_entries(reader, count))
@@ -174,7 +192,7 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     const struct bzx_dump_reader *reader = &((const struct dump_source *)source)->reader;
     (void)snprintf(text_out, BZX_POSITION_SIZE, "dump %016" PRIx64 " block %" PRIu32,
-                   bzd_load_u64(reader->id), reader->block > 0 ? reader->block - 1 : 0);
+                   bzd_load_u64(reader->id), reader->first_block);
 }
 
 static bool seek(struct bzx_source *source, const char *text, struct bzx_failure *failure) {

@@ -22,18 +22,29 @@ bool bzx_dump_writer_begin(struct bzx_dump_writer *writer, struct bzx_file_out *
     return bzx_file_out_write(out, header, sizeof header, failure);
 }
 
-/* Writes the block; `entries` is what stands in its header. */
-static bool write_block(struct bzx_dump_writer *writer, uint32_t entries, struct bzx_failure *failure) {
-    struct bzx_byte_buffer *payload = &writer->payload;
+/* Writes one block; `entries` is what stands in its header. */
+static bool write_piece(struct bzx_dump_writer *writer, struct bzd_slice payload, uint32_t entries,
+                        struct bzx_failure *failure) {
     uint8_t header[BZX_DUMP_BLOCK_HEADER_SIZE];
-    bzd_put_u32(header + 4, bzd_crc32c(0, payload->data, payload->size));
-    bzd_put_u32(header + 8, (uint32_t)payload->size);
+    bzd_put_u32(header + 4, bzd_crc32c(0, payload.data, payload.size));
+    bzd_put_u32(header + 8, (uint32_t)payload.size);
     bzd_put_u32(header + 12, writer->block++);
     bzd_put_u32(header + 16, entries);
     uint32_t seed = bzd_crc32c(0, writer->id, sizeof writer->id);
     bzd_put_u32(header, bzd_crc32c(seed, header + 4, sizeof header - 4));
-    bool is_written = bzx_file_out_write(writer->out, header, sizeof header, failure) &&
-                      bzx_file_out_write(writer->out, payload->data, payload->size, failure);
+    return bzx_file_out_write(writer->out, header, sizeof header, failure) &&
+           bzx_file_out_write(writer->out, payload.data, payload.size, failure);
+}
+
+/* Writes the payload, in several blocks if it is too large for one. */
+static bool write_block(struct bzx_dump_writer *writer, uint32_t entries, struct bzx_failure *failure) {
+    struct bzx_byte_buffer *payload = &writer->payload;
+    size_t at = 0;
+    for (; payload->size - at > BZX_DUMP_BLOCK_MAX; at += BZX_DUMP_BLOCK_MAX)
+        if (!write_piece(writer, bzd_slice_of(payload->data + at, BZX_DUMP_BLOCK_MAX), 0, failure))
+            return false;
+    bool is_written =
+        write_piece(writer, bzd_slice_of(payload->data + at, payload->size - at), entries, failure);
     bzx_byte_buffer_clear(payload, BZX_DUMP_BLOCK_MAX);
     writer->entries += writer->block_entries;
     writer->block_entries = 0;
@@ -44,7 +55,7 @@ bool bzx_dump_writer_add(struct bzx_dump_writer *writer, const struct bzx_entry 
                          struct bzx_failure *failure) {
     enum { NUMBERS_MAX = 4 * BZD_VARINT_MAX };
     if (entry->keyspace > BZX_DUMP_KEYSPACE_MAX || entry->key_size > BZX_DUMP_TEXT_MAX ||
-        entry->value_size > BZX_DUMP_TEXT_MAX || entry->expire_at_ms < 0)
+        !bzx_entry_measure(entry).is_valid || entry->expire_at_ms < 0)
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "an entry of keyspace %u, with a key of %zu and a value of %zu bytes, does not fit a dump",
@@ -57,7 +68,7 @@ bool bzx_dump_writer_add(struct bzx_dump_writer *writer, const struct bzx_entry 
     if (room == NULL)
         return bzx_fail_memory(failure);
     uint8_t *at = room;
-    at = bzd_put_varint(at, entry->keyspace);
+    at = bzd_put_varint(at, (entry->type - BLITZDB_TYPE_STRING) << BZX_DUMP_TYPE_SHIFT | entry->keyspace);
     at = bzd_put_varint(at, (uint64_t)entry->expire_at_ms);
     at = bzd_put_varint(at, entry->key_size);
     at = bzd_put_varint(at, entry->value_size);
@@ -97,7 +108,7 @@ struct dump_sink {
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     if (!bzx_dump_writer_add(&((struct dump_sink *)sink)->writer, entry, failure))
         return false;
-    bzx_tally_count(sink->tally, entry->key_size + entry->value_size, entry->expire_at_ms != 0);
+    bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
     return true;
 }
 

@@ -4,7 +4,7 @@
  *
  * Every subcommand that moves data is one source and one sink:
  *
- *     a server, a directory, a dump, JSON lines, an append-only file          a server, a directory, a dump,
+ *     a server, a directory, a dump, JSON lines, RDB, an append-only file     a server, a directory, a dump,
  *                                       source --> bzx_copy() --> sink        JSON lines, CSV, commands
  *
  * A source or sink is created by its module, used through these functions by one thread, and closed once.
@@ -17,18 +17,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "entry.h"
 #include "failure.h"
 #include "tally.h"
-
-/** One key with all that belongs to it; the bytes are borrowed. */
-struct bzx_entry {
-    const void *key;
-    size_t key_size;
-    const void *value;
-    size_t value_size;
-    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
-    unsigned keyspace;
-};
 
 /** What a step came to. */
 enum bzx_step {

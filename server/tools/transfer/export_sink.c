@@ -1,13 +1,17 @@
 #include "export_sink.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/decimal.h"
+#include "base/floating.h"
+#include "entry_commands.h"
 #include "file_out.h"
+#include "json_source.h"
 #include "text_encoding.h"
 
 struct export_sink {
@@ -34,17 +38,50 @@ static bool print(struct bzx_byte_buffer *line, const char *format, ...) {
 /* A member of a JSON object: under its name if it is UTF-8, else in base64. */
 static bool add_json_member(struct bzx_byte_buffer *line, const char *name, const void *data, size_t size) {
     if (bzx_is_utf8(data, size))
-        return print(line, ",\"%s\":", name) && bzx_json_string_encode(line, data, size);
-    return print(line, ",\"%s_base64\":\"", name) && bzx_base64_encode(line, data, size) && print(line, "\"");
+        return print(line, "\"%s\":", name) && bzx_json_string_encode(line, data, size);
+    return print(line, "\"%s_base64\":\"", name) && bzx_base64_encode(line, data, size) && print(line, "\"");
+}
+
+static bool add_json_expiry(struct bzx_byte_buffer *line, int64_t expire_at_ms) {
+    return expire_at_ms == 0 || print(line, ",\"expire_at_ms\":%" PRId64, expire_at_ms);
+}
+
+/* JSON has no number for an infinity. */
+static bool add_json_score(struct bzx_byte_buffer *line, double score) {
+    char text[BZS_DOUBLE_SIZE];
+    const char *quote = isinf(score) ? "\"" : "";
+    return print(line, ",\"score\":%s%.*s%s", quote, (int)bzs_format_double(score, text), text, quote);
+}
+
+static bool add_json_element(struct bzx_byte_buffer *line, uint32_t type, const blitzdb_element *element) {
+    if (!add_json_member(line, bzx_json_element_name(type), element->data, element->size))
+        return false;
+    if (type == BLITZDB_TYPE_HASH)
+        return print(line, ",") && add_json_member(line, "value", element->value, element->value_size) &&
+               add_json_expiry(line, element->expire_at_ms);
+    return type != BLITZDB_TYPE_SORTED_SET || add_json_score(line, element->score);
+}
+
+static bool add_json_elements(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+    blitzdb_element element;
+    size_t offset = 0;
+    for (const char *before = "[{"; bzx_entry_next(entry, &offset, &element); before = "},{")
+        if (!bzx_byte_buffer_append_text(line, before) || !add_json_element(line, entry->type, &element))
+            return false;
+    return print(line, "}]");
+}
+
+static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+    if (entry->type == BLITZDB_TYPE_STRING)
+        return add_json_member(line, "value", entry->value, entry->value_size);
+    return print(line, "\"%s\":", blitzdb_type_name(entry->type)) && add_json_elements(line, entry);
 }
 
 static bool write_json(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
-    return print(line, "{\"keyspace\":%u", entry->keyspace) &&
-           add_json_member(line, "key", entry->key, entry->key_size) &&
-           add_json_member(line, "value", entry->value, entry->value_size) &&
-           (entry->expire_at_ms == 0 || print(line, ",\"expire_at_ms\":%" PRId64, entry->expire_at_ms)) &&
-           print(line, "}\n");
+    return print(line, "{\"keyspace\":%u,", entry->keyspace) &&
+           add_json_member(line, "key", entry->key, entry->key_size) && print(line, ",") &&
+           add_json_value(line, entry) && add_json_expiry(line, entry->expire_at_ms) && print(line, "}\n");
 }
 
 /* True if programs that read CSV can be trusted with these bytes. */
@@ -75,11 +112,27 @@ static bool add_csv_field(struct bzx_byte_buffer *line, const void *data, size_t
     return print(line, ",") && bzx_base64_encode(line, data, size) && print(line, ",base64");
 }
 
+/* A collection is its elements in JSON, and its type stands for the encoding. */
+static bool add_csv_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+    if (entry->type == BLITZDB_TYPE_STRING)
+        return add_csv_field(line, entry->value, entry->value_size);
+    struct bzx_byte_buffer json = {NULL, 0, 0};
+    bool is_added = add_json_elements(&json, entry) && print(line, ",") &&
+                    add_quoted(line, json.data, json.size) &&
+                    print(line, ",%s", blitzdb_type_name(entry->type));
+    bzx_byte_buffer_deinit(&json);
+    return is_added;
+}
+
 static bool write_csv(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
     return print(line, "%u", entry->keyspace) && add_csv_field(line, entry->key, entry->key_size) &&
-           add_csv_field(line, entry->value, entry->value_size) && print(line, ",") &&
+           add_csv_value(line, entry) && print(line, ",") &&
            (entry->expire_at_ms == 0 || print(line, "%" PRId64, entry->expire_at_ms)) && print(line, "\n");
+}
+
+static bool add_command(void *line, const struct bzs_slice words[], size_t count) {
+    return bzx_command_encode(line, words, count);
 }
 
 static bool write_command(struct export_sink *self, const struct bzx_entry *entry) {
@@ -94,8 +147,11 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     bool is_other = !self->has_keyspace || self->keyspace != entry->keyspace;
     self->has_keyspace = true;
     self->keyspace = entry->keyspace;
-    return (!is_other || bzx_command_encode(&self->line, select, 2)) &&
-           bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
+    if (is_other && !bzx_command_encode(&self->line, select, 2))
+        return false;
+    if (entry->type != BLITZDB_TYPE_STRING)
+        return bzx_entry_commands(entry, add_command, &self->line);
+    return bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
 }
 
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
@@ -108,7 +164,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         return bzx_fail_memory(failure);
     if (!bzx_file_out_write(&self->out, self->line.data, self->line.size, failure))
         return false;
-    bzx_tally_count(sink->tally, entry->key_size + entry->value_size, entry->expire_at_ms != 0);
+    bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
     return true;
 }
 

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -35,20 +36,22 @@ bool bzx_file_in_open(struct bzx_file_in *file, const char *path, struct bzx_fai
 }
 
 void bzx_file_in_memory(struct bzx_file_in *file, const void *data, size_t size) {
-    *file =
-        (struct bzx_file_in){.name = "memory", .fd = -1, .size = size, .window = data, .window_size = size};
+    *file = (struct bzx_file_in){
+        .name = "memory", .fd = -1, .size = size, .window = data, .window_size = size, .is_whole = true};
 }
 
 void bzx_file_in_close(struct bzx_file_in *file) {
     if (file->fd > STDIN_FILENO)
         (void)close(file->fd);
+    if (file->mapped != NULL)
+        (void)munmap(file->mapped, (size_t)file->size);
     free(file->room);
     *file = (struct bzx_file_in){.fd = -1};
 }
 
 /* Fills the empty window; it stays empty at the end. */
 static bool look_ahead(struct bzx_file_in *file, struct bzx_failure *failure) {
-    if (file->fd < 0)
+    if (file->is_whole)
         return true;
     ssize_t got;
     do
@@ -64,14 +67,18 @@ static bool look_ahead(struct bzx_file_in *file, struct bzx_failure *failure) {
     return true;
 }
 
+void bzx_file_in_pass(struct bzx_file_in *file, size_t size) {
+    file->window += size;
+    file->window_size -= size;
+    file->offset += size;
+}
+
 /* Moves bytes from the window to the buffer. */
 static bool take(struct bzx_file_in *file, size_t size, struct bzx_byte_buffer *buffer,
                  struct bzx_failure *failure) {
     if (!bzx_byte_buffer_append(buffer, file->window, size))
         return bzx_fail_memory(failure);
-    file->window += size;
-    file->window_size -= size;
-    file->offset += size;
+    bzx_file_in_pass(file, size);
     return true;
 }
 
@@ -119,4 +126,35 @@ bool bzx_file_in_peek(struct bzx_file_in *file, int *byte_out, struct bzx_failur
         return false;
     *byte_out = file->window_size > 0 ? *file->window : -1;
     return true;
+}
+
+/* Standard input is not mapped: it need not begin where its file does. */
+static bool map_rest(struct bzx_file_in *file) {
+    if (file->fd == STDIN_FILENO || file->size <= file->offset)
+        return false;
+    void *mapped = mmap(NULL, (size_t)file->size, PROT_READ, MAP_PRIVATE, file->fd, 0);
+    if (mapped == MAP_FAILED)
+        return false;
+    file->mapped = mapped;
+    file->window = (const uint8_t *)mapped + file->offset;
+    file->window_size = (size_t)(file->size - file->offset);
+    return true;
+}
+
+static bool read_rest(struct bzx_file_in *file, struct bzx_failure *failure) {
+    struct bzx_byte_buffer rest = {NULL, 0, 0};
+    size_t size = 0;
+    bool is_read = bzx_file_in_read(file, SIZE_MAX, &rest, &size, failure);
+    if (rest.data == NULL)
+        return is_read;
+    free(file->room);
+    file->window = file->room = rest.data;
+    file->window_size = size;
+    file->offset -= size;
+    return is_read;
+}
+
+bool bzx_file_in_whole(struct bzx_file_in *file, struct bzx_failure *failure) {
+    file->is_whole = file->is_whole || map_rest(file) || read_rest(file, failure);
+    return file->is_whole;
 }

@@ -15,12 +15,14 @@
 /** What is read from. */
 struct bzx_file_in {
     const char *name;      /**< for messages; borrowed */
-    int fd;                /**< -1: the bytes of `window` are all there are */
+    int fd;                /**< -1: none */
     uint64_t offset;       /**< of the next byte in the file */
     uint64_t size;         /**< of a regular file, else 0 */
     const uint8_t *window; /**< bytes that were read ahead; also all of a file in memory */
     size_t window_size;    /**< their number */
     uint8_t *room;         /**< where the window lies, if it was read from a descriptor */
+    bool is_whole;         /**< the window reaches to the end */
+    void *mapped;          /**< `size` bytes, or NULL */
 };
 
 /** Opens a file for reading; "-" is standard input. */
@@ -42,6 +44,12 @@ bool bzx_file_in_read(struct bzx_file_in *file, size_t size, struct bzx_byte_buf
  */
 bool bzx_file_in_line(struct bzx_file_in *file, size_t size_max, struct bzx_byte_buffer *buffer,
                       struct bzx_failure *failure);
+
+/** Makes all that is left the window: a regular file is mapped, anything else is read into memory. */
+bool bzx_file_in_whole(struct bzx_file_in *file, struct bzx_failure *failure);
+
+/** Passes over bytes of the window. */
+void bzx_file_in_pass(struct bzx_file_in *file, size_t size);
 
 /** Looks at the next byte without passing over it; -1: the file ends here. */
 bool bzx_file_in_peek(struct bzx_file_in *file, int *byte_out, struct bzx_failure *failure);

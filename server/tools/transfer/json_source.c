@@ -6,16 +6,17 @@
 #include <string.h>
 
 #include "base/crc32c.h"
+#include "base/floating.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
 #include "file_in.h"
 #include "text_encoding.h"
 
-/* Where the decoder stands, and which members it has seen. */
+/* Where the decoder stands. */
 struct decoder {
     uint8_t *at;
     uint8_t *end;
-    bool has_keyspace, has_key, has_value, has_expiry;
+    struct bzx_packing *elements;
     char *reason; /* what is wrong; BZX_JSON_REASON_SIZE */
 };
 
@@ -116,75 +117,151 @@ static bool pass_null(struct decoder *decoder) {
     return is_null;
 }
 
-/* Marks a member as seen; false: it was before. */
-static bool see(bool *has) {
-    bool is_new = !*has;
-    *has = true;
-    return is_new;
+/* A number, or a text that is one, as "inf" is. */
+static bool read_score(struct decoder *decoder, double *score_out) {
+    bool is_text = pass(decoder, '"');
+    struct bzs_slice text = {(const char *)decoder->at, 0};
+    for (; decoder->at < decoder->end && strchr("\",} \t\r", *decoder->at) == NULL; decoder->at++)
+        text.size++;
+    return bzs_parse_double(text, score_out) && (!is_text || pass(decoder, '"'));
 }
 
-static bool is_name(const uint8_t *text, size_t size, const char *name) {
-    return size == strlen(name) && memcmp(text, name, size) == 0;
-}
-
-/* Says what is wrong with a member, whose name may hold anything; always false. */
-static bool refuse(struct decoder *decoder, const char *what, const uint8_t *name, size_t size) {
+/* Says what is wrong with a member, whose name may hold anything, unless that was said; always false. */
+static bool refuse(struct decoder *decoder, const char *what, const char *name, size_t size) {
     enum { SHOWN_MAX = 32 };
     char shown[SHOWN_MAX + 1];
     size_t count = size < SHOWN_MAX ? size : SHOWN_MAX;
     for (size_t i = 0; i < count; i++)
         shown[i] = (char)(name[i] >= ' ' && name[i] <= '~' ? name[i] : '?');
     shown[count] = '\0';
-    (void)snprintf(decoder->reason, BZX_JSON_REASON_SIZE, "%s \"%s\"", what, shown);
+    if (decoder->reason[0] == '\0')
+        (void)snprintf(decoder->reason, BZX_JSON_REASON_SIZE, "%s \"%s\"", what, shown);
     return false;
 }
 
-/* Reads the value of a member of this name; `is_known_out`: there is such a member. */
-static bool read_value(struct decoder *decoder, const uint8_t *name, size_t size, bool *is_known_out,
-                       struct bzx_entry *entry) {
-    int64_t number = 0;
-    *is_known_out = true;
-    if (is_name(name, size, "key") || is_name(name, size, "key_base64"))
-        return see(&decoder->has_key) && read_bytes(decoder, size > 3, &entry->key, &entry->key_size);
-    if (is_name(name, size, "value") || is_name(name, size, "value_base64"))
-        return see(&decoder->has_value) && read_bytes(decoder, size > 5, &entry->value, &entry->value_size);
-    if (is_name(name, size, "expire_at_ms"))
-        return see(&decoder->has_expiry) && read_number(decoder, &entry->expire_at_ms);
-    *is_known_out = is_name(name, size, "keyspace");
-    if (!*is_known_out || !see(&decoder->has_keyspace) || !read_number(decoder, &number))
-        return false;
-    entry->keyspace = (unsigned)number;
-    return number <= UINT16_MAX;
+/* The members that an object may have, each once; combined with `|`. */
+enum member { NAME = 1, VALUE = 2, EXPIRY = 4, SCORE = 8, KEYSPACE = 16 };
+
+/* An entry or an element that is being read. */
+struct object {
+    const char *name; /* what its NAME is called */
+    unsigned allowed, seen;
+    blitzdb_element parts;
+    int64_t keyspace;
+    uint32_t type; /* of the VALUE */
+};
+
+/* The name of a member in a line. */
+struct label {
+    struct bzs_slice text;
+    enum member member; /* 0: unknown */
+    bool is_base64;
+    uint32_t type;
+};
+
+static bool is_name(struct bzs_slice text, const char *name, const char *ending) {
+    size_t size = strlen(name);
+    return text.size == size + strlen(ending) && memcmp(text.data, name, size) == 0 &&
+           memcmp(text.data + size, ending, text.size - size) == 0;
 }
 
-static bool read_member(struct decoder *decoder, struct bzx_entry *entry) {
-    uint8_t *name = NULL;
+static struct label label_of(const struct object *object, struct bzs_slice text) {
+    const char *const names[] = {object->name, "value", "expire_at_ms", "score", "keyspace"};
+    for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
+        enum member member = (enum member)(1U << i);
+        bool is_base64 = member <= VALUE && is_name(text, names[i], "_base64");
+        if (is_base64 || is_name(text, names[i], ""))
+            return (struct label){text, member, is_base64, BLITZDB_TYPE_STRING};
+    }
+    bool is_entry = (object->allowed & KEYSPACE) != 0;
+    for (uint32_t type = BLITZDB_TYPE_HASH; is_entry && type <= BLITZDB_TYPE_LIST; type++)
+        if (is_name(text, blitzdb_type_name(type), ""))
+            return (struct label){text, VALUE, false, type};
+    return (struct label){.text = text};
+}
+
+static bool read_object(struct decoder *decoder, struct object *object);
+
+/* An element has no elements, so this is entered once at a time. */
+static bool read_elements(struct decoder *decoder, uint32_t type) {
+    unsigned more = type == BLITZDB_TYPE_HASH ? VALUE | EXPIRY : type == BLITZDB_TYPE_SORTED_SET ? SCORE : 0;
+    bzx_packing_begin(decoder->elements, type);
+    if (!pass(decoder, '['))
+        return false;
+    do {
+        struct object element = {.name = bzx_json_element_name(type), .allowed = NAME | more};
+        if (!read_object(decoder, &element) || bzx_packing_add(decoder->elements, &element.parts) != 0)
+            return false;
+    } while (pass(decoder, ','));
+    return pass(decoder, ']');
+}
+
+static bool read_value(struct decoder *decoder, struct label label, struct object *object) {
+    blitzdb_element *parts = &object->parts;
+    switch (label.member) {
+    case NAME:
+        return read_bytes(decoder, label.is_base64, &parts->data, &parts->size);
+    case VALUE:
+        object->type = label.type;
+        return label.type == BLITZDB_TYPE_STRING
+                   ? read_bytes(decoder, label.is_base64, &parts->value, &parts->value_size)
+                   : read_elements(decoder, label.type);
+    case EXPIRY:
+        return read_number(decoder, &parts->expire_at_ms);
+    case SCORE:
+        return read_score(decoder, &parts->score);
+    default:
+        return read_number(decoder, &object->keyspace) && object->keyspace <= UINT16_MAX;
+    }
+}
+
+static bool read_member(struct decoder *decoder, struct object *object) {
+    uint8_t *bytes = NULL;
     size_t size = 0;
-    bool is_known = false;
-    if (!read_string(decoder, &name, &size) || !pass(decoder, ':'))
+    if (!read_string(decoder, &bytes, &size) || !pass(decoder, ':'))
         return false;
-    return pass_null(decoder) || read_value(decoder, name, size, &is_known, entry) ||
-           refuse(decoder, is_known ? "wrong value of, or a second," : "unknown member", name, size);
+    if (pass_null(decoder))
+        return true;
+    struct label label = label_of(object, (struct bzs_slice){(const char *)bytes, size});
+    if ((label.member & object->allowed) == 0)
+        return refuse(decoder, "unknown member", label.text.data, size);
+    if ((label.member & object->seen) != 0 || !read_value(decoder, label, object))
+        return refuse(decoder, "wrong value of, or a second,", label.text.data, size);
+    object->seen |= label.member;
+    return true;
 }
 
-static bool has_all(struct decoder *decoder) {
-    const char *missing = !decoder->has_key ? "key" : !decoder->has_value ? "value" : NULL;
-    return missing == NULL || refuse(decoder, "there is no", (const uint8_t *)missing, strlen(missing));
+static bool has_all(struct decoder *decoder, const struct object *object) {
+    unsigned missing = object->allowed & ~object->seen & (NAME | VALUE | SCORE);
+    const char *name = (missing & NAME) != 0 ? object->name : missing == VALUE ? "value" : "score";
+    return missing == 0 || refuse(decoder, "there is no", name, strlen(name));
 }
 
-bool bzx_json_entry_decode(uint8_t *line, size_t size, struct bzx_entry *entry_out,
-                           char reason_out[BZX_JSON_REASON_SIZE]) {
-    struct decoder decoder = {
-        .at = line + bzs_utf8_mark(line, size), .end = line + size, .reason = reason_out};
-    (void)snprintf(reason_out, BZX_JSON_REASON_SIZE, "not one JSON object");
-    *entry_out = (struct bzx_entry){.key = NULL};
-    if (!pass(&decoder, '{'))
+static bool read_object(struct decoder *decoder, struct object *object) {
+    if (!pass(decoder, '{'))
         return false;
     do
-        if (!read_member(&decoder, entry_out))
+        if (!read_member(decoder, object))
             return false;
-    while (pass(&decoder, ','));
-    return pass(&decoder, '}') && decoder.at == decoder.end && has_all(&decoder);
+    while (pass(decoder, ','));
+    return pass(decoder, '}') && has_all(decoder, object);
+}
+
+bool bzx_json_entry_decode(uint8_t *line, size_t size, struct bzx_packing *elements,
+                           struct bzx_entry *entry_out, char reason_out[BZX_JSON_REASON_SIZE]) {
+    struct decoder decoder = {line + bzs_utf8_mark(line, size), line + size, elements, reason_out};
+    struct object entry = {.name = "key", .allowed = NAME | VALUE | EXPIRY | KEYSPACE};
+    const blitzdb_element *parts = &entry.parts;
+    reason_out[0] = '\0';
+    if (!read_object(&decoder, &entry) || decoder.at != decoder.end) {
+        if (reason_out[0] == '\0')
+            (void)snprintf(reason_out, BZX_JSON_REASON_SIZE, "not one JSON object");
+        return false;
+    }
+    *entry_out = (struct bzx_entry){parts->data,       parts->size,         parts->value,
+                                    parts->value_size, parts->expire_at_ms, (unsigned)entry.keyspace,
+                                    entry.type};
+    return entry.type == BLITZDB_TYPE_STRING || bzx_packing_end(elements, entry_out);
 }
 
 /* The source: one line at a time. */
@@ -192,11 +269,12 @@ struct json_source {
     struct bzx_source source;
     struct bzx_file_in in;
     struct bzx_byte_buffer line;
+    struct bzx_packing elements;
     uint64_t number;       /* of the line that was read last */
     uint32_t before, read; /* checksum of all bytes before that line, and of it, too */
 };
 
-/* Base64 of the largest value in a line, and much more of one that is all escapes. */
+/* Of a line that does not begin as `export` begins one; a collection has no limit. */
 static const size_t line_max = (size_t)4 << 30;
 
 /* Reads the next line, without its end; `is_end_out`: there is none. */
@@ -204,7 +282,9 @@ static bool read_line(struct json_source *self, bool *is_end_out, struct bzx_fai
     enum { KEEP_MAX = 1 << 20 };
     struct bzx_byte_buffer *line = &self->line;
     bzx_byte_buffer_clear(line, KEEP_MAX);
-    if (!bzx_file_in_line(&self->in, line_max, line, failure))
+    int first = 0;
+    if (!bzx_file_in_peek(&self->in, &first, failure) ||
+        !bzx_file_in_line(&self->in, first == '{' ? SIZE_MAX : line_max, line, failure))
         return false;
     self->number++;
     self->before = self->read;
@@ -226,8 +306,10 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
         if (is_end)
             return BZX_STEP_END;
     } while (self->line.size == bzs_utf8_mark(self->line.data, self->line.size)); /* nothing but a mark */
-    if (bzx_json_entry_decode(self->line.data, self->line.size, entry_out, reason))
+    if (bzx_json_entry_decode(self->line.data, self->line.size, &self->elements, entry_out, reason))
         return BZX_STEP_ENTRY;
+    if (self->elements.has_failed)
+        (void)bzx_fail_memory(failure);
     (void)bzx_fail(failure, BZX_EXIT_DAMAGED,
                    "%s: line %" PRIu64 " is no entry as `export --format jsonl` writes it: %s", self->in.name,
                    self->number, reason);
@@ -264,6 +346,7 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
 static void close_source(struct bzx_source *source) {
     struct json_source *self = (struct json_source *)source;
     bzx_byte_buffer_deinit(&self->line);
+    bzx_byte_buffer_deinit(&self->elements.bytes);
     bzx_file_in_close(&self->in);
     free(self);
 }

@@ -1,114 +1,227 @@
 #include "server_sink.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "entry_commands.h"
 #include "server_reply.h"
 
-enum { WINDOW = 1024, BYTES_MAX = 1 << 20, NUMBER_SIZE = 24, SET_ARGUMENTS_MAX = 6 };
+enum { WINDOW = 1024, BYTES_MAX = 1 << 20, SMALL_MAX = 1 << 18 };
 
-/* A connection, and the entries whose answers are owed: a ring. */
+/* How the server wants fields that expire. */
+enum dialect { DIALECT_NOT_ASKED, DIALECT_REDIS, DIALECT_VALKEY, DIALECT_NONE };
+
+/* A connection, and the commands whose answers are owed: a ring. */
 struct server_sink {
     struct bzx_sink sink;
     struct bzt_client *client;
-    enum bzx_put_mode mode;
+    struct bzx_failure *failure; /* of the current call */
+    bool keeps_existing;
     bool has_keyspace;
-    bool is_broken; /* nothing can be sent any more */
-    unsigned keyspace;
+    bool is_broken;     /* nothing can be sent any more */
+    bool is_piece_late; /* an expiry in the large collection was refused */
+    unsigned keyspace, highest_keyspace;
+    enum dialect dialect;
     struct owed {
-        bool is_entry; /* else a SELECT */
+        const char *command;
+        bool is_entry; /* it gives a key its value */
         bool expires;
         size_t bytes;
     } owed[WINDOW];
     size_t first, count;
 };
 
-static bool note_owed(struct server_sink *self, struct owed owed) {
+static bool says(const struct bzt_reply *reply, const char *words) {
+    return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
+}
+
+/* Servers differ in the latest expiry they know. */
+static void count_late(struct server_sink *self) {
+    bzx_tally_skip(self->sink.tally, "expiry that the server refuses", 1);
+}
+
+/* Counts what an answer says; false: it is an error that ends the work. */
+static bool count_answer(struct server_sink *self, struct owed owed, const struct bzt_reply *reply) {
+    struct bzx_tally *tally = self->sink.tally;
+    bool is_late = says(reply, "invalid expire");
+    if (!owed.is_entry) {
+        self->is_piece_late |= is_late;
+        return is_late || reply->type != BZT_ERROR;
+    }
+    if (is_late)
+        count_late(self);
+    else if (says(reply, "no such key")) /* to rename */
+        tally->expired++;
+    else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
+             (reply->type == BZT_INTEGER && reply->integer == 0))
+        tally->existing++;
+    else if (reply->type != BZT_ERROR)
+        bzx_tally_count(tally, owed.bytes, owed.expires);
+    else
+        return false;
+    return true;
+}
+
+static bool read_until(struct server_sink *self, size_t left) {
+    for (; self->count > left && !self->is_broken; self->count--, self->first = (self->first + 1) % WINDOW) {
+        struct owed owed = self->owed[self->first];
+        struct bzt_reply *reply = bzx_server_read_any(self->client, self->failure);
+        if (reply != NULL && !count_answer(self, owed, reply))
+            reply = bzx_server_admit(self->client, reply, owed.command, self->failure);
+        self->is_broken = reply == NULL;
+        bzt_reply_destroy(reply);
+    }
+    return !self->is_broken;
+}
+
+static bool append(struct server_sink *self, const struct bzs_slice words[], size_t count) {
+    struct bzt_slice argv[BZX_COMMAND_WORDS_MAX];
+    for (size_t i = 0; i < count; i++)
+        argv[i] = (struct bzt_slice){words[i].data, words[i].size};
+    return bzt_client_append(self->client, count, argv) || bzx_fail_memory(self->failure);
+}
+
+static bool send_owed(struct server_sink *self, struct owed owed, const struct bzs_slice words[],
+                      size_t count) {
+    bool is_full = self->count == WINDOW || bzt_client_unsent(self->client) >= BYTES_MAX;
+    if ((is_full && !read_until(self, self->count / 2)) || !append(self, words, count))
+        return false;
+    owed.command = words[0].data;
     self->owed[(self->first + self->count++) % WINDOW] = owed;
     return true;
 }
 
-/* Whether the server would take the entry but for its expiry: servers differ in the latest one they know. */
-static bool is_too_late(const struct owed *owed, const struct bzt_reply *reply) {
-    return owed->expires && reply->type == BZT_ERROR && strstr(reply->text, "invalid expire") != NULL;
+/* A command that need only not fail; a ::bzx_command_fn. */
+static bool send_step(void *self, const struct bzs_slice words[], size_t count) {
+    return send_owed(self, (struct owed){.is_entry = false}, words, count);
 }
 
-/* Reads one answer and counts it. */
-static bool read_one(struct server_sink *self, struct bzx_failure *failure) {
-    struct bzx_tally *tally = self->sink.tally;
-    struct owed owed = self->owed[self->first];
-    struct bzt_reply *reply = bzx_server_read_any(self->client, failure);
-    bool is_skipped = reply != NULL && is_too_late(&owed, reply);
-    if (reply != NULL && !is_skipped)
-        reply = bzx_server_admit(self->client, reply, owed.is_entry ? "SET" : "SELECT", failure);
-    if (reply == NULL) {
-        self->is_broken = true;
-        return false;
-    }
-    self->first = (self->first + 1) % WINDOW;
-    self->count--;
-    if (is_skipped)
-        bzx_tally_skip(tally, "expiry that the server refuses", 1);
-    else if (owed.is_entry && reply->type == BZT_NULL)
-        tally->existing++; /* NX did not hold */
-    else if (owed.is_entry)
-        bzx_tally_count(tally, owed.bytes, owed.expires);
-    bzt_reply_destroy(reply);
-    return true;
-}
-
-static bool read_until(struct server_sink *self, size_t left, struct bzx_failure *failure) {
-    while (self->count > left)
-        if (!read_one(self, failure))
-            return false;
-    return true;
-}
-
-static bool choose_keyspace(struct server_sink *self, unsigned keyspace, struct bzx_failure *failure) {
-    char number[NUMBER_SIZE];
+/* Waits unless the answer is known: behind a SELECT that is refused, keys would go to the wrong place. */
+static bool choose_keyspace(struct server_sink *self, unsigned keyspace) {
+    char number[BZS_DECIMAL_SIZE];
     if (self->has_keyspace && self->keyspace == keyspace)
         return true;
     self->has_keyspace = true;
     self->keyspace = keyspace;
-    (void)snprintf(number, sizeof number, "%u", keyspace);
-    return bzt_client_append_words(self->client, "SELECT", number, NULL)
-               ? note_owed(self, (struct owed){false, false, 0})
-               : bzx_fail_memory(failure);
+    const struct bzs_slice words[] = {{"SELECT", 6}, {number, bzs_format_integer(keyspace, number)}};
+    bool is_known = keyspace <= self->highest_keyspace;
+    if (!is_known)
+        self->highest_keyspace = keyspace;
+    return send_step(self, words, 2) && (is_known || read_until(self, 0));
+}
+
+static bool put_string(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
+    char time[BZS_DECIMAL_SIZE];
+    struct bzs_slice words[6] = {{"SET", 3},
+                                 {entry->key, entry->key_size},
+                                 {entry->value, entry->value_size},
+                                 {"PXAT", 4},
+                                 {time, bzs_format_integer(entry->expire_at_ms, time)}};
+    size_t count = entry->expire_at_ms != 0 ? 5 : 3;
+    if (self->keeps_existing)
+        words[count++] = (struct bzs_slice){"NX", 2};
+    return send_owed(self, owed, words, count);
+}
+
+static bool put_small(struct server_sink *self, const struct bzx_entry *entry, struct owed owed,
+                      struct bzs_rdb_outline outline) {
+    char time[BZS_DECIMAL_SIZE];
+    struct bzs_rdb_payload payload;
+    blitzdb_element element;
+    outline.is_for_valkey = self->dialect == DIALECT_VALKEY;
+    bzs_rdb_payload_begin(&payload, &outline);
+    for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
+        (void)bzs_rdb_payload_add(&payload, &element);
+    if (!bzs_rdb_payload_end(&payload))
+        return bzx_fail_memory(self->failure);
+    const struct bzs_slice words[] = {{"RESTORE", 7},
+                                      {entry->key, entry->key_size},
+                                      {time, bzs_format_integer(entry->expire_at_ms, time)},
+                                      {payload.data, payload.size},
+                                      {"ABSTTL", 6},
+                                      {"REPLACE", 7}};
+    bool is_sent = send_owed(self, owed, words, self->keeps_existing ? 5 : 6);
+    free(payload.data);
+    return is_sent;
+}
+
+/* The collection gets its key only when all of it is known to be there. */
+static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, struct owed owed,
+                             struct bzs_slice aside) {
+    const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
+    const struct bzs_slice words[] = {{command, strlen(command)}, aside, {entry.key, entry.key_size}};
+    entry.key = aside.data;
+    entry.key_size = aside.size;
+    self->is_piece_late = false;
+    if (!bzx_entry_commands(&entry, send_step, self) || !read_until(self, 0))
+        return false;
+    if (self->is_piece_late)
+        count_late(self);
+    else if (!send_owed(self, owed, words, 3))
+        return false;
+    return send_step(self, (struct bzs_slice[]){{"DEL", 3}, aside}, 2);
+}
+
+static bool put_large(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
+    struct bzx_byte_buffer aside = {NULL, 0, 0};
+    bool is_put =
+        bzx_byte_buffer_append(&aside, entry->key, entry->key_size) &&
+                bzx_byte_buffer_append_text(&aside, ".blitzdb-tmp")
+            ? build_and_rename(self, *entry, owed, (struct bzs_slice){(const char *)aside.data, aside.size})
+            : bzx_fail_memory(self->failure);
+    bzx_byte_buffer_deinit(&aside);
+    return is_put;
+}
+
+/* Asks whether the server knows fields that expire, and whether it is Valkey. */
+static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry) {
+    const struct bzs_slice probe[] = {
+        {"HPTTL", 5}, {entry->key, entry->key_size}, {"FIELDS", 6}, {"1", 1}, {"", 0}};
+    if (!read_until(self, 0) || !append(self, probe, 5) ||
+        !append(self, (struct bzs_slice[]){{"INFO", 4}, {"server", 6}}, 2))
+        return false;
+    struct bzt_reply *ttl = bzx_server_read_any(self->client, self->failure);
+    struct bzt_reply *info = ttl != NULL ? bzx_server_read(self->client, "INFO", self->failure) : NULL;
+    self->is_broken = info == NULL;
+    if (info != NULL) {
+        bool is_valkey = bzt_type_has_text(info->type) && strstr(info->text, "\nvalkey_version:") != NULL;
+        self->dialect = says(ttl, "unknown command") ? DIALECT_NONE
+                        : is_valkey                  ? DIALECT_VALKEY
+                                                     : DIALECT_REDIS;
+    }
+    bzt_reply_destroy(ttl);
+    bzt_reply_destroy(info);
+    return !self->is_broken;
 }
 
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
-    if (bzx_is_expired(entry->expire_at_ms)) {
+    struct bzx_measure measure = bzx_entry_measure(entry);
+    struct owed owed = {.is_entry = true, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
+    bool has_expiring_fields = measure.outline.earliest_ms != 0;
+    self->failure = failure;
+    if (bzx_is_expired(measure.gone_at_ms)) {
         sink->tally->expired++;
         return true;
     }
-    bool is_full = self->count + 2 > WINDOW || bzt_client_unsent(self->client) >= BYTES_MAX;
-    if (is_full && !read_until(self, self->count / 2, failure))
+    if (has_expiring_fields && self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
         return false;
-    if (!choose_keyspace(self, entry->keyspace, failure))
-        return false;
-    char expiry[NUMBER_SIZE];
-    struct bzt_slice argv[SET_ARGUMENTS_MAX] = {
-        {"SET", 3}, {entry->key, entry->key_size}, {entry->value, entry->value_size}};
-    size_t argc = 3;
-    if (entry->expire_at_ms != 0) {
-        int size = snprintf(expiry, sizeof expiry, "%" PRId64, entry->expire_at_ms);
-        argv[argc++] = (struct bzt_slice){"PXAT", 4};
-        argv[argc++] = (struct bzt_slice){expiry, (size_t)size};
+    if (has_expiring_fields && self->dialect == DIALECT_NONE) {
+        bzx_tally_skip(sink->tally, "hash with fields that expire", 1);
+        return true;
     }
-    if (self->mode == BZX_PUT_SKIP_EXISTING)
-        argv[argc++] = (struct bzt_slice){"NX", 2};
-    if (!bzt_client_append(self->client, argc, argv))
-        return bzx_fail_memory(failure);
-    return note_owed(self,
-                     (struct owed){true, entry->expire_at_ms != 0, entry->key_size + entry->value_size});
+    if (!choose_keyspace(self, entry->keyspace))
+        return false;
+    if (entry->type == BLITZDB_TYPE_STRING)
+        return put_string(self, entry, owed);
+    return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.outline)
+                                          : put_large(self, entry, owed);
 }
 
 static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
-    return !self->is_broken && read_until(self, 0, failure);
+    self->failure = failure;
+    return read_until(self, 0);
 }
 
 static void close_sink(struct bzx_sink *sink) {
@@ -127,6 +240,6 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
     }
     self->sink = (struct bzx_sink){put, settle, settle, close_sink, tally};
     self->client = client;
-    self->mode = mode;
+    self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
     return &self->sink;
 }

@@ -1,6 +1,9 @@
 /**
  * @file
- * @brief A server of the Redis protocol as a sink: one SET with PXAT for each entry, in a pipeline.
+ * @brief A server of the Redis protocol as a sink: every key gets its whole value at one moment.
+ *
+ * A string is a SET, a small collection a RESTORE. A large one is built piece by piece under its key with
+ * `.blitzdb-tmp` behind it, and then renamed: so no argument is too large and no command long.
  *
  * Some thousand commands or a megabyte are under way at a time. What was put is there when its answer has
  * come: settle waits for all answers. How durable it is then, the server's settings say.

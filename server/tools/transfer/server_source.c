@@ -13,7 +13,15 @@ enum {
     SCAN_COUNT = 512,
     GROUP_KEYS_MAX = 256,
     GROUP_BYTES_MAX = 4 << 20,
+    LARGE_BYTES = 256 << 10,  /* of a collection that is a group of its own */
+    GUESSED_BYTES = 64 << 10, /* of one whose size is not told */
     NUMBER_SIZE = 24,
+};
+
+/* What is known of a key before it is fetched. */
+struct probe {
+    enum { KEY_STRING, KEY_COLLECTION, KEY_LEFT_OUT } kind;
+    size_t size; /* about; SIZE_MAX: a large collection */
 };
 
 /* One SCAN answer at a time, and of its keys one group at a time. */
@@ -29,12 +37,15 @@ struct server_source {
     uint64_t cursor, next_cursor; /* that brought the current batch, and that brings the next */
 
     struct bzt_reply *batch; /* answer to SCAN: cursor and keys */
-    int64_t *sizes;          /* of the values of its keys; negative: no string, or gone */
+    struct probe *probes;    /* of its keys */
     size_t at;               /* the first key behind the group */
     size_t group[GROUP_KEYS_MAX];
     size_t group_size, group_at;
-    struct bzt_reply *values; /* answer to EXEC: expiry and value in turns */
-    int64_t now_ms;           /* of the server, without PEXPIRETIME */
+    struct bzt_reply *values;        /* answer to EXEC: expiry and value in turns; or to a DUMP alone */
+    const struct bzt_reply *answers; /* these, in `values` or `alone` */
+    struct bzt_reply alone[2];       /* borrows from `values` */
+    struct bzx_packing elements;
+    int64_t now_ms; /* of the server, without PEXPIRETIME */
 };
 
 static const struct bzt_reply *batch_keys(const struct server_source *self) {
@@ -65,9 +76,9 @@ static bool select_keyspace(struct server_source *self, struct bzx_failure *fail
 static void drop_batch(struct server_source *self) {
     bzt_reply_destroy(self->batch);
     bzt_reply_destroy(self->values);
-    free(self->sizes);
+    free(self->probes);
     self->batch = self->values = NULL;
-    self->sizes = NULL;
+    self->probes = NULL;
     self->at = self->group_size = self->group_at = 0;
 }
 
@@ -110,33 +121,59 @@ static bool append_key(struct server_source *self, const char *command, const st
     return bzt_client_append(self->client, 2, argv);
 }
 
-/* Asks for the type of every key that is no string, and counts it. */
-static bool count_types(struct server_source *self, size_t others, struct bzx_failure *failure) {
-    const struct bzt_reply *keys = batch_keys(self);
-    for (size_t i = 0; i < keys->count && others > 0; i++)
-        if (self->sizes[i] < 0 && !append_key(self, "TYPE", &keys->elements[i]))
-            return bzx_fail_memory(failure);
-    for (; others > 0; others--) {
-        struct bzt_reply *reply = bzx_server_read(self->client, "TYPE", failure);
-        if (reply == NULL)
-            return false;
-        char name[BZX_TALLY_NAME_SIZE];
-        (void)snprintf(name, sizeof name, "key of type %.24s", reply->type == BZT_SIMPLE ? reply->text : "?");
-        if (bzt_reply_is(reply, "none"))
-            self->source.tally->gone++;
-        else
-            bzx_tally_skip(self->source.tally, name, 1);
-        bzt_reply_destroy(reply);
+static bool is_known_type(const struct bzt_reply *name) {
+    for (uint32_t type = BLITZDB_TYPE_STRING; type <= BLITZDB_TYPE_LIST; type++)
+        if (bzt_reply_is(name, blitzdb_type_name(type)))
+            return true;
+    return false;
+}
+
+static void leave_out(struct server_source *self, const struct bzt_reply *type) {
+    char name[BZX_TALLY_NAME_SIZE];
+    (void)snprintf(name, sizeof name, "key of type %.24s", type->type == BZT_SIMPLE ? type->text : "?");
+    if (bzt_reply_is(type, "none"))
+        self->source.tally->gone++;
+    else
+        bzx_tally_skip(self->source.tally, name, 1);
+}
+
+static bool read_type_and_size(struct server_source *self, struct probe *probe, struct bzx_failure *failure) {
+    struct bzt_reply *type = bzx_server_read(self->client, "TYPE", failure);
+    struct bzt_reply *size = type != NULL ? bzx_server_read_any(self->client, failure) : NULL;
+    bool is_read = size != NULL;
+    if (is_read && is_known_type(type)) {
+        probe->size = size->type == BZT_INTEGER ? (size_t)size->integer : GUESSED_BYTES;
+        probe->size = probe->size < LARGE_BYTES ? probe->size : SIZE_MAX;
+    } else if (is_read) {
+        probe->kind = KEY_LEFT_OUT;
+        leave_out(self, type);
     }
+    bzt_reply_destroy(type);
+    bzt_reply_destroy(size);
+    return is_read;
+}
+
+/* Asks for type and size of every key that is no string. */
+static bool measure_others(struct server_source *self, struct bzx_failure *failure) {
+    const struct bzt_reply *keys = batch_keys(self);
+    for (size_t i = 0; i < keys->count; i++) {
+        const struct bzt_reply *key = &keys->elements[i];
+        const struct bzt_slice usage[] = {{"MEMORY", 6}, {"USAGE", 5}, {key->text, key->size}};
+        if (self->probes[i].kind != KEY_STRING &&
+            !(append_key(self, "TYPE", key) && bzt_client_append(self->client, 3, usage)))
+            return bzx_fail_memory(failure);
+    }
+    for (size_t i = 0; i < keys->count; i++)
+        if (self->probes[i].kind != KEY_STRING && !read_type_and_size(self, &self->probes[i], failure))
+            return false;
     return true;
 }
 
-/* Asks how large the values are, and finds out which keys have none. */
+/* Asks how large the values are. */
 static bool measure(struct server_source *self, struct bzx_failure *failure) {
     const struct bzt_reply *keys = batch_keys(self);
-    size_t others = 0;
-    self->sizes = calloc(keys->count + 1, sizeof *self->sizes);
-    if (self->sizes == NULL)
+    self->probes = calloc(keys->count + 1, sizeof *self->probes);
+    if (self->probes == NULL)
         return bzx_fail_memory(failure);
     for (size_t i = 0; i < keys->count; i++)
         if (!append_key(self, "STRLEN", &keys->elements[i]))
@@ -148,8 +185,8 @@ static bool measure(struct server_source *self, struct bzx_failure *failure) {
             return bzx_server_fail(self->client, &error, failure);
         bool is_size = reply->type == BZT_INTEGER && reply->integer >= 0;
         bool is_other = bzt_reply_is_error(reply, "WRONGTYPE");
-        self->sizes[i] = is_size ? reply->integer : -1;
-        others += is_other;
+        self->probes[i] =
+            is_size ? (struct probe){KEY_STRING, (size_t)reply->integer} : (struct probe){KEY_COLLECTION, 0};
         if (!is_size && !is_other)
             (void)bzx_fail(failure, BZX_EXIT_FAILED, "%.200s: STRLEN: %s", bzt_client_name(self->client),
                            reply->type == BZT_ERROR ? reply->text : "no number");
@@ -157,7 +194,7 @@ static bool measure(struct server_source *self, struct bzx_failure *failure) {
         if (!is_size && !is_other)
             return false;
     }
-    return count_types(self, others, failure);
+    return measure_others(self, failure);
 }
 
 /* The next batch of the keyspace, or of the next one; false with `is_end_out` if there is none. */
@@ -187,14 +224,15 @@ static bool append_group(struct server_source *self) {
     if (!bzt_client_append_words(self->client, "MULTI", NULL))
         return false;
     for (; self->at < keys->count && self->group_size < GROUP_KEYS_MAX; self->at++) {
-        if (self->sizes[self->at] < 0)
+        const struct probe *probe = &self->probes[self->at];
+        if (probe->kind == KEY_LEFT_OUT)
             continue;
-        size_t size = (size_t)self->sizes[self->at];
+        size_t size = probe->size;
         if (self->group_size > 0 && size > GROUP_BYTES_MAX - bytes)
             break;
         const struct bzt_reply *key = &keys->elements[self->at];
         if (!append_key(self, self->has_expire_time ? "PEXPIRETIME" : "PTTL", key) ||
-            !append_key(self, "GET", key))
+            !append_key(self, probe->kind == KEY_STRING ? "GET" : "DUMP", key))
             return false;
         self->group[self->group_size++] = self->at;
         bytes += size < GROUP_BYTES_MAX - bytes ? size : GROUP_BYTES_MAX - bytes;
@@ -228,14 +266,73 @@ static bool fetch_group(struct server_source *self, struct bzx_failure *failure)
         return false;
     bool is_right = self->values->type == BZT_ARRAY && self->values->count == queued &&
                     take_time(self, &self->values->elements[queued - 1]);
+    self->answers = self->values->elements;
     return is_right || fail_answer(self, "EXEC", failure);
+}
+
+static bool read_expiry(struct server_source *self, int64_t *time_out, struct bzx_failure *failure) {
+    struct bzt_reply *reply = bzx_server_read(self->client, "PEXPIRETIME", failure);
+    bool is_read = reply != NULL && bzt_reply_number(reply, time_out);
+    bzt_reply_destroy(reply);
+    return is_read || fail_answer(self, "PEXPIRETIME", failure);
+}
+
+/* In a transaction a large collection would keep others waiting; that is needed only if its expiry changes.
+ */
+static bool fetch_alone(struct server_source *self, struct bzx_failure *failure) {
+    const struct bzt_reply *key = &batch_keys(self)->elements[self->at];
+    int64_t before = 0, after = 0;
+    if (!append_key(self, "PEXPIRETIME", key) || !append_key(self, "DUMP", key) ||
+        !append_key(self, "PEXPIRETIME", key))
+        return bzx_fail_memory(failure);
+    bzt_reply_destroy(self->values);
+    self->values =
+        read_expiry(self, &before, failure) ? bzx_server_read(self->client, "DUMP", failure) : NULL;
+    if (self->values == NULL || !read_expiry(self, &after, failure))
+        return false;
+    if (before != after || before < -1)
+        return fetch_group(self, failure);
+    self->alone[0] = (struct bzt_reply){.type = BZT_INTEGER, .integer = before};
+    self->alone[1] = *self->values;
+    self->answers = self->alone;
+    self->group[0] = self->at++;
+    self->group_size = 1;
+    self->group_at = 0;
+    return true;
+}
+
+static bool fetch(struct server_source *self, struct bzx_failure *failure) {
+    const struct probe *probe = &self->probes[self->at];
+    if (probe->kind == KEY_LEFT_OUT) {
+        self->at++;
+        return true;
+    }
+    return probe->size == SIZE_MAX && self->has_expire_time ? fetch_alone(self, failure)
+                                                            : fetch_group(self, failure);
+}
+
+/* Replaces the answer to DUMP in an entry by what it stands for; false: by nothing. */
+static bool unpack(struct server_source *self, struct bzx_entry *entry, struct bzx_failure *failure) {
+    struct bzs_rdb_cursor payload = bzs_rdb_over((struct bzs_slice){entry->value, entry->value_size});
+    struct bzs_rdb_unpack value;
+    bzs_rdb_payload_open(&value, &payload);
+    bool is_unpacked = bzx_packing_of_rdb(&self->elements, &value, entry);
+    bzs_rdb_unpack_end(&value);
+    if (payload.result == BZS_RDB_UNKNOWN)
+        bzx_tally_skip(self->source.tally, "key in an unknown encoding", 1);
+    else if (!is_unpacked)
+        return payload.result == BZS_RDB_NO_MEMORY ? bzx_fail_memory(failure)
+                                                   : fail_answer(self, "DUMP", failure);
+    return is_unpacked && !bzx_entry_is_empty(entry);
 }
 
 /* Puts an entry together; false: the key is not one any more, or something is wrong. */
 static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, struct bzx_failure *failure) {
-    const struct bzt_reply *expiry = &self->values->elements[2 * self->group_at];
+    const struct bzt_reply *expiry = &self->answers[2 * self->group_at];
     const struct bzt_reply *value = expiry + 1;
-    const struct bzt_reply *key = &batch_keys(self)->elements[self->group[self->group_at++]];
+    size_t index = self->group[self->group_at++];
+    const struct bzt_reply *key = &batch_keys(self)->elements[index];
+    bool is_string = self->probes[index].kind == KEY_STRING;
     if (value->type == BZT_NULL) {
         self->source.tally->gone++;
         return false;
@@ -245,16 +342,18 @@ static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, 
         return false;
     }
     if (value->type != BZT_BULK || expiry->type != BZT_INTEGER)
-        return fail_answer(self, "GET", failure);
+        return fail_answer(self, is_string ? "GET" : "DUMP", failure);
     int64_t expire_at_ms = expiry->integer < 0 ? 0 : expiry->integer;
     if (!self->has_expire_time && expiry->integer >= 0) {
         if (expiry->integer > INT64_MAX - self->now_ms)
             return fail_answer(self, "PTTL", failure);
         expire_at_ms = self->now_ms + expiry->integer;
     }
-    *entry_out = (struct bzx_entry){key->text,   key->size,    value->text,
-                                    value->size, expire_at_ms, self->keyspaces.list[self->index].number};
-    return true;
+    *entry_out =
+        (struct bzx_entry){key->text,          key->size,    value->text,
+                           value->size,        expire_at_ms, self->keyspaces.list[self->index].number,
+                           BLITZDB_TYPE_STRING};
+    return is_string || unpack(self, entry_out, failure);
 }
 
 static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out,
@@ -269,7 +368,7 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
                 return BZX_STEP_FAILED;
         }
         bool has_keys = self->batch != NULL && self->at < batch_keys(self)->count;
-        if (has_keys ? !fetch_group(self, failure) : !next_batch(self, &is_end, failure))
+        if (has_keys ? !fetch(self, failure) : !next_batch(self, &is_end, failure))
             return BZX_STEP_FAILED;
         if (is_end)
             return BZX_STEP_END;
@@ -306,12 +405,13 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
 static void close_source(struct bzx_source *source) {
     struct server_source *self = (struct server_source *)source;
     drop_batch(self);
+    bzx_byte_buffer_deinit(&self->elements.bytes);
     bzt_client_close(self->client);
     free(self);
 }
 
 /* Whether the server knows PEXPIRETIME. */
-static bool probe(struct server_source *self, struct bzx_failure *failure) {
+static bool ask_expire_time(struct server_source *self, struct bzx_failure *failure) {
     struct bzt_error error = {""};
     if (!bzt_client_append_words(self->client, "PEXPIRETIME", "", NULL))
         return bzx_fail_memory(failure);
@@ -344,8 +444,9 @@ struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, co
     self->source = (struct bzx_source){
         .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
     self->client = client;
+    bzt_client_take_any_size(client);
     self->pattern = pattern;
-    if (!bzx_server_keyspaces_ask(&self->keyspaces, client, failure) || !probe(self, failure)) {
+    if (!bzx_server_keyspaces_ask(&self->keyspaces, client, failure) || !ask_expire_time(self, failure)) {
         close_source(&self->source);
         return NULL;
     }

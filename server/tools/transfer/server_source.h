@@ -2,12 +2,12 @@
  * @file
  * @brief The keys of a server of the Redis protocol as a source: SCAN, then value and expiry of each key.
  *
- *     SCAN --> keys --> STRLEN of all --> MULTI, (PEXPIRETIME, GET) of some 4 MiB, EXEC --> entries
+ *     SCAN --> keys --> sizes of all --> MULTI, (PEXPIRETIME, GET or DUMP) of some 4 MiB, EXEC --> entries
  *
- * Value and expiry of a key belong together because of the transaction. STRLEN tells how much would come, so
- * that neither side needs memory for more than a group, and which keys are no strings: their types are
- * counted as left out. A server without PEXPIRETIME (Redis before 7.0) is asked for PTTL and TIME, which
- * gives the expiry to about a millisecond.
+ * Value and expiry of a key belong together because of the transaction. STRLEN, and for what is no string
+ * TYPE and MEMORY USAGE, tell how much would come, so that neither side needs memory for more than a group or
+ * one key. Unknown types are counted as left out. A server without PEXPIRETIME (Redis before 7.0) is asked
+ * for PTTL and TIME, which gives the expiry to about a millisecond.
  *
  * What SCAN promises holds: a key that is there all the time is seen; one may be seen twice; one that comes
  * or goes meanwhile may be seen or not. The position is the run of the server, the keyspace and the cursor:

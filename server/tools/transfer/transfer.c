@@ -32,13 +32,14 @@ static const struct subcommand subcommands[] = {
      "ended.\n"},
     {"import", BZX_OPTION_DOOR | BZX_OPTION_FROM | BZX_OPTION_CHOICE | BZX_OPTION_PUT | BZX_OPTION_STATE,
      bzx_work_import,
-     "usage: blitzdb-cli import --from URI | --aof PATH | --jsonl PATH   [--dir DIR | --to URI | SERVER]\n"
+     "usage: blitzdb-cli import --from URI | --rdb FILE | --aof PATH | --jsonl PATH\n"
+     "                          [--dir DIR | --to URI | SERVER]\n"
      "                          [--replace | --skip-existing] [-n KEYSPACE] [--pattern GLOB]\n"
      "                          [--state FILE | --no-state] [--quiet]\n"
      "\n"
-     "Copies the keys of a running server of the Redis protocol, the outcome of an append-only log of Redis\n"
-     "(a file, a manifest or their folder), or JSON lines of export. The target must be empty unless told\n"
-     "otherwise. The same command goes on where an earlier one was ended.\n"},
+     "Copies the keys of a running server of the Redis protocol, of its dump.rdb, the outcome of its\n"
+     "append-only log (a file, a manifest or their folder), or JSON lines of export. The target must be\n"
+     "empty unless told otherwise. The same command goes on where an earlier one was ended.\n"},
     {"export", BZX_OPTION_DOOR | BZX_OPTION_OUTPUT | BZX_OPTION_CHOICE | BZX_OPTION_FORMAT | BZX_OPTION_DUMP,
      bzx_work_export,
      "usage: blitzdb-cli export [--format jsonl | csv | resp] [-o FILE] [--dir DIR | --dump FILE | SERVER]\n"
@@ -61,6 +62,7 @@ static const struct {
     const char *help;
 } option_helps[] = {
     {BZX_OPTION_FROM, "  --from URI                 a running server, redis://host:port or unix:///path\n"
+                      "  --rdb FILE                 a dump.rdb of Redis or Valkey; -: standard input\n"
                       "  --aof PATH                 an append-only log of Redis\n"
                       "  --jsonl PATH               JSON lines of export; -: standard input\n"},
     {BZX_OPTION_FORMAT,

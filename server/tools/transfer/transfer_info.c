@@ -131,8 +131,9 @@ static bool count_entries(struct bzx_work *work, const char *dir) {
         contents->keys++;
         contents->expiring += entry.expire_at_ms != 0;
         contents->key_bytes += entry.key_size;
-        contents->value_bytes += entry.value_size;
-        bytes += entry.key_size + entry.value_size;
+        size_t entry_bytes = bzx_entry_measure(&entry).bytes;
+        contents->value_bytes += entry_bytes - entry.key_size;
+        bytes += entry_bytes;
         bzx_progress_show(&work->progress, ++keys, bytes);
     }
     progress_line_clear(&work->progress.line);

@@ -8,6 +8,7 @@
 #include "dump_writer.h"
 #include "export_sink.h"
 #include "json_source.h"
+#include "rdb_source.h"
 #include "transfer_work.h"
 
 static const char *or_standard(const char *path) {
@@ -82,13 +83,23 @@ static bool open_server(struct bzx_work *work) {
            bzx_work_open_source(work, NULL, &options->from);
 }
 
+static bool open_rdb(struct bzx_work *work) {
+    const struct bzx_options *options = &work->options;
+    const struct bzx_choice choice = {options->keyspace, options->pattern};
+    if (bzx_work_open_state(work, "blitzdb-import.state", "RDB", options->rdb))
+        work->source = bzx_rdb_source_open(options->rdb, choice, &work->tally, &work->failure);
+    return work->source != NULL;
+}
+
 static bool open_import_source(struct bzx_work *work) {
     struct bzx_options *options = &work->options;
-    if (options->has_from + (options->aof != NULL) + (options->jsonl != NULL) != 1)
+    if (options->has_from + (options->rdb != NULL) + (options->aof != NULL) + (options->jsonl != NULL) != 1)
         return bzx_fail(&work->failure, BZX_EXIT_USAGE,
-                        "name one source: --from URI, --aof PATH or --jsonl PATH; see --help");
+                        "name one source: --from URI, --rdb FILE, --aof PATH or --jsonl PATH; see --help");
     if (options->has_from)
         return open_server(work);
+    if (options->rdb != NULL)
+        return open_rdb(work);
     if (options->aof != NULL)
         return open_aof(work);
     if (!bzx_work_open_state(work, "blitzdb-import.state", "JSON lines", options->jsonl))

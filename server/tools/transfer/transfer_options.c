@@ -91,6 +91,7 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_FORMAT, {"--format", NULL, BZT_OPTION_WORD, &options->format, .words = formats}},
         {BZX_OPTION_FROM, {"--from", NULL, BZT_OPTION_ONCE, .target = &raw->from}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
+        {BZX_OPTION_FROM, {"--rdb", NULL, BZT_OPTION_ONCE, .target = &options->rdb}},
         {BZX_OPTION_FROM, {"--aof", NULL, BZT_OPTION_ONCE, .target = &options->aof}},
         {BZX_OPTION_FROM, {"--jsonl", NULL, BZT_OPTION_ONCE, .target = &options->jsonl}},
         {BZX_OPTION_DUMP, {"--dump", NULL, BZT_OPTION_ONCE, .target = &options->dump}},

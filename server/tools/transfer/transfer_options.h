@@ -21,7 +21,7 @@ enum bzx_option_set {
     BZX_OPTION_PUT = 16,       /**< --replace, --skip-existing */
     BZX_OPTION_STATE = 32,     /**< --state, --state-every, --no-state */
     BZX_OPTION_FORMAT = 64,    /**< --format */
-    BZX_OPTION_FROM = 128,     /**< --from, --aof, --jsonl */
+    BZX_OPTION_FROM = 128,     /**< --from, --rdb, --aof, --jsonl */
     BZX_OPTION_DUMP = 256,     /**< --dump */
     BZX_OPTION_FILES = 512,    /**< --files */
     BZX_OPTION_SALVAGE = 1024, /**< --salvage */
@@ -36,7 +36,7 @@ struct bzx_options {
     bool has_from;
     const char *dir;
     const char *input, *output; /**< default "-" */
-    const char *aof, *jsonl, *dump;
+    const char *rdb, *aof, *jsonl, *dump;
     const char *pattern;
     const char *state; /**< NULL: the default */
     const char *salvage;

@@ -1,60 +1,83 @@
 /* The payload of DUMP and RESTORE. */
-#include "commands/keys/rdb.h"
+#include "rdb/payload.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { VALUE_MAX = 1 << 20 };
+enum { ROOM = 512 };
 
 /** Puts a good footer behind a body; the buffer has room for it. */
 static struct bzs_slice finish(char *body, size_t size) {
-    uint8_t *tail = (uint8_t *)body + size;
-    bzs_rdb_encode_tail(tail, (uint8_t *)body, size, (struct bzs_slice){"", 0});
-    return (struct bzs_slice){body, size + BZS_RDB_TAIL_SIZE};
+    body[size] = BZS_RDB_REDIS_7_4;
+    body[size + 1] = 0;
+    uint64_t crc = bzs_rdb_crc(0, body, size + 2);
+    for (size_t i = 0; i < 8; i++)
+        body[size + 2 + i] = (char)(crc >> 8 * i);
+    return (struct bzs_slice){body, size + BZS_RDB_FOOTER_SIZE};
 }
 
-static enum bzs_rdb_result decode_body(const char *body, size_t size, char *text_out, size_t *size_out) {
-    char buffer[512];
-    struct bzs_rdb_value value;
-    memcpy(buffer, body, size);
-    enum bzs_rdb_result result = bzs_rdb_decode(finish(buffer, size), VALUE_MAX, &value);
-    if (result == BZS_RDB_OK) {
-        memcpy(text_out, value.bytes.data, value.bytes.size);
-        *size_out = value.bytes.size;
+/** Writes the elements as `a,b`, `field=value@expiry` or `member:score`. */
+static enum bzs_rdb_result decode(struct bzs_slice bytes, char text_out[ROOM]) {
+    struct bzs_rdb_cursor payload = bzs_rdb_over(bytes);
+    struct bzs_rdb_unpack unpack;
+    blitzdb_element item;
+    *text_out = '\0';
+    bzs_rdb_payload_open(&unpack, &payload);
+    for (const char *comma = ""; bzs_rdb_unpack_next(&unpack, &item); comma = ",") {
+        text_out += sprintf(text_out, "%s%.*s", comma, (int)item.size, (const char *)item.data);
+        if (unpack.type == BLITZDB_TYPE_HASH)
+            text_out += sprintf(text_out, "=%.*s@%d", (int)item.value_size, (const char *)item.value,
+                                (int)item.expire_at_ms);
+        if (unpack.type == BLITZDB_TYPE_SORTED_SET)
+            text_out += sprintf(text_out, ":%g", item.score);
     }
-    free(value.unpacked);
-    return result;
+    bzs_rdb_unpack_end(&unpack);
+    return payload.result;
 }
 
-static void expect_body(const char *body, size_t size, const char *text) {
-    char found[512];
-    size_t found_size = 0;
-    cr_assert_eq(decode_body(body, size, found, &found_size), BZS_RDB_OK);
-    cr_assert_eq(found_size, strlen(text));
-    cr_assert_arr_eq(found, text, found_size);
+static enum bzs_rdb_result decode_body(const char *body, size_t size, char text_out[ROOM]) {
+    char buffer[ROOM];
+    memcpy(buffer, body, size);
+    return decode(finish(buffer, size), text_out);
 }
 
 static void refuse_body(const char *body, size_t size) {
-    char found[512];
-    size_t found_size = 0;
-    cr_assert_eq(decode_body(body, size, found, &found_size), BZS_RDB_BAD_DATA);
+    char found[ROOM];
+    enum bzs_rdb_result result = decode_body(body, size, found);
+    cr_assert(result == BZS_RDB_BAD_DATA || result == BZS_RDB_CUT_OFF || result == BZS_RDB_UNKNOWN,
+              "encoding %d, %zu bytes", body[0], size);
+}
+
+/** Also that no beginning of it is taken for the whole. */
+static void expect_body(const char *body, size_t size, const char *text) {
+    char found[ROOM];
+    cr_assert_eq(decode_body(body, size, found), BZS_RDB_OK, "%s", text);
+    cr_assert_str_eq(found, text);
+    while (size-- > 0)
+        refuse_body(body, size);
+}
+
+static void expect_encoded(const char *text, const char *bytes, size_t size) {
+    struct bzs_rdb_payload payload;
+    char found[ROOM];
+    bzs_rdb_payload_begin(&payload, &(struct bzs_rdb_outline){.type = BLITZDB_TYPE_STRING});
+    (void)bzs_rdb_payload_add(&payload, &(blitzdb_element){.data = text, .size = strlen(text)});
+    cr_assert(bzs_rdb_payload_end(&payload) && payload.size == size + 8);
+    cr_assert_arr_eq(payload.data, bytes, size);
+    cr_assert_eq(decode((struct bzs_slice){payload.data, payload.size}, found), BZS_RDB_OK);
+    free(payload.data);
 }
 
 #define BYTES(text) text, sizeof(text) - 1
 
-/* What Redis 7.0 dumps for "foobar" and for 10. */
+/* Strings and integers, with the version behind them. */
 Test(rdb, encode) {
-    uint8_t head[BZS_RDB_HEAD_MAX], tail[BZS_RDB_TAIL_SIZE];
-    struct bzs_slice value = {"foobar", 6};
-    cr_assert_eq(bzs_rdb_encode_head(head, &value), 2);
-    bzs_rdb_encode_tail(tail, head, 2, value);
-    cr_assert_arr_eq(head, "\x00\x06", 2);
-    cr_assert_arr_eq(tail, "\x0a\x00;L<\xf6\xb7\xee{\xae", 10);
-    value = (struct bzs_slice){"10", 2};
-    cr_assert_eq(bzs_rdb_encode_head(head, &value), 3);
-    cr_assert_eq(value.size, 0);
-    cr_assert_arr_eq(head, "\x00\xc0\x0a", 3);
+    expect_encoded("foobar", BYTES("\0\6foobar\x09\0"));
+    expect_encoded("10", BYTES("\0\xc0\x0a\x09\0"));
+    expect_encoded("-129", BYTES("\0\xc1\x7f\xff\x09\0"));
+    expect_encoded("32768", BYTES("\0\xc2\0\x80\0\0\x09\0"));
 }
 
 /* The check value of the checksum. */
@@ -76,9 +99,49 @@ Test(rdb, decode) {
     expect_body(BYTES("\0\xc3\5\x0a\0a\xe0\0\0"), "aaaaaaaaaa"); /* a run that reaches into itself */
 }
 
-/* Types that are no strings, and strings that are not well-formed, however good their footer. */
+/* Encodings that no server of today writes; the others are in the samples of integration/transfer. */
+Test(rdb, old_encodings) {
+    expect_body(BYTES("\3\3\1x\0031.5\1y\xfe\1z\xff"), "x:1.5,y:inf,z:-inf");
+    expect_body(BYTES("\x09\x11\2\1x\1\2v..\xfe\1\0\0\0y\0\0\xff"), "x=v@0,y=@0");
+    expect_body(BYTES("\x0e\2\x0b\x0b\0\0\0\x0a\0\0\0\0\0\xff\x0d\x0d\0\0\0\x0a\0\0\0\xff\xff\0\xf2\xff"),
+                "1"); /* an empty node, and one that does not tell its count */
+}
+
+/** No byte but those of the payload's letters can be greater by one. */
+static void expect_tight(const char *body, size_t size, const char *text) {
+    expect_body(body, size, text);
+    for (size_t i = 1; i < size; i++) {
+        char changed[ROOM];
+        memcpy(changed, body, size);
+        changed[i]++;
+        if (body[i] < 'x' || body[i] > 'z')
+            refuse_body(changed, size);
+    }
+}
+
+/* Every size, offset, count and mark of a packed form is looked at. */
+Test(rdb, lying_sizes) {
+    expect_tight(BYTES("\x0a\x11\x11\0\0\0\x0d\0\0\0\2\0\0\1x\3\1y\xff"), "x,y");
+    expect_tight(BYTES("\x10\x0d\x0d\0\0\0\2\0\x81x\2\x81y\2\xff"), "x=y@0");
+    expect_tight(BYTES("\x12\2\1\1x\2\x0a\x0a\0\0\0\1\0\x81y\2\xff"), "x,y");
+    expect_tight(BYTES("\x0b\x0c\2\0\0\0\2\0\0\0xxyy"), "30840,31097");
+    expect_tight(BYTES("\x09\7\1\1x\1\0y\xff"), "x=y@0");
+}
+
+/* Well-formed, and yet no value. */
+Test(rdb, bad_elements) {
+    refuse_body(BYTES("\x0b\x0c\2\0\0\0\2\0\0\0xxxx"));                   /* an intset that does not ascend */
+    refuse_body(BYTES("\x10\x0a\x0a\0\0\0\1\0\x81x\2\xff"));              /* a field without a value */
+    refuse_body(BYTES("\x11\x0d\x0d\0\0\0\2\0\x81x\2\x81y\2\xff"));       /* a score that is no number */
+    refuse_body(BYTES("\5\1\1x\0\0\0\0\0\0\xf8\x7f"));                    /* NaN */
+    refuse_body(BYTES("\x18\xff\xff\xff\xff\xff\xff\xff\x7f\1\2\1x\1y")); /* a time beyond all */
+    refuse_body(BYTES("\x16\1\1x\1y\1\0\0\0\0\0\0\0")); /* Valkey's, in a version of Redis */
+    refuse_body(BYTES("\1\x81\xff\xff\xff\xff\xff\xff\xff\xff\1x"));
+}
+
+/* Unknown encodings, and strings that are not well-formed, however good their footer. */
 Test(rdb, bad_data) {
-    refuse_body(BYTES("\1\3abc"));
+    refuse_body(BYTES("\x08\3abc"));
     refuse_body(BYTES("\0"));
     refuse_body(BYTES(""));
     refuse_body(BYTES("\0\4abc"));
@@ -101,18 +164,16 @@ Test(rdb, bad_data) {
 Test(rdb, bad_footer) {
     char payload[64] = "\0\x14"
                        "twenty bytes of text";
-    struct bzs_rdb_value value;
+    char found[ROOM];
     struct bzs_slice whole = finish(payload, 22);
     for (size_t size = 0; size < whole.size; size++)
-        cr_assert_eq(bzs_rdb_decode((struct bzs_slice){payload, size}, VALUE_MAX, &value),
-                     BZS_RDB_BAD_FOOTER);
+        cr_assert_eq(decode((struct bzs_slice){payload, size}, found), BZS_RDB_BAD_CHECKSUM);
     for (size_t bit = 0; bit < 8 * whole.size; bit++) {
         payload[bit / 8] = (char)(payload[bit / 8] ^ 1 << bit % 8);
-        cr_assert_eq(bzs_rdb_decode(whole, VALUE_MAX, &value), BZS_RDB_BAD_FOOTER);
+        cr_assert_eq(decode(whole, found), BZS_RDB_BAD_CHECKSUM);
         payload[bit / 8] = (char)(payload[bit / 8] ^ 1 << bit % 8);
     }
-    cr_assert_eq(bzs_rdb_decode(whole, VALUE_MAX, &value), BZS_RDB_OK);
-    cr_assert_eq(bzs_rdb_decode(whole, 19, &value), BZS_RDB_BAD_DATA, "larger than it may be");
+    cr_assert_eq(decode(whole, found), BZS_RDB_OK);
 }
 
 /* What newer servers dump for the same strings: the version in the footer is a later one. */
@@ -136,11 +197,9 @@ Test(rdb, later_versions) {
          "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"}, /* Redis 8.8 */
     };
     for (size_t i = 0; i < sizeof dumps / sizeof dumps[0]; i++) {
-        struct bzs_rdb_value value;
+        char found[ROOM];
         struct bzs_slice payload = {dumps[i].payload, dumps[i].size};
-        cr_assert_eq(bzs_rdb_decode(payload, VALUE_MAX, &value), BZS_RDB_OK, "%zu", i);
-        cr_assert_eq(value.bytes.size, strlen(dumps[i].text));
-        cr_assert_arr_eq(value.bytes.data, dumps[i].text, value.bytes.size);
-        free(value.unpacked);
+        cr_assert_eq(decode(payload, found), BZS_RDB_OK, "%zu", i);
+        cr_assert_str_eq(found, dumps[i].text);
     }
 }

@@ -22,7 +22,8 @@ struct image {
 
 static struct bzx_entry entry_of(unsigned keyspace, const char *key, const char *value,
                                  int64_t expire_at_ms) {
-    return (struct bzx_entry){key, strlen(key), value, strlen(value), expire_at_ms, keyspace};
+    return (struct bzx_entry){key,      strlen(key),        value, strlen(value), expire_at_ms,
+                              keyspace, BLITZDB_TYPE_STRING};
 }
 
 /* Writes entries to a file in memory; false: it failed. */
@@ -80,7 +81,7 @@ static void refuse(const void *bytes, size_t size, const char *what) {
 /* The bytes are those of the documentation. */
 Test(dump, documented_bytes) {
     static const uint8_t expected[] = {
-        0x42, 0x4c, 0x49, 0x54, 0x5a, 0x44, 0x4d, 0x50, 0x01, 0x00, 0x00, 0x00, 0xb3, 0x16, 0x56, 0xea, 0xa0,
+        0x42, 0x4c, 0x49, 0x54, 0x5a, 0x44, 0x4d, 0x50, 0x02, 0x00, 0x00, 0x00, 0xb3, 0x16, 0x56, 0xea, 0xa0,
         0xa1, 0xa2, 0xa3, 0xa4, 0xa5, 0xa6, 0xa7, 0x00, 0x68, 0xe5, 0xcf, 0x8b, 0x01, 0x00, 0x00, 0x42, 0xe9,
         0xec, 0xc3, 0x78, 0x32, 0x50, 0xab, 0x15, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0x00, 0x00,
         0x00, 0x00, 0x00, 0x01, 0x03, 0x61, 0x6f, 0x6e, 0x65, 0x01, 0xe0, 0xa4, 0x99, 0xff, 0xbc, 0x31, 0x01,
@@ -98,9 +99,9 @@ Test(dump, documented_bytes) {
 Test(dump, round_trip) {
     static const char bytes[] = "\0\xff\r\n\"";
     const struct bzx_entry entries[] = {
-        {"", 0, "", 0, 0, 0},
-        {bytes, sizeof bytes, bytes, sizeof bytes, INT64_MAX, BZX_DUMP_KEYSPACE_MAX},
-        {"k", 1, "", 0, 1, 15},
+        {"", 0, "", 0, 0, 0, BLITZDB_TYPE_STRING},
+        {bytes, sizeof bytes, bytes, sizeof bytes, INT64_MAX, BZX_DUMP_KEYSPACE_MAX, BLITZDB_TYPE_STRING},
+        {"k", 1, "", 0, 1, 15, BLITZDB_TYPE_STRING},
     };
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
     struct bzx_file_in in;
@@ -150,7 +151,7 @@ Test(dump, blocks) {
     struct bzx_entry *list = calloc(MANY, sizeof *list);
     cr_assert(value != NULL && list != NULL);
     for (size_t i = 0; i < MANY; i++)
-        list[i] = (struct bzx_entry){"k", 1, value, i == 10 ? LARGE : SMALL, 0, 0};
+        list[i] = (struct bzx_entry){"k", 1, value, i == 10 ? LARGE : SMALL, 0, 0, BLITZDB_TYPE_STRING};
     cr_assert(write_dump(list, MANY, &image, &failure));
 
     cr_assert_eq(read_dump(image.bytes, image.size, &entries, &failure), BZX_EXIT_OK, "%s", failure.text);
@@ -158,10 +159,10 @@ Test(dump, blocks) {
     size_t blocks = 0;
     for (size_t at = BZX_DUMP_HEADER_SIZE; at < image.size; blocks++) {
         uint32_t size = bzd_load_u32(image.bytes + at + 8);
-        cr_assert(size <= BZX_DUMP_BLOCK_MAX || bzd_load_u32(image.bytes + at + 16) == 1);
+        cr_assert(size <= BZX_DUMP_BLOCK_MAX);
         at += BZX_DUMP_BLOCK_HEADER_SIZE + size;
     }
-    cr_assert_eq(blocks, 6, "%zu: ten, the large one, three of the rest, the end", blocks);
+    cr_assert_eq(blocks, 9, "%zu: ten, four of the large one, three of the rest, the end", blocks);
 
     free(image.bytes);
     free(list);
@@ -197,12 +198,57 @@ Test(dump, every_bit) {
     free(image.bytes);
 }
 
+/* Version 1 is read, with a large entry in one block. */
+Test(dump, first_version) {
+    enum { VALUE_SIZE = 1 << 21, PAYLOAD_SIZE = 7 + VALUE_SIZE };
+    const struct bzx_entry small = entry_of(0, "", "", 0);
+    struct bzx_failure failure = {BZX_EXIT_OK, ""};
+    struct image image;
+    uint64_t entries = 0;
+    cr_assert(write_dump(&small, 1, &image, &failure));
+    size_t end_size = BZX_DUMP_BLOCK_HEADER_SIZE + BZX_DUMP_END_SIZE, size = image.size - 4 + PAYLOAD_SIZE;
+    uint8_t *bytes = calloc(1, size);
+    cr_assert_not_null(bytes);
+    uint8_t *block = bytes + BZX_DUMP_HEADER_SIZE, *payload = block + BZX_DUMP_BLOCK_HEADER_SIZE;
+    memcpy(bytes, image.bytes, image.size - end_size);
+    memcpy(bytes + size - end_size, image.bytes + image.size - end_size, end_size);
+    bytes[8] = 1;
+    bzd_put_varint(payload + 3, VALUE_SIZE);
+    bzd_put_u32(block + 4, bzd_crc32c(0, payload, PAYLOAD_SIZE));
+    bzd_put_u32(block + 8, PAYLOAD_SIZE);
+    bzd_put_u32(block, bzd_crc32c(bzd_crc32c(0, id, 8), block + 4, 16));
+
+    cr_assert_eq(read_dump(bytes, size, &entries, &failure), BZX_EXIT_OK, "%s", failure.text);
+    cr_assert_eq(entries, 1);
+
+    free(bytes);
+    free(image.bytes);
+}
+
+/* A hash with f = v until 5, as the documentation has it. */
+Test(dump, documented_collection) {
+    struct bzx_failure failure = {BZX_EXIT_OK, ""};
+    struct bzx_entry entry = entry_of(1, "h", "", 0);
+    struct bzx_packing packing = {.type = BLITZDB_TYPE_HASH};
+    struct image image;
+    (void)bzx_packing_add(&packing, &(blitzdb_element){"f", 1, "v", 1, 0, 5});
+
+    cr_assert(bzx_packing_end(&packing, &entry) && write_dump(&entry, 1, &image, &failure));
+
+    cr_assert_arr_eq(image.bytes + BZX_DUMP_HEADER_SIZE + BZX_DUMP_BLOCK_HEADER_SIZE,
+                     "\x81\x80\4\0\1\5h\1f\1v\5", 12);
+    while (entry.value_size-- > 0)
+        cr_assert_not(bzx_entry_measure(&entry).is_valid);
+    bzx_byte_buffer_deinit(&packing.bytes);
+    free(image.bytes);
+}
+
 /* A later version says so, whatever else is in the file. */
 Test(dump, later_version) {
     struct image image = example();
-    image.bytes[8] = 2;
-    refuse(image.bytes, image.size, "a dump of version 2, written by a newer blitzdb-cli");
-    refuse(image.bytes, 12, "a dump of version 2, written by a newer blitzdb-cli");
+    image.bytes[8] = 3;
+    refuse(image.bytes, image.size, "a dump of version 3, written by a newer blitzdb-cli");
+    refuse(image.bytes, 12, "a dump of version 3, written by a newer blitzdb-cli");
     free(image.bytes);
 }
 
@@ -255,7 +301,7 @@ Test(dump, skip_to) {
     struct bzx_entry *list = calloc(MANY, sizeof *list);
     cr_assert_not_null(list);
     for (unsigned i = 0; i < MANY; i++)
-        list[i] = (struct bzx_entry){"k", 1, value, SMALL, 0, i};
+        list[i] = (struct bzx_entry){"k", 1, value, SMALL, 0, i, BLITZDB_TYPE_STRING};
     cr_assert(write_dump(list, MANY, &image, &failure));
     uint32_t first_block = bzd_load_u32(image.bytes + BZX_DUMP_HEADER_SIZE + 16);
 
@@ -280,7 +326,8 @@ Test(dump, skip_to) {
 /* Every refused allocation is a failure, and nothing leaks. */
 Test(dump, no_memory) {
     static char value[5000]; /* buffers have to grow */
-    const struct bzx_entry entries[] = {entry_of(0, "a", "one", 0), {"b", 1, value, sizeof value, 0, 1}};
+    const struct bzx_entry entries[] = {entry_of(0, "a", "one", 0),
+                                        {"b", 1, value, sizeof value, 0, 1, BLITZDB_TYPE_STRING}};
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
     struct image image;
     int refused = 0;

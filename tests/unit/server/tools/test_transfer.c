@@ -82,7 +82,7 @@ static bool decode(const char *line, struct bzx_entry *entry_out) {
     static uint8_t copy[512];
     char reason[BZX_JSON_REASON_SIZE];
     memcpy(copy, line, strlen(line));
-    return bzx_json_entry_decode(copy, strlen(line), entry_out, reason);
+    return bzx_json_entry_decode(copy, strlen(line), NULL, entry_out, reason);
 }
 
 /* Members in any order, blanks, escapes, base64; what is left out has its default. */
@@ -140,7 +140,7 @@ Test(transfer, json_lines_reasons) {
         uint8_t copy[64];
         char reason[BZX_JSON_REASON_SIZE];
         memcpy(copy, pairs[i][0], strlen(pairs[i][0]));
-        cr_assert_not(bzx_json_entry_decode(copy, strlen(pairs[i][0]), &entry, reason));
+        cr_assert_not(bzx_json_entry_decode(copy, strlen(pairs[i][0]), NULL, &entry, reason));
         cr_assert_str_eq(reason, pairs[i][1]);
     }
 }

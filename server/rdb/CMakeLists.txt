@@ -1,0 +1,9 @@
+# RDB, the format of Redis's DUMP payloads and dump.rdb files. For the server and the tools: no I/O, no sessions.
+target_sources(
+    blitzdb_server_core
+    PRIVATE crc64.c
+            cursor.c
+            packed.c
+            unpack.c
+            payload.c
+            rdb_file.c)

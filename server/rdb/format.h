@@ -1,0 +1,75 @@
+/**
+ * @file
+ * @brief RDB, in which Redis and Valkey write values: what its readers and its writer share.
+ *
+ * A *length* begins with two bits: 00 and 6 bits; 01 and 14 bits; 0x80 and 32 bits; 0x81 and 64 bits, all big
+ * endian. All other numbers are little endian.
+ *
+ * A *string* is a length and its bytes, or begins with the bits 11 and a kind: 0, 1 and 2 are integers of 8,
+ * 16 and 32 bits, whose decimal text is the string; 3 is LZF: the packed length, the length, the packed
+ * bytes.
+ *
+ * A *value* has one of the encodings below. "n times" is a length and so many of what follows; the packed
+ * forms (packed.h) stand inside a string. Up to version 11 and encoding 21 Redis and Valkey agree; from there
+ * each counts by itself.
+ */
+#ifndef BLITZDB_SERVER_RDB_FORMAT_H
+#define BLITZDB_SERVER_RDB_FORMAT_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum bzs_rdb_encoding {
+    BZS_RDB_STRING = 0,
+    BZS_RDB_LIST = 1,        /**< n times a string */
+    BZS_RDB_SET = 2,         /**< n times a string */
+    BZS_RDB_SORTED_TEXT = 3, /**< n times: member, a byte of size (253: NaN, 254, 255: infinite), score */
+    BZS_RDB_HASH = 4,        /**< n times: field, value */
+    BZS_RDB_SORTED = 5,      /**< n times: member, a double */
+    BZS_RDB_MODULE = 7,
+    BZS_RDB_HASH_ZIPMAP = 9,
+    BZS_RDB_LIST_ZIPLIST = 10,
+    BZS_RDB_SET_INTSET = 11,
+    BZS_RDB_SORTED_ZIPLIST = 12,
+    BZS_RDB_HASH_ZIPLIST = 13,
+    BZS_RDB_QUICKLIST = 14, /**< n times a ziplist */
+    BZS_RDB_STREAM = 15,
+    BZS_RDB_HASH_LISTPACK = 16,
+    BZS_RDB_SORTED_LISTPACK = 17,
+    BZS_RDB_QUICKLIST_2 = 18, /**< n times: the length 1 and an element, or 2 and a listpack */
+    BZS_RDB_STREAM_2 = 19,
+    BZS_RDB_SET_LISTPACK = 20,
+    BZS_RDB_STREAM_3 = 21,
+    /** Valkey: n times field, value and 8 bytes of expiry, -1 being never. */
+    BZS_RDB_HASH_VALKEY = 22,
+    /** 8 bytes of the earliest expiry; n times a length (0: never, 1: the earliest, ...), field and value. */
+    BZS_RDB_HASH_EXPIRING = 24,
+    /** 8 bytes of the earliest expiry; a listpack of field, value and expiry, 0 being never. */
+    BZS_RDB_HASH_EXPIRING_LISTPACK = 25,
+    BZS_RDB_STREAM_4 = 26,
+    BZS_RDB_STREAM_5 = 27,
+    BZS_RDB_ARRAY = 28,
+};
+
+enum bzs_rdb_version {
+    BZS_RDB_REDIS_5 = 9,
+    BZS_RDB_REDIS_7_4 = 12, /**< the first with fields that expire */
+    BZS_RDB_REDIS_8_8 = 14,
+    BZS_RDB_VALKEY_9 = 80,
+};
+
+/** First bytes of lengths and strings. */
+enum {
+    BZS_RDB_LENGTH_14 = 0x40,
+    BZS_RDB_LENGTH_32 = 0x80,
+    BZS_RDB_LENGTH_64 = 0x81,
+    BZS_RDB_INT8 = 0xC0,
+    BZS_RDB_INT16 = 0xC1,
+    BZS_RDB_INT32 = 0xC2,
+    BZS_RDB_LZF = 0xC3,
+};
+
+/** CRC-64 (Jones, reflected) of these bytes, going on from another one (0 to begin). */
+uint64_t bzs_rdb_crc(uint64_t crc, const void *data, size_t size);
+
+#endif

@@ -1,0 +1,187 @@
+#include "rdb/rdb_file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum mark {
+    MARK_SLOT = 244,
+    MARK_FUNCTIONS = 245,
+    MARK_MODULE = 247,
+    MARK_IDLE_TIME = 248,
+    MARK_FREQUENCY = 249,
+    MARK_PROPERTY = 250,
+    MARK_KEY_COUNTS = 251,
+    MARK_EXPIRY_MS = 252,
+    MARK_EXPIRY_S = 253,
+    MARK_KEYSPACE = 254,
+    MARK_END = 255,
+};
+
+enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
+
+/*
+ * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; brackets:
+ * a length, and so many times what is in them; M: what a module wrote; A: an array. A stream is its nodes,
+ * some counters, its groups with pending entries and consumers, and in the last two its producers.
+ */
+static const struct passed {
+    unsigned kind;
+    const char *shape;
+    const char *name; /* NULL: nobody misses it */
+} passed[] = {
+    {BZS_RDB_MODULE, "LM", "key of a module"},
+    {BZS_RDB_STREAM, "(SS)LLL(SLL(888L)(S8(88)))", "key of type stream"},
+    {BZS_RDB_STREAM_2, "(SS)LLLLLLLL(SLLL(888L)(S8(88)))", "key of type stream"},
+    {BZS_RDB_STREAM_3, "(SS)LLLLLLLL(SLLL(888L)(S88(88)))", "key of type stream"},
+    {BZS_RDB_STREAM_4, "(SS)LLLLLLLL(SLLL(888L)(S88(88)))LL(S(SLL))LL", "key of type stream"},
+    {BZS_RDB_STREAM_5, "(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL", "key of type stream"},
+    {BZS_RDB_ARRAY, "A", "key of type array"},
+    {MARK_FUNCTIONS, "S", "library of functions"},
+    {MARK_MODULE, "LM", "state of a module"},
+    {MARK_SLOT, "LLL", NULL},
+    {MARK_IDLE_TIME, "L", NULL},
+    {MARK_FREQUENCY, "1", NULL},
+    {MARK_PROPERTY, "SS", NULL},
+    {MARK_KEY_COUNTS, "LL", NULL},
+};
+
+/** Passes over an L, an S or a digit. */
+static void pass_simple(struct bzs_rdb_file *file, char shape) {
+    if (shape == 'L')
+        (void)bzs_rdb_take_length(&file->cursor);
+    else if (shape == 'S')
+        (void)bzs_rdb_take_string(&file->cursor, &file->spare_room);
+    else
+        (void)bzs_rdb_take_bytes(&file->cursor, (uint64_t)(shape - '0'));
+}
+
+/** Passes over a length, which it answers, and the one of these shapes that it chooses. */
+static uint64_t pass_tagged(struct bzs_rdb_file *file, const char *shapes) {
+    uint64_t tag = bzs_rdb_take_length(&file->cursor);
+    if (bzs_rdb_require(&file->cursor, tag < strlen(shapes)))
+        pass_simple(file, shapes[tag]);
+    return tag;
+}
+
+static void pass_module(struct bzs_rdb_file *file) {
+    while (pass_tagged(file, "0LL48S") != 0) /* the end, integers, a float, a double, a string */
+        continue;
+}
+
+static void pass_array(struct bzs_rdb_file *file) {
+    uint64_t count = bzs_rdb_take_length(&file->cursor);
+    (void)pass_tagged(file, "0L"); /* where the next element goes */
+    for (; count > 0 && bzs_rdb_is_good(&file->cursor); count--) {
+        pass_simple(file, 'L');
+        (void)pass_tagged(file, "S88S");
+    }
+}
+
+static const char *closing_bracket(const char *shape) {
+    for (int depth = 1; depth > 0; depth += (*shape == '(') - (*shape == ')'))
+        shape++;
+    return shape;
+}
+
+/** Passes over a shape up to its end or the end of its brackets; it recurses as deep as the table's go. */
+static void pass(struct bzs_rdb_file *file, const char *shape) {
+    struct bzs_rdb_cursor *cursor = &file->cursor;
+    for (; *shape != '\0' && *shape != ')'; shape++) {
+        if (*shape == '(') {
+            for (uint64_t count = bzs_rdb_take_length(cursor); count > 0 && bzs_rdb_is_good(cursor); count--)
+                pass(file, shape + 1);
+            shape = closing_bracket(shape);
+        } else if (*shape == 'M') {
+            pass_module(file);
+        } else if (*shape == 'A') {
+            pass_array(file);
+        } else {
+            pass_simple(file, *shape);
+        }
+    }
+}
+
+static void pass_record(struct bzs_rdb_file *file, unsigned kind) {
+    for (size_t i = 0; i < sizeof passed / sizeof passed[0]; i++)
+        if (passed[i].kind == kind) {
+            pass(file, passed[i].shape);
+            file->foreign = passed[i].name;
+            return;
+        }
+    bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
+}
+
+void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
+    *file = (struct bzs_rdb_file){.cursor = bzs_rdb_over(bytes), .begin = bytes.data};
+    file->value.from = &file->cursor;
+    struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, HEADER_SIZE);
+    if (header.size < HEADER_SIZE)
+        return;
+    bool is_valkey = memcmp(header.data, "VALKEY", 6) == 0;
+    bzs_rdb_require(&file->cursor, is_valkey || memcmp(header.data, "REDIS0", 6) == 0);
+    for (size_t i = 6; i < HEADER_SIZE; i++)
+        if (bzs_rdb_require(&file->cursor, header.data[i] >= '0' && header.data[i] <= '9'))
+            file->version = 10 * file->version + (unsigned)(header.data[i] - '0');
+    if (is_valkey ? file->version != BZS_RDB_VALKEY_9
+                  : file->version == 0 || file->version > BZS_RDB_REDIS_8_8)
+        bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
+}
+
+static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
+    file->has_key = true;
+    file->key = bzs_rdb_take_string(&file->cursor, &file->key_room);
+    bzs_rdb_require(&file->cursor, file->key.size <= BLITZDB_SIZE_MAX);
+    if (bzs_rdb_type_of(encoding, file->version) == BLITZDB_TYPE_NONE) {
+        pass_record(file, encoding);
+        return;
+    }
+    bzs_rdb_unpack_end(&file->value);
+    bzs_rdb_unpack_begin(&file->value, &file->cursor, encoding, file->version);
+}
+
+static void take_record(struct bzs_rdb_file *file, unsigned kind) {
+    struct bzs_rdb_cursor *cursor = &file->cursor;
+    if (kind == MARK_KEYSPACE) {
+        uint64_t keyspace = bzs_rdb_take_length(cursor);
+        bzs_rdb_require(cursor, keyspace <= INT32_MAX);
+        file->keyspace = (unsigned)keyspace;
+    } else if (kind == MARK_EXPIRY_MS || kind == MARK_EXPIRY_S) {
+        int64_t time_ms =
+            kind == MARK_EXPIRY_MS ? bzs_rdb_take_signed(cursor, 8) : 1000 * bzs_rdb_take_signed(cursor, 4);
+        file->expire_at_ms = time_ms > 0 ? time_ms : 1;
+    } else if (kind <= BZS_RDB_ARRAY) {
+        take_key(file, kind);
+    } else {
+        pass_record(file, kind);
+    }
+}
+
+static void take_checksum(struct bzs_rdb_file *file) {
+    file->crc = bzs_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
+    uint64_t told = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
+    if (told != 0 && told != file->crc)
+        bzs_rdb_fail(&file->cursor, BZS_RDB_BAD_CHECKSUM);
+}
+
+bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
+    for (blitzdb_element unread; bzs_rdb_unpack_next(&file->value, &unread);)
+        continue;
+    file->foreign = NULL;
+    file->has_key = false;
+    file->expire_at_ms = 0;
+    while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL) {
+        unsigned kind = (unsigned)bzs_rdb_take_number(&file->cursor, 1);
+        if (kind == MARK_END) {
+            take_checksum(file);
+            return false;
+        }
+        take_record(file, kind);
+    }
+    return bzs_rdb_is_good(&file->cursor);
+}
+
+void bzs_rdb_file_end(struct bzs_rdb_file *file) {
+    bzs_rdb_unpack_end(&file->value);
+    free(file->key_room.unpacked);
+    free(file->spare_room.unpacked);
+}

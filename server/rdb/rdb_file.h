@@ -1,0 +1,42 @@
+/**
+ * @file
+ * @brief Walks over the bytes of a dump.rdb, or of the RDB at the beginning of an append-only file.
+ *
+ *     `REDIS0014` or `VALKEY080` | record | record | ... | 0xFF | CRC-64 of all before, 0: not computed
+ *
+ * A record begins with a byte: an encoding, which key and value follow, or a mark, which says something about
+ * the file or the keys behind it. Records do not tell their sizes, so an unknown one ends the walk.
+ */
+#ifndef BLITZDB_SERVER_RDB_FILE_H
+#define BLITZDB_SERVER_RDB_FILE_H
+
+#include "rdb/unpack.h"
+
+/** A file that is being read, and the record at which it stands. */
+struct bzs_rdb_file {
+    struct bzs_rdb_cursor cursor; /**< has the failure */
+    const char *begin;
+    unsigned version;
+    uint64_t crc; /**< of all bytes, once the end was reached */
+
+    const char *foreign; /**< what was passed over, as "key of type stream"; NULL: `value` is to be read */
+    bool has_key;
+    unsigned keyspace;
+    struct bzs_slice key;
+    int64_t expire_at_ms; /**< 0: never */
+    struct bzs_rdb_unpack value;
+    struct bzs_rdb_room key_room, spare_room;
+};
+
+/** Reads the header; the bytes are borrowed. */
+void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes);
+
+/**
+ * Goes to the next key or foreign thing; what was not read of the last value is checked on the way. False at
+ * the end, behind which the cursor stands then, and after a failure.
+ */
+bool bzs_rdb_file_next(struct bzs_rdb_file *file);
+
+void bzs_rdb_file_end(struct bzs_rdb_file *file);
+
+#endif

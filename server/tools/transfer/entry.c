@@ -1,0 +1,105 @@
+#include "entry.h"
+
+#include <math.h>
+#include <string.h>
+
+#include <blitzdb/blitzdb.h>
+
+#include "base/codec.h"
+
+bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry) {
+    if (choice.keyspace >= 0 && entry->keyspace != (unsigned)choice.keyspace)
+        return false;
+    return choice.pattern == NULL || blitzdb_glob_match(choice.pattern, strlen(choice.pattern), entry->key,
+                                                        entry->key_size, 0) == BLITZDB_OK;
+}
+
+bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_element *element_out) {
+    const uint8_t *bytes = entry->value;
+    struct bzd_cursor from = bzd_cursor_over(bzd_slice_of(bytes + *offset, entry->value_size - *offset));
+    bool is_field = entry->type == BLITZDB_TYPE_HASH;
+    struct bzd_slice name = bzd_cursor_bytes(&from, bzd_cursor_varint(&from));
+    struct bzd_slice value = bzd_cursor_bytes(&from, is_field ? bzd_cursor_varint(&from) : 0);
+    uint64_t expiry = is_field ? bzd_cursor_varint(&from) : 0;
+    struct bzd_slice bits = bzd_cursor_bytes(&from, entry->type == BLITZDB_TYPE_SORTED_SET ? 8 : 0);
+    uint64_t score = bits.size > 0 ? bzd_load_u64(bits.data) : 0;
+    *element_out = (blitzdb_element){name.data, name.size, value.data, value.size, 0, (int64_t)expiry};
+    memcpy(&element_out->score, &score, sizeof score);
+    if (from.failed || expiry > INT64_MAX || isnan(element_out->score))
+        return false;
+    *offset = (size_t)(from.at - bytes);
+    return true;
+}
+
+struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
+    struct bzx_measure measure = {{.type = entry->type}, entry->key_size, entry->expire_at_ms, true};
+    if (entry->type == BLITZDB_TYPE_STRING) {
+        measure.bytes += entry->value_size;
+        measure.is_valid = entry->value_size <= BLITZDB_SIZE_MAX;
+        return measure;
+    }
+    size_t offset = 0;
+    int64_t latest_ms = 0;
+    for (blitzdb_element element; bzx_entry_next(entry, &offset, &element);) {
+        int64_t time_ms = element.expire_at_ms != 0 ? element.expire_at_ms : INT64_MAX;
+        latest_ms = time_ms > latest_ms ? time_ms : latest_ms;
+        (void)bzs_rdb_outline_add(&measure.outline, &element);
+        measure.bytes += element.size + element.value_size;
+        measure.is_valid &= element.size <= BLITZDB_SIZE_MAX && element.value_size <= BLITZDB_SIZE_MAX;
+    }
+    if (latest_ms < (entry->expire_at_ms != 0 ? entry->expire_at_ms : INT64_MAX))
+        measure.gone_at_ms = latest_ms;
+    measure.is_valid &= offset > 0 && offset == entry->value_size;
+    return measure;
+}
+
+void bzx_packing_begin(struct bzx_packing *packing, uint32_t type) {
+    enum { KEEP_MAX = 1 << 20 };
+    bzx_byte_buffer_clear(&packing->bytes, KEEP_MAX);
+    packing->type = type;
+    packing->has_failed = false;
+}
+
+static void add_bytes(struct bzx_packing *packing, const void *data, size_t size) {
+    packing->has_failed |= !bzx_byte_buffer_append(&packing->bytes, data, size);
+}
+
+static void add_varint(struct bzx_packing *packing, uint64_t number) {
+    uint8_t bytes[BZD_VARINT_MAX];
+    add_bytes(packing, bytes, (size_t)(bzd_put_varint(bytes, number) - bytes));
+}
+
+int bzx_packing_add(void *packing, const blitzdb_element *element) {
+    struct bzx_packing *self = packing;
+    if (self->type != BLITZDB_TYPE_STRING)
+        add_varint(self, element->size);
+    add_bytes(self, element->data, element->size);
+    if (self->type == BLITZDB_TYPE_HASH) {
+        add_varint(self, element->value_size);
+        add_bytes(self, element->value, element->value_size);
+        add_varint(self, (uint64_t)element->expire_at_ms);
+    } else if (self->type == BLITZDB_TYPE_SORTED_SET) {
+        uint64_t bits;
+        uint8_t bytes[sizeof bits];
+        memcpy(&bits, &element->score, sizeof bits);
+        bzd_put_u64(bytes, bits);
+        add_bytes(self, bytes, sizeof bytes);
+    }
+    return self->has_failed;
+}
+
+bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry) {
+    entry->type = packing->type;
+    entry->value = packing->bytes.data;
+    entry->value_size = packing->bytes.size;
+    return !packing->has_failed;
+}
+
+bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry) {
+    bzx_packing_begin(packing, value->type);
+    for (blitzdb_element element; !packing->has_failed && bzs_rdb_unpack_next(value, &element);)
+        (void)bzx_packing_add(packing, &element);
+    if (!bzx_packing_end(packing, entry))
+        bzs_rdb_fail(value->from, BZS_RDB_NO_MEMORY);
+    return bzs_rdb_is_good(value->from);
+}

@@ -1,0 +1,69 @@
+/**
+ * @file
+ * @brief One key on its way, with its whole value.
+ *
+ * The value of a collection is its elements, at least one, packed as in a dump (dump_format.h).
+ */
+#ifndef BLITZDB_TRANSFER_ENTRY_H
+#define BLITZDB_TRANSFER_ENTRY_H
+
+#include "byte_buffer.h"
+#include "rdb/payload.h"
+
+/** One key with all that belongs to it; the bytes are borrowed. */
+struct bzx_entry {
+    const void *key;
+    size_t key_size;
+    const void *value;
+    size_t value_size;
+    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    unsigned keyspace;
+    uint32_t type; /**< ::blitzdb_type */
+};
+
+/** Which keys the user wants. */
+struct bzx_choice {
+    int keyspace;        /**< negative: all */
+    const char *pattern; /**< NULL: all */
+};
+
+bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry);
+
+/** What a pass over the value tells. */
+struct bzx_measure {
+    struct bzs_rdb_outline outline;
+    size_t bytes;       /**< of the key, and of the string or the elements' names and values */
+    int64_t gone_at_ms; /**< when the key expires, or its last field does; 0: never */
+    bool is_valid;      /**< the value is well-formed */
+};
+
+struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry);
+
+/** The element of a collection at `*offset`, 0 at first, which is moved on; false: there is none. */
+bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_element *element_out);
+
+/** Where a source puts a value together. Zeroed is empty. */
+struct bzx_packing {
+    struct bzx_byte_buffer bytes;
+    uint32_t type;
+    bool has_failed; /**< for want of memory */
+};
+
+/** Begins another value in the place of the last. */
+void bzx_packing_begin(struct bzx_packing *packing, uint32_t type);
+
+/** Appends an element, or the string; a ::blitzdb_element_fn. */
+int bzx_packing_add(void *packing, const blitzdb_element *element);
+
+/** Lends the value to an entry; false: memory was refused. */
+bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry);
+
+/** All three for a value in RDB; false: its cursor says why not. */
+bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry);
+
+/** Whether it is a collection without an element, which is no entry. */
+static inline bool bzx_entry_is_empty(const struct bzx_entry *entry) {
+    return entry->type != BLITZDB_TYPE_STRING && entry->value_size == 0;
+}
+
+#endif
