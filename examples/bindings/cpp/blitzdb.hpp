@@ -14,7 +14,7 @@
  * result, which is a value or a status. (A std::string that finds no memory does what it always does.) Keys
  * and values are std::string_view and hold any bytes; what comes out is copied. Handles are moved, not
  * copied. docs/bindings.md of the source tree is the manual, and the headers of C say what each call
- * promises.
+ * promises. Collections are in blitzdb_collections.hpp.
  */
 #ifndef BLITZDB_HPP
 #define BLITZDB_HPP
@@ -239,12 +239,18 @@ inline std::vector<blitzdb_key> keys_of(std::initializer_list<std::string_view> 
     return list;
 }
 
+template <typename T> result<T> given(blitzdbpp::status done, T value) {
+    if (!done.ok())
+        return done;
+    return value;
+}
+
 } // namespace detail
 
 /** One entry that a walk shows; its bytes are valid until the next step. */
 struct entry {
     std::string_view key;
-    std::string_view value;
+    std::string_view value;    /**< empty for a collection; keyspace::type_of() tells */
     std::int64_t expire_at_ms; /**< Unix time, 0: never */
 };
 
@@ -358,11 +364,20 @@ class batch {
     std::size_t failed_index() const noexcept {
         return failed_index_;
     }
+    /** For collections; NULL when it has ended. */
+    ::blitzdb *handle() const noexcept {
+        ::blitzdb *found = nullptr;
+        return blitzdb_batch_handle(batch_.get(), &found) == BLITZDB_OK ? found : nullptr;
+    }
+    unsigned number() const noexcept {
+        return number_;
+    }
 
   private:
     friend class keyspace;
     detail::owner<blitzdb_batch, blitzdb_batch_destroy> batch_;
     std::size_t failed_index_ = 0;
+    unsigned number_ = 0;
 };
 
 /** Named keys, called by their index, that are read and changed as one step; without commit() nothing is.
@@ -390,10 +405,19 @@ class transaction {
     blitzdbpp::status commit(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
         return txn_.get() == nullptr ? BLITZDB_INVALID : blitzdb_txn_commit(txn_.take(), durability);
     }
+    /** For collections; NULL when it has ended. */
+    ::blitzdb *handle() const noexcept {
+        ::blitzdb *found = nullptr;
+        return blitzdb_txn_handle(txn_.get(), number_, &found) == BLITZDB_OK ? found : nullptr;
+    }
+    unsigned number() const noexcept {
+        return number_;
+    }
 
   private:
     friend class keyspace;
     detail::owner<blitzdb_txn, blitzdb_txn_abort> txn_;
+    unsigned number_ = 0;
 };
 
 class section;
@@ -406,6 +430,9 @@ class keyspace {
     }
     ::blitzdb *handle() const noexcept {
         return handle_;
+    }
+    unsigned number() const noexcept {
+        return number_;
     }
 
     blitzdbpp::status set(std::string_view key, std::string_view value) {
@@ -442,20 +469,21 @@ class keyspace {
         static_assert(std::is_nothrow_invocable_v<See, std::string_view>, "what sees a value is noexcept");
         struct seeing {
             std::remove_reference_t<See> *see;
-            bool is_found;
-        } seeing = {&see, false};
+            blitzdbpp::status found;
+        } seeing = {&see, BLITZDB_OK};
         const void *data = key.data();
         const std::size_t size = key.size();
         blitzdbpp::status done = blitzdb_view(
             handle_, 1, &data, &size,
             [](void *user, const blitzdb_view_entry *shown) {
                 auto *to = static_cast<struct seeing *>(user);
-                to->is_found = shown->value != nullptr;
-                if (to->is_found)
+                if (shown->value == nullptr)
+                    to->found = shown->type == BLITZDB_TYPE_NONE ? BLITZDB_NOT_FOUND : BLITZDB_WRONG_TYPE;
+                else
                     (*to->see)(std::string_view(static_cast<const char *>(shown->value), shown->value_size));
             },
             &seeing);
-        return done.ok() && !seeing.is_found ? blitzdbpp::status(BLITZDB_NOT_FOUND) : done;
+        return done.ok() ? seeing.found : done;
     }
     blitzdbpp::status exists(std::string_view key) const {
         return blitzdb_exists(handle_, key.data(), key.size());
@@ -463,22 +491,38 @@ class keyspace {
     blitzdbpp::status del(std::string_view key) {
         return blitzdb_del(handle_, key.data(), key.size());
     }
+    result<blitzdb_type> type_of(std::string_view key) const {
+        std::uint32_t type = BLITZDB_TYPE_NONE;
+        blitzdbpp::status done = blitzdb_type_of(handle_, key.data(), key.size(), &type);
+        return detail::given(done, static_cast<blitzdb_type>(type));
+    }
+    /** Of any type, with the expiry. `flags`: 0 or BLITZDB_COPY_REPLACE. */
+    blitzdbpp::status copy(std::string_view key, std::string_view to, unsigned flags = 0,
+                           std::optional<unsigned> to_keyspace = std::nullopt) {
+        const blitzdb_key source = {key.data(), key.size(), number_};
+        const blitzdb_key target = {to.data(), to.size(), to_keyspace.value_or(number_)};
+        return blitzdb_copy(handle_, &source, &target, flags);
+    }
+    blitzdbpp::status rename(std::string_view key, std::string_view to, unsigned flags = 0,
+                             std::optional<unsigned> to_keyspace = std::nullopt) {
+        return copy(key, to, flags | BLITZDB_COPY_MOVE, to_keyspace);
+    }
     result<std::int64_t> increment(std::string_view key, std::int64_t delta = 1) {
         std::int64_t sum = 0;
         blitzdbpp::status done = blitzdb_increment(handle_, key.data(), key.size(), delta, &sum);
-        return given(done, sum);
+        return detail::given(done, sum);
     }
     result<double> increment_double(std::string_view key, double delta) {
         double sum = 0;
         blitzdbpp::status done = blitzdb_increment_double(handle_, key.data(), key.size(), delta, &sum);
-        return given(done, sum);
+        return detail::given(done, sum);
     }
     /** Gives the new size. */
     result<std::size_t> append(std::string_view key, std::string_view data) {
         std::size_t size = 0;
         blitzdbpp::status done =
             blitzdb_append(handle_, key.data(), key.size(), data.data(), data.size(), &size);
-        return given(done, size);
+        return detail::given(done, size);
     }
 
     blitzdbpp::status expire(std::string_view key, milliseconds ttl) {
@@ -494,7 +538,7 @@ class keyspace {
     result<milliseconds> ttl(std::string_view key) const {
         std::int64_t left = 0;
         blitzdbpp::status done = blitzdb_ttl(handle_, key.data(), key.size(), &left);
-        return given(done, milliseconds(left));
+        return detail::given(done, milliseconds(left));
     }
 
     /** The values of many keys, of one moment: `mget(packed(strings))`. */
@@ -528,15 +572,17 @@ class keyspace {
     }
     result<batch> begin_batch() {
         batch begun;
+        begun.number_ = number_;
         blitzdbpp::status done = blitzdb_batch_create(handle_, begun.batch_.out());
-        return given(done, std::move(begun));
+        return detail::given(done, std::move(begun));
     }
     /** Locks the keys until the transaction ends; this thread must not use the database meanwhile. */
     result<transaction> begin_transaction(std::initializer_list<std::string_view> keys) {
         std::vector<blitzdb_key> list = detail::keys_of(keys, number_);
         transaction begun;
+        begun.number_ = number_;
         blitzdbpp::status done = blitzdb_txn_begin(handle_, list.data(), list.size(), begun.txn_.out());
-        return given(done, std::move(begun));
+        return detail::given(done, std::move(begun));
     }
     /** Makes one step of any calls on these keys, or on all if there are none, through what it gives. */
     result<section> begin_section(std::initializer_list<std::string_view> keys = {},
@@ -563,7 +609,7 @@ class keyspace {
     result<std::uint64_t> count() const {
         std::uint64_t keys = 0;
         blitzdbpp::status done = blitzdb_count(handle_, &keys, nullptr);
-        return given(done, keys);
+        return detail::given(done, keys);
     }
     blitzdbpp::status clear() {
         return blitzdb_flush_keyspace(handle_);
@@ -573,13 +619,13 @@ class keyspace {
     result<keyspace> select(unsigned number) const {
         ::blitzdb *other = nullptr;
         blitzdbpp::status done = blitzdb_keyspace(handle_, number, &other);
-        return given(done, keyspace(other, number));
+        return detail::given(done, keyspace(other, number));
     }
     /** The same keys; writes through it are as durable as asked. */
     result<keyspace> with_durability(std::uint32_t durability) const {
         ::blitzdb *other = nullptr;
         blitzdbpp::status done = blitzdb_with_durability(handle_, durability, &other);
-        return given(done, keyspace(other, number_));
+        return detail::given(done, keyspace(other, number_));
     }
 
   protected:
@@ -587,11 +633,6 @@ class keyspace {
     unsigned number_;
 
   private:
-    template <typename T> static result<T> given(blitzdbpp::status done, T value) {
-        if (!done.ok())
-            return done;
-        return value;
-    }
     walk scan_for(const char *pattern, std::size_t size) const {
         walk begun;
         begun.status_ = blitzdb_iterator_create(handle_, pattern, size, begun.iterator_.out());
@@ -605,6 +646,13 @@ class section {
   public:
     keyspace *operator->() noexcept {
         return &keys_;
+    }
+    /** For collections; NULL when it has ended. */
+    ::blitzdb *handle() const noexcept {
+        return section_.get() != nullptr ? keys_.handle() : nullptr;
+    }
+    unsigned number() const noexcept {
+        return keys_.number();
     }
     /** Logs what was done and lets others see it. */
     blitzdbpp::status end(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {

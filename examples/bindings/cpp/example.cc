@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "blitzdb.hpp"
+#include "blitzdb_collections.hpp"
 
 int main() {
     blitzdbpp::options how;
@@ -38,5 +39,11 @@ int main() {
             status = step->commit(); // without it nothing would change
     }
     std::cout << *db->get("from") << " " << *db->get("to") << "\n";
+
+    // A key as a collection.
+    blitzdbpp::sorted_set board(*db, "board");
+    if (board.mset({{"ann", 10}, {"bob", 30}, {"eve", 20}}))
+        for (const auto &[name, score] : board.items(blitzdbpp::range::scores(15, 99).reversed()))
+            std::cout << name << " " << score << "\n";
     return db->close().ok() ? 0 : 1;
 }

@@ -6,26 +6,11 @@
 #include <thread>
 #include <vector>
 
-#include "blitzdb.hpp"
+#include "expect.hpp"
 
 using namespace std::string_literals;
 using blitzdbpp::database;
 using blitzdbpp::packed;
-
-static void expect_at(int line, bool is_true, const char *what) {
-    if (is_true)
-        return;
-    std::fprintf(stderr, "line %d: failed: %s\n", line, what);
-    std::exit(1);
-}
-#define EXPECT(fact) expect_at(__LINE__, static_cast<bool>(fact), #fact)
-#define EXPECT_STATUS(status, expected) EXPECT((status).code() == (expected))
-
-static database in_memory() {
-    auto opened = database::open(nullptr);
-    EXPECT(opened);
-    return std::move(*opened);
-}
 
 static void any_bytes() {
     database db = in_memory();

@@ -32,4 +32,12 @@ db:transaction({ "from", "to" }, function(step)
   step:set("to", tostring(tonumber(step:get("to")) + amount))
 end)
 print(db:get("from"), db:get("to"))
+
+-- A key as a collection.
+local user, jobs, board = db:as_hash("user:3"), db:as_list("jobs"), db:as_sorted_set("board")
+user:set("name", "eve")
+jobs:push_many { "shuffle", "deal" }
+board:mset { ann = 10, bob = 30, eve = 20 }
+print(user:get("name"), jobs:pop("head"))
+for name, score in board:pairs { score = { 15, math.huge }, reverse = true } do print(name, score) end
 db:close()

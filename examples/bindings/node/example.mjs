@@ -33,5 +33,12 @@ db.transaction(['from', 'to'], (step) => {
 });
 console.log(db.getString('from'), db.getString('to'));
 
+// A key as something like a Map, a Set or an Array.
+const [user, jobs, board] = [db.asHash('user:3'), db.asList('jobs'), db.asSortedSet('board')];
+user.set('name', 'eve');
+jobs.push('shuffle', 'deal');
+board.mset({ ann: 10, bob: 30, eve: 20 });
+console.log(`${[...user]} ${jobs.shift()} ${board.range({ score: [15, Infinity], reverse: true })}`);
+
 await db.snapshot(); // waits for the disk, so it gives a promise
 db.close();

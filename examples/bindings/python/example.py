@@ -32,3 +32,10 @@ with blitzdb.open("data", background=True) as db:
         step[b"from"] = b"%d" % (int(step[b"from"]) - amount)
         step[b"to"] = b"%d" % (int(step[b"to"]) + amount)
     print(db[b"from"], db[b"to"])
+
+    # A key as a mapping, a set or a sequence.
+    user, jobs, board = db.as_hash(b"user:3"), db.as_list(b"jobs"), db.as_sorted_set(b"board")
+    user[b"name"] = b"eve"
+    jobs.extend([b"shuffle", b"deal"])
+    board.update({b"ann": 10, b"bob": 30, b"eve": 20})
+    print(user.copy(), jobs.popleft(), list(board.by_score(15, reverse=True)))

@@ -1,0 +1,134 @@
+/* The collections of the C++ binding; run in an empty folder. */
+#include "blitzdb_collections.hpp"
+#include "expect.hpp"
+
+using namespace blitzdbpp;
+using texts = std::vector<std::string>;
+using scores = std::vector<std::pair<std::string, double>>;
+
+static void fill(place where) {
+    EXPECT(hash(where, "h").mset({{"a", "1"}, {"b", "2"}}));
+    EXPECT(set(where, "s").add_many({"a", "b"}));
+    EXPECT(sorted_set(where, "z").mset(scores{{"a", 1}, {"b", 2}, {"c", 3}, {"d", 4}}));
+    EXPECT(list(where, "l").push_many({"a", "b", "c", "d"}));
+}
+
+static void hashes(keyspace db) {
+    hash fields(db, "h");
+    const std::string zeros(70001, '\0');
+    const std::int64_t far = std::int64_t{1} << 42;
+    EXPECT(fields.set({}, zeros, 0, far)->added == 1 && fields.set("a", "x", BLITZDB_ONLY_NEW)->updated == 0);
+    auto found = *fields.mget({"", "x", "a"});
+    EXPECT(found[0] == zeros && !found[1] && found[2] == "1");
+    EXPECT(*fields.increment("a", 2) == 3 && *fields.increment_double("b", 0.5) == 2.5 &&
+           *fields.get("b") == "2.5");
+    EXPECT(fields.expire_times({""})->at(0) == far &&
+           fields.persist({"a"})->at(0) == BLITZDB_FIELD_NO_EXPIRY);
+    EXPECT(fields.expire({"a"}, std::chrono::hours(1))->at(0) == BLITZDB_FIELD_CHANGED);
+    EXPECT(fields.exists("b").ok() && fields.del("b")->removed == 1 && *fields.size() == 2);
+    EXPECT_STATUS(fields.get("b").status(), BLITZDB_NOT_FOUND);
+}
+
+static void sets(keyspace db) {
+    set one(db, "s"), two(db, "t");
+    EXPECT_STATUS(two.pop().status(), BLITZDB_NOT_FOUND);
+    EXPECT(two.add("b") && *one.combine(BLITZDB_DIFFERENCE, {"t"}) == texts{"a"});
+    EXPECT(one.move("t", "a").ok() && *one.sample(-2) == texts(2, "b"));
+    EXPECT(!one.exists_many({"a", "b"})->at(0) && one.exists_many({"a", "b"})->at(1));
+    EXPECT(two.store(BLITZDB_INTERSECTION, {"s", "t"})->length == 1 && *two.pop() == "b");
+}
+
+static std::string joined(const sorted_set &of, const range &which) {
+    std::string all;
+    for (const auto &[member, score] : of.items(which))
+        all += member;
+    EXPECT(*of.count(which) == all.size() && of.slice(which)->size() == all.size());
+    return all;
+}
+
+static void sorted_sets(keyspace db) {
+    sorted_set board(db, "z"), words(db, "w");
+    EXPECT(words.store(BLITZDB_UNION, {"z"}, {{0}}));
+    EXPECT(joined(board, range::ranks(0, 1).reversed()) == "dc" && joined(board, range().page(0, 0)) == "");
+    EXPECT(joined(board, range::scores(1, 9).without_min().page(1, 1)) == "c");
+    EXPECT(joined(words, range::bytes(std::nullopt, "c").without_max().reversed()) == "ba");
+    EXPECT(joined(words, range::bytes(std::nullopt, std::string_view())) == "");
+    EXPECT(*board.rank("a", BLITZDB_RANGE_REVERSE) == 3 && *board.get("b") == 2 && !board.mget({""})->at(0));
+    EXPECT(board.set("a", 0, BLITZDB_ONLY_GREATER)->updated == 0 && *board.increment("a", 4) == 5);
+    EXPECT((*board.combine(BLITZDB_INTERSECTION, {"s"}, {{1, 3}, BLITZDB_AGGREGATE_MAX}) ==
+            scores{{"b", 3}, {"a", 5}}));
+    EXPECT_STATUS(board.combine(BLITZDB_UNION, {"s"}, {{1}}).status(), BLITZDB_INVALID);
+    EXPECT(board.pop_min()->at(0).first == "b" && board.pop_max()->at(0).first == "a");
+    EXPECT(board.del_range(range::scores(4, 4))->length == 1);
+}
+
+static void lists(keyspace db) {
+    list row(db, "l");
+    EXPECT(row.push_front("x") && *row.pop_back() == "d" && *row.pop_front() == "x" && *row.move("l") == "a");
+    EXPECT(row.set(0, "y").ok() && row.splice(1, 2, {"1", "2"}) && row.insert_beside("a", "3"));
+    EXPECT((row.remove("2") && row.trim(0, -2) && *row.slice(range()) == texts{"y", "1", "3"}));
+    EXPECT(*row.get(-1) == "3" && row.get(3).status() == BLITZDB_NOT_FOUND);
+}
+
+static void changed_while_iterated(keyspace db) {
+    list row(db, "l");
+    hash fields(db, "h");
+    for (int i = 0; i < 600; i++)
+        EXPECT(row.push_back(std::to_string(i)) && fields.set(std::to_string(i), "v"));
+    for (const std::string &item : row.items(range().reversed().page(0, 512)))
+        EXPECT(*row.pop_back() == item);
+    for (const auto &[field, value] : fields.items())
+        EXPECT(*fields.get(field) == value && fields.del(field)->removed == 1);
+    EXPECT(*row.size() == 604 - 512 && *fields.size() == 0);
+}
+
+static void calls_on_keys(keyspace db) {
+    EXPECT(*db.type_of("z") == BLITZDB_TYPE_SORTED_SET && *db.type_of("") == BLITZDB_TYPE_NONE);
+    EXPECT_STATUS(db.get("h").status(), BLITZDB_WRONG_TYPE);
+    EXPECT_STATUS(db.view("h", [](std::string_view) noexcept {}), BLITZDB_WRONG_TYPE);
+    EXPECT_STATUS(set(db, "h").exists("a"), BLITZDB_WRONG_TYPE);
+    auto none = list(db, "h").items();
+    EXPECT(!(none.begin() != none.end()) && none.status() == BLITZDB_WRONG_TYPE);
+    EXPECT_STATUS(db.copy("l", "h"), BLITZDB_CONDITION_FAILED);
+    EXPECT(db.copy("l", "h", BLITZDB_COPY_REPLACE).ok() && db.rename("h", "far", 0, 0).ok());
+    EXPECT(*db.count() == 3 && *list(*db.select(0), "far").size() == 4);
+}
+
+static void steps_and_their_ends(keyspace db) {
+    const list row(db, "l");
+    auto changes = db.begin_batch();
+    fill(*changes);
+    EXPECT_STATUS(list(*changes, "l").pop_back().status(), BLITZDB_INVALID);
+    EXPECT(*row.size() == 4 && changes->commit().ok() && *row.size() == 8);
+
+    fill(*db.begin_transaction({"h", "s", "z", "l"})); /* dropped */
+    auto step = db.begin_transaction({"l"});
+    list staged(*step, "l");
+    EXPECT(*staged.pop_back() == "d" && step->commit().ok() && *row.size() == 7);
+    EXPECT_STATUS(staged.pop_back().status(), BLITZDB_INVALID);
+
+    auto part = db.begin_section();
+    list inside(*part, "l");
+    EXPECT(*inside.move("other") == "a" && part->end().ok() && *row.size() == 6);
+    EXPECT_STATUS(inside.push_back("x").status(), BLITZDB_INVALID);
+}
+
+static void durable_and_closed() {
+    auto db = database::open("collections.db");
+    const list row(*db, "l");
+    fill(*db->with_durability(BLITZDB_DURABILITY_ALWAYS));
+    EXPECT(db->stats()->durable_position == db->stats()->log_position && db->close().ok());
+    EXPECT_STATUS(row.items().status(), BLITZDB_INVALID);
+    EXPECT(*list(*database::open("collections.db"), "l").size() == 4);
+}
+
+int main() {
+    for (auto test :
+         {hashes, sets, sorted_sets, lists, changed_while_iterated, calls_on_keys, steps_and_their_ends}) {
+        database db = in_memory();
+        fill(*db.select(3));
+        test(*db.select(3));
+    }
+    durable_and_closed();
+    return 0;
+}
