@@ -5,6 +5,9 @@
  * The map is halved 26 times in both directions. A score has the bits of column and row in turn, so every
  * cell of every coarser grid is one range of scores. Scores, distances and the cells of a search are those of
  * Redis.
+ *
+ * So are the gaps: a search may miss a place on the very edge of the map (180 degrees east, the greatest
+ * latitude), and places beside its own column if the area reaches over a pole.
  */
 #ifndef BLITZDB_SERVER_GEOHASH_H
 #define BLITZDB_SERVER_GEOHASH_H

@@ -147,6 +147,7 @@ const struct bzs_command bzs_commands_sorted_pop[] = {
      .history = "6.0.0 a timeout with a fraction"},
     {.name = "zmpop",
      .handler = run_zmpop,
+     .is_long = bzs_long_count,
      .arity = -4,
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1, .is_counted = true}},

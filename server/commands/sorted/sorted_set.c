@@ -5,6 +5,7 @@
 #include "commands/sorted/sorted_set.h"
 
 #include "base/floating.h"
+#include "commands/keys/scan.h"
 #include "commands/long.h"
 
 enum { CONDITIONS = BLITZDB_ONLY_NEW | BLITZDB_ONLY_EXISTING | BLITZDB_ONLY_GREATER | BLITZDB_ONLY_LESS };
@@ -275,6 +276,7 @@ const struct bzs_command bzs_commands_sorted_set[] = {
      .tips = "nondeterministic_output"},
     {.name = "zscan",
      .handler = run_zscan,
+     .is_long = bzs_scan_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -18,6 +18,7 @@ struct reading {
     bool is_absent;  /**< the key that was read last; so are the next two */
     int64_t expire_at_ms;
     struct bzs_hll hll;
+    int64_t recalled;          /**< of a view: its estimate; negative: none, and `hll` outlasts the view */
     struct bzs_hll_union *all; /**< takes in every key; may be NULL */
 };
 
@@ -72,13 +73,6 @@ static bool write_back(const struct reading *reading, blitzdb_txn *txn, bool has
     return bzs_data_succeeded(reading->call, bzs_data_end(txn, status));
 }
 
-static void count_read(const struct reading *reading, size_t index) {
-    if (reading->is_absent)
-        bzs_call_missed(reading->call, reading->call->argv[1 + index]);
-    else
-        bzs_call_hit(reading->call);
-}
-
 static void run_pfadd(struct bzs_call *call) {
     struct reading reading;
     blitzdb_txn *txn = NULL;
@@ -106,8 +100,10 @@ static void read_viewed(void *user, const blitzdb_view_entry *entry) {
         return;
     reading->has_failed =
         !load(reading, entry->value != NULL ? BLITZDB_OK : lack, entry->value, entry->value_size);
-    bzs_hll_detach(&reading->hll);
-    count_read(reading, entry->index);
+    if (reading->all == NULL && bzs_hll_recall(&reading->hll) < 0)
+        bzs_hll_detach(&reading->hll);
+    reading->recalled = reading->is_absent ? 0 : bzs_hll_recall(&reading->hll);
+    bzs_data_looked_up(reading->call, reading->call->argv[1 + entry->index], !reading->is_absent);
 }
 
 static bool read_all(struct reading *reading, struct bzs_call *call, struct bzs_hll_union *all) {
@@ -145,7 +141,7 @@ static void run_pfcount(struct bzs_call *call) {
         if (read_all(&reading, call, &all))
             bzs_reply_integer(call->reply, bzs_hll_union_estimate(&all));
     } else if (read_all(&reading, call, NULL)) {
-        int64_t estimate = reading.is_absent ? 0 : bzs_hll_recall(&reading.hll);
+        int64_t estimate = reading.recalled;
         if (estimate < 0) {
             estimate = bzs_hll_estimate(&reading.hll);
             keep_estimate(call, &reading.hll, estimate);
@@ -164,7 +160,7 @@ static void run_pfmerge(struct bzs_call *call) {
         return;
     for (size_t i = 0; i < call->argc - 1; i++) {
         bool is_read = read_locked(&reading, txn, i);
-        count_read(&reading, i);
+        bzs_data_looked_up(call, call->argv[1 + i], !reading.is_absent);
         if (!is_read)
             return;
     }
