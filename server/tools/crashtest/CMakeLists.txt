@@ -3,7 +3,8 @@ blitzdb_add_tool(blitzdb-crashtest crashtest.c blitzdb_tools_common Threads::Thr
 target_sources(
     blitzdb-crashtest
     PRIVATE crashtest_campaign.c
-            crashtest_folder.c
+            crashtest_collection.c
+    crashtest_folder.c
             crashtest_ledger.c
             crashtest_process.c
             crashtest_value.c

@@ -25,11 +25,14 @@
 
 /** Most operations under way on one connection. */
 #define LEDGER_PENDING_MAX 64
-/** Key 0 is a counter, whose version is its value; then come keys for large values; then all others. */
+/** Key 0 is a counter, whose version is its value; then come keys for large values, a collection of each
+ * type, a copy of each, and all others. */
 #define LEDGER_COUNTER 0u
 #define LEDGER_FIRST_LARGE 1u
 #define LEDGER_LARGE_KEYS 3u
-#define LEDGER_FIRST_KEY (LEDGER_FIRST_LARGE + LEDGER_LARGE_KEYS)
+#define LEDGER_FIRST_COLLECTION (LEDGER_FIRST_LARGE + LEDGER_LARGE_KEYS)
+#define LEDGER_TYPES 4u
+#define LEDGER_FIRST_KEY (LEDGER_FIRST_COLLECTION + 2 * LEDGER_TYPES)
 /** What is found where a damaged or foreign value stands. */
 #define LEDGER_DAMAGED UINT64_MAX
 

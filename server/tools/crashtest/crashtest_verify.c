@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "crashtest_collection.h"
 #include "crashtest_value.h"
 
 enum {
@@ -20,9 +21,15 @@ struct comparison {
     struct verify_result *result;
 };
 
-/** The version a reply to GET stands for. */
+static bool is_collection(uint32_t key) {
+    return key >= LEDGER_FIRST_COLLECTION && key < LEDGER_FIRST_KEY;
+}
+
+/** The version that the reply to a read stands for. */
 static uint64_t version_of(const struct ledger *ledger, uint32_t key, const struct bzt_reply *reply) {
     uint64_t version;
+    if (is_collection(key))
+        return collection_version(ledger->client, key, reply);
     if (reply->type == BZT_NULL)
         return 0;
     if (reply->type != BZT_BULK)
@@ -45,7 +52,8 @@ static bool read_keys(struct comparison *comparison, const uint32_t *keys, unsig
     for (unsigned i = 0; i < count; i++) {
         char name[32];
         snprintf(name, sizeof(name), "%u", keys[i]);
-        if (!bzt_client_append_words(comparison->wire->client, "GET", name, NULL))
+        if (is_collection(keys[i]) ? !collection_append_read(comparison->wire->client, keys[i])
+                                   : !bzt_client_append_words(comparison->wire->client, "GET", name, NULL))
             return false;
     }
     for (unsigned i = 0; i < count; i++) {

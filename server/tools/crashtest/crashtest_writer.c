@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "crashtest_collection.h"
 #include "crashtest_value.h"
 
 /** The replies of one pipeline in the order they have to come. */
@@ -14,14 +15,19 @@ struct wanted {
     uint64_t number;
 };
 
+/** This program has nothing to fall back on without memory. */
+static void need_memory(bool was_there) {
+    if (was_there)
+        return;
+    fprintf(stderr, "blitzdb-crashtest: out of memory\n");
+    exit(2);
+}
+
 void writer_init(struct writer *writer, unsigned number, uint64_t seed, const char *socket_path) {
     *writer = (struct writer){.random = seed, .socket_path = socket_path};
     ledger_init(&writer->ledger, number);
     writer->value = malloc(VALUE_SIZE_MAX);
-    if (writer->value == NULL) {
-        fprintf(stderr, "blitzdb-crashtest: out of memory\n");
-        exit(2);
-    }
+    need_memory(writer->value != NULL);
 }
 
 void writer_deinit(struct writer *writer) {
@@ -59,12 +65,9 @@ static size_t small_size(struct writer *writer) {
     return VALUE_SIZE_MIN + random_magnitude(&writer->random, 8, 4096);
 }
 
-/** Adds a command to the pipeline. This program has nothing to fall back on without memory. */
+/** Adds a command to the pipeline. */
 static void add_command(struct writer *writer, size_t count, const struct bzt_slice words[]) {
-    if (bzt_client_append(writer->wire.client, count, words))
-        return;
-    fprintf(stderr, "blitzdb-crashtest: out of memory\n");
-    exit(2);
+    need_memory(bzt_client_append(writer->wire.client, count, words));
 }
 
 /** SET, sometimes with an expiry far away, which is another kind of record. */
@@ -116,6 +119,28 @@ static struct wanted add_increment(struct writer *writer, struct ledger_operatio
     return (struct wanted){WANTED_NUMBER, value};
 }
 
+static struct wanted add_copy(struct writer *writer, struct ledger_operation *operation, uint32_t key) {
+    char from[16], to[16];
+    snprintf(from, sizeof(from), "%u", key);
+    snprintf(to, sizeof(to), "%u", key + LEDGER_TYPES);
+    need_memory(bzt_client_append_words(writer->wire.client, "COPY", from, to, "REPLACE", NULL));
+    *operation = (struct ledger_operation){1, {{key + LEDGER_TYPES, writer->ledger.keys[key].sent}}};
+    return (struct wanted){WANTED_NUMBER, 1};
+}
+
+/** The next write to a collection, or a copy of one that has changed. */
+static struct wanted add_collection(struct writer *writer, struct ledger_operation *operation) {
+    uint32_t key = LEDGER_FIRST_COLLECTION + (uint32_t)bzt_random_below(&writer->random, LEDGER_TYPES);
+    uint64_t version = writer->ledger.keys[key].sent;
+    struct wanted wanted = {WANTED_NUMBER, 0};
+    if (version > writer->ledger.keys[key + LEDGER_TYPES].sent && random_percent(&writer->random, 10))
+        return add_copy(writer, operation, key);
+    *operation = (struct ledger_operation){1, {{key, version + 1}}};
+    need_memory(collection_append_write(writer->wire.client, writer->ledger.client, operation->effects[0],
+                                        &wanted.number));
+    return wanted;
+}
+
 /** Chooses an operation, enters it in the ledger and adds its command to the pipeline. */
 static struct wanted add_operation(struct writer *writer) {
     struct ledger_operation operation;
@@ -125,6 +150,8 @@ static struct wanted add_operation(struct writer *writer) {
         uint32_t key = LEDGER_FIRST_LARGE + (uint32_t)bzt_random_below(&writer->random, LEDGER_LARGE_KEYS);
         size_t size = VALUE_SIZE_MAX / 8 + bzt_random_below(&writer->random, VALUE_SIZE_MAX * 7 / 8);
         wanted = add_set(writer, &operation, key, size);
+    } else if (random_percent(&writer->random, 30)) {
+        wanted = add_collection(writer, &operation);
     } else if (choice < 50) {
         wanted = add_set(writer, &operation, ledger_add_key(&writer->ledger), small_size(writer));
     } else if (choice < 68) {
@@ -150,7 +177,7 @@ static bool take_reply(struct writer *writer, const struct wanted *wanted, const
     else if (wanted->kind == WANTED_OK)
         complain(writer, "a write was refused", reply);
     else
-        complain(writer, "INCR or DEL found something that cannot be there", reply);
+        complain(writer, "a write found something that cannot be there", reply);
     return right;
 }
 
