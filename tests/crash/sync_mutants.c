@@ -41,7 +41,7 @@
 static const char *const long_sequences[] = {
     "set,set,snapshot,set", "set,set,snapshot,set,set", "rotate,set,snapshot,rotate", "snapshot,snapshot",
     "set,snapshot,reopen",  "snapshot,set,snapshot",    "set,reopen,set,reopen",      "set,late-set",
-    "set,elements",
+    "set,elements",         "elements,snapshot",
 };
 /** How often each of them is run, with other seeds. */
 #define LONG_TIMES 4
@@ -101,7 +101,7 @@ static bool run_copies(const char *images) {
 }
 
 static bool is_killed(void) {
-    if (run_length(0, 1, IMAGES, true) || run_length(1, POWER_LETTERS, IMAGES, true) ||
+    if (run_length(0, 1, IMAGES, true) || run_length(1, POWER_STRING_LETTERS, IMAGES, true) ||
         run_long(IMAGES, LONG_TIMES, true) || run_copies("2") || run_copies("20"))
         return true;
     for (size_t length = 2; length <= totals.length; length++)

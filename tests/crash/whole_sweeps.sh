@@ -16,6 +16,7 @@ tests=$(dirname "$0")/..
 "$1/growth_sweep"
 "$1/corruption_sweep" --all
 "$1/linearizability" 400000
+"$1/collection_stress" 1000
 python3 "$tests/crash/sync_mutants.py" --program "$1/sync_mutants" --library "$1/../lib/libblitzdb.so" --source "$tests/.."
 sh "$tests/models/run.sh"
 [ $# = 1 ] || for name in history_stress linearizability scan_stress backup_stress; do

@@ -98,6 +98,17 @@ static void run_writers(struct rng *seeds) {
         expect(pthread_join(threads[i], NULL) == 0, "join a thread");
 }
 
+/** Leaves gaps among the pages, so that the next pumps move them together beside the writers. */
+static void leave_gaps(void) {
+    enum { LISTS = 8000 };
+    static const char element[1000];
+    for (uint32_t key = 0; key < LISTS; key++)
+        check(blitzdb_list_push(db, &key, sizeof key, BLITZDB_LIST_TAIL, element, sizeof element), "push");
+    for (uint32_t key = 0; key < LISTS; key++)
+        if (key % 8 != 0)
+            check(blitzdb_del(db, &key, sizeof key), "del");
+}
+
 /** A block has 1 MiB: the list spans three at least, each of the others two. */
 static void store_huge(void) {
     for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
@@ -122,6 +133,8 @@ int main(int argc, char **argv) {
     tmpdir_join(&dir, "db", path, sizeof path);
     open_database(path, flags_of(0));
     for (uint64_t round = 0; round < rounds; round++) {
+        if (round % 12 == 3)
+            leave_gaps();
         run_writers(&seeds);
         if (flags_of(round) == BLITZDB_OPEN_NO_LOG)
             check(blitzdb_snapshot(db, NULL), "snapshot");
