@@ -169,7 +169,8 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
-        if (fits) { /* a store asks for its line only when all before it is done */
+        if (fits) {
+            /* A store asks for its line only when all before it is done. */
             __builtin_prefetch(block + (key_size + value_size) / 2);
             __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
         }

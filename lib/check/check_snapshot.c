@@ -167,24 +167,28 @@ static blitzdb_status find_block(struct walk *walk, uint64_t *found_out, blitzdb
 }
 
 /** Whether all records of a block are what a snapshot may hold, and as many as it says. */
-static bool records_are_sound(const struct block *block) {
+static bool records_are_sound(const struct block *block, uint32_t *entries_out) {
     struct bzd_cursor cursor = bzd_cursor_over(block->payload);
     uint32_t count = 0;
+    *entries_out = 0;
     for (; bzd_cursor_left(&cursor) > 0; count++) {
         struct bzd_record record;
         if (!bzd_record_decode(&cursor, &record) || !bzd_record_fits_snapshot(record.type))
             return false;
+        *entries_out += record.type != BZD_RECORD_PART;
     }
     return count == block->record_count;
 }
 
 static blitzdb_status take_records(struct walk *walk, const struct block *block, uint64_t offset) {
-    if (!records_are_sound(block)) {
+    uint32_t entries;
+    if (!records_are_sound(block, &entries)) {
         walk->has_lost = true;
         damage(walk, offset, BZD_SNAPSHOT_BLOCK_HEADER_SIZE + block->payload.size,
                "the checksum of the block fits, but its records are not valid");
         return BLITZDB_OK;
     }
+    walk->check->result.entries += entries;
     walk->record_count += block->record_count;
     return bzd_check_take_all(walk->check, block->payload);
 }
@@ -311,7 +315,6 @@ blitzdb_status bzd_check_snapshot(struct bzd_check *check, const struct bzd_chec
         return status == BLITZDB_IO ? BLITZDB_OK : status;
     status = walk_file(&walk, plan);
     bzd_file_reader_close(&walk.file);
-    check->result.entries += walk.record_count;
     *info_out = walk.info;
     return status;
 }

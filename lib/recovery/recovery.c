@@ -126,7 +126,8 @@ static blitzdb_status read_snapshot(const struct bzd_recovery_request *request, 
                              "snapshot %016llx in %s does not belong to the MANIFEST beside it",
                              (unsigned long long)manifest->snapshot_serial, request->dir);
     atomic_store(&store->keyspace_map, info.keyspace_map);
-    result->entries = info.record_count;
+    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
+        result->entries += bzd_store_count(store, keyspace, NULL);
     *durable_out = info.end_position;
     return BLITZDB_OK;
 }

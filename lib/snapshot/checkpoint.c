@@ -125,7 +125,7 @@ static blitzdb_status end_window(struct attempt *attempt, blitzdb_error *error) 
 static void note_progress(struct attempt *attempt) {
     struct bzd_checkpoint_progress *progress = &attempt->checkpoint->progress;
     const struct bzd_snapshot_writer *writer = &attempt->writer;
-    atomic_store_explicit(&progress->entries, writer->info.record_count, memory_order_relaxed);
+    atomic_store_explicit(&progress->entries, writer->entries, memory_order_relaxed);
     atomic_store_explicit(&progress->bytes, writer->offset + writer->block.size, memory_order_relaxed);
 }
 

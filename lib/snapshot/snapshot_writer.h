@@ -42,6 +42,7 @@ struct bzd_snapshot_writer {
     struct bzd_buffer block; /**< blocks that were not written yet */
     size_t last_block;       /**< where in `block` the header of the last one is */
     uint32_t format;         /**< the oldest that has all its records */
+    uint64_t entries;        /**< records that give a key */
     uint64_t snapshot_id;
     uint64_t offset;        /**< in the file, where `block` goes */
     uint64_t synced;        /**< the file is on disk up to here */
