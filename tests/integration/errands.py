@@ -1,0 +1,345 @@
+#!/usr/bin/python3
+"""Commands that another thread runs for a client: blocked ones, and long ones.
+
+    errands.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
+
+Cases run with one thread of the server and with three. Those about the order of events run with one, which is
+stopped while they happen, so that it finds them all in one turn.
+"""
+
+import argparse
+import contextlib
+import os
+import signal
+import socket
+from concurrent.futures import ThreadPoolExecutor
+
+from attack_tools import wait_until
+from durability_cases import GatedServer, is_silent
+from server_process import ServerProcess, stopped_at_end
+from wire import client_of, encode, expect
+
+LONG = [b"%060d" % i for i in range(5000)]  # long enough to run aside, and for a reply that is not copied
+
+
+def same(got, wanted):
+    expect(got == wanted, "got %.300r, not %.300r" % (got, wanted))
+
+
+def send(client, *lines):
+    client.connection.sendall(b"".join(encode(*line.split()) for line in lines))
+    return client
+
+
+def read(client, count):
+    return [client.read() for _ in range(count)]
+
+
+class Stage:
+    """A server, and the clients of one case."""
+
+    def __init__(self, server):
+        self.server = server
+        self.clients = []
+        self.ids = {}
+        self.own = self.client("FLUSHALL", "CONFIG RESETSTAT")
+
+    def client(self, *lines):
+        client = client_of(self.server)
+        self.clients.append(client)
+        self.ids[client] = client.ask("CLIENT", "ID")
+        read(send(client, *lines), len(lines))
+        return client
+
+    def run(self, *lines):
+        """Sends a pipeline; its last answer."""
+        return read(send(self.own, *lines), len(lines))[-1]
+
+    def blocked(self, *lines, after=()):
+        client = send(self.client(*after), *lines)
+        wait_until(lambda: b" flags=b" in self.run("CLIENT LIST ID %d" % self.ids[client]), "it is blocked")
+        return client
+
+    def fill(self):
+        self.own.ask("RPUSH", "long", *LONG)
+
+    @contextlib.contextmanager
+    def one_turn(self):
+        self.client()  # epoll forgets who was ready before
+        self.server.process.send_signal(signal.SIGSTOP)
+        os.waitpid(self.server.process.pid, os.WUNTRACED)
+        try:
+            yield
+        finally:
+            self.server.process.send_signal(signal.SIGCONT)
+
+    def close(self):
+        for client in self.clients[1:]:
+            client.close()
+        wait_until(lambda: self.own.info("clients")["connected_clients"] == "1", "all have gone")
+        info = self.own.info("clients")
+        same((info["blocked_clients"], info["total_blocking_keys"]), ("0", "0"))
+        self.own.close()
+
+
+# ---- Blocked commands ----
+
+
+def first_come_first_served(stage):
+    waiters = [stage.blocked("BLPOP other k k 0", "ECHO behind") for _ in range(6)]
+    same(stage.own.info("clients")["blocked_clients"], "6")
+    same(stage.run("RPUSH k 0 1 2 3", "LPOP k"), None)
+    same(stage.own.info("clients")["blocked_clients"], "2")
+    same(stage.run("RPUSH k 4 5 6", "LPOP k"), b"6")
+    for number, waiter in enumerate(waiters):
+        same(read(waiter, 2), [[b"k", b"%d" % number], b"behind"])
+    same(stage.own.info("commandstats")["cmdstat_blpop"].split(",")[0], "calls=6")
+
+
+def newcomer_beside_waiters(stage):
+    stage.blocked("BLPOP k 0")
+    same(stage.run("RPUSH a 1", "RPUSH b 2", "BLPOP k b a 0"), [b"b", b"2"])
+    same(stage.run("SET k text", "BLPOP k a 0")[:9], "WRONGTYPE")
+
+
+def every_way_to_a_key(stage):
+    payload = stage.run("RPUSH from v", "DUMP from")
+    for way in (
+        ["RENAME from k"],
+        ["SET k text", "RENAME from k"],
+        ["COPY from k"],
+        ["SORT from ALPHA STORE k"],
+        ["LMOVE from k LEFT LEFT"],
+        ["SELECT 1", "RPUSH k v", "MOVE k 0"],
+        ["SELECT 1", "RPUSH from v", "COPY from k DB 0"],
+        ["SELECT 1", "RPUSH k v", "SWAPDB 0 1"],
+        ["MULTI", "RPUSH k gone", "DEL k", "EXEC", "MULTI", "LPUSH k last", "LPUSH k v", "EXEC"],
+    ):
+        waiter = stage.blocked("BLPOP k 0", after=["FLUSHALL", "RPUSH from v"])
+        stage.client(*way)
+        same((way, waiter.read()), (way, [b"k", b"v"]))
+    waiter = stage.blocked("BLPOP restored 0")
+    same(stage.own.ask("RESTORE", "restored", 0, payload), b"OK")
+    same(waiter.read(), [b"restored", b"v"])
+
+
+def each_its_type(stage):
+    of_list, of_sorted = stage.blocked("BLMPOP 0 1 k RIGHT COUNT 2"), stage.blocked("BZPOPMIN k 0")
+    stage.run("ZADD k 1 m", "RPUSH k a b c")
+    same((of_sorted.read(), of_list.read()), ([b"k", b"m", b"1"], [b"k", [b"c", b"b"]]))
+
+
+def chain_of_moves(stage):
+    refused = stage.blocked("BRPOPLPUSH a text 0", after=["SET text 1"])
+    movers = [stage.blocked("BLMOVE %s %s LEFT LEFT 0" % (pair[0], pair[1])) for pair in ("cd", "bb", "bc", "ab")]
+    same(stage.run("RPUSH a v", "LPOP d"), b"v")
+    same([mover.read() for mover in movers], [b"v"] * 4)
+    same(refused.read()[:9], "WRONGTYPE")
+
+
+def ends_without_element(stage):
+    same(stage.run("BLPOP k 0.0001"), None)
+    same(stage.run("MULTI", "BLPOP k 0", "BLMOVE k k LEFT LEFT 0", "EXEC"), [None, None])
+    same(send(stage.own, "CLIENT REPLY SKIP", "BLPOP k 0.001", "PING").read(), b"PONG")
+    for how, answer in (("TIMEOUT", None), ("ERROR", "UNBLOCKED client unblocked via CLIENT UNBLOCK")):
+        waiter = stage.blocked("BLPOP k 0", "PING")
+        same(stage.run("CLIENT UNBLOCK %d %s" % (stage.ids[waiter], how), "RPUSH k v", "LPOP k"), b"v")
+        same(read(waiter, 2), [answer, b"PONG"])
+    waiter = stage.blocked("BLPOP k 0")
+    same(stage.run("CLIENT KILL ID %d" % stage.ids[waiter], "RPUSH k v", "LPOP k"), b"v")
+    same(waiter.reader.read(), b"")
+    waiter = stage.blocked("BLPOP k 0")
+    same(stage.run("RPUSH k v", "CLIENT UNBLOCK %d" % stage.ids[waiter]), 0)
+
+
+def paused(stage):
+    early = stage.blocked("BLPOP k 0")
+    stage.run("CLIENT PAUSE 1000000 WRITE")
+    late, pusher = stage.blocked("BLPOP k 0"), stage.blocked("RPUSH k 1 2")
+    stage.run("CLIENT UNPAUSE")
+    same((pusher.read(), early.read(), late.read()), (2, [b"k", b"1"], [b"k", b"2"]))
+
+
+def each_element_once(stage):
+    """Timeouts and moves race with the pushes. Who waits for ever would hang if a wake-up was lost."""
+    count = 300
+
+    def repeat(client, line):
+        answers = []
+        while len(answers) < count:
+            answer = client.ask(*line.replace("#", str(len(answers))).split())
+            answers += [answer] if answer is not None else []
+        return answers
+
+    lines = ["BLPOP k 0", "BRPOP none k 0.001", "BLPOP k 0", "BLMOVE via k LEFT LEFT 0"]
+    lines += ["RPUSH k a#", "LPUSH k b#", "RPUSH via c#"]
+    with ThreadPoolExecutor(len(lines)) as pool:
+        results = list(pool.map(repeat, [stage.client() for _ in lines], lines))
+    taken = sorted(element for answers in results[:3] for _, element in answers)
+    same(taken, sorted(b"%c%d" % (letter, i) for letter in b"abc" for i in range(count)))
+
+
+def gone_unnoticed(stage):
+    gone, waiter = stage.blocked("BLPOP k 0"), stage.blocked("BLPOP k 0")
+    with stage.one_turn():
+        send(stage.own, "RPUSH k 1 2")
+        gone.close()
+    same((stage.own.read(), waiter.read()), (2, [b"k", b"1"]))
+
+
+def not_idle(stage):
+    waiter = stage.blocked("BLPOP k 0")
+    stage.run("CONFIG SET timeout 1")
+    same(stage.own.reader.read(), b"")
+    stage.own = client_of(stage.server)
+    stage.run("RPUSH k v", "CONFIG SET timeout 0")
+    same(waiter.read(), [b"k", b"v"])
+
+
+# ---- Long commands ----
+
+
+def answers_in_order(stage):
+    stage.fill()
+    client = send(stage.client(), "PING", "LRANGE long 0 -1", "LPOS long x RANK", "RPOP long 4500", "LLEN long")
+    client.connection.shutdown(socket.SHUT_WR)
+    same(read(client, 5), [b"PONG", LONG, "ERR syntax error", LONG[:499:-1], 500])
+    stage.fill()
+    same(stage.run("MULTI", "LRANGE long 500 -1", "EXEC"), [LONG])
+    same(send(stage.own, "CLIENT REPLY SKIP", "LRANGE long 0 -1", "PING").read(), b"PONG")
+
+
+def told_and_counted(stage):
+    stage.run("SELECT 2")
+    stage.fill()
+    monitor, listener = stage.client(), stage.client("SUBSCRIBE __keyevent@2__:linsert")
+    stage.run("CONFIG SET notify-keyspace-events El slowlog-log-slower-than 0")
+    same(monitor.ask("MONITOR"), b"OK")
+    stage.run("LPOS long x", "LPOS long x RANK", "LINSERT long AFTER %s x" % LONG[9].decode())
+    same(stage.run("SLOWLOG GET 1")[0][3], [b"LINSERT", b"long", b"AFTER", LONG[9], b"x"])
+    same([line.split(b'"')[1] for line in read(monitor, 3)], [b"LPOS", b"LPOS", b"LINSERT"])
+    same(listener.read()[2], b"long")
+    info = stage.own.info("all")
+    numbers = info["cmdstat_lpos"].split(",")
+    same((numbers[0], numbers[-1]), ("calls=2", "failed_calls=1"))
+    same((info["keyspace_hits"], info["total_error_replies"]), ("1", "1"))
+    stage.own.ask("CONFIG", "SET", "notify-keyspace-events", "", "slowlog-log-slower-than", 10000)
+
+
+def huge_arguments(stage):
+    """They stay in the input, where more commands follow; and a long command serves waiters, too."""
+    stage.fill()
+    huge = os.urandom(600_000)
+    insert = encode("LINSERT", "long", "BEFORE", LONG[0], huge)
+    stage.own.connection.sendall(encode("PING") + insert * 3 + encode("LRANGE", "long", 0, 3))
+    same(read(stage.own, 5), [b"PONG", 5001, 5002, 5003, [huge] * 3 + LONG[:1]])
+    waiter = stage.blocked("BLPOP k 0")
+    same(stage.own.ask("RESTORE", "k", 0, stage.run("DUMP long")), b"OK")
+    same(waiter.read(), [b"k", huge])
+
+
+def others_go_on(stage):
+    stage.fill()
+    slow, other = stage.client(), stage.client()
+    with stage.one_turn():
+        send(slow, "SET state begun", "LPOS long x", "SET state done")
+        send(other, "GET state", "CLIENT UNBLOCK %d" % stage.ids[slow])
+    same(read(other, 2), [b"begun", 0])
+    same(read(slow, 3), [b"OK", None, b"OK"])
+
+
+def invalidated_behind_answer(stage):
+    stage.fill()
+    reader, writer = stage.client("HELLO 3", "CLIENT TRACKING ON"), stage.client()
+    with stage.one_turn():
+        send(reader, "LPOS long x")
+        send(writer, "RPUSH long y")
+    wanted = b"_\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$4\r\nlong\r\n"
+    same(reader.reader.read(len(wanted)), wanted)
+
+
+def gone_meanwhile(stage):
+    stage.fill()
+    killed, gone, killer = stage.client(), stage.client(), stage.client()
+    with stage.one_turn():
+        send(killed, "LRANGE long 0 -1")
+        send(gone, "LRANGE long 0 -1").close()
+        send(killer, "CLIENT KILL ID %d" % stage.ids[killed])
+    same((killer.read(), killed.reader.read()), (1, b""))
+
+
+# ---- With a log ----
+
+
+def answered_after_sync(stage):
+    """The durability is that of who asked, not of who ran it."""
+    stage.fill()
+    waiter = stage.blocked("BLPOP k 0", after=["CLIENT DURABILITY always", "SET synced 1"])
+    for client, line, answer in ((stage.client(), "RPUSH k v", [b"k", b"v"]), (waiter, "LPOP long 5000", LONG)):
+        stage.server.shut()
+        send(client, line)
+        stage.server.await_sync()
+        stage.run("PING")
+        expect(is_silent(waiter), "no answer before the sync")
+        stage.server.open()
+        same(waiter.read(), answer)
+
+
+def shutdown(stage):
+    stage.fill()
+    waiter, slow, ender = stage.blocked("BLPOP k 0", "SET behind 1"), stage.client(), stage.client()
+    with stage.one_turn():
+        send(slow, "LPOP long 4999")
+        send(ender, "SHUTDOWN")
+    same((slow.read(), waiter.reader.read(), stage.server.wait()), (LONG[:-1], b"", 0))
+    stage.server.start()
+    stage.own = client_of(stage.server)
+    same((stage.run("LLEN long"), stage.run("GET behind")), (1, None))
+
+
+EVERYWHERE = [
+    first_come_first_served,
+    newcomer_beside_waiters,
+    every_way_to_a_key,
+    each_its_type,
+    chain_of_moves,
+    ends_without_element,
+    paused,
+    each_element_once,
+    answers_in_order,
+    told_and_counted,
+    huge_arguments,
+]
+IN_ONE_THREAD = [
+    gone_unnoticed,
+    not_idle,
+    others_go_on,
+    invalidated_behind_answer,
+    gone_meanwhile,
+    answered_after_sync,
+    shutdown,
+]
+
+
+def run(server, cases, chosen):
+    with stopped_at_end(server):
+        for case in cases:
+            if not chosen or case.__name__ in chosen:
+                stage = Stage(server)
+                case(stage)
+                stage.close()
+                print("%s: passed" % case.__name__, flush=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--gate", required=True)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    run(GatedServer(options.server, options.gate, "no"), EVERYWHERE + IN_ONE_THREAD, options.cases)
+    run(ServerProcess(options.server, "--threads", "3"), EVERYWHERE, options.cases)
+
+
+if __name__ == "__main__":
+    main()
