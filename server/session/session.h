@@ -96,10 +96,11 @@ struct bzs_session {
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t keyspace;
     _Atomic uint8_t protocol;
-    _Atomic uint8_t modes;                       /**< ::bzs_session_modes */
-    _Atomic uint8_t blocked;                     /**< ::bzs_session_blocked; others may end it */
-    _Atomic bool killed;                         /**< others may say that it has to be closed */
-    struct bzs_link all;                         /**< in the worker's list of all sessions */
+    _Atomic uint8_t modes;        /**< ::bzs_session_modes */
+    _Atomic uint8_t blocked;      /**< ::bzs_session_blocked; others may end it */
+    _Atomic bool killed;          /**< others may say that it has to be closed */
+    _Atomic uint32_t watch_count; /**< keys that WATCH watches, as of the end of the last turn */
+    struct bzs_link all;          /**< in the worker's list of all sessions */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
     _Atomic(struct bzs_peer *) peer; /**< how others reach it, made when first needed; see peer.h */
     _Atomic(const struct bzs_command *) command; /**< the last one run, NULL before the first */
@@ -108,7 +109,6 @@ struct bzs_session {
     _Atomic uint32_t output_bytes, output_room;  /**< as of then */
     _Atomic uint32_t multi_bytes;                /**< of the queue of MULTI, as of then */
     _Atomic int multi_commands;                  /**< in that queue, -1: none */
-    _Atomic uint32_t watch_count;                /**< keys that WATCH watches, as of then */
 };
 
 /**
