@@ -7,7 +7,6 @@
 
 #include "commands/blocking.h"
 #include "commands/collections/elements.h"
-#include "commands/families.h"
 #include "commands/long.h"
 
 static void changed(const struct bzs_call *call, const char *event, uint64_t length) {

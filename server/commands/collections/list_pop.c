@@ -4,7 +4,6 @@
  */
 #include "commands/blocking.h"
 #include "commands/collections/elements.h"
-#include "commands/families.h"
 #include "commands/long.h"
 
 static const char *const ends[] = {[BLITZDB_LIST_HEAD] = "left", [BLITZDB_LIST_TAIL] = "right"};
