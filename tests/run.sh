@@ -80,6 +80,13 @@ jobs=$(nproc 2>/dev/null || echo 2)
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-run-XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
+# Redis 8, for the commands that Debian's lacks. The tests that compare with it are skipped where it is missing.
+install_redis_8() {
+    [ ! -x build/redis-8.8/bin/redis-server ] && command -v micromamba >/dev/null || return 0
+    echo "== installing redis-server 8.8 from conda-forge"
+    micromamba create -y -q -p "$PWD/build/redis-8.8" -c conda-forge redis-server=8.8 </dev/null
+}
+
 # note PRESET PASSED FAILED [TEXT]: one line of the summary.
 note() {
     echo "$1: $2 passed, $3 failed${4:-}" >>"$scratch/summary"
@@ -155,6 +162,7 @@ for name; do
     esac
 done
 install_missing "$needed" || exit 1
+install_redis_8 || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do
     finish "$preset" "$status"

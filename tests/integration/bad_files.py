@@ -139,10 +139,10 @@ def check_contents(opener):
     with open(os.path.join(data, "log-%016x" % (1 << 40)), "w", encoding="ascii") as log:
         log.write("the log of another program\n" * 10)
     opener.refused("foreign log behind", data, "CORRUPT", "log-")
-    for name, offset, version in ((MANIFEST, len("blitzdb manifest "), b"2"), (LOG, 8, b"\2"), (SNAPSHOT, 8, b"\2")):
+    for name, offset, known in ((MANIFEST, len("blitzdb manifest "), 1), (LOG, 8, 2), (SNAPSHOT, 8, 2)):
         data = opener.copy()
-        write_at(os.path.join(data, name), offset, version)
-        opener.refused("newer " + name, data, "VERSION", name, "version 2", "knows 1")
+        write_at(os.path.join(data, name), offset, (b"%d" if name == MANIFEST else b"%c") % (known + 1))
+        opener.refused("newer " + name, data, "VERSION", name, "version %d" % (known + 1), "knows %d" % known)
     data = opener.copy()
     os.remove(os.path.join(data, MANIFEST))
     opener.refused("no MANIFEST", data, "NOT_A_DATABASE", data, "restore it from a backup")

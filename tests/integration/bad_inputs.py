@@ -21,7 +21,7 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-import differential  # noqa: E402
+import side_by_side  # noqa: E402
 from command_stream import Generator, encode, encode_inline  # noqa: E402
 
 MAX, MIN = "9223372036854775807", "-9223372036854775808"
@@ -59,6 +59,19 @@ CONFIG SET timeout %(max)s; CONFIG SET maxmemory -1; SLOWLOG GET -2; LATENCY HIS
 MSETNX k v k w; MSETNX k v l; MSET k; GETDEL; GETSET k; OBJECT; CLIENT; CONFIG; COMMAND GETKEYS; COMMAND GETKEYS MSET
 MULTI; SET k; EXEC; EXEC; DISCARD; MULTI; MULTI; DISCARD; WATCH; MULTI; WATCH k; EXEC
 HELLO %(max)s; HELLO 1; HELLO 4; HELLO 2 SETNAME; HELLO 3 AUTH x; AUTH; AUTH a b c; RESET x; ECHO; PING a b
+HSET k f %(max)s; HINCRBY k f 1; HINCRBY k f %(min)s; HINCRBY k f %(min)s; HINCRBYFLOAT k f 1e5000; HGET k f
+HSET k f v; HRANDFIELD k %(min)s; HRANDFIELD k -%(max)s WITHVALUES; HRANDFIELD k %(max)s; HSCAN k 0 COUNT %(max)s
+SADD k %(min)s; SRANDMEMBER k %(min)s; SRANDMEMBER k %(max)s; SPOP k %(min)s; SPOP k %(max)s; EXISTS k
+SADD k a; SINTERCARD %(max)s k; SINTERCARD %(min)s k; SINTERCARD 1 k LIMIT %(max)s; SINTERCARD 4294967297 k
+RPUSH k a b c; LRANGE k %(min)s %(max)s; LINDEX k %(min)s; LTRIM k %(min)s %(max)s; LREM k -%(max)s a; RPOP k %(max)s
+RPUSH k a a; LPOS k a RANK -%(max)s; LPOS k a COUNT %(max)s MAXLEN %(max)s; LSET k x v; LSET k %(max)s v; LSET k 0
+RPUSH k a; LMPOP %(max)s k LEFT; BLMPOP 0 %(max)s k LEFT; BLPOP k -inf; LMPOP 1 k LEFT COUNT %(max)s
+RPUSH k b a; SORT k ALPHA LIMIT %(max)s %(max)s; SORT k ALPHA LIMIT %(min)s %(max)s; SORT k BY x LIMIT 1 %(max)s
+ZADD k 1 a 2 b; ZRANGE k %(min)s %(max)s; ZRANGEBYSCORE k -inf inf LIMIT %(max)s %(max)s; ZREMRANGEBYRANK k %(min)s %(max)s
+ZADD k inf a; ZINCRBY k -inf a; ZUNION 2 k k WEIGHTS 1 -1 WITHSCORES; ZINTER 1 k WEIGHTS 0 WITHSCORES; ZPOPMIN k %(max)s
+ZADD k 1 a; ZUNIONSTORE l %(max)s k; ZMPOP %(max)s k MIN; ZRANDMEMBER k %(min)s; ZRANDMEMBER k -%(max)s WITHSCORES
+GEOADD k 1e308 0 a; GEOADD k 1 1 a; GEORADIUS k 1 1 1e300 km COUNT %(max)s; GEOSEARCH k FROMMEMBER a BYBOX 0 0 m
+SET k HYLL; PFCOUNT k; PFADD k a; PFADD l a; APPEND l xxxx; PFCOUNT l; PFMERGE m l; SETRANGE l 4 x; PFADD l b
 """
 
 PING = b"*1\r\n$4\r\nPING\r\n"
@@ -99,8 +112,8 @@ FRAMING = [
 
 def converse(server, pieces):
     """All that a new connection is answered."""
-    connection = differential.Connection(server).socket
-    connection.settimeout(differential.TIMEOUT_S)
+    connection = side_by_side.Connection(server).socket
+    connection.settimeout(side_by_side.TIMEOUT_S)
     answer = b""
     try:
         for piece in pieces:
@@ -183,7 +196,7 @@ def streams(report, whole, cut, seed, count):
     stream = make_stream(seed, count)
     answers = []
     for server, pieces in ((whole, [stream]), (cut, cut_randomly(seed, stream))):
-        connection = differential.Connection(server)
+        connection = side_by_side.Connection(server)
         answers.append(exchange_all(connection.socket, pieces))
     report.compare("stream of seed %d" % seed, *answers)
     print("seed %d: %d bytes of commands, whole and cut: %d bytes of replies" % (seed, len(stream), len(answers[0])))
@@ -195,14 +208,14 @@ def exchange_all(connection, pieces):
     connection.setblocking(False)
     for piece in pieces:
         while piece:
-            readable, writable, _ = select.select([connection], [connection], [], differential.TIMEOUT_S)
+            readable, writable, _ = select.select([connection], [connection], [], side_by_side.TIMEOUT_S)
             if readable:
                 answer += connection.recv(1 << 20)
             if writable:
                 piece = piece[connection.send(piece) :]
     connection.shutdown(socket.SHUT_WR)
     while True:
-        select.select([connection], [], [], differential.TIMEOUT_S)
+        select.select([connection], [], [], side_by_side.TIMEOUT_S)
         received = connection.recv(1 << 20)
         if not received:
             return answer
@@ -218,11 +231,11 @@ def main():
     options = parser.parse_args()
     directory = tempfile.mkdtemp(prefix="blitzdb-bad-inputs-")
     options.server = os.path.abspath(options.server)
-    servers = list(differential.start_servers(options, directory))
+    servers = list(side_by_side.start_servers(options, directory))
     report = Report()
     try:
         ours, theirs = servers
-        other = differential.Server("another blitzdb-server", [options.server, "--port", "0"], directory)
+        other = side_by_side.Server("another blitzdb-server", [options.server, "--port", "0"], directory)
         servers.append(other)
         numbers(report, ours, theirs)
         framing(report, ours, theirs)

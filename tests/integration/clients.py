@@ -85,10 +85,9 @@ def redis_cli(server, _):
 
 def redis_benchmark(server, _):
     need("redis-benchmark")
-    output = run(
-        "redis-benchmark", "-p", str(server.port), "-t", "ping,set,get,incr,mset", "-P", "16", "-n", "20000", "-q"
-    )
-    for name in ("PING_INLINE", "PING_MBULK", "SET", "GET", "INCR", "MSET"):
+    output = run("redis-benchmark", "-p", str(server.port), "-P", "16", "-n", "3000", "-r", "1000", "-q")
+    names = "PING_INLINE PING_MBULK SET GET INCR LPUSH RPUSH LPOP RPOP SADD HSET SPOP ZADD ZPOPMIN LRANGE_600 MSET"
+    for name in names.split():
         expect(name in output, name + " in the output of redis-benchmark:\n" + output)
     expect("rror" not in output and "WARNING" not in output, "no complaint:\n" + output)
 

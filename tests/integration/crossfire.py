@@ -20,6 +20,7 @@ import urllib.request
 
 sys.dont_write_bytecode = True
 from attack_tools import Attackers, storm_once  # noqa: E402
+from collection_stream import CollectionGenerator  # noqa: E402
 from command_stream import Generator  # noqa: E402
 from server_process import ServerProcess, free_port  # noqa: E402
 from wire import ask, connect, encode, expect  # noqa: E402
@@ -47,6 +48,8 @@ memory stats|memory doctor|memory usage a|bgsave|save|bgrewriteaof|lastsave|flus
 waitaof 1 0 5|wait 1 1|watch a b|multi|exec|discard|keys *|scan 0 count 100|dbsize|randomkey|object freq a|object idletime a
 debug sleep 0.001|lolwut|acl whoami|acl log|auth x|reset|time|ping|set a # px 1|expire a 0|getex b px 1
 mset a # b # k1 # k2 #|mget a b k1 k2 k3|del a b|copy a b replace|rename a b|move a 1|sort none store a
+blpop l1 l2 0.00#|blmove l1 l2 left right 0.00#|brpoplpush l2 l1 0.00#|bzpopmin z1 z2 0.00#|blmpop 0.00# 2 l3 l1 left
+rpush l1 # #|zadd z1 # m#|hsetex h1 px # fields 2 a 1 m# 2|hpexpire h2 # fields 1 a|pexpire s1 #|memory usage z1
 """
 
 
@@ -70,14 +73,14 @@ def read_until(connection, end):
 def fire(address, stop, seed, batches, answered):
     """Sends the batches and counts those that were answered. RESET behind each one ends whatever the session was in."""
     chooser = random.Random(seed)
-    generator = Generator(seed)
+    generators = Generator(seed), CollectionGenerator(seed)
     connection = None
     for number in range(batches):
         if connection is None:
             connection = connect(address, unix=chooser.random() < 0.5)
         commands = []
         while len(commands) < BATCH:
-            commands += [beyond(chooser)] if chooser.random() < 0.5 else generator.next()
+            commands += [beyond(chooser)] if chooser.random() < 0.5 else chooser.choice(generators).next()
         token = b"end of batch %d of client %d" % (number, seed)
         farewell = encode("CLIENT", "REPLY", "ON") + encode("RESET") + encode("ECHO", token)
         try:

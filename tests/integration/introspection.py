@@ -6,15 +6,19 @@
 Every command that both have must look the same to a client's library: arity, flags, positions of keys, key
 specifications, categories, tips, group, version, arguments. Summaries, complexities and histories are our own words;
 they must be there. Fields of INFO that Redis has and we do not are written down here.
+
+Beside Redis 8 only the commands on collections that are new or have changed since 7.0 are compared.
 """
 
 import argparse
 import re
 import sys
 
-from redis_process import RedisProcess
-from server_process import ServerProcess
-from wire import Client, client_of, expect
+sys.dont_write_bytecode = True
+from collection_stream import CollectionGenerator  # noqa: E402
+from redis_process import RedisProcess, need_redis, redis_release  # noqa: E402
+from server_process import ServerProcess  # noqa: E402
+from wire import Client, client_of, expect  # noqa: E402
 
 # What differs on purpose: (command, what) -> why.
 DELIBERATE = {
@@ -22,7 +26,19 @@ DELIBERATE = {
     ("client|kill", "arguments"): "MAXAGE is of Redis 7.4",
     ("client|kill", "versions"): "the same",
     ("client|list", "versions"): "fields of Redis 7.2 and 7.4",
+    **{
+        (name, "flags"): "without noscript, as in Redis 7.2"
+        for name in "blpop brpop blmove brpoplpush bzpopmin bzpopmax".split()
+    },
 }
+
+# Commands with more arguments than in Redis 7.0, and those that it lacks.
+NEWER = {b"zrank", b"zrevrank", b"hscan"} | set(
+    b"hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist hgetdel hgetex hsetex".split()
+)
+# Of these groups all commands must be there, but those with which Redis tests itself.
+GROUPS = {b"hash", b"set", b"sorted-set", b"list", b"geo", b"hyperloglog"}
+LEFT_OUT = {b"pfdebug", b"pfselftest"}
 
 SECTIONS = "server clients memory persistence stats replication cpu modules cluster keyspace".split()
 
@@ -71,6 +87,7 @@ def arguments_of(entries):
     for entry in entries:
         fields = as_dict(entry)
         fields.pop(b"summary", None)
+        fields.pop(b"display_text", None)
         if b"flags" in fields:
             fields[b"flags"] = sorted(fields[b"flags"])
         if b"arguments" in fields:
@@ -120,12 +137,15 @@ def compare(what, ours, theirs, read, parts):
     return len(both), differences
 
 
-def check_commands(ours, theirs):
-    mine, other = all_commands(ours), all_commands(theirs)
+def check_commands(ours, theirs, is_newer):
+    chosen = lambda entries: {name: entry for name, entry in entries.items() if (name in NEWER) == is_newer}
+    mine, other = chosen(all_commands(ours)), chosen(all_commands(theirs))
     parts = ["arity", "flags", "keys", "categories", "tips", "specifications", "subcommands"]
     count, differences = compare("COMMAND INFO", mine, other, described, parts)
-    expect(count > 150, "only %d commands in common" % count)
-    documents, their_documents = all_documents(ours), all_documents(theirs)
+    expect(count >= (len(NEWER) if is_newer else 250), "only %d commands in common" % count)
+    documents, their_documents = chosen(all_documents(ours)), chosen(all_documents(theirs))
+    wanted = {name for name, document in their_documents.items() if as_dict(document)[b"group"] in GROUPS}
+    differences += ["%s is missing" % name.decode() for name in sorted(wanted - LEFT_OUT - set(mine))]
     parts = ["since", "group", "arguments", "versions", "deprecated", "doc_flags"]
     documented_count, more = compare("COMMAND DOCS", documents, their_documents, documented, parts)
     expect(documented_count == count and set(documents) == set(mine), "every command is documented")
@@ -142,17 +162,18 @@ def check_commands(ours, theirs):
     return count, differences + more
 
 
-def check_getkeys(ours, theirs):
+def check_getkeys(ours, theirs, is_newer):
+    generator = CollectionGenerator(1)
+    commands = [words.encode().split() for words in GETKEYS] + [generator.form()[-1] for _ in range(1500)]
+    commands = [command for command in commands if (command[0].lower() in NEWER) == is_newer]
+    commands = [command for command in commands if command[0].lower() != b"pfmerge" or len(command) > 2]  # 7.0 finds none
     differences = []
-    for words in GETKEYS:
+    for command in commands:
         for asked in ("GETKEYS", "GETKEYSANDFLAGS"):
-            if ours.ask("COMMAND", "INFO", words.split()[0]) == [None] and words.split()[0] != "nosuch":
-                continue
-            mine = ours.ask("COMMAND", asked, *words.split())
-            other = theirs.ask("COMMAND", asked, *words.split())
+            mine, other = (each.ask("COMMAND", asked, *command) for each in (ours, theirs))
             if mine != other:
-                differences.append("COMMAND %s %s: %r, not %r" % (asked, words, mine, other))
-    return len(GETKEYS) * 2, differences
+                differences.append("COMMAND %s %r: %r, not %r" % (asked, b" ".join(command), mine, other))
+    return len(commands) * 2, differences
 
 
 def info_fields(client, section):
@@ -194,16 +215,19 @@ def check_info(ours, theirs):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
-    parser.add_argument("--redis", default="redis-server", help="the reference, Redis 7.0")
+    parser.add_argument("--redis", default="redis-server", type=need_redis, help="the reference, Redis 7.0 or 8.8")
     options = parser.parse_args()
     server = ServerProcess(options.server, "--threads", "2")
     redis = RedisProcess(program=options.redis)
     differences = []
     try:
         ours, theirs = Client(server), client_of(redis)
-        for check in (check_commands, check_getkeys, check_info):
-            count, found = check(ours, theirs)
-            print("%s: %d compared, %d differences" % (check.__name__[len("check_") :], count, len(found)))
+        is_newer = redis_release(options.redis) >= (8, 0)
+        checks = {"commands": check_commands(ours, theirs, is_newer), "getkeys": check_getkeys(ours, theirs, is_newer)}
+        if not is_newer:
+            checks["info"] = check_info(ours, theirs)
+        for name, (count, found) in checks.items():
+            print("%s: %d compared, %d differences" % (name, count, len(found)))
             differences += found
     finally:
         redis.stop()

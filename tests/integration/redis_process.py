@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import threading
 
@@ -14,6 +15,19 @@ def redis_version(program="redis-server"):
     """As HELLO names it, which --reported-version makes ours say as well."""
     about = subprocess.run([program, "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
     return re.search(r" v=(\S+)", about)[1]
+
+
+def redis_release(program):
+    """The major and the minor version."""
+    return tuple(int(part) for part in redis_version(program).split(".")[:2])
+
+
+def need_redis(program):
+    """The whole path of the program. Without it the test ends as skipped."""
+    if shutil.which(program) is None:
+        print("%s is not installed; tests/run.sh installs Redis 7.0, and Redis 8 where micromamba is" % program)
+        sys.exit(77)
+    return os.path.abspath(shutil.which(program))
 
 
 class RedisProcess:

@@ -212,7 +212,7 @@ def case_stock_redis_conf(program):
         try:
             expect("Ready to accept connections" in log, "it waits until all is ready: " + log)
             idle = [line for line in log.split("\n") if "settings of Redis without effect" in line]
-            expect(len(idle) == 1 and "list-max-listpack-size" in idle[0], "one line: %r" % idle)
+            expect(len(idle) == 1 and "activerehashing" in idle[0], "one line: %r" % idle)
             expect(os.stat(files.path("log")).st_mode & 0o777 == 0o600, "nobody else reads the log")
         finally:
             process = int(files.read("pid"))

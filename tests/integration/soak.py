@@ -5,10 +5,11 @@
         [--rest SECONDS]
 
 Two processes work on a set of keys that stays the same size on average (SET, GET, DEL, EXPIRE, INCR, APPEND, MULTI,
-values up to 100 KiB), one subscribes and publishes, one opens and closes connections, some in the middle of a command,
-one asks for snapshots and INFO, and one measures the latency of GET. Every interval prints a line. At the end there must
-be as many descriptors as before. A run of an hour or more is judged by its second half: memory must not have grown by
-more than --growth percent an hour, and the median latency must not have doubled.
+values up to 100 KiB), one on collections (the stream of differential.py, fields that expire, pops that wait), one
+subscribes and publishes, one opens and closes connections, some in the middle of a command, one asks for snapshots and
+INFO, and one measures the latency of GET. Every interval prints a line. At the end there must be as many descriptors as
+before. A run of an hour or more is judged by its second half: memory must not have grown by more than --growth percent
+an hour, and the median latency must not have doubled.
 """
 
 import argparse
@@ -20,6 +21,7 @@ import time
 
 sys.dont_write_bytecode = True
 from attack_tools import Attackers, a_moment, descriptors, expect_running, memory, percentile, storm_once, wait_until  # noqa: E402
+from collection_stream import CollectionGenerator  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 from wire import Client, expect  # noqa: E402
 
@@ -51,6 +53,18 @@ def work(address, stop, rest, seed):
                 client.ask("SETRANGE", key, 10, "abc")
                 client.ask("STRLEN", key)
                 client.ask("EXEC")
+
+
+def collect(address, stop, rest):
+    generator = CollectionGenerator(1)
+    client = Client(address)
+    client.ask("SELECT", 2)
+    while not stop.wait(rest):
+        for _ in range(200):
+            for command in generator.plain(generator.step):
+                client.ask(*command)
+            client.ask("HSETEX", "fleeting", "PX", generator.between(1, 5000), "FIELDS", 1, generator.member(), "v")
+        client.ask("BLPOP", "nothing", 0.001)
 
 
 def talk(address, stop, rest):
@@ -118,7 +132,7 @@ def watch(server, options):
     client = Client(server)
     open_before = descriptors(server)
     parts = [Attackers(server, 1, work, options.rest, seed) for seed in (1, 2)]
-    parts += [Attackers(server, 1, part, options.rest) for part in (talk, come_and_go)]
+    parts += [Attackers(server, 1, part, options.rest) for part in (collect, talk, come_and_go)]
     parts += [Attackers(server, 1, administer, options.interval)]
     samples = []
     begin = time.monotonic()
