@@ -102,7 +102,7 @@ SEARCH = "(frommember MEMBER | fromlonlat PLACE) (byradius | bybox RADIUS) " + A
 WITH = "[withcoord] [withdist] [withhash]"
 PLACES = f"""
 1 del GEO ; geoadd SAME {{{{NEARBY MEMBER}}}}
-4 geoadd GEO [[nx | xx | nx xx]] [ch] {{PLACE MEMBER}}
+4 geoadd GEO [[nx | xx | nx xx]] [ch] {{SITE MEMBER}}
 3 (geopos | geohash) GEO {{MEMBER}}
 2 geodist GEO MEMBER MEMBER [UNIT]
 4 geosearch GEO {SEARCH} {WITH}
@@ -140,7 +140,7 @@ KEYS = """
 1 swapdb 0 1 ; move ANY 1 ; swapdb 1 0
 2! ((get | getdel | getex | strlen | incr | bitcount) ANY | (mget | lcs) ANY ANY | getrange ANY 0 1 | bitfield ANY)
 1! ((append | getset | setnx | msetnx | incrbyfloat | getbit | bitpos) ANY 1 | (setrange | setbit) ANY 1 1)
-1! (set ANY MEMBER [nx | xx] [get] [keepttl] | mset ANY 1 | bitop or ANY ANY | pfcount ANY)
+1! (set ANY INTEGER [nx | xx] [get] [keepttl] | mset ANY 1 | bitop or ANY ANY | pfcount ANY)
 """
 
 # Redis 8 takes an empty element for no number.
@@ -187,7 +187,8 @@ MEMBERS = b"a b c ab 1 2 3 -7".split()
 ODD_MEMBERS = [b"", b"\xff\x00\r\n", b"01", b"1.0", b"9223372036854775807", b"-9223372036854775808", b"65536"]
 ODD_MEMBERS += [b"9223372036854775808"] + [b"x" * size for size in (64, 65, 127, 128, 255, 256, 257, 9000)]
 ODD_SCORES = b"inf -inf +inf nan 0.1 -0.1 1e-5 1e17 1e21 1e308 1e400 3.14159 9007199254740993 .5 5. +1.5 1x".split()
-ODD_PLACES = [b"0 0", b"180 85.05112878", b"-180 -85.05112878", b"181 0", b"0 86", b"x 0", b"0 nan"]
+NO_PLACES = [b"181 0", b"0 86", b"x 0", b"0 nan"]
+ODD_PLACES = NO_PLACES + [b"0 0", b"180 85.05112878", b"-180 -85.05112878"]
 SPOILERS = b"foo nx ch limit withscores withvalues rev weights left min match store asc".split() + [b""]
 BRACKETS = {"(": ")", "[": "]", "{": "}", "{{": "}}", "<": ">"}
 
@@ -259,6 +260,7 @@ class CollectionGenerator(Generator):
             "BOUND": mostly(self.bound, ODD_SCORES + [b"[1", b"((1"]),
             "EDGE": mostly(self.edge, [b"a", b"", b"+a", b"-a"]),
             "NEARBY": lambda: self.nearby().split(),
+            "SITE": lambda: mostly(self.nearby, NO_PLACES)().split(),  # no two at the same distance
             "PLACE": lambda: mostly(self.nearby, ODD_PLACES)().split(),
             "RADIUS": mostly(lambda: b"%.3f" % 10 ** self.random.uniform(1, 4.5), [b"0", b"-1", b"x"]),
             "UNIT": mostly(among(b"km km KM mi m ft"), [b"yd"]),

@@ -36,9 +36,8 @@ DELIBERATE = {
 NEWER = {b"zrank", b"zrevrank", b"hscan"} | set(
     b"hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist hgetdel hgetex hsetex".split()
 )
-# Of these groups all commands must be there, but those with which Redis tests itself.
+# Of these groups all commands must be there.
 GROUPS = {b"hash", b"set", b"sorted-set", b"list", b"geo", b"hyperloglog"}
-LEFT_OUT = {b"pfdebug", b"pfselftest"}
 
 SECTIONS = "server clients memory persistence stats replication cpu modules cluster keyspace".split()
 
@@ -145,7 +144,7 @@ def check_commands(ours, theirs, is_newer):
     expect(count >= (len(NEWER) if is_newer else 250), "only %d commands in common" % count)
     documents, their_documents = chosen(all_documents(ours)), chosen(all_documents(theirs))
     wanted = {name for name, document in their_documents.items() if as_dict(document)[b"group"] in GROUPS}
-    differences += ["%s is missing" % name.decode() for name in sorted(wanted - LEFT_OUT - set(mine))]
+    differences += ["%s is missing" % name.decode() for name in sorted(wanted - set(mine))]
     parts = ["since", "group", "arguments", "versions", "deprecated", "doc_flags"]
     documented_count, more = compare("COMMAND DOCS", documents, their_documents, documented, parts)
     expect(documented_count == count and set(documents) == set(mine), "every command is documented")
