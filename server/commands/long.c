@@ -2,12 +2,17 @@
 
 #include "catalog/key_search.h"
 
-enum { LONG_BYTES = 16 * BZS_LONG_ELEMENTS };
+/* Bytes that are about as much work as an element: of arguments, which are decoded, and of a string. */
+enum { ARGUMENT_BYTES = 16, STRING_BYTES = 64 };
 
 static int64_t length_of(const struct bzs_call *call, struct bzs_slice key) {
     uint64_t length = 0;
+    size_t size = 0;
     blitzdb_status status =
         blitzdb_collection_length(call->db, key.data, key.size, BLITZDB_TYPE_NONE, &length);
+    if (status == BLITZDB_WRONG_TYPE &&
+        blitzdb_get(call->db, key.data, key.size, NULL, 0, &size) == BLITZDB_BUFFER_TOO_SMALL)
+        return (int64_t)(size / STRING_BYTES);
     return status == BLITZDB_OK ? (int64_t)length : 0;
 }
 
@@ -55,5 +60,5 @@ bool bzs_long_arguments(const struct bzs_call *call) {
     size_t size = 0;
     for (size_t i = 1; i < call->argc; i++)
         size += call->argv[i].size;
-    return size >= LONG_BYTES;
+    return size / ARGUMENT_BYTES >= BZS_LONG_ELEMENTS;
 }

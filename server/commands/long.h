@@ -12,7 +12,7 @@
 /** From so many elements on a call is long: sorting them takes about a millisecond. */
 enum { BZS_LONG_ELEMENTS = 4096 };
 
-/** The keys that it reads hold that many elements together. */
+/** The keys that it reads hold that many elements together, or strings that are as much work. */
 bool bzs_long_keys(const struct bzs_call *call);
 
 /** Arguments 2 and 3 are ranks that span that many elements of the key in argument 1. */

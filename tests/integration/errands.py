@@ -236,16 +236,23 @@ def huge_arguments(stage):
     waiter = stage.blocked("BLPOP k 0")
     same(stage.own.ask("RESTORE", "k", 0, stage.run("DUMP long")), b"OK")
     same(waiter.read(), [b"k", huge])
+    stage.own.ask("SET", "text", huge)
+    stage.own.ask("RESTORE", "again", 0, stage.run("DUMP text"))
+    same(stage.run("GET again"), huge)
 
 
 def others_go_on(stage):
     stage.fill()
-    slow, other = stage.client(), stage.client()
-    with stage.one_turn():
-        send(slow, "SET state begun", "LPOS long x", "SET state done")
-        send(other, "GET state", "CLIENT UNBLOCK %d" % stage.ids[slow])
-    same(read(other, 2), [b"begun", 0])
-    same(read(slow, 3), [b"OK", None, b"OK"])
+    stage.run("SETRANGE text 300000 x")
+    stage.own.ask("SADD", "set", *range(5000))
+    stage.own.ask("HSET", "hash", *range(10000))
+    for line in ("LPOS long x", "HGETALL hash", "SUNIONSTORE a set", "SORT set STORE b", "DUMP set", "COPY text c"):
+        slow, other = stage.client(), stage.client()
+        with stage.one_turn():
+            send(slow, "SET state begun", line, "SET state done")
+            send(other, "GET state", "CLIENT UNBLOCK %d" % stage.ids[slow])
+        same((line, read(other, 2)), (line, [b"begun", 0]))
+        same(read(slow, 3)[2], b"OK")
 
 
 def invalidated_behind_answer(stage):
