@@ -98,7 +98,7 @@ typedef struct blitzdb_range {
  * @any_thread
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_type_of(blitzdb *db, const void *key, size_t key_size,
                                                              uint32_t *type_out);
@@ -111,7 +111,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_type_of(blitzdb *db, const 
  * @any_thread
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API const char *blitzdb_type_name(uint32_t type);
 
@@ -127,7 +127,7 @@ BLITZDB_API const char *blitzdb_type_name(uint32_t type);
  * @collection_read
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key,
                                                                        size_t key_size, uint32_t type,
@@ -148,7 +148,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_length(blitzdb *
  * @collection_read
  * @par Complexity
  * logarithmic in the length, and linear in what is shown.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key,
                                                                       size_t key_size, uint32_t type,
@@ -167,7 +167,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *d
  * @collection_read
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key,
                                                                      size_t key_size, uint32_t type,
@@ -190,7 +190,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
  * @collection_read
  * @par Complexity
  * logarithmic in the length, and linear in what is shown.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key,
                                                                      size_t key_size, uint32_t type,
@@ -209,7 +209,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_walk(blitzdb *db
  * @collection_read
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key,
                                                                        size_t key_size, uint32_t type,
@@ -232,7 +232,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status
 blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t type, size_t count,
@@ -249,7 +249,7 @@ blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t t
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key,
                                                                        size_t key_size, uint32_t type,
@@ -269,7 +269,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *
  * @collection_write
  * @par Complexity
  * logarithmic in the length: for each member of a sorted set, once for a list.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key,
                                                                      size_t key_size, uint32_t type,
@@ -295,7 +295,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db
  * that of the transaction.
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn, unsigned keyspace,
                                                                 blitzdb **handle_out);
@@ -318,7 +318,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
  * that of the batch.
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_handle(blitzdb_batch *batch, blitzdb **handle_out);
 

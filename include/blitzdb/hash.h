@@ -24,7 +24,7 @@ extern "C" {
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set(blitzdb *db, const void *key, size_t key_size,
                                                               const void *field, size_t field_size,
@@ -44,7 +44,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set(blitzdb *db, const
  * @collection_read
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get(blitzdb *db, const void *key, size_t key_size,
                                                               const void *field, size_t field_size,
@@ -61,7 +61,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get(blitzdb *db, const
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_del(blitzdb *db, const void *key, size_t key_size,
                                                               const void *field, size_t field_size);
@@ -79,7 +79,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_del(blitzdb *db, const
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment(blitzdb *db, const void *key,
                                                                     size_t key_size, const void *field,
@@ -99,7 +99,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment(blitzdb *db,
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key,
                                                                            size_t key_size, const void *field,
@@ -129,7 +129,7 @@ enum blitzdb_field_result {
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_expire_at(
     blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element fields[],

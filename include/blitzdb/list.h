@@ -29,7 +29,7 @@ enum blitzdb_list_end {
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, const void *key, size_t key_size,
                                                                unsigned end, const void *data, size_t size);
@@ -48,7 +48,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, cons
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const void *key, size_t key_size,
                                                               unsigned end, void *buffer, size_t buffer_size,
@@ -66,7 +66,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status
 blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned end, size_t count,
@@ -86,7 +86,7 @@ blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned e
  * @collection_read
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_get(blitzdb *db, const void *key, size_t key_size,
                                                               int64_t index, void *buffer, size_t buffer_size,
@@ -104,7 +104,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_get(blitzdb *db, const
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const void *key, size_t key_size,
                                                               int64_t index, const void *data, size_t size);
@@ -121,7 +121,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each that is put there.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key,
                                                                  size_t key_size, int64_t start, int64_t stop,
@@ -143,7 +143,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, co
  * @collection_write
  * @par Complexity
  * linear in the elements before the pivot.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key,
                                                                  size_t key_size, unsigned side,
@@ -162,7 +162,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_insert(blitzdb *db, co
  * @collection_write
  * @par Complexity
  * linear in the elements that are passed.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key,
                                                                  size_t key_size, int64_t count,
@@ -179,7 +179,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, co
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size,
                                                                int64_t first, int64_t last,
@@ -199,7 +199,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, cons
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size,
                                                                unsigned end, const void *to, size_t to_size,

@@ -174,7 +174,7 @@ typedef struct blitzdb_packed_elements {
  * one at a time for one `user`.
  * @par Complexity
  * linear in the bytes, amortised.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element);
 

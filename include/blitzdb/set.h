@@ -23,7 +23,7 @@ extern "C" {
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_add(blitzdb *db, const void *key, size_t key_size,
                                                              const void *member, size_t member_size);
@@ -38,7 +38,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_add(blitzdb *db, const 
  * @collection_read
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_contains(blitzdb *db, const void *key,
                                                                   size_t key_size, const void *member,
@@ -54,7 +54,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_contains(blitzdb *db, c
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_remove(blitzdb *db, const void *key, size_t key_size,
                                                                 const void *member, size_t member_size);
@@ -70,7 +70,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_remove(blitzdb *db, con
  * @collection_write
  * @par Complexity
  * logarithmic in the length, for each.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_pop(blitzdb *db, const void *key, size_t key_size,
                                                              uint64_t count, blitzdb_element_fn see,
@@ -88,7 +88,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_pop(blitzdb *db, const 
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_move(blitzdb *db, const void *key, size_t key_size,
                                                               const void *to, size_t to_size,

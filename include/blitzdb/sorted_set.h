@@ -25,7 +25,7 @@ extern "C" {
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_add(blitzdb *db, const void *key,
                                                                     size_t key_size, const void *member,
@@ -42,7 +42,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_add(blitzdb *db,
  * @collection_read
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_score(blitzdb *db, const void *key,
                                                                       size_t key_size, const void *member,
@@ -61,7 +61,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_score(blitzdb *d
  * @collection_read
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_rank(blitzdb *db, const void *key,
                                                                      size_t key_size, const void *member,
@@ -78,7 +78,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_rank(blitzdb *db
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_remove(blitzdb *db, const void *key,
                                                                        size_t key_size, const void *member,
@@ -99,7 +99,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_remove(blitzdb *
  * @collection_write
  * @par Complexity
  * logarithmic in the length.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_increment(blitzdb *db, const void *key,
                                                                           size_t key_size, const void *member,

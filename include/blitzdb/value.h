@@ -39,7 +39,7 @@ enum blitzdb_copy_flags {
  * @durability_of_handle
  * @par Complexity
  * linear in a string. Constant for a collection; while a snapshot is written, linear, as blitzdb_derive().
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from,
                                                           const blitzdb_key *to, unsigned flags);
@@ -57,7 +57,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const bli
  * release with blitzdb_value_destroy() before the database is closed.
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out);
 
@@ -76,7 +76,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_create(blitzdb *db, b
  * release with blitzdb_value_destroy() before the database is closed.
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_freeze(blitzdb *db, const void *key,
                                                                   size_t key_size, uint32_t type,
@@ -94,7 +94,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_freeze(blitzdb *db, c
  * any number may read through it, or one may write. No lock of a key is taken.
  * @par Complexity
  * constant.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API blitzdb *blitzdb_value_handle(blitzdb_value *value);
 
@@ -114,7 +114,7 @@ BLITZDB_API blitzdb *blitzdb_value_handle(blitzdb_value *value);
  * @durability_of_handle
  * @par Complexity
  * constant without a log; with one linear, before the key is locked.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_store(blitzdb *db, const void *key,
                                                                  size_t key_size, const blitzdb_value *value,
@@ -128,7 +128,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_store(blitzdb *db, co
  * any, when no other uses it.
  * @par Complexity
  * bounded: of a large one the upkeep and later writes free the rest.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API void blitzdb_value_destroy(blitzdb_value *value);
 
@@ -157,7 +157,7 @@ typedef blitzdb_status (*blitzdb_derive_fn)(void *user, size_t count, blitzdb *c
  * @collection_write
  * @par Complexity
  * that of `derive`; with a log also linear in the result.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_derive(blitzdb *db, size_t count,
                                                             const blitzdb_key sources[],
@@ -206,7 +206,7 @@ typedef struct blitzdb_combine_options {
  * @collection_write
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_combine(blitzdb *db, size_t count,
                                                              const blitzdb_key sources[],
