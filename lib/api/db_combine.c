@@ -22,7 +22,11 @@ struct combining {
     size_t count;
     struct source *sources;
     const struct source *walked;
+    size_t known; /**< so many of the first sources are known to have the member that is sifted */
     struct bzd_value *result;
+    bool is_row; /**< the result is only shown, as it comes, and has no doubles: it needs no pages */
+    struct bzd_buffer row; /**< its members then, as PUTs */
+    uint64_t length;
 };
 
 static bool has_scores(const struct bzd_value *value) {
@@ -44,25 +48,30 @@ static double aggregate(const struct combining *job, double so_far, double score
                                                                                                : so_far;
 }
 
-static blitzdb_status add(const struct combining *job, struct bzd_slice name, double score) {
+static blitzdb_status add(struct combining *job, struct bzd_slice name, double score) {
+    struct bzd_edit edit = {.kind = BZD_EDIT_PUT, .element = {.data = name.data, .size = name.size}};
+    if (job->is_row) {
+        job->length++;
+        return job->see != NULL ? bzd_edit_append(&job->row, &edit) : BLITZDB_OK;
+    }
     struct bzd_found found;
     const blitzdb_element *old = bzd_value_find(job->result, name, 0, &found);
-    struct bzd_edit edit = {.kind = BZD_EDIT_PUT, .element = {.data = name.data, .size = name.size}};
+    job->length += old == NULL;
     if (has_scores(job->result))
         edit.element.score = old != NULL ? aggregate(job, old->score, score) : score;
     return job->result->type->apply(job->result->trees, &edit, &found);
 }
 
 static int unite(void *user, const blitzdb_element *element) {
-    const struct combining *job = user;
+    struct combining *job = user;
     return add(job, bzd_element_name(element), or_zero(score_in(job->walked, element)));
 }
 
 /** Keeps a member of the first source if all others have it or, for a difference, none has. */
 static int sift(void *user, const blitzdb_element *element) {
-    const struct combining *job = user;
+    struct combining *job = user;
     double score = or_zero(score_in(job->sources, element));
-    for (size_t i = 1; i < job->count; i++) {
+    for (size_t i = job->known; i < job->count; i++) {
         struct bzd_found found;
         const blitzdb_element *other =
             bzd_value_find(job->sources[i].value, bzd_element_name(element), 0, &found);
@@ -72,7 +81,7 @@ static int sift(void *user, const blitzdb_element *element) {
             score = aggregate(job, score, score_in(&job->sources[i], other));
     }
     blitzdb_status status = add(job, bzd_element_name(element), score);
-    return status == BLITZDB_OK && bzd_value_count(job->result) == job->options.limit ? ENOUGH : status;
+    return status == BLITZDB_OK && job->length == job->options.limit ? ENOUGH : status;
 }
 
 static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void *user) {
@@ -102,23 +111,55 @@ static blitzdb_status take_sources(struct combining *job, blitzdb *const handles
     return BLITZDB_OK;
 }
 
+static int sift_item(void *job, struct bzd_slice item) {
+    struct bzd_decoded decoded;
+    bzd_type_set.decode(item, &decoded);
+    return sift(job, &decoded.element);
+}
+
+/** Whether reading all of the second source is cheaper than searching it for each member of the first. */
+static bool goes_by_pages(const struct combining *job) {
+    enum { READS_FOR_SEARCH = 8 };
+    return job->options.kind == BLITZDB_INTERSECTION && job->count > 1 && !has_scores(job->result) &&
+           bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value);
+}
+
+static int gather(struct combining *job) {
+    job->known = goes_by_pages(job) ? 2 : 1;
+    if (job->known == 2)
+        return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
+                                    job);
+    if (job->options.kind != BLITZDB_UNION)
+        return show_all(job->sources->value, sift, job);
+    int answer = 0;
+    for (job->walked = job->sources; answer == 0 && job->walked < job->sources + job->count; job->walked++)
+        answer = show_all(job->walked->value, unite, job);
+    return answer;
+}
+
+static void show_result(const struct combining *job) {
+    if (job->outcome_out != NULL)
+        *job->outcome_out = (blitzdb_outcome){.length = job->length};
+    if (job->is_row)
+        bzd_edits_show(&job->row, job->see, job->user);
+    else if (job->see != NULL)
+        (void)show_all(job->result, job->see, job->user);
+}
+
 static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
     struct combining *job = user;
-    bool is_union = job->options.kind == BLITZDB_UNION;
+    const blitzdb_combine_options *options = &job->options;
+    job->count = count;
+    job->length = 0;
     job->result = &result->scope->value->value;
-    bzd_value_init(job->result, job->result->trees->home, bzd_type_at(job->options.type));
+    bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
+    job->is_row = options->target == NULL && options->kind != BLITZDB_UNION && !has_scores(job->result);
     int answer = take_sources(job, sources);
-    for (job->walked = job->sources; answer == 0 && job->walked < job->sources + (is_union ? count : 1);
-         job->walked++)
-        answer = show_all(job->walked->value, is_union ? unite : sift, job);
-    if (answer < 0)
-        return answer;
-    if (job->options.target != NULL || job->see == NULL)
-        return BLITZDB_OK;
-    if (job->outcome_out != NULL)
-        *job->outcome_out = (blitzdb_outcome){.length = bzd_value_count(job->result)};
-    (void)show_all(job->result, job->see, job->user);
-    return BLITZDB_OK;
+    if (answer == BLITZDB_OK)
+        answer = gather(job);
+    if (answer >= 0 && options->target == NULL)
+        show_result(job);
+    return answer < 0 ? answer : BLITZDB_OK;
 }
 
 static bool read_options(const blitzdb_combine_options *given, blitzdb_combine_options *options) {
@@ -135,14 +176,17 @@ static bool read_options(const blitzdb_combine_options *given, blitzdb_combine_o
 blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sources[],
                                const blitzdb_combine_options *options, blitzdb_element_fn see, void *user,
                                blitzdb_outcome *outcome_out) {
-    struct combining job = {.see = see, .user = user, .outcome_out = outcome_out, .count = count};
+    struct combining job = {.see = see, .user = user, .outcome_out = outcome_out};
     blitzdb_status status = read_options(options, &job.options) ? bzd_enter(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;
-    status = blitzdb_derive(db, count, sources, job.options.target, combine, &job, outcome_out);
+    bzd_buffer_init(&job.row, &db->core->env);
+    status = blitzdb_derive(db, count, sources, job.options.target, combine, &job,
+                            job.options.target != NULL ? outcome_out : NULL);
+    bzd_buffer_deinit(&job.row);
     bzd_free(&db->core->env, job.sources);
     return status;
 }

@@ -76,10 +76,6 @@ static blitzdb_status run(const struct bzd_request *request, struct bzd_editing 
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }
 
-static struct bzd_cursor taken_by(const struct bzd_editing *editing) {
-    return bzd_cursor_over(bzd_slice_of(editing->taken.data, editing->taken.size));
-}
-
 /** Hands the results out if `status` is OK, and answers that. */
 static blitzdb_status deliver(const struct bzd_request *request, struct bzd_editing *editing,
                               blitzdb_status status) {
@@ -89,11 +85,7 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
     if (status == BLITZDB_OK && results->sum != NULL)
         memcpy(results->sum, &editing->sum, sizeof editing->sum);
     if (editing->taken.data != NULL) {
-        struct bzd_cursor cursor = taken_by(editing);
-        struct bzd_edit edit;
-        for (bool goes_on = status == BLITZDB_OK && results->see != NULL;
-             goes_on && bzd_edit_decode(&cursor, &edit);)
-            goes_on = results->see(results->user, &edit.element) == 0;
+        bzd_edits_show(&editing->taken, status == BLITZDB_OK ? results->see : NULL, results->user);
         bzd_buffer_deinit(&editing->taken);
     }
     /* More than the call may have added or copied, so that memory stays bounded where nobody pumps. */
@@ -151,7 +143,7 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
 static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_draft *to,
                                 int64_t expire_at_ms) {
     struct bzd_txn *txn = taking->subject.txn;
-    struct bzd_cursor cursor = taken_by(taking);
+    struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(taking->taken.data, taking->taken.size));
     struct bzd_edit taken;
     blitzdb_outcome outcome;
     put.count = bzd_edit_decode(&cursor, &taken);

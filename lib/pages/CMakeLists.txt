@@ -7,4 +7,5 @@ target_sources(
             tree.c
             tree_balance.c
             tree_check.c
+            tree_common.c
             tree_tidy.c)

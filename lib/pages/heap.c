@@ -79,9 +79,9 @@ static void free_tree(struct freeing *freeing, bzd_ref ref) {
     }
     struct bzd_node *node = bzd_heap_at(heap, ref);
     for (unsigned i = 0; i < node->head.count; i++)
-        __builtin_prefetch(bzd_heap_at(heap, node->children[i].ref));
+        __builtin_prefetch(bzd_heap_at(heap, node->refs[i]));
     while (node->head.count > 0 && freeing->blocks < BLOCKS_AT_ONCE) {
-        bzd_ref child = node->children[--node->head.count].ref;
+        bzd_ref child = node->refs[--node->head.count];
         if (loses_last_owner(heap, child))
             free_tree(freeing, child);
     }

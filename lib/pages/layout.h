@@ -36,7 +36,8 @@ struct bzd_head {
     _Atomic uint32_t owners;
     uint8_t flags;
     uint8_t count; /**< items or children */
-    uint16_t size; /**< of a page: the bytes in use behind its head */
+    uint16_t
+        size; /**< of a page: the bytes in use behind its head; of a node: the levels of nodes below it */
 };
 
 struct bzd_page {
@@ -47,7 +48,6 @@ struct bzd_page {
 
 /** What a node knows of a child, beside what searches look at. */
 struct bzd_child {
-    bzd_ref ref;
     uint64_t bytes; /**< of all its blocks */
     int64_t due_ms; /**< no deadline in it is earlier */
 };
@@ -59,6 +59,7 @@ struct bzd_node {
     int64_t due_ms;
     bzd_ref next_dropped; /**< when it has no owner any more; see heap.h */
     uint64_t keys[BZD_NODE_CHILDREN];
+    bzd_ref refs[BZD_NODE_CHILDREN];
     uint32_t counts[BZD_NODE_CHILDREN];
     struct bzd_child children[BZD_NODE_CHILDREN];
 };

@@ -1,18 +1,36 @@
 #include "pages/page.h"
 
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
+
 enum { HEAD_SIZE = offsetof(struct bzd_page, bytes) };
 
-/** The sum of up to 128 bytes, eight in a step. */
-static size_t sum_of(const uint8_t *sizes, unsigned count) {
+/** Eight bytes as four sums of 16 bits. */
+static inline uint64_t in_pairs(uint64_t word) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
-    uint64_t sums = 0; /* four of 16 bits */
-    unsigned i = 0;
-    for (; i + 8 <= count; i += 8) {
-        uint64_t word = bzd_load_u64(sizes + i);
-        sums += (word & even) + (word >> 8 & even);
+    return (word & even) + (word >> 8 & even);
+}
+
+/** The sum of up to 128 bytes; no other byte is read. */
+static inline size_t sum_of(const uint8_t *sizes, size_t count) {
+    uint64_t sums = 0;
+    size_t i = 0;
+    if (count < 8) {
+        while (i < count)
+            sums += sizes[i++];
+        return (size_t)sums;
     }
-    for (; i < count; i++)
-        sums += sizes[i];
+#if defined(__SSE2__)
+    __m128i halves = _mm_setzero_si128();
+    for (; i + 16 < count; i += 16)
+        halves = _mm_add_epi64(halves,
+                               _mm_sad_epu8(_mm_loadu_si128((const void *)(sizes + i)), _mm_setzero_si128()));
+    sums = (uint64_t)_mm_cvtsi128_si32(halves) + (uint64_t)_mm_extract_epi16(halves, 4);
+#endif
+    for (; i + 8 < count; i += 8)
+        sums += in_pairs(bzd_load_u64(sizes + i));
+    sums += in_pairs(bzd_load_u64(sizes + count - 8) >> 8 * (i + 8 - count));
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
@@ -150,7 +168,7 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
                                     cell != NULL ? bzd_body_size(cell->size) : 0}};
     const size_t at = gaps[2].at + added * (tags + 1) - removed * (tags + 1);
     const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
-    if (size != old->head.size)
+    if (tags > 0) /* a search by hash has loaded little of it */
         bzd_page_prefetch(old);
     struct bzd_page *page = block_for(home, ref, size);
     if (page == NULL)
@@ -203,7 +221,10 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     struct bzd_cell cell;
     if (!assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
-    if (!exchange(home, ref, index, replaces, &cell)) {
+    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
+    if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
+        bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
+    } else if (!exchange(home, ref, index, replaces, &cell)) {
         bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }

@@ -25,7 +25,7 @@ int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
 
 struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root) {
     for (const struct bzd_node *node; (node = bzd_node_at(heap, root)) != NULL;)
-        root = node->children[0].ref;
+        root = node->refs[0];
     const struct bzd_page *page = bzd_heap_at(heap, root);
     return bzd_cell_bytes(heap, bzd_page_bodies(page), bzd_page_sizes(page)[0]);
 }
@@ -46,18 +46,19 @@ uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
     }
     for (unsigned i = 0; i < node->head.count; i++)
         if (node->children[i].due_ms <= now_ms)
-            count += bzd_tree_count_expired(
-                &(struct bzd_tree){tree->home, tree->shape, node->children[i].ref}, now_ms);
+            count +=
+                bzd_tree_count_expired(&(struct bzd_tree){tree->home, tree->shape, node->refs[i]}, now_ms);
     return count;
 }
 
 /* -- The way down ------------------------------------------------------------------------------------ */
 
+enum { PAGE_SEARCHED = 2 * BZD_PAGE_ITEMS, NODE_SEARCHED = offsetof(struct bzd_node, children) };
+
 /** Enters a block: returns it if it is a node; of a page the place is the beginning. */
-static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref) {
-    enum { SEARCHED_BYTES = offsetof(struct bzd_node, counts) }; /* keys, or tags and sizes */
+static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
     void *block = bzd_heap_at(place->heap, ref);
-    for (size_t at = 64; at < SEARCHED_BYTES; at += 64)
+    for (size_t at = 64; at < searched_bytes; at += 64)
         __builtin_prefetch((const uint8_t *)block + at);
     if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
         return block;
@@ -73,13 +74,15 @@ static inline struct bzd_node *enter_root(struct bzd_place *place, const struct 
     place->body = NULL;
     place->index = 0;
     place->depth = 0;
-    return tree->root != 0 ? enter(place, tree->root) : NULL;
+    return tree->root != 0 ? enter(place, tree->root, PAGE_SEARCHED) : NULL;
 }
 
 static inline struct bzd_node *enter_child(struct bzd_place *place, struct bzd_node *node, unsigned slot) {
     place->nodes[place->depth] = node;
     place->slots[place->depth++] = (uint8_t)slot;
-    return enter(place, node->children[slot].ref);
+    if (node->head.size > 0)
+        return enter(place, node->refs[slot], NODE_SEARCHED);
+    return enter(place, node->refs[slot], PAGE_SEARCHED);
 }
 
 static void go_to(struct bzd_place *place, unsigned index) {
@@ -137,7 +140,7 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
         high++;
     while (low < high) {
         unsigned middle = (low + high + 1) / 2;
-        if (bound->is_before(bound, bzd_tree_first(heap, node->children[middle].ref)))
+        if (bound->is_before(bound, bzd_tree_first(heap, node->refs[middle])))
             low = middle;
         else
             high = middle - 1;

@@ -5,7 +5,7 @@
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
     for (unsigned level = 0; level <= place->depth; level++) {
         bzd_ref *link = bzd_tree_link(tree, place, level);
-        if (!bzd_tree_unshare(tree, link))
+        if (bzd_head_is_shared(bzd_heap_head(place->heap, *link)) && !bzd_tree_unshare(tree, link))
             return BLITZDB_NO_MEMORY;
         if (level < place->depth)
             place->nodes[level] = bzd_heap_at(place->heap, *link);
@@ -28,10 +28,12 @@ static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
 static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    const bzd_ref before = *link;
     blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
     if (status != BLITZDB_OK)
         return status;
-    bzd_tree_note_change(tree, place, place->depth);
+    if (!replaces || *link != before || (bzd_heap_head(place->heap, before)->flags & BZD_HAS_BLOBS) != 0)
+        bzd_tree_note_change(tree, place, place->depth);
     if (item->deadline_ms != 0)
         note_deadline(place, item->deadline_ms);
     return BLITZDB_OK;

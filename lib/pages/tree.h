@@ -27,6 +27,11 @@ blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count
 /** Removes the expired items of one page that is due; returns whether another call may find more. */
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
+/** Shows the items of a hashed tree that another of its shape has too, until `see` returns something else
+ * than 0, and returns that. Neither is empty; all of both is read. */
+int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
+                         int (*see)(void *user, struct bzd_slice item), void *user);
+
 /** No more blobs of a page are moved in one call when so many bytes were. */
 enum { BZD_TIDY_BYTES = 128 * 1024 };
 /** Moves the page of a rank that exists, its blobs and the nodes above it, as far as they are not shared and

@@ -31,8 +31,10 @@ void bzd_node_add_up(struct bzd_node *node) {
 static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
     size_t count = from->head.count - slot;
     memmove(to->keys + to_slot, from->keys + slot, count * sizeof *to->keys);
+    memmove(to->refs + to_slot, from->refs + slot, count * sizeof *to->refs);
     memmove(to->counts + to_slot, from->counts + slot, count * sizeof *to->counts);
     memmove(to->children + to_slot, from->children + slot, count * sizeof *to->children);
+    to->head.size = from->head.size;
     to->head.count = (uint8_t)(to_slot + count);
 }
 
@@ -44,7 +46,7 @@ void bzd_node_take_out(struct bzd_node *node, unsigned slot) {
 /** Notes what a child holds. */
 static void describe(const struct bzd_tree *tree, struct bzd_node *node, unsigned slot) {
     const struct bzd_heap *heap = tree->home.heap;
-    bzd_ref ref = node->children[slot].ref;
+    bzd_ref ref = node->refs[slot];
     const struct bzd_node *below = bzd_node_at(heap, ref);
     node->counts[slot] = below != NULL ? (uint32_t)below->items : bzd_heap_head(heap, ref)->count;
     node->children[slot].bytes = below != NULL ? below->bytes : bzd_page_bytes(bzd_heap_at(heap, ref));
@@ -68,9 +70,9 @@ void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *p
 
 static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
     for (unsigned i = 0; i < node->head.count; i++)
-        __builtin_prefetch(bzd_heap_at(heap, node->children[i].ref));
+        __builtin_prefetch(bzd_heap_at(heap, node->refs[i]));
     for (unsigned i = 0; i < node->head.count; i++)
-        bzd_heap_retain(heap, node->children[i].ref);
+        bzd_heap_retain(heap, node->refs[i]);
 }
 
 static void retain_blobs(const struct bzd_heap *heap, const struct bzd_page *page) {
@@ -86,8 +88,6 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
     struct bzd_heap *heap = tree->home.heap;
     const bzd_ref shared = *link;
     const void *block = bzd_heap_at(heap, shared);
-    if (!bzd_head_is_shared(block))
-        return true;
     const struct bzd_node *node = bzd_node_at(heap, shared);
     const struct bzd_page *page = block;
     size_t size = node != NULL ? sizeof *node : page->block_size;
@@ -189,13 +189,15 @@ static struct half split_node(const struct bzd_tree *tree, const struct bzd_plac
 
 /** Puts a node above the root, and the way of a place through it; false: no memory. */
 static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
-    struct bzd_child only = {.ref = tree->root, .due_ms = bzd_tree_due_ms(place->heap, tree->root)};
+    const bzd_ref only = tree->root;
     struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? create_node(tree, &tree->root) : NULL;
     if (root == NULL)
         return false;
     root->head.count = 1;
     root->keys[0] = 0;
-    root->children[0] = only;
+    root->head.size = (uint16_t)place->depth;
+    root->refs[0] = only;
+    root->children[0].due_ms = bzd_tree_due_ms(place->heap, only);
     describe(tree, root, 0);
     bzd_node_add_up(root);
     for (unsigned level = place->depth++; level > 0; level--) {
@@ -213,7 +215,7 @@ static void drop_levels(struct bzd_tree *tree) {
     for (const struct bzd_node *root;
          (root = bzd_node_at(heap, tree->root)) != NULL && root->head.count == 1;) {
         bzd_ref old_root = tree->root;
-        tree->root = root->children[0].ref;
+        tree->root = root->refs[0];
         bzd_heap_retain(heap, tree->root);
         bzd_heap_release(heap, old_root);
     }
@@ -235,7 +237,7 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
     struct bzd_node *parent = place->nodes[level - 1];
     unsigned slot = place->slots[level - 1];
     move_tail(parent, slot + 1, parent, slot); /* both halves are due when the whole was */
-    parent->children[slot + 1].ref = half.ref;
+    parent->refs[slot + 1] = half.ref;
     parent->keys[slot + 1] = half.key;
     describe(tree, parent, slot);
     describe(tree, parent, slot + 1);
@@ -282,18 +284,18 @@ static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *fi
 static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned slot) {
     enum { JOINED_FILL_MAX = 75 };
     struct bzd_heap *heap = tree->home.heap;
+    bzd_ref *refs = &parent->refs[slot];
     struct bzd_child *pair = &parent->children[slot];
-    const void *first = bzd_heap_at(heap, pair[0].ref), *second = bzd_heap_at(heap, pair[1].ref);
+    const void *first = bzd_heap_at(heap, refs[0]), *second = bzd_heap_at(heap, refs[1]);
     if (fill_of(first) + fill_of(second) > JOINED_FILL_MAX)
         return false;
-    bzd_ref ref = bzd_node_at(heap, pair[0].ref) != NULL
-                      ? join_nodes(tree, first, second, parent->keys[slot + 1])
-                      : join_pages(tree, first, second);
+    bzd_ref ref = bzd_node_at(heap, refs[0]) != NULL ? join_nodes(tree, first, second, parent->keys[slot + 1])
+                                                     : join_pages(tree, first, second);
     if (ref == 0)
         return false;
-    bzd_heap_release(heap, pair[0].ref);
-    bzd_heap_release(heap, pair[1].ref);
-    pair[0].ref = ref;
+    bzd_heap_release(heap, refs[0]);
+    bzd_heap_release(heap, refs[1]);
+    refs[0] = ref;
     if (pair[1].due_ms < pair[0].due_ms)
         pair[0].due_ms = pair[1].due_ms;
     describe(tree, parent, slot);

@@ -12,7 +12,7 @@
 
 /** Where the reference to the block of a level stands. */
 static inline bzd_ref *bzd_tree_link(struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
-    return level == 0 ? &tree->root : &place->nodes[level - 1]->children[place->slots[level - 1]].ref;
+    return level == 0 ? &tree->root : &place->nodes[level - 1]->refs[place->slots[level - 1]];
 }
 
 /** Puts a copy in the place of a block that has other owners; false: no memory. */

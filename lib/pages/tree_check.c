@@ -48,10 +48,10 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
     uint64_t items = 0, bytes = bzd_arena_block_size(sizeof *node);
     for (unsigned i = 0; i < node->head.count; i++) {
         const struct bzd_child *child = &node->children[i];
-        if (!is_valid(tree, child->ref, claim_on_child(tree, node, i, claim)) ||
-            node->counts[i] != bzd_tree_count(heap, child->ref) ||
-            child->bytes != bzd_tree_bytes(heap, child->ref) ||
-            (is_ordered && node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, child->ref))))
+        if (!is_valid(tree, node->refs[i], claim_on_child(tree, node, i, claim)) ||
+            node->counts[i] != bzd_tree_count(heap, node->refs[i]) ||
+            child->bytes != bzd_tree_bytes(heap, node->refs[i]) ||
+            (is_ordered && node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, node->refs[i]))))
             return false;
         items += node->counts[i];
         bytes += child->bytes;

@@ -59,3 +59,10 @@ bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out) {
     edit_out->count = bzd_cursor_varint(cursor);
     return !cursor->failed;
 }
+
+void bzd_edits_show(const struct bzd_buffer *edits, blitzdb_element_fn see, void *user) {
+    struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(edits->data, edits->size));
+    struct bzd_edit edit;
+    while (see != NULL && bzd_edit_decode(&cursor, &edit) && see(user, &edit.element) == 0)
+        continue;
+}

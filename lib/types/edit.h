@@ -56,5 +56,7 @@ unsigned bzd_element_parts(const blitzdb_element *element);
 blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit);
 /** Reads the next edit; false: there is none, or it is not valid. */
 bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out);
+/** Shows the elements of valid edits until `see`, which may be NULL, returns something else than 0. */
+void bzd_edits_show(const struct bzd_buffer *edits, blitzdb_element_fn see, void *user);
 
 #endif

@@ -1,0 +1,64 @@
+/** The items that two hashed trees share, page against page: both have the order of the same hash. */
+#include "pages/tree.h"
+
+/** A page, with its items chained by tag. Links count from 1. */
+struct sieve {
+    unsigned count;
+    struct bzd_cell cells[BZD_PAGE_ITEMS];
+    uint8_t first[256];
+    uint8_t next[BZD_PAGE_ITEMS];
+    bool is_common[BZD_PAGE_ITEMS];
+};
+
+static void fill(struct sieve *sieve, const struct bzd_page *page) {
+    sieve->count = bzd_page_cells(page, sieve->cells);
+    memset(sieve->first, 0, sizeof sieve->first);
+    memset(sieve->is_common, 0, sizeof sieve->is_common);
+    for (unsigned i = 0, count = sieve->count; i < count; i++) {
+        sieve->next[i] = sieve->first[page->bytes[i]];
+        sieve->first[page->bytes[i]] = (uint8_t)(i + 1);
+    }
+}
+
+static struct bzd_slice bytes_of(const struct bzd_heap *heap, const struct bzd_cell *cell) {
+    return bzd_cell_bytes(heap, cell->body, cell->size);
+}
+
+/** Marks what another page has too. Its candidates are picked without a branch: one in three is one. */
+static void mark(struct sieve *sieve, const struct bzd_heap *heap, const struct bzd_page *page) {
+    struct bzd_cell picked[BZD_PAGE_ITEMS];
+    const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
+    unsigned count = 0;
+    for (unsigned i = 0, end = page->head.count; i < end; body += bzd_body_size(sizes[i++])) {
+        picked[count] = (struct bzd_cell){body, sizes[i], page->bytes[i]};
+        count += sieve->first[page->bytes[i]] != 0;
+    }
+    for (unsigned i = 0; i < count; i++)
+        for (unsigned link = sieve->first[picked[i].tag]; link != 0; link = sieve->next[link - 1])
+            sieve->is_common[link - 1] |=
+                bzd_slice_equal(bytes_of(heap, &picked[i]), bytes_of(heap, &sieve->cells[link - 1]));
+}
+
+/** The greatest hash of a page, or more. */
+static uint64_t last_hash(const struct bzd_place *place) {
+    return bzd_place_next_hash(place) - 1;
+}
+
+int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
+                         int (*see)(void *user, struct bzd_slice item), void *user) {
+    struct bzd_place here, there;
+    struct sieve sieve;
+    int answer = 0;
+    bzd_place_at_rank(&here, tree, 0);
+    bzd_place_at_rank(&there, other, 0);
+    do {
+        fill(&sieve, here.page);
+        do
+            mark(&sieve, here.heap, there.page);
+        while (last_hash(&there) < last_hash(&here) && bzd_place_turn_page(&there, false));
+        for (unsigned i = 0; i < sieve.count && answer == 0; i++)
+            if (sieve.is_common[i])
+                answer = see(user, bytes_of(here.heap, &sieve.cells[i]));
+    } while (answer == 0 && bzd_place_turn_page(&here, false));
+    return answer;
+}
