@@ -248,13 +248,15 @@ def collections_as_text(place):
         place.run(4, *from_input, "bad", stdin=None, input=b'{"key":"k",%s}' % value.encode())
         expect(reason in place.said, place.said)
     server = place.blitzdb("--dir", place.path("data"))
+    twice = json.dumps({"key": "k", "hash": [{"field": name, "value": ""} for name in "aba"]}).encode()
+    place.run(4, "import", "--jsonl", "-", "-s", server.socket, "--replace", stdin=None, input=twice)
     expect(b'largest 2: "z"' in place.run(0, "-s", server.socket, "--bigkeys"), "--bigkeys counts members")
     same("types of --memkeys", place.run(0, "-s", server.socket, "--memkeys").count(b"largest"), 4)
     client_of(server).ask("RPUSH", "l", *[b"x" * 1000] * 200)
     client_of(server).ask("SAVE")
     place.servers.pop().stop()
     said = place.run(0, "check", "data", "--salvage", "saved")
-    expect(b" entries in the snapshot" in said and b" 4 keys written" in said, said)
+    expect(b" 4 entries in the snapshot" in said and b" 4 keys written" in said, said)
 
 
 CASES = [samples_of_servers, odd_rdb_files, log_with_collections, payloads_there_and_back, odd_payloads,

@@ -174,7 +174,7 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
     else if (status == BLITZDB_OUT_OF_RANGE)
         bzx_tally_skip(store->tally, "expiry more than 2^47 ms after 1970", 1);
     else if (status == BLITZDB_CORRUPT)
-        (void)bzx_fail(failure, BZX_EXIT_DAMAGED, "a collection has the same field or member twice");
+        (void)bzx_fail_duplicate(failure);
     else
         (void)fail_status(store->name, status, failure);
     return failure->exit == BZX_EXIT_OK ? BZX_STORED_NOT : BZX_STORED_FAILED;

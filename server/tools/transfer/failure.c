@@ -18,6 +18,10 @@ bool bzx_fail_memory(struct bzx_failure *failure) {
     return bzx_fail(failure, BZX_EXIT_FAILED, "no memory");
 }
 
+bool bzx_fail_duplicate(struct bzx_failure *failure) {
+    return bzx_fail(failure, BZX_EXIT_DAMAGED, "a collection has the same field or member twice");
+}
+
 bool bzx_fail_stopped(struct bzx_failure *failure) {
     return bzx_fail(failure, BZX_EXIT_INTERRUPTED, "interrupted");
 }

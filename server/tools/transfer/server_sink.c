@@ -194,6 +194,29 @@ static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry)
     return !self->is_broken;
 }
 
+static int compare_names(const void *left, const void *right) {
+    const struct bzs_slice *one = left, *other = right;
+    if (one->size != other->size)
+        return one->size < other->size ? -1 : 1;
+    return memcmp(one->data, other->data, one->size);
+}
+
+/* Redis trusts a payload, and would keep a hash that has a field twice. */
+static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_failure *failure) {
+    struct bzs_slice *names = calloc(count, sizeof *names);
+    blitzdb_element element;
+    if (names == NULL)
+        return bzx_fail_memory(failure);
+    for (size_t i = 0, offset = 0; bzx_entry_next(entry, &offset, &element); i++)
+        names[i] = (struct bzs_slice){element.data, element.size};
+    qsort(names, count, sizeof *names, compare_names);
+    size_t distinct = 1;
+    while (distinct < count && compare_names(&names[distinct - 1], &names[distinct]) != 0)
+        distinct++;
+    free(names);
+    return distinct == count || bzx_fail_duplicate(failure);
+}
+
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
     struct bzx_measure measure = bzx_entry_measure(entry);
@@ -214,6 +237,8 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         return false;
     if (entry->type == BLITZDB_TYPE_STRING)
         return put_string(self, entry, owed);
+    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, (size_t)measure.outline.count, failure))
+        return false;
     return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.outline)
                                           : put_large(self, entry, owed);
 }
