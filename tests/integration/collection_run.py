@@ -41,7 +41,7 @@ WHOLE = {
 }
 DRAWN_FROM = {b"h": b"hash", b"s": b"set", b"z": b"zset"}  # by the first letter of the command
 WITH_SCORES = b"""zadd zincrby zscore zmscore zrange zrevrange zrangebyscore zrevrangebyscore zpopmin zpopmax zmpop
-    bzpopmin bzpopmax bzmpop zunion zinter zdiff zscan zrank zrevrank""".split()
+    bzpopmin bzpopmax bzmpop zunion zinter zdiff zrank zrevrank""".split()
 WITH_PLACES = b"geopos geosearch georadius georadius_ro georadiusbymember georadiusbymember_ro".split()
 
 
@@ -88,7 +88,7 @@ def same_pairs(_, ours, theirs):
 
 
 def same_score(_, ours, theirs):
-    """Redis 7.0 writes 17 digits, later ones as few as will do."""
+    """Redis 7.0 writes 17 digits, later ones as few as will do, except in ZSCAN of a large set."""
     return number_of(ours) == number_of(theirs)
 
 
@@ -110,7 +110,7 @@ same_shape = each(lambda _, ours, theirs: b"$-1\r\n" not in (ours, theirs))
 
 
 def rules_for(version):
-    rules = {**COMPARE, b"hgetall": same_pairs, b"hello": same_greeting}
+    rules = {**COMPARE, b"hgetall": same_pairs, b"hello": same_greeting, b"zscan": each(same_score)}
     rules.update(dict.fromkeys(b"hkeys hvals smembers sinter sunion sdiff".split(), same_members))
     rules.update({b"h" + name: each(COMPARE[name]) for name in (b"ttl", b"pttl", b"expiretime", b"pexpiretime")})
     rules.update(dict.fromkeys(DRAWING, same_shape))

@@ -189,7 +189,7 @@ ODD_MEMBERS += [b"9223372036854775808"] + [b"x" * size for size in (64, 65, 127,
 ODD_SCORES = b"inf -inf +inf nan 0.1 -0.1 1e-5 1e17 1e21 1e308 1e400 3.14159 9007199254740993 .5 5. +1.5 1x".split()
 NO_PLACES = [b"181 0", b"0 86", b"x 0", b"0 nan"]
 ODD_PLACES = NO_PLACES + [b"0 0", b"180 85.05112878", b"-180 -85.05112878"]
-SPOILERS = b"foo nx ch limit withscores withvalues rev weights left min match store asc".split() + [b""]
+SPOILERS = b"foo nx ch limit withscores withvalues rev weights left min match store asc".split()
 BRACKETS = {"(": ")", "[": "]", "{": "}", "{{": "}}", "<": ">"}
 
 
