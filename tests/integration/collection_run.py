@@ -121,11 +121,11 @@ def rules_for(version):
 
 
 def told(connection):
-    """Takes what was pushed: the changes in their order, the keys that were missed, those that are invalid."""
+    """Takes what was pushed: the changes in their order, the keys missed or made, those that are invalid."""
     pushes = [parse(raw)[0] for raw in connection.pushes]
     connection.pushes.clear()
     events = [text_of(push[2]) + b" " + text_of(push[3]) for push in pushes if text_of(push[0]) == b"pmessage"]
-    events.sort(key=lambda event: event if b":keymiss " in event else b"")
+    events.sort(key=lambda event: event if re.search(rb":(keymiss|new) ", event) else b"")
     invalid = {text_of(key) for push in pushes if text_of(push[0]) == b"invalidate" for key in push[1]}
     return b", ".join(events + [b"invalid " + key for key in sorted(invalid)])
 
@@ -235,7 +235,7 @@ class CollectionRun(Run):
         which keys are invalid for who caches all keys and for who caches what these commands have read."""
         actor, observer = self.open_session(), self.open_session()
         tracking = [b"client", b"tracking", b"on"]
-        self.batch(actor, [[b"hello", b"3"], tracking, [b"config", b"set", b"notify-keyspace-events", b"EAm"]])
+        self.batch(actor, [[b"hello", b"3"], tracking, [b"config", b"set", b"notify-keyspace-events", b"EAmn"]])
         self.batch(observer, [[b"hello", b"3"], tracking + [b"bcast"]])
         for connection in observer:
             connection.exchange(b"psubscribe *\r\nping\r\n", 1)
@@ -248,13 +248,15 @@ class CollectionRun(Run):
     def effects_of(self, commands, actor, observer):
         name = commands[-1][0].lower()
         key = self.generator.pick([word for command in commands for word in command if word in ALL_KEYS] or ALL_KEYS)
-        dump = lambda: [connection.send([b"dump", key]) for connection in observer][1]
+        dump = lambda: [connection.send([b"dump", key]) for connection in observer][0]
         before = name in DOUBTFUL and dump()
         self.batch(observer, [[b"watch", key], [b"config", b"resetstat"]])
         # PFCOUNT notes its result in the value, which makes the reply invalid at once here, and not in Redis.
         self.batch(observer if name == b"pfcount" else actor, commands)
         if name in DOUBTFUL and dump() == before:
             self.batch(observer, [[b"unwatch"]])
+            for connection in observer:  # nor was a key made that is gone at once
+                connection.pushes = [push for push in connection.pushes if b":new\r\n" not in push]
         seen = []
         for acting, observing in zip(actor, observer):
             acting.ask("ping")

@@ -1,5 +1,6 @@
 """BlitzDB and Redis side by side: both get the same commands, and the first difference ends the run."""
 
+import contextlib
 import os
 import re
 import select
@@ -82,6 +83,8 @@ class Connection:
     def exchange(self, data, count):
         """Sends and returns the next `count` replies; reads while it writes, so that nobody gets stuck."""
         replies = []
+        with contextlib.suppress(BlockingIOError):
+            data = data[self.socket.send(data) :]
         while data or len(replies) < count:
             readable, writable, _ = select.select([self.socket], [self.socket] if data else [], [], TIMEOUT_S)
             if writable:
