@@ -44,9 +44,12 @@ set(support_sources
     support/mem_env_mapping.c
     support/mem_env_mutant.c
     support/model.c
+    support/model_rows.c
     support/operation.c
+    support/operation_elements.c
     support/operation_model.c
     support/operation_random.c
+    support/operation_rows.c
     support/power_directory.c
     support/power_look.c
     support/power_run.c
@@ -178,10 +181,14 @@ blitzdb_add_unit_test(lib/api/call_order)
 blitzdb_add_unit_test(lib/store/victim)
 blitzdb_add_unit_test(lib/write/evict)
 blitzdb_add_unit_test(lib/write/expire)
+blitzdb_add_unit_test(lib/write/whole)
 
 if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/base/input blitzdb_server_core)
     blitzdb_add_unit_test(server/commands/bits blitzdb_server_core)
+    blitzdb_add_unit_test(server/commands/geohash blitzdb_server_core)
+    blitzdb_add_unit_test(server/commands/hyperloglog_format blitzdb_server_core)
+    blitzdb_add_unit_test(server/base/floating blitzdb_server_core)
     blitzdb_add_unit_test(server/commands/rdb blitzdb_server_core)
     blitzdb_add_unit_test(server/protocol/resp blitzdb_server_core)
     blitzdb_add_unit_test(server/protocol/resp_batch blitzdb_server_core)
@@ -276,6 +283,7 @@ blitzdb_add_program(stress 600 stress/vanish_stress)
 blitzdb_add_program(stress 600 stress/linearizability ${histories})
 blitzdb_add_program(stress 600 stress/scan_stress ${walks})
 blitzdb_add_program(stress 600 stress/section_stress)
+blitzdb_add_program(stress 600 stress/collection_stress)
 blitzdb_add_program(stress 600 stress/eviction_stress)
 blitzdb_add_program(stress 600 stress/backup_stress ${copies})
 # It holds the locks of all 128 shards at once, and ThreadSanitizer's search for deadlocks follows 64 at most.
@@ -311,6 +319,7 @@ if(thread_sanitizer_at EQUAL -1)
     blitzdb_add_program(crash 900 crash/copy_loss)
     blitzdb_add_program(crash 900 crash/fault_sweep ${fault_share})
     blitzdb_add_program(crash 900 crash/call_sweep ${fault_share})
+    target_link_options(call_sweep PRIVATE -Wl,--wrap=bzd_arena_alloc)
     blitzdb_add_program(crash 900 crash/growth_sweep ${growth_share})
     blitzdb_add_program(crash 900 crash/corruption_sweep ${corruption_share})
     # Breaks the order of the library's file calls. The library is the shared one, whose addresses tell the ways to a
@@ -450,6 +459,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         integration 900 end_to_end ${BLITZDB_PYTHON} ${scripts}/end_to_end.py ${server} ${gate} ${cases})
     blitzdb_add_script(integration 600 introspection ${BLITZDB_PYTHON} ${scripts}/introspection.py ${server})
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
+    blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
+    blitzdb_add_script(
+        integration 600 hashes_and_sets ${BLITZDB_PYTHON} ${scripts}/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
     blitzdb_add_script(
         integration 900 differential ${BLITZDB_PYTHON} ${scripts}/differential.py ${server} --commands ${commands})
     blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
@@ -533,6 +545,8 @@ if(thread_sanitizer_at EQUAL -1)
         blitzdb_add_fuzz_target(config blitzdb_server_core)
         blitzdb_add_fuzz_target(connection blitzdb_server_core)
         blitzdb_add_fuzz_target(dump blitzdb_transfer)
+        blitzdb_add_fuzz_target(rdb_file blitzdb_transfer)
+        blitzdb_add_fuzz_target(hyperloglog blitzdb_server_core)
         blitzdb_add_fuzz_target(aof blitzdb_transfer blitzdb_server_core)
         blitzdb_add_fuzz_target(json_lines blitzdb_transfer)
         blitzdb_add_fuzz_target(bzt_reader blitzdb_tools_common)
@@ -640,9 +654,4 @@ foreach(name IN ITEMS
     endif()
     math(EXPR cost "${cost} - 1")
 endforeach()
-include(part_keys.cmake)
-include(part_lists.cmake)
-include(part_sorted.cmake)
-include(part_transfer.cmake)
-include(part_libtests.cmake)
 include(part_wire.cmake)

@@ -3,6 +3,8 @@ target_sources(
     blitzdb_server_core
     PRIVATE args.c
             data.c
+           blocking.c
+           long.c
             families.c)
 
 # What the commands do: a folder a subject, a file a family.
@@ -15,6 +17,11 @@ target_sources(
             strings/bits.c
             strings/bitmap.c
             strings/bitfield.c
+            strings/hyperloglog_format.c
+            strings/hyperloglog.c
+            collections/listing.c
+            collections/elements.c
+            collections/hash_fields.c
             collections/hash.c
             collections/hash_expiry.c
             collections/set.c
@@ -24,15 +31,17 @@ target_sources(
             sorted/sorted_range.c
             sorted/sorted_pop.c
             sorted/sorted_combine.c
+            sorted/geohash.c
+            sorted/geo_query.c
             sorted/geo.c
             sorted/geo_search.c
-            strings/hyperloglog.c
             keys/key.c
             keys/expire.c
             keys/scan.c
             keys/keyspace.c
             keys/dump.c
             keys/sort.c
+            keys/sorter.c
             keys/object.c
             connection/connection.c
             connection/login.c
@@ -59,9 +68,3 @@ target_sources(
             server/document.c
             server/debug.c
             server/lightning.c)
-include(part_keys.cmake)
-include(part_lists.cmake)
-include(part_sorted.cmake)
-include(part_transfer.cmake)
-include(part_libtests.cmake)
-include(part_wire.cmake)

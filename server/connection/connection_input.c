@@ -176,7 +176,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
             run_waiting(connection, batch);
     } else {
         size_t used = run_commands(connection, batch, data, size);
-        if (!bzs_session_is_over(session))
+        if (used < size && !bzs_session_is_over(session))
             keep_input(connection, data + used, size - used);
     }
     if (bzs_session_is_over(session))
