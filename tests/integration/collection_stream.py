@@ -164,10 +164,12 @@ SINCE_8_0 = f"""
 1! hscan HASH 0 [match PATTERN] novalues
 """
 
-# Who waits for keys that are absent, and what may end it.
-WAITING = """(blpop | brpop) LIST LIST 0 | blmpop 0 1 LIST (left | right) [count 2] | blmove LIST n1 left right 0
-    | (bzpopmin | bzpopmax) ZSET ZSET 0 | bzmpop 0 1 ZSET (min | max) [count 2]"""
-ARRIVING = """(lpush | rpush) LIST {MEMBER} | zadd ZSET {QUARTER MEMBER} | multi ; rpush LIST a b ; (lpop | del) LIST ; exec
+# Who waits for keys that are absent, and what may end it. No key that is waited for before another one gets a wrong
+# type: that is a deliberate difference.
+WAITING = """(blpop | brpop) (l4 LIST | l5 l4) 0 | blmpop 0 1 LIST (left | right) [count 2] | blmove LIST n1 left right 0
+    | (bzpopmin | bzpopmax) (z4 ZSET | z5 z4) 0 | bzmpop 0 1 ZSET (min | max) [count 2]"""
+ARRIVING = """(lpush | rpush) (LIST | l4 | l5) {MEMBER} | zadd (ZSET | z4 | z5) {QUARTER MEMBER}
+    | multi ; rpush LIST a b ; (lpop | del) LIST ; exec
     | rpush n2 {INTEGER} ; ((rename | copy | rpoplpush) n2 LIST | sort n2 alpha store LIST)
     | zadd x1 {0 MEMBER} ; (rename x1 ZSET | zunionstore ZSET 1 x1 | zrangestore ZSET x1 0 1)"""
 
