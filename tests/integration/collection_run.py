@@ -134,11 +134,11 @@ def blocked(connection):
     return int(re.search(rb"\nblocked_clients:(\d+)", connection.ask("info", "clients"))[1])
 
 
-def until_blocked(session, count):
+def until_blocked(session, count, story):
     end = time.monotonic() + TIMEOUT_S
     while any(blocked(connection) != count for connection in session):
         if time.monotonic() > end:
-            raise Difference("%d clients should wait" % count)
+            raise Difference("%r clients wait, not %d, after %r" % (list(map(blocked, session)), count, story))
 
 
 class CollectionRun(Run):
@@ -220,10 +220,12 @@ class CollectionRun(Run):
                 story += self.generator.make(WAITING)
                 for connection in waiter:
                     connection.exchange(encode(story[-1]), 0)
-                until_blocked(actor, len(story))
+                until_blocked(actor, len(story), story)
             for _ in range(4):
-                self.batch(actor, self.generator.make(ARRIVING))
-                until_blocked(actor, blocked(actor[1]))
+                commands = self.generator.make(ARRIVING)
+                story += commands
+                self.batch(actor, commands)
+                until_blocked(actor, blocked(actor[1]), story)
             for waiter, both, command in zip(waiters, numbers, story):
                 for connection, number in zip(actor, both):
                     connection.send([b"client", b"unblock", number])

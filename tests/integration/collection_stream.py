@@ -164,14 +164,14 @@ SINCE_8_0 = f"""
 1! hscan HASH 0 [match PATTERN] novalues
 """
 
-# Who waits for keys that are absent, and what may end it. No key that is waited for before another one gets a wrong
-# type: that is a deliberate difference.
+# Who waits for keys that are absent, and what may end it. A key that is waited for before another one, or stored
+# to, never has a wrong type: these are deliberate differences.
 WAITING = """(blpop | brpop) (l4 LIST | l5 l4) 0 | blmpop 0 1 LIST (left | right) [count 2] | blmove LIST n1 left right 0
     | (bzpopmin | bzpopmax) (z4 ZSET | z5 z4) 0 | bzmpop 0 1 ZSET (min | max) [count 2]"""
 ARRIVING = """(lpush | rpush) (LIST | l4 | l5) {MEMBER} | zadd (ZSET | z4 | z5) {QUARTER MEMBER}
     | multi ; rpush LIST a b ; (lpop | del) LIST ; exec
-    | rpush n2 {INTEGER} ; ((rename | copy | rpoplpush) n2 LIST | sort n2 alpha store LIST)
-    | zadd x1 {0 MEMBER} ; (rename x1 ZSET | zunionstore ZSET 1 x1 | zrangestore ZSET x1 0 1)"""
+    | rpush n2 {INTEGER} ; ((rename | copy | rpoplpush) n2 LIST | sort n2 alpha store l4)
+    | zadd x1 {0 MEMBER} ; (rename x1 ZSET | zunionstore z4 1 x1 | zrangestore z5 x1 0 1)"""
 
 POOLS = {"HASH": b"h1 h2 h3", "SET": b"s1 s2 s3", "ZSET": b"z1 z2 z3", "LIST": b"l1 l2 l3"}
 RESERVED = {"LEX": b"x1 x2", "GEO": b"g1 g2", "HLL": b"p1 p2 p3", "NUMBERS": b"n1 n2"}
