@@ -32,10 +32,6 @@ BZD_WITH_AES static inline bzd_block bzd_block_load_aligned(const void *from) {
     return _mm_load_si128((const __m128i *)from);
 }
 
-BZD_WITH_AES static inline void bzd_block_store(void *to, bzd_block block) {
-    _mm_storeu_si128((__m128i *)to, block);
-}
-
 BZD_WITH_AES static inline bzd_block bzd_block_make(uint64_t low, uint64_t high) {
     return _mm_set_epi64x((int64_t)high, (int64_t)low);
 }
@@ -91,10 +87,6 @@ BZD_WITH_AES static inline bzd_block bzd_block_load(const void *from) {
 
 BZD_WITH_AES static inline bzd_block bzd_block_load_aligned(const void *from) {
     return vld1q_u8((const uint8_t *)from);
-}
-
-BZD_WITH_AES static inline void bzd_block_store(void *to, bzd_block block) {
-    vst1q_u8((uint8_t *)to, block);
 }
 
 BZD_WITH_AES static inline bzd_block bzd_block_make(uint64_t low, uint64_t high) {
