@@ -38,8 +38,11 @@ static bool loses_last_owner(const struct bzd_heap *heap, bzd_ref ref) {
 }
 
 static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {
+    const struct bzd_arena *arena = &freeing->heap->arenas[bzd_heap_arena_of(ref)];
+    uint64_t mappings = bzd_arena_mappings(arena);
     bzd_heap_free(freeing->heap, ref, size);
-    freeing->blocks++;
+    freeing->blocks +=
+        bzd_arena_mappings(arena) == mappings ? 1 : BLOCKS_AT_ONCE; /* its region went with it */
     freeing->bytes += size;
 }
 

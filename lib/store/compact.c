@@ -1,7 +1,7 @@
 #include "store/compact.h"
 
 /* Work is measured in bytes that could be moved in the same time. */
-enum { COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 4, SLACK_MIN = 512 * 1024 };
+enum { COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 
 struct piece {
     struct bzd_compaction *at;
@@ -92,26 +92,26 @@ static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
     at->is_passing = false;
 }
 
-static bool work(struct bzd_compaction *at, struct bzd_store *store) {
+static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_quiet) {
     struct bzd_heap *heap = &store->heap;
     bool has_worked = bzd_heap_has_dropped(heap);
     for (unsigned i = 0; i < COLLECTS_MAX; i++)
         (void)bzd_heap_collect(heap);
-    if (has_worked)
-        return true;
+    if (has_worked || (!is_quiet && !at->is_passing))
+        return has_worked;
     if (at->is_passing || begin_pass(at, heap)) {
         go_on(at, store);
         return true;
     }
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
-        has_worked |= bzd_arena_trim(&heap->arenas[i]);
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS && !has_worked; i++)
+        has_worked = bzd_arena_trim(&heap->arenas[i]);
     return has_worked;
 }
 
-bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store) {
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet) {
     if (atomic_exchange(&compaction->is_taken, true))
         return false;
-    bool has_more = work(compaction, store);
+    bool has_more = work(compaction, store, is_quiet);
     atomic_store(&compaction->is_taken, false);
     return has_more;
 }

@@ -23,7 +23,8 @@ struct bzd_compaction {
     uint64_t slack_bytes;  /**< held and not used: the least since the last pass */
 };
 
-/** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. */
-bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store);
+/** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. A pass
+ * begins only if it `is_quiet`: nothing else is about to be removed. */
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
 
 #endif

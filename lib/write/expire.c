@@ -330,7 +330,7 @@ bool bzd_expire_sweep(struct bzd_core *core) {
     work(core, now_ms, &cost);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         trimmed |= manage_arena(store, &store->arenas[i]);
-    bool compacts = bzd_compact(&core->compaction, store);
+    bool compacts = bzd_compact(&core->compaction, store, !any_is_busy(store));
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_end_sweep(&store->arenas[i]);
     return trimmed || compacts || any_is_busy(store);

@@ -3,6 +3,8 @@
 #include "write/evict.h"
 #include "write/journal.h"
 
+enum { UNSYNCED_MAX = 1024 * 1024 };
+
 bool bzd_whole_can_fit(const struct bzd_whole *whole, const struct bzd_core *core) {
     uint64_t bytes = bzd_value_bytes(&whole->value);
     return bytes == 0 || bzd_evict_has_room(core, 0) || bzd_evict_can_make_room(core, bytes);
@@ -32,7 +34,11 @@ static blitzdb_status append_part_outside(struct bzd_core *core, const struct bz
     status = append_part(core, whole, part);
     bzd_rwlock_read_release(&core->store.shards->lock);
     bzd_log_relieve(&core->log);
-    return status;
+    /* Others write beside this sync. They would wait for the one that ends a segment, which is so kept short.
+     */
+    uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
+    return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)
+                                                                    : status;
 }
 
 static blitzdb_status log_parts(struct bzd_core *core, struct bzd_whole *whole, bool is_locked) {

@@ -3,7 +3,7 @@
 
     bench_collections.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts memory,cpu,waits]
 
-memory  growth of used_memory for a million elements, in values of each size; keys and payload included
+memory  growth of used_memory and of the process for a million elements, in values of each size; payload included
 cpu     processor time of the server for a command at pipeline 16; the servers take turns, medians of the rounds
 waits   the longest that a SET of another client takes, which sends one every 0.2 ms, with the log on; the lesser of
         two rounds. BlitzDB a second time while it writes one snapshot after the other.
@@ -114,19 +114,21 @@ def bytes_each(options, name, size, *kinds):
     """What the last of some fillings adds."""
     with running(options, name, 0) as server, redis.Redis(port=server.port) as client:
         for kind in kinds:
-            before = client.info("memory")["used_memory"]
+            used, resident = client.info("memory")["used_memory"], server.resident_mib()
             fill(server, "", kind, size)
-            Event().wait(0.5)
-        return (client.info("memory")["used_memory"] - before) / MILLION
+            Event().wait(1.5)  # for what a server tidies up by itself
+        return (client.info("memory")["used_memory"] - used) / MILLION, (server.resident_mib() - resident) * 2**20 / MILLION
 
 
 def measure_memory(options, names):
-    print_head("bytes for an element", names)
-    for title, kind in KINDS.items():
-        for size in (10, 100, 10000, MILLION) if kind[0] == "HSET" else (10000, MILLION):
-            print_row(f"{title}, {size:,}", [bytes_each(options, name, size, kind) for name in names])
-    kinds = KINDS["hash of 10 + 20"], ("HEXPIRE", "f{0:09}", "100000 FIELDS 100 ")
-    print_row("a field expires: more", [bytes_each(options, name, 10000, *kinds) for name in names])
+    cases = {f"{title}, {size:,}": (size, kind) for title, kind in KINDS.items()
+             for size in ((10, 100, 10000, MILLION) if kind[0] == "HSET" else (10000, MILLION))}
+    cases["a field expires: more"] = 10000, KINDS["hash of 10 + 20"], ("HEXPIRE", "f{0:09}", "100000 FIELDS 100 ")
+    rows = {title: [bytes_each(options, name, *case) for name in names] for title, case in cases.items()}
+    for column, head in enumerate(("bytes for an element, used_memory", "resident")):
+        print_head(head, names)
+        for title, figures in rows.items():
+            print_row(title, [pair[column] for pair in figures])
 
 
 def cpu_us(server, command, span, count):
