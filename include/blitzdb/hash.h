@@ -122,7 +122,7 @@ enum blitzdb_field_result {
  * @param[in] count,fields which: `data` and `size` of each.
  * @param[in] expire_at_ms Unix time in milliseconds; 0 without flags: never.
  * @param[in] flags as of blitzdb_expire_at().
- * @param[out] results_out a ::blitzdb_field_result for each; may be NULL.
+ * @param[out] results_out a ::blitzdb_field_result for each, of no meaning after a failure; may be NULL.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if no field was there.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.

@@ -73,7 +73,8 @@ static blitzdb_status make(struct derivation *job) {
     bzd_value_release(value);
     bzd_value_init(value, value->trees->home, NULL);
     blitzdb_status status = job->derive(job->user, job->count, job->handles, job->handles[job->count]);
-    job->result = (struct bzd_whole){.value = *value};
+    job->result.value = *value;
+    job->result.number = 0;
     job->outcome.length = bzd_value_count(value);
     job->is_made = true;
     return status;
@@ -126,7 +127,9 @@ static blitzdb_status make_and_store(struct derivation *job) {
             return BLITZDB_MEMORY_LIMIT;
         bzd_whole_prepare(&job->result, job->db);
     }
-    return locked(job, BLITZDB_SECTION_WRITES, store);
+    blitzdb_status status = locked(job, BLITZDB_SECTION_WRITES, store);
+    bzd_whole_forget(&job->result, job->db->core);
+    return status;
 }
 
 blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sources[],

@@ -7,6 +7,7 @@
 #include "os/env_table.h"
 #include "os/path.h"
 #include "write/evict.h"
+#include "write/expire.h"
 #include "write/section.h"
 #include "write/upkeep.h"
 
@@ -188,6 +189,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
         status = open_dir(core, path, options);
     if (status != BLITZDB_OK)
         goto err_close_dir;
+    bzd_expire_elements(core);
     bzd_lanes_open(core->lanes, &core->store);
     bzd_core_choose_lanes(core);
     core->checkpoint.window_only = !core->has_log;

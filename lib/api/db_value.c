@@ -58,14 +58,18 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
     struct bzd_whole whole = {.value = value->value, .expire_at_ms = expire_at_ms};
     if (!bzd_whole_can_fit(&whole, db->core))
         return BLITZDB_MEMORY_LIMIT;
+    if (flags != BLITZDB_COPY_REPLACE && blitzdb_exists(db, key, key_size) == BLITZDB_OK)
+        return BLITZDB_CONDITION_FAILED; /* before anything is logged */
     bzd_whole_prepare(&whole, db);
-    return bzd_whole_store(&whole, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
+    status = bzd_whole_store(&whole, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
+    bzd_whole_forget(&whole, db->core);
+    return status;
 }
 
 /* -- Copies ------------------------------------------------------------------------------------------ */
 
 /** `whole` is what the source was a moment ago, if that was logged. */
-static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole whole, unsigned flags) {
+static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole *whole, unsigned flags) {
     struct bzd_draft *from = &txn->drafts[0], *to = &txn->drafts[txn->count - 1];
     if (!from->present)
         return BLITZDB_NOT_FOUND;
@@ -73,15 +77,15 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole whole, un
         return BLITZDB_CONDITION_FAILED;
     if (from == to)
         return BLITZDB_OK;
-    bzd_ref logged_root = whole.value.trees->root;
-    bzd_draft_value(from, &whole.value);
-    if (whole.value.trees->root != logged_root) /* it was frozen: any change has copied the root */
-        whole.number = 0;
-    whole.source = from;
-    whole.expire_at_ms = from->now.expire_at_ms;
+    bzd_ref logged_root = whole->value.trees->root;
+    bzd_draft_value(from, &whole->value);
+    if (whole->value.trees->root != logged_root) /* it was frozen: any change has copied the root */
+        whole->number = 0;
+    whole->source = from;
+    whole->expire_at_ms = from->now.expire_at_ms;
     blitzdb_status status = bzd_draft_is_collection(from)
-                                ? bzd_whole_stage(&whole, txn, to)
-                                : bzd_txn_set(txn, to, from->now.value, whole.expire_at_ms);
+                                ? bzd_whole_stage(whole, txn, to)
+                                : bzd_txn_set(txn, to, from->now.value, whole->expire_at_ms);
     if ((flags & BLITZDB_COPY_MOVE) != 0)
         bzd_txn_del(from);
     return status;
@@ -112,14 +116,16 @@ blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_
     struct bzd_whole whole = {0};
     struct bzd_txn txn;
     prepare_copy(db, drafts, &whole);
+    const struct bzd_value frozen = whole.value;
     status = bzd_txn_begin(&txn, db, drafts, is_same ? 1 : 2, grows ? to->size + BZD_ANCHOR_SIZE_MAX : 0);
     if (status == BLITZDB_OK) {
-        status = stage_copy(&txn, whole, flags);
+        status = stage_copy(&txn, &whole, flags);
         if (status == BLITZDB_OK && grows && !bzd_txn_fits(&txn, true))
             status = BLITZDB_MEMORY_LIMIT;
         status = bzd_txn_end(&txn, status);
         bzd_admit_behind(db);
     }
-    bzd_value_release(&whole.value);
+    bzd_whole_forget(&whole, db->core);
+    bzd_value_release(&frozen);
     return status;
 }

@@ -78,7 +78,7 @@ blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_
         return status;
     if (reading.value.type != NULL && reading.value.type->find == NULL)
         status = BLITZDB_WRONG_TYPE;
-    if (count > 1)
+    if (count > 1 || db->scope != NULL)
         bzd_reading_expect(&reading, count);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
         if (see(user, bzd_value_find(&reading.value, bzd_element_name(&names[i]), reading.now_ms, &found)) !=
@@ -143,8 +143,8 @@ static uint64_t walk_on(struct walk *walk, uint64_t cursor, size_t count) {
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         if (value->trees[i].root != 0 && value->trees[i].shape->is_hashed)
             return walk_by_hash(walk, &value->trees[i], cursor, count);
-    bool has_names =
-        value->type != NULL && value->type->find != NULL; /* and so few that they have no index */
+    /* Names that are too few to have an index come all at once. */
+    bool has_names = value->type != NULL && value->type->find != NULL;
     return has_names ? walk_by_rank(walk, 0, SIZE_MAX) : walk_by_rank(walk, cursor, count);
 }
 

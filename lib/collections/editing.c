@@ -5,6 +5,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->subject = subject;
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->is_frozen = false;
+    editing->ways = 0;
     editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
     if (subject.txn != NULL)
@@ -90,6 +91,7 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     if (editing->subject.txn != NULL && editing->core->logging &&
         bzd_edit_append(&editing->edits, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
+    editing->ways += 1 + (editing->value.trees[1].root != 0 ? edit->count : 0);
     if (!editing->is_frozen && is_last && fits_in_place(editing, edit))
         return apply_in_place(editing, edit, found);
     if (!editing->is_frozen)

@@ -21,11 +21,11 @@ struct bzd_subject {
 struct bzd_editing {
     struct bzd_subject subject;
     struct bzd_core *core;
-    struct bzd_value
-        value;      /**< as the edits so far have left it; without a type only if none was asked for */
-    bool is_frozen; /**< it is retained */
+    struct bzd_value value;  /**< as the edits have left it; has a type if one was asked for */
+    bool is_frozen;          /**< it is retained */
     struct bzd_buffer edits; /**< so far, if they are logged */
     struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
+    uint64_t ways;           /**< from a root to a page, that the edits may have copied */
     blitzdb_outcome outcome;
     union {
         int64_t integer;
@@ -46,8 +46,8 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
 /** Makes an edit, as `apply` of type.h does. `is_last`: nothing follows that edits or can fail. */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
-/** The same for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may find nothing.
- */
+/** The same for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may
+ * find nothing. */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
 

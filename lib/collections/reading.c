@@ -64,12 +64,15 @@ blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db,
 void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {
     enum { FEW_BYTES = 256 * 1024 };
     uint64_t length = bzd_value_count(&reading->value);
-    if (reading->lock == NULL || length == 0)
+    if (reading->is_frozen || length == 0)
         return;
-    if (count <= BZD_FEW_ELEMENTS && count * bzd_value_bytes(&reading->value) <= FEW_BYTES * length)
+    /* Without a lock it may be a value that the callback writes to. */
+    if (reading->lock != NULL && count <= BZD_FEW_ELEMENTS &&
+        count * bzd_value_bytes(&reading->value) <= FEW_BYTES * length)
         return;
     bzd_value_retain(&reading->value);
-    bzd_rwlock_read_release(reading->lock);
+    if (reading->lock != NULL)
+        bzd_rwlock_read_release(reading->lock);
     reading->lock = NULL;
     reading->is_frozen = true;
 }

@@ -14,8 +14,8 @@ struct bzd_reading {
     bool is_frozen;
 };
 
-/** Checks, locks and looks up whatever a key holds; on OK bzd_reading_end() follows. `is_use`: for eviction.
- */
+/** Checks, locks and looks up whatever a key holds; on OK bzd_reading_end() follows. `is_use`:
+ * for eviction. */
 blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                      bool is_use);
 /** The same for a collection of a ::blitzdb_type, or of any. */

@@ -92,7 +92,7 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
     enum { COPIED_FOR_EDIT = 16 * 1024 };
     struct bzd_heap *heap = &editing->core->store.heap;
     if (bzd_heap_has_dropped(heap))
-        bzd_heap_collect_bytes(heap, 2 * bzd_request_growth(request, 0) + COPIED_FOR_EDIT * request->count);
+        bzd_heap_collect_bytes(heap, 2 * bzd_request_growth(request, 0) + COPIED_FOR_EDIT * editing->ways);
     return status;
 }
 

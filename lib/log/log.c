@@ -84,19 +84,30 @@ blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **
     return bzd_log_append_promised(log, 0, size, to_out);
 }
 
+/** Where the next record goes, behind the header of its group; there is room. Mutex held. */
+static uint8_t *open_group(struct bzd_log *log) {
+    size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
+    log->collecting.size += header;
+    atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
+    return log->collecting.data + log->collecting.size;
+}
+
 blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out) {
     bzd_mutex_acquire(&log->mutex);
     log->promised -= promised;
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     blitzdb_status status = size > BZD_LOG_RECORD_MAX ? BLITZDB_TOO_LARGE : make_room(log, header + size);
-    if (status != BLITZDB_OK) {
+    if (status == BLITZDB_OK)
+        *to_out = open_group(log);
+    else
         bzd_mutex_release(&log->mutex);
-        return status;
-    }
-    log->collecting.size += header;
-    atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
-    *to_out = log->collecting.data + log->collecting.size;
-    return BLITZDB_OK;
+    return status;
+}
+
+uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised) {
+    bzd_mutex_acquire(&log->mutex);
+    log->promised -= promised;
+    return open_group(log);
 }
 
 uint64_t bzd_log_group_start(struct bzd_log *log) {

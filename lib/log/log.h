@@ -136,6 +136,9 @@ void bzd_log_withdraw(struct bzd_log *log, size_t promised);
 /** As bzd_log_append_begin(), for a record of at most `promised` bytes; the promise is over, whatever the
  * answer. LOG_FAILED. */
 blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out);
+/** The same for a change that has been made: if the log has failed since the promise, the record shares the
+ * fate of those before it. */
+uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised);
 /** A position from which the log replays to the present: the start of the group being collected. */
 uint64_t bzd_log_group_start(struct bzd_log *log);
 

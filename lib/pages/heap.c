@@ -72,8 +72,8 @@ static void free_page(struct freeing *freeing, bzd_ref ref) {
     free_block(freeing, ref, page->block_size);
 }
 
-/** Frees a page or node without an owner. A node that is not done in time is dropped with the children left.
- */
+/** Frees a page or node without an owner. A node that is not done in time is dropped with the
+ * children left. */
 static void free_tree(struct freeing *freeing, bzd_ref ref) {
     struct bzd_heap *heap = freeing->heap;
     if ((bzd_heap_head(heap, ref)->flags & BZD_IS_NODE) == 0) {

@@ -105,8 +105,8 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
         go_to(place, (unsigned)rank);
 }
 
-/** The last child whose key is below this one, or the first; without a branch that could be foreseen wrongly.
- */
+/** The last child whose key is below this one, or the first; without a branch that could be
+ * foreseen wrongly. */
 static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
     unsigned slot = 0;
     for (unsigned left = node->head.count; left > 1; left -= left / 2)

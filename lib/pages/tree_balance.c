@@ -26,8 +26,8 @@ void bzd_node_add_up(struct bzd_node *node) {
     }
 }
 
-/** Makes the children of a node from a slot on the last ones of another, or of the same, from `to_slot` on.
- */
+/** Makes the children of a node from a slot on the last ones of another, or of the same, from
+ * `to_slot` on. */
 static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
     size_t count = from->head.count - slot;
     memmove(to->keys + to_slot, from->keys + slot, count * sizeof *to->keys);

@@ -169,6 +169,9 @@ blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record 
         return add_part(store, record);
     case BZD_RECORD_ADOPT:
         return adopt(store, record);
+    case BZD_RECORD_FORGET:
+        bzd_store_drop_parts(store, parts_link(store, record->number));
+        return BLITZDB_OK;
     case BZD_RECORD_COPY:
         return copy(store, record);
     default:

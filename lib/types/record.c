@@ -29,6 +29,7 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_PART] = HAS_TYPE | HAS_NUMBER | HAS_COUNT | HAS_VALUE,
     [BZD_RECORD_ADOPT] = HAS_KEY | HAS_VERSION | HAS_NUMBER | HAS_COUNT | HAS_EXPIRY,
     [BZD_RECORD_COPY] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
+    [BZD_RECORD_FORGET] = HAS_NUMBER,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {

@@ -19,6 +19,7 @@
  *     10 PART         t  v number  v elements before it  v size  edits (PUTs only)
  *     11 ADOPT        k  v key size  key  v version  v number  v elements  v expiry
  *     12 COPY         k  v key size  key  v keyspace of the source  v size  its key  v expiry
+ *     13 FORGET       v number of parts that no ADOPT will come for
  *
  * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
  * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
@@ -53,6 +54,7 @@ enum bzd_record_type {
     BZD_RECORD_PART = 10,
     BZD_RECORD_ADOPT = 11,
     BZD_RECORD_COPY = 12,
+    BZD_RECORD_FORGET = 13,
 };
 
 /** A record taken apart; the slices are borrowed. */

@@ -163,8 +163,8 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
         if (!bzd_eviction_is_volatile(hunt.search.eviction)) /* every look finds something */
             hunt.search.buckets_left = BUCKETS_MAX;
         blitzdb_status status = evict_some(&hunt);
-        if (collect_dropped(core, limit,
-                            demand)) /* others may have made the room: a flush leaves nothing to find */
+        /* Others may have made the room: a flush leaves nothing to find. */
+        if (collect_dropped(core, limit, demand))
             return BLITZDB_OK;
         if (status != BLITZDB_OK)
             return status;

@@ -335,3 +335,11 @@ bool bzd_expire_sweep(struct bzd_core *core) {
         bzd_arena_end_sweep(&store->arenas[i]);
     return trimmed || compacts || any_is_busy(store);
 }
+
+void bzd_expire_elements(struct bzd_core *core) {
+    for (uint32_t i = 0; i < core->store.shard_count; i++) {
+        struct bzd_shard *shard = &core->store.shards[i];
+        for (uint32_t cost = 0; shard->has_deadlines && !sweep_piece(core, shard, bzd_now_ms(core), &cost);)
+            continue;
+    }
+}

@@ -11,4 +11,8 @@
  * held. */
 bool bzd_expire_sweep(struct bzd_core *core);
 
+/** Sweeps all shards where elements may have expired to their ends, behind a recovery: that has brought them
+ * back, and with them a large collection that has no others. */
+void bzd_expire_elements(struct bzd_core *core);
+
 #endif

@@ -44,10 +44,12 @@ blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promi
 blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
                                         uint8_t **to_out) {
     struct bzd_core *core = db->core;
-    *to_out = NULL;
-    blitzdb_status status = db->section != NULL ? bzd_section_append_begin(db->section, size, to_out)
-                                                : bzd_log_append_promised(&core->log, promised,
-                                                                          bracket_size(count) + size, to_out);
+    *to_out = promised > 0 ? bzd_log_append_anyway(&core->log, promised) : NULL;
+    if (promised > 0)
+        return BLITZDB_OK;
+    blitzdb_status status = db->section != NULL
+                                ? bzd_section_append_begin(db->section, size, to_out)
+                                : bzd_log_append_begin(&core->log, bracket_size(count) + size, to_out);
     if (status != BLITZDB_OK)
         return refuse(core, status);
     if (db->section == NULL && count > 1) {

@@ -18,7 +18,7 @@
 /** Waits until the log takes records; anything but OK: it does not. The handle is no section's. */
 blitzdb_status bzd_journal_admit(struct bzd_core *core);
 
-/** Makes sure that the append of one record can fail only with the log as a whole. What is promised goes to
+/** Makes sure that the append of one record cannot fail. What is promised goes to
  * that append, or to bzd_log_withdraw(). */
 blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promised_out);
 

@@ -79,7 +79,7 @@ blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct 
 /** Stages another expiry for a present key, 0: none; a past one stages a deletion. */
 blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms);
 /** Makes room for a record of a collection, if writes are logged. With `is_all` the transaction will have no
- * other, and its commit can fail only with the log as a whole. */
+ * other, and its commit will publish it. */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
 /** Adds that record: the entry that the draft shows was changed accordingly. */
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record);

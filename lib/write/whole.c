@@ -34,8 +34,8 @@ static blitzdb_status append_part_outside(struct bzd_core *core, const struct bz
     status = append_part(core, whole, part);
     bzd_rwlock_read_release(&core->store.shards->lock);
     bzd_log_relieve(&core->log);
-    /* Others write beside this sync. They would wait for the one that ends a segment, which is so kept short.
-     */
+    /* Others write beside this sync. They would wait for the one that ends a segment, which is so
+     * kept short. */
     uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
     return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)
                                                                     : status;
@@ -51,6 +51,8 @@ static blitzdb_status log_parts(struct bzd_core *core, struct bzd_whole *whole, 
             status = is_locked ? append_part(core, whole, &part) : append_part_outside(core, whole, &part);
     }
     bzd_buffer_deinit(&edits);
+    if (!is_locked)
+        whole->unused = part.number;
     whole->number = status == BLITZDB_OK ? part.number : 0;
     return status;
 }
@@ -66,6 +68,12 @@ void bzd_whole_prepare(struct bzd_whole *whole, const blitzdb *db) {
         bzd_rwlock_read_release(&core->store.shards->lock);
         status = is_logging ? log_parts(core, whole, false) : BLITZDB_OK;
     }
+}
+
+void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
+    const struct bzd_record end = {.type = BZD_RECORD_FORGET, .number = whole->unused};
+    if (whole->unused != 0) /* a failure costs memory at the next open, and nothing else */
+        (void)append_part_outside(core, whole, &end);
 }
 
 /** Completes the record that gives the key the collection. */
@@ -101,6 +109,8 @@ blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, str
         txn->core->logging ? choose_record(txn->core, whole, &edits, &record) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_put(txn, draft, &whole->value, &record);
+    if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT && record.number == whole->unused)
+        whole->unused = 0;
     bzd_buffer_deinit(&edits);
     return status;
 }
@@ -109,8 +119,8 @@ blitzdb_status bzd_whole_store(struct bzd_whole *whole, const blitzdb *db, struc
                                bool replaces) {
     struct bzd_draft draft = {.key = key, .selected = db->keyspace};
     struct bzd_txn txn;
-    size_t growth =
-        bzd_value_count(&whole->value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0; /* its pages count already */
+    /* Its pages count already. */
+    size_t growth = bzd_value_count(&whole->value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0;
     blitzdb_status status = bzd_txn_begin(&txn, db, &draft, 1, growth);
     if (status != BLITZDB_OK)
         return status;

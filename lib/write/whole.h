@@ -19,15 +19,19 @@ struct bzd_whole {
     int64_t expire_at_ms;
     const struct bzd_draft *source; /**< shows it in the same transaction; NULL: none does */
     uint64_t number;                /**< of its parts in the log; 0: they are not there */
+    uint64_t unused;                /**< the number of parts that were prepared, and not staged; 0: none */
     uint64_t windows;               /**< snapshots begun before the first of them */
 };
 
 /** False if it has taken the database past the memory limit, and no eviction would help. */
 bool bzd_whole_can_fit(const struct bzd_whole *whole, const struct bzd_core *core);
 
-/** Logs the parts of a large one while no key is locked; in a section, nothing. A failure is met again later.
- */
+/** Logs the parts of a large one while no key is locked; in a section, nothing. A failure is met
+ * again later. */
 void bzd_whole_prepare(struct bzd_whole *whole, const blitzdb *db);
+
+/** Lets a replay forget the parts that were prepared in vain. No key is locked. */
+void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core);
 
 /** Stages it, or a deletion if it is empty or its expiry is past. */
 blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, struct bzd_draft *draft);

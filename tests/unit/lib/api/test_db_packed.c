@@ -254,7 +254,7 @@ Test(db_packed, scan_arguments) {
     cr_assert_eq(blitzdb_scan_packed(db, NULL, NULL, buffer, sizeof buffer, &size), BLITZDB_INVALID);
     cr_assert_eq(blitzdb_scan_packed(db, &cursor, NULL, NULL, 8, &size), BLITZDB_INVALID);
     cr_assert_eq(blitzdb_scan_packed(db, &cursor, NULL, buffer, sizeof buffer, NULL), BLITZDB_INVALID);
-    options.flags = 2;
+    options.flags = 4;
     cr_assert_eq(blitzdb_scan_packed(db, &cursor, &options, buffer, sizeof buffer, &size), BLITZDB_INVALID);
     options.flags = 0;
     options.pattern_size = 1;

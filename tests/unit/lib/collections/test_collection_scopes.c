@@ -1,4 +1,8 @@
 /* Collections in transactions and batches, under watch, frozen, and made of others. */
+#include "log/wal_reader.h"
+#include "store/apply.h"
+#include "write/core.h"
+
 #include "collection_fixture.h"
 
 TestSuite(scopes, .init = fixture_open, .fini = fixture_close, .timeout = 60);
@@ -135,7 +139,27 @@ static blitzdb_status count_and_disturb(void *calls, size_t count, blitzdb *cons
                                         blitzdb *result) {
     if (++*(unsigned *)calls == count)
         OK(add(db, "a", LIST, "late", 0));
+    static const char large[20000];
+    OK(blitzdb_hash_set(result, NULL, 0, T("so that it has parts"), large, sizeof large));
     return blitzdb_hash_increment(result, NULL, 0, T("length"), (int64_t)length(sources[0], ""), NULL);
+}
+
+static blitzdb_status apply_record(void *store, const struct bzd_record *record) {
+    return bzd_store_apply(store, record);
+}
+
+static bool replay_is_left_with_parts(void) {
+    const struct bzd_core *core = db->core;
+    struct bzd_wal_source source = {&core->env, core->dir,  core->checkpoint.manifest.database_id,
+                                    0,          UINT64_MAX, false};
+    struct bzd_wal_tail tail;
+    struct bzd_store store;
+    OK(blitzdb_sync(db));
+    OK(bzd_store_init(&store, &core->env, 1));
+    OK(bzd_wal_read(&source, apply_record, &store, &tail, NULL));
+    bool has_parts = store.parts != NULL;
+    bzd_store_deinit(&store);
+    return has_parts;
 }
 
 /* The result is that of the sources as they are when it gets its key. */
@@ -146,5 +170,24 @@ Test(scopes, a_derivation_begins_again_after_a_change) {
     OK(blitzdb_derive(db, 1, keys, &keys[1], count_and_disturb, &calls, NULL));
 
     cr_assert_eq(calls, 2);
-    cr_assert_str_eq(all(db, "b"), "length=3001");
+    cr_assert_str_eq(part(db, "b", (blitzdb_range){.offset = 1}), "length=3001");
+    cr_assert_not(replay_is_left_with_parts());
+}
+
+static int remove_from(void *handle, const blitzdb_element *member) {
+    return blitzdb_set_remove(handle, NULL, 0, member->data, member->size);
+}
+
+/* The range is that of the moment at which it began. */
+Test(scopes, a_callback_may_write_to_its_value) {
+    blitzdb_value *value;
+    fill("a", SET, 0, 500, 0);
+    OK(blitzdb_value_freeze(db, T("a"), SET, &value));
+    OK(del_text(db, "a"));
+    blitzdb *handle = blitzdb_value_handle(value);
+
+    OK(blitzdb_collection_range(handle, NULL, 0, SET, NULL, remove_from, handle, NULL));
+
+    cr_assert_eq(length(handle, ""), 0);
+    blitzdb_value_destroy(value);
 }

@@ -132,3 +132,27 @@ Test(upkeep, memory_goes_back_after_deletions) {
     OK(status);
     cr_assert_str_eq(part(db, "large", (blitzdb_range){.offset = 4999}), "00004999:4999");
 }
+
+/* Its fields went without a record; too many to be counted at a look-up. */
+Test(upkeep, a_spent_hash_does_not_come_back) {
+    fill("h", HASH, 0, 2000, mem_env_now_ms(disk) + 10);
+    mem_env_advance_ms(disk, 10);
+    pump_until_idle();
+
+    reopen();
+
+    cr_assert_eq(exists_text(db, "h"), BLITZDB_NOT_FOUND);
+}
+
+/* Pops copy the pages of a copy, and free those of the copy before it. */
+Test(upkeep, memory_is_bounded_without_a_pump) {
+    fill("a", SET, 0, 30000, 0);
+    uint64_t bytes = data_bytes();
+
+    for (unsigned round = 0; round < 10; round++) {
+        OK(blitzdb_copy(db, &(blitzdb_key){T("a"), 0}, &(blitzdb_key){T("b"), 0}, BLITZDB_COPY_REPLACE));
+        OK(blitzdb_set_pop(db, T("b"), 1000, NULL, NULL, NULL));
+    }
+
+    cr_assert_lt(data_bytes(), 3 * bytes);
+}

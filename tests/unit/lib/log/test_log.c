@@ -206,6 +206,19 @@ Test(log, failed_write_is_final) {
     cr_assert_eq(bzd_log_sync(&tested, position), BLITZDB_LOG_FAILED);
 }
 
+/* A change that was made on a promise has its place in the log, and who waits for it learns of the failure.
+ */
+Test(log, keeps_a_promise_through_a_failure) {
+    uint64_t position = append(3);
+    cr_assert_eq(bzd_log_promise(&tested, 100), BLITZDB_OK);
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_SYNC, .nth = 1, .error = EIO});
+    cr_assert_eq(bzd_log_sync(&tested, position), BLITZDB_IO);
+
+    memset(bzd_log_append_anyway(&tested, 100), 0, 100);
+
+    cr_assert_eq(bzd_log_write_out(&tested, bzd_log_append_end(&tested, 100, 1)), BLITZDB_LOG_FAILED);
+}
+
 /* A failed sync is never tried again, whatever the error, although a second one would succeed. */
 Test(log, failed_sync_is_final_for_every_error) {
     uint64_t position = append(3);

@@ -43,6 +43,7 @@ static const struct bzd_record examples[] = {
      .collection = BLITZDB_TYPE_SORTED_SET},
     {BZD_RECORD_ADOPT, 1, {"z", 1}, .expire_at_ms = 9, .number = 7, .version = 3, .count = UINT32_MAX},
     {BZD_RECORD_COPY, 1, {"to", 2}, {"from", 4}, 9, .number = 15},
+    {BZD_RECORD_FORGET, .number = 300},
 };
 
 enum { EXAMPLES = sizeof examples / sizeof examples[0], ROOM = 512 };
@@ -154,7 +155,7 @@ static bool is_valid(const void *bytes, size_t size) {
 /* Types, keyspaces and bit sets that do not exist are refused. */
 Test(record, refuses_what_does_not_exist) {
     cr_assert_not(is_valid("\x00\x00\x00", 3));
-    cr_assert_not(is_valid("\x0d\x00\x00", 3));
+    cr_assert_not(is_valid("\x0e\x00\x00", 3));
     cr_assert(is_valid("\x03\x0f\x00", 3));
     cr_assert_not(is_valid("\x03\x10\x00", 3));
     cr_assert(is_valid("\x06\xff\xff\x03", 4));
