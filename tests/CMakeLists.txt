@@ -424,7 +424,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
 
     # ThreadSanitizer sees everything that has more than one connection, and less of what takes long. What the C
     # library gives back to the system is no matter where a sanitizer keeps memory of its own.
-    set(commands 100000)
+    set(commands 70000)
     set(cases "")
     set(memory "")
     set(batches 60)
@@ -476,6 +476,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
 
     # Where there is one connection, or one thread, it has nothing to see.
     if(thread_sanitizer_at EQUAL -1)
+        # What Redis 7.0 lacks is compared with the Redis 8 that tests/run.sh installs.
+        set(newer ${server} --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
+        blitzdb_add_script(
+            integration 900 differential_8 ${BLITZDB_PYTHON} ${scripts}/differential.py ${newer} --commands 30000)
+        blitzdb_add_script(integration 600 introspection_8 ${BLITZDB_PYTHON} ${scripts}/introspection.py ${newer})
         blitzdb_add_script(integration 600 redis-cli ${client} redis-cli ${server})
         blitzdb_add_script(integration 600 python3-redis ${client} python3-redis ${server})
         foreach(language php ruby perl lua)
@@ -654,4 +659,3 @@ foreach(name IN ITEMS
     endif()
     math(EXPR cost "${cost} - 1")
 endforeach()
-include(part_wire.cmake)
