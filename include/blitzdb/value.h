@@ -4,8 +4,8 @@
  *
  * A ::blitzdb_value is a collection without a key. Freezing one costs the same whatever its size: it shares
  * its pages with the key, and whoever changes a shared page copies it. So a value is read, or built, for as
- * long as it takes, while nobody waits. Its memory counts towards the limit; what is refused there is storing
- * it, not building it.
+ * long as it takes, while nobody waits. Its memory counts towards the limit; adding to it is refused once
+ * there could be no room to store it.
  */
 #ifndef BLITZDB_VALUE_H
 #define BLITZDB_VALUE_H

@@ -1,6 +1,7 @@
 #include "collections/request.h"
 
 #include "write/admit.h"
+#include "write/evict.h"
 
 static size_t value_size_of(const struct bzd_request *request, size_t index) {
     return request->has_values ? request->elements[index].value_size : 0;
@@ -106,11 +107,20 @@ blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_t
     return run_and_deliver(request, (struct bzd_subject){.txn = txn, .draft = draft});
 }
 
+/** Nothing is evicted for a value without a key, as locks may be held. It grows while it could be stored. */
+static bool may_grow(const struct blitzdb_value *value, size_t growth) {
+    const struct bzd_core *core = value->handle.core;
+    return growth == 0 || bzd_evict_has_room(core, growth) || bzd_heap_has_dropped(&core->store.heap) ||
+           bzd_evict_can_make_room(core, bzd_value_bytes(&value->value) + growth);
+}
+
 static blitzdb_status submit_in_scope(const struct bzd_request *request, const blitzdb *db,
                                       struct bzd_slice key) {
     const struct bzd_scope *scope = db->scope;
     if (scope->batch != NULL)
         return scope->keep(scope->batch, key, request);
+    if (scope->value != NULL && !may_grow(scope->value, bzd_request_growth(request, 0)))
+        return BLITZDB_MEMORY_LIMIT;
     if (scope->value != NULL)
         return run_and_deliver(request, (struct bzd_subject){.keyless = scope->value});
     struct bzd_draft *draft = bzd_distinct_find(scope->keys, db->keyspace, key);

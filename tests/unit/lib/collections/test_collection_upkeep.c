@@ -91,6 +91,26 @@ Test(upkeep, the_limit_refuses_growth) {
     OK(add(db, "h", HASH, "a=1", 0));
 }
 
+/* Under any policy, a value without a key stops growing where it could not be stored. */
+Test(upkeep, the_limit_bounds_a_value) {
+    enum { LIMIT = 100000 };
+    for (int evicts = 0; evicts < 2; evicts++) {
+        blitzdb_value *value;
+        blitzdb_status status = BLITZDB_OK;
+        OK(blitzdb_set_memory_limit(db, LIMIT,
+                                    evicts ? BLITZDB_EVICTION_ALLKEYS_LRU : BLITZDB_EVICTION_NONE));
+        OK(blitzdb_value_create(db, &value));
+
+        for (int i = 0; i < LIMIT && status == BLITZDB_OK; i++)
+            status = add(blitzdb_value_handle(value), "", LIST, "element", 0);
+
+        cr_assert_eq(status, BLITZDB_MEMORY_LIMIT);
+        cr_assert(data_bytes() > LIMIT / 2 && data_bytes() <= LIMIT);
+        blitzdb_value_destroy(value);
+        pump_until_idle();
+    }
+}
+
 /* Whole collections go, and no more of them than it takes. */
 Test(upkeep, the_limit_evicts) {
     enum { LIMIT = 300000 };
