@@ -713,6 +713,9 @@ def check_and_info(place):
     expect(b"sound\n" in place.run(0, "check", "--dir", "target"), "--dir is the same")
     place.run(0, "dump", "target", "-o", "by_word.dump")
     place.run(0, "restore", "by_word.dump", "--dir", "by_word")
+    client.ask("RPUSH", "list", "x")
+    place.run(0, "import", "--from", "unix://" + source.socket, "--dir", "with_list")
+    expect(b"format version   2\n" in place.run(0, "info", "with_list"), "a list makes it format 2")
     same("by words", place.digest_of_directory("by_word"), place.digest_of_directory("target"))
     for command, option in (("dump", "-o"), ("restore", "--state-every"), ("import", "--aof"), ("export", "--format"),
                             ("check", "--salvage"), ("info", "--files")):

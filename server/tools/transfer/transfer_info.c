@@ -17,7 +17,7 @@
 #include "server_reply.h"
 #include "transfer_work.h"
 
-enum { MANIFEST_MAX = 4096, SNAPSHOT_HEADER_SIZE = 64, SNAPSHOT_TIME_OFFSET = 56 };
+enum { MANIFEST_MAX = 4096, VERSION_OFFSET = 8, SNAPSHOT_HEADER_SIZE = 64, SNAPSHOT_TIME_OFFSET = 56 };
 
 /* Reads the beginning of a file of the directory; what is there is ended by a zero. */
 static bool read_head(const char *dir, const char *name, size_t size, struct bzx_byte_buffer *head,
@@ -45,7 +45,6 @@ static void print_manifest(const struct bzx_manifest_text *manifest) {
         "yes, without a log",
     };
     (void)printf("database id      %s\n", manifest->database_id);
-    (void)printf("format version   %u\n", manifest->version);
     (void)printf("closed in order  %s\n", states[manifest->log_state]);
     if (strcmp(manifest->snapshot, "none") == 0)
         (void)printf("snapshot         none\n");
@@ -68,11 +67,25 @@ static void print_snapshot_time(const char *dir, const char *name) {
     bzx_byte_buffer_deinit(&head);
 }
 
+/* The format that a log file or snapshot names in its header; 0 for other files. */
+static uint32_t version_of(const char *dir, const char *name) {
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+    struct bzx_byte_buffer head = {NULL, 0, 0};
+    uint32_t version = 0;
+    size_t size = VERSION_OFFSET + sizeof version;
+    bool has_data = strncmp(name, "log-", 4) == 0 || strncmp(name, "snapshot-", 9) == 0;
+    if (has_data && strchr(name, '.') == NULL && read_head(dir, name, size, &head, &ignored) &&
+        head.size == size)
+        version = bzd_load_u32(head.data + VERSION_OFFSET);
+    bzx_byte_buffer_deinit(&head);
+    return version;
+}
+
 static int is_shown(const struct dirent *entry) {
     return entry->d_name[0] != '.';
 }
 
-static bool print_files(const char *dir, struct bzx_failure *failure) {
+static bool print_files(const char *dir, uint32_t version, struct bzx_failure *failure) {
     struct dirent **entries = NULL;
     uint64_t total = 0;
     int count = scandir(dir, &entries, is_shown, alphasort);
@@ -89,11 +102,14 @@ static bool print_files(const char *dir, struct bzx_failure *failure) {
                 print_snapshot_time(dir, name);
             (void)printf("\n");
             total += (uint64_t)status.st_size;
+            uint32_t own = version_of(dir, name);
+            version = own > version ? own : version;
         }
         free(entries[i]);
     }
     free(entries);
     (void)printf("files together   %" PRIu64 " bytes\n", total);
+    (void)printf("format version   %" PRIu32 "\n", version);
     return true;
 }
 
@@ -157,7 +173,8 @@ static bool show_directory(struct bzx_work *work, const char *dir) {
         return false;
     (void)printf("directory        %s\n", dir);
     print_manifest(&manifest);
-    return print_files(dir, &work->failure) && (work->options.lists_files_only || count_entries(work, dir));
+    return print_files(dir, manifest.version, &work->failure) &&
+           (work->options.lists_files_only || count_entries(work, dir));
 }
 
 /* The lines of INFO that a user looks for first, as far as the server has them. */
