@@ -13,18 +13,26 @@ static void count_keys(const struct bzs_slice *argv, size_t argc, struct bzs_key
     range->last = number + (size_t)count;
 }
 
-static void find_behind(const char *keyword, const struct bzs_slice *argv, size_t argc,
-                        struct bzs_key_range *range) {
+static bool is_keyword(const struct bzs_command *command, struct bzs_slice word) {
+    for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++)
+        if (command->keys[i].keyword != NULL && bzs_slice_is(word, command->keys[i].keyword))
+            return true;
+    return false;
+}
+
+/** What stands behind any keyword is a key, even if it is spelled like one of them. */
+static void find_behind(const struct bzs_command *command, const char *keyword, const struct bzs_slice *argv,
+                        size_t argc, struct bzs_key_range *range) {
     size_t from = range->first;
     range->first = 0;
-    for (size_t i = from; i + 1 < argc; i++)
+    for (size_t i = from; i + 1 < argc; i += is_keyword(command, argv[i]) ? 2 : 1)
         if (bzs_slice_is(argv[i], keyword))
-            range->first = range->last = ++i;
+            range->first = range->last = i + 1;
 }
 
 /** Finds the keys of one specification; false if there are none. */
-static bool find_range(const struct bzs_key_spec *keys, const struct bzs_slice *argv, size_t argc,
-                       struct bzs_key_range *range) {
+static bool find_range(const struct bzs_command *command, const struct bzs_key_spec *keys,
+                       const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     *range = (struct bzs_key_range){.step = keys->step > 0 ? (size_t)keys->step : 1, .flags = keys->flags};
     if (!keys->is_unknown && (size_t)keys->first < argc) {
         range->first = (size_t)keys->first;
@@ -32,7 +40,7 @@ static bool find_range(const struct bzs_key_spec *keys, const struct bzs_slice *
         if (keys->is_counted)
             count_keys(argv, argc, range);
         if (keys->keyword != NULL)
-            find_behind(keys->keyword, argv, argc, range);
+            find_behind(command, keys->keyword, argv, argc, range);
     }
     if (keys->look != NULL)
         keys->look(argv, argc, range);
@@ -46,14 +54,14 @@ size_t bzs_keys_find(const struct bzs_command *command, const struct bzs_slice *
     size_t count = 0;
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX && command->keys[i].flags != 0; i++)
         if ((command->keys[i].flags & BZS_NOT_KEY) == 0)
-            count += find_range(&command->keys[i], argv, argc, &ranges_out[count]);
+            count += find_range(command, &command->keys[i], argv, argc, &ranges_out[count]);
     return count;
 }
 
 bool bzs_keys_are_miscounted(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc) {
     struct bzs_key_range range;
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++)
-        if (command->keys[i].is_counted && !find_range(&command->keys[i], argv, argc, &range))
+        if (command->keys[i].is_counted && !find_range(command, &command->keys[i], argv, argc, &range))
             return (command->flags & BZS_NO_MANDATORY_KEYS) == 0;
     return false;
 }

@@ -51,7 +51,7 @@ bool bzs_long_count(const struct bzs_call *call) {
     size_t index = call->argc > 4 && bzs_arg_is(call->argv[call->argc - 2], "count") ? call->argc - 1 : 2;
     int64_t count;
     return call->argc > 2 && bzs_parse_integer(call->argv[index], &count) &&
-           (count >= BZS_LONG_ELEMENTS || count <= -BZS_LONG_ELEMENTS);
+           (count <= -BZS_LONG_ELEMENTS || (count >= BZS_LONG_ELEMENTS && bzs_long_keys(call)));
 }
 
 bool bzs_long_arguments(const struct bzs_call *call) {

@@ -18,7 +18,7 @@ bool bzs_long_keys(const struct bzs_call *call);
 /** Arguments 2 and 3 are ranks that span that many elements of the key in argument 1. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
-/** Argument 2, or the last one behind the word COUNT, asks for that many, with either sign. */
+/** Argument 2, or the last one behind the word COUNT, asks for that many that are there, or with repeats. */
 bool bzs_long_count(const struct bzs_call *call);
 
 /** The arguments are that many, or have the bytes of that many small elements. */

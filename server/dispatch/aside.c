@@ -3,12 +3,12 @@
 #include "dispatch/serving.h"
 #include "dispatch/stand_in.h"
 
-/** Once the side threads stop, no worker is left who would answer. */
+/** Once the side threads stop, no worker is left who would answer. A write is done all the same. */
 static void run(struct bzs_job *job) {
     struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
     struct bzs_server *server = errand->worker->server;
     const struct bzs_queued *queued = errand->queued;
-    if (!server->side.stopping)
+    if ((queued->command->flags & BZS_WRITE) != 0 || (errand->session != NULL && !server->side.stopping))
         bzs_stand_in_run(errand);
     if (!server->side.stopping)
         bzs_serving_follow(server, queued->command, queued->argv, queued->argc);

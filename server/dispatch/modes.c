@@ -89,7 +89,10 @@ static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer)
     return (flags & BZS_TRACKING_OPTOUT) == 0 || !is_marked;
 }
 
-static void remember_keys(const struct bzs_call *call, struct bzs_peer *peer) {
+void bzs_modes_track(const struct bzs_call *call) {
+    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_relaxed);
+    if (!is_tracked(call, peer))
+        return;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
     for (size_t i = 0; i < count; i++)
@@ -98,13 +101,9 @@ static void remember_keys(const struct bzs_call *call, struct bzs_peer *peer) {
 }
 
 void bzs_modes_handle(struct bzs_call *call) {
-    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_relaxed);
-    bool tracked = is_tracked(call, peer);
-    if (tracked)
-        remember_keys(call, peer);
+    bzs_modes_track(call);
     bzs_aside_or_here(call);
-    if (tracked)
-        remember_keys(call, peer);
+    bzs_modes_track(call);
     if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_MONITORS) != 0)
         bzs_monitor_show(call);
 }

@@ -26,6 +26,9 @@ static inline bool bzs_modes_matter(const struct bzs_call *call) {
  */
 bool bzs_modes_admit(struct bzs_call *call);
 
+/** Remembers what a tracked client reads: before the command, and behind it, as a write between forgets. */
+void bzs_modes_track(const struct bzs_call *call);
+
 /** Runs the handler, shows the command to monitors and remembers what a tracked client reads. */
 void bzs_modes_handle(struct bzs_call *call);
 

@@ -163,7 +163,8 @@ static void conclude_errand(struct bzs_session *session) {
     struct bzs_errand *errand = session->errand;
     struct bzs_reply behind = errand->behind;
     uint64_t output = bzs_reply_stream_end(session->reply);
-    struct bzs_call call = {.session = session,
+    struct bzs_call call = {.server = session->worker->server,
+                            .session = session,
                             .command = errand->queued->command,
                             .argc = errand->queued->argc,
                             .argv = errand->queued->argv,
@@ -171,6 +172,7 @@ static void conclude_errand(struct bzs_session *session) {
     session->errand = NULL;
     bzs_reply_init(&errand->behind);
     note_write(&call);
+    bzs_modes_track(&call);
     account_for_errand(&call, errand);
     bzs_errand_answer(errand, session->reply);
     bzs_account_failed(&call, output);

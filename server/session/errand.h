@@ -29,8 +29,10 @@ struct bzs_errand {
     uint64_t session_id;
     uint8_t keyspace;
 
+    /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
+    struct bzs_session *_Atomic session;
+
     /* For the thread of the worker */
-    struct bzs_session *session; /**< NULL: it has ended; never while the errand is in a queue of waiters */
     bool wants_input;        /**< the arguments stand in the connection's input, which it has to be given */
     char *input;             /**< that input */
     struct bzs_reply behind; /**< invalidations: before the answer they would leave it in a cache */

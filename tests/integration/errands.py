@@ -129,6 +129,12 @@ def each_its_type(stage):
     same((of_sorted.read(), of_list.read()), ([b"k", b"m", b"1"], [b"k", [b"c", b"b"]]))
 
 
+def key_spelled_like_option(stage):
+    waiter = stage.blocked("BZPOPMIN k 0", after=["GEOADD g 1 1 m"])
+    stage.run("GEORADIUS g 1 1 9 km STORE storedist STOREDIST k")
+    same(waiter.read()[:2], [b"k", b"m"])
+
+
 def chain_of_moves(stage):
     refused = stage.blocked("BRPOPLPUSH a text 0", after=["SET text 1"])
     movers = [stage.blocked("BLMOVE %s %s LEFT LEFT 0" % (pair[0], pair[1])) for pair in ("cd", "bb", "bc", "ab")]
@@ -265,6 +271,18 @@ def invalidated_behind_answer(stage):
     same(reader.reader.read(len(wanted)), wanted)
 
 
+def tracked_behind_answer(stage):
+    """A write that overtakes the read makes the server forget the key, which the client caches afterwards."""
+    stage.fill()
+    listener = stage.client("SUBSCRIBE __redis__:invalidate")
+    reader, writer = stage.client("CLIENT TRACKING ON REDIRECT %d" % stage.ids[listener]), stage.client()
+    with stage.one_turn():
+        send(reader, "LPOS long x")
+        send(writer, "RPUSH long y")
+    same((reader.read(), listener.read()[2]), (None, [b"long"]))
+    same(stage.own.info("stats")["tracking_total_keys"], "1")
+
+
 def gone_meanwhile(stage):
     stage.fill()
     killed, gone, killer = stage.client(), stage.client(), stage.client()
@@ -309,6 +327,7 @@ EVERYWHERE = [
     newcomer_beside_waiters,
     every_way_to_a_key,
     each_its_type,
+    key_spelled_like_option,
     chain_of_moves,
     ends_without_element,
     paused,
@@ -322,6 +341,7 @@ IN_ONE_THREAD = [
     not_idle,
     others_go_on,
     invalidated_behind_answer,
+    tracked_behind_answer,
     gone_meanwhile,
     answered_after_sync,
     shutdown,

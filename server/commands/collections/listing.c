@@ -24,7 +24,8 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
 }
 
 static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
-    if (count > BZS_REPLY_SIZE_MAX) /* no need to fill the memory to find that out */
+    if (count >
+        BZS_REPLY_SIZE_MAX / (sizeof "$0\r\n\r\n" - 1)) /* no need to fill the memory to find that out */
         reply->failed = true;
     else if ((shape & BZS_AS_MAP) != 0)
         bzs_reply_map(reply, count);
