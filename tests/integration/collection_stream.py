@@ -362,6 +362,8 @@ class CollectionGenerator(Generator):
         first = 1 + max(at for at, word in enumerate(command) if isinstance(word, Key))
         at = self.between(first, len(command))
         words = SPOILERS if command[0].lower() in TIMED | PROBED | BLOCKING or self.chance(70) else ODD_NUMBERS
+        if command[0].lower() == b"lpos" and self.version < (7, 2):  # which has yet to refuse this rank
+            words = [word for word in words if word != b"%d" % -(2**63)]
         command[at : at + self.between(0, 1)] = [self.pick(words)] * self.between(0, 1)
 
     def form(self):

@@ -222,9 +222,12 @@ def try_set(server, client, key):
     return reply == b"OK", client
 
 
-def is_renewed(client):
-    """Whether a snapshot has put all data into new files since: the server tries that by itself at once."""
-    return client.info("persistence")["rdb_saves"] != "0"
+def is_renewed(server):
+    """Whether a snapshot has put all data into new files since: the server tries that by itself at once.
+
+    INFO would not do: it counts the snapshot a moment after writes are taken again."""
+    with open(os.path.join(server.folder, "data", "MANIFEST")) as manifest:
+        return re.search(r"^snapshot (\w+)$", manifest.read(), re.MULTILINE)[1] != "none"
 
 
 def check_server(program, mode, fault, final):
@@ -250,11 +253,11 @@ def check_server(program, mode, fault, final):
             key = "after%d" % number
             done, client = try_set(server, client, key)
             if done and final:
-                expect(is_renewed(client), "a write is acknowledged after the log has failed")
+                expect(is_renewed(server), "a write is acknowledged after the log has failed")
             acknowledged += [key] if done else []
         if final:
             tells = client.info("persistence")["aof_last_write_status"] == "err"
-            expect(tells or is_renewed(client), "INFO tells")
+            expect(tells or is_renewed(server), "INFO tells")
         else:
             expect("after19" in acknowledged, "writing works again")
         expect(injected(server.folder), "no call was changed")
