@@ -243,7 +243,7 @@ def compare(ours, theirs, options):
         for run in runs:
             run.everything(options.commands // len(runs))
     except (Difference, ConnectionError) as problem:
-        print("%s\nseed %d: 1 difference" % (problem, options.seed))
+        print("%s\nseed %d: 1 difference after %d commands" % (problem, options.seed, sum(run.compared for run in runs)))
         return False
     print("seed %d: %d commands compared, 0 differences" % (options.seed, sum(run.compared for run in runs)))
     return True

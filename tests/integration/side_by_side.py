@@ -82,7 +82,7 @@ class Connection:
 
     def exchange(self, data, count):
         """Sends and returns the next `count` replies; reads while it writes, so that nobody gets stuck."""
-        replies = []
+        replies, sent = [], data
         with contextlib.suppress(BlockingIOError):
             data = data[self.socket.send(data) :]
         while data or len(replies) < count:
@@ -92,7 +92,7 @@ class Connection:
             if readable:
                 received = self.socket.recv(1 << 20)
                 if not received:
-                    raise ConnectionError("%s closed after reply %d" % (self.server.name, len(replies)))
+                    raise ConnectionError("%s closed after reply %d to %.9000r" % (self.server.name, len(replies), sent))
                 self.received += received
                 self.take_replies(replies, count)
             if not readable and not writable:
