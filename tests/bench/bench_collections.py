@@ -228,7 +228,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     for name in "server", "redis", "valkey":
         parser.add_argument(f"--{name}", required=name == "server", type=lambda path: str(Path(path).absolute()))
-    parser.add_argument("--dir", help="where the servers' files go")
+    parser.add_argument("--dir", type=lambda path: Path(path).absolute(), help="where the servers' files go")
     parser.add_argument("--parts", default="memory,cpu,waits")
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--wait-rounds", type=int, default=2)
