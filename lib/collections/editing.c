@@ -79,7 +79,7 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
         return status;
     status = value->type->apply(value->trees, edit, found);
     if (status == BLITZDB_OK) {
-        value->version++;
+        value->version += editing->core->logging;
         bzd_txn_record(subject->txn, draft, &record);
     }
     bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, value);

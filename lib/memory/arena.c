@@ -150,11 +150,14 @@ static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
     bzd_region_release(arena, bzd_region_find(arena, id >> BZD_SPAN_ID_BITS), id & (BZD_REGION_SPANS - 1));
 }
 
-void bzd_arena_release_spare_runs(struct bzd_arena *arena) {
+bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
+    unsigned class_index = 0;
     bzd_mutex_acquire(&arena->mutex);
-    for (unsigned class_index = 0; class_index < BZD_ARENA_CLASSES; class_index++)
-        release_spare_run(arena, class_index);
+    uint64_t mappings = bzd_arena_mappings(arena);
+    while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
+        release_spare_run(arena, class_index++);
     bzd_mutex_release(&arena->mutex);
+    return class_index == BZD_ARENA_CLASSES;
 }
 
 static void free_small(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,

@@ -154,8 +154,9 @@ bool bzd_arena_begin_drain(struct bzd_arena *arena);
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number);
 
 /** Blocks that grow go from class to class, and each time a run would be made and released for one of them.
- * So an arena can keep an empty run that is the only one with room in its class, until this is called. */
-void bzd_arena_release_spare_runs(struct bzd_arena *arena);
+ * So an arena can keep an empty run that is the only one with room in its class, until this is called.
+ * Returns false if it has stopped early, behind a run that took its region with it. */
+bool bzd_arena_release_spare_runs(struct bzd_arena *arena);
 
 /** Between these two, idle pages stay while blocks are freed: soon whole regions may be empty. */
 void bzd_arena_begin_sweep(struct bzd_arena *arena);

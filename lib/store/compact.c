@@ -72,10 +72,8 @@ static bool begin_pass(struct bzd_compaction *at, struct bzd_heap *heap) {
     at->slack_bytes = slack < at->slack_bytes ? slack : at->slack_bytes;
     at->is_passing = slack > at->slack_bytes + SLACK_MIN;
     at->shard = 0;
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++) {
-        bzd_arena_release_spare_runs(&heap->arenas[i]);
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         at->is_passing |= bzd_arena_begin_drain(&heap->arenas[i]);
-    }
     return at->is_passing;
 }
 
@@ -99,6 +97,9 @@ static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_qui
         (void)bzd_heap_collect(heap);
     if (has_worked || (!is_quiet && !at->is_passing))
         return has_worked;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->is_passing; i++)
+        if (!bzd_arena_release_spare_runs(&heap->arenas[i]))
+            return true;
     if (at->is_passing || begin_pass(at, heap)) {
         go_on(at, store);
         return true;

@@ -35,9 +35,12 @@ static void write_value(uint8_t *block, struct bzd_slice value) {
 }
 
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
-    uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
+    uint8_t room[BZD_ANCHOR_SIZE_MAX], *block = bzd_arena_at(shard->arena, ref);
+    struct bzd_slice anchor = bzd_value_anchor(value, room);
     bzd_rwlock_assert_write_held(&shard->lock);
-    write_value(bzd_arena_at(shard->arena, ref), bzd_value_anchor(value, anchor));
+    /* The entry shares its cache line with those of other shards: it is written only if it has to be. */
+    if (memcmp(bzd_entry_value(block).data, anchor.data, anchor.size) != 0)
+        write_value(block, anchor);
     note_deadlines(shard, value);
 }
 

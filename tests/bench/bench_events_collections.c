@@ -54,11 +54,10 @@ static int by_value(const void *a, const void *b) {
     return (*(const double *)a > *(const double *)b) - (*(const double *)a < *(const double *)b);
 }
 
-static void compare_threads(struct bench *bench, const char *what, struct job first, char second_key) {
-    struct job jobs[2] = {first, first};
+static void compare_threads(struct bench *bench, const char *what, struct job first, struct job second) {
+    struct job jobs[2] = {first, second};
     double rates[ROUNDS], ratios[ROUNDS];
     char figure[96];
-    jobs[1].key = second_key;
     for (unsigned i = 0; i < ROUNDS; i++) {
         rates[i] = rate_of(jobs, 1);
         ratios[i] = rate_of(jobs, 2) / rates[i];
@@ -69,6 +68,27 @@ static void compare_threads(struct bench *bench, const char *what, struct job fi
     report(bench, figure, rates[ROUNDS / 2], "M/s", no_goal());
     snprintf(figure, sizeof figure, "%s: two threads to one", what);
     report(bench, figure, ratios[ROUNDS / 2], "", at_least(1.9));
+}
+
+static void compare_readers(struct bench *bench, blitzdb *db) {
+    struct job reader = {db, 'a', false, bench->items};
+    blitzdb_value *frozen = NULL;
+    compare_threads(bench, "readers of one hash", reader, reader);
+    must(blitzdb_value_freeze(db, "a", 1, BLITZDB_TYPE_HASH, &frozen), "blitzdb_value_freeze");
+    reader.db = blitzdb_value_handle(frozen);
+    compare_threads(bench, "readers of a frozen view", reader, reader);
+    blitzdb_value_destroy(frozen);
+}
+
+/** Two databases share nothing but the machine: that is what it allows. */
+static void compare_writers(struct bench *bench, blitzdb *db) {
+    const struct job writer = {db, 'a', true, bench->items};
+    blitzdb *other = open_memory(BLITZDB_BACKGROUND_CALLER);
+    fill(other, 'b', bench->items, 0);
+    compare_threads(bench, "writers of a hash each", writer, (struct job){db, 'b', true, bench->items});
+    compare_threads(bench, "writers of a database each", writer,
+                    (struct job){other, 'b', true, bench->items});
+    blitzdb_close(other);
 }
 
 /** Pumps until so many keys are left and nothing is to do; returns the longest call, by processor time. */
@@ -108,17 +128,12 @@ static void let_go(struct bench *bench, blitzdb *db) {
 
 void run_collections(struct bench *bench) {
     blitzdb *db = open_memory(BLITZDB_BACKGROUND_CALLER);
-    blitzdb_value *frozen = NULL;
     fill(db, 'a', bench->items, 0);
     fill(db, 'b', bench->items, 0);
     report(bench, "memory for a field of 8 + 20 bytes",
            (double)stats_of(db).memory_bytes / 2 / (double)bench->items, "B", no_goal());
-    compare_threads(bench, "readers of one hash", (struct job){db, 'a', false, bench->items}, 'a');
-    must(blitzdb_value_freeze(db, "a", 1, BLITZDB_TYPE_HASH, &frozen), "blitzdb_value_freeze");
-    compare_threads(bench, "readers of a frozen view",
-                    (struct job){blitzdb_value_handle(frozen), 'a', false, bench->items}, 'a');
-    blitzdb_value_destroy(frozen);
-    compare_threads(bench, "writers of a hash each", (struct job){db, 'a', true, bench->items}, 'b');
+    compare_readers(bench, db);
+    compare_writers(bench, db);
     let_go(bench, db);
     blitzdb_close(db);
 }

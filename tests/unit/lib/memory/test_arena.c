@@ -507,3 +507,25 @@ Test(arena, refused_memory) {
     }
     cr_assert_gt(nth, 10);
 }
+
+/* Each of some regions is kept by a spare run alone. */
+Test(arena, spare_runs_go_a_region_at_a_time) {
+    enum { CLASSES = 5, BLOCKS = 2100, FILLER_SIZE = 1000 };
+    static bzd_ref taken[CLASSES][BLOCKS];
+    arena.keeps_spare_runs = true;
+    for (size_t size_class = 0; size_class < CLASSES; size_class++)
+        for (size_t i = 0; i < BLOCKS; i++)
+            taken[size_class][i] = alloc(i == 0 ? 16 * (size_class + 1) : FILLER_SIZE);
+    for (size_t size_class = 0; size_class < CLASSES; size_class++)
+        for (size_t i = 0; i < BLOCKS; i++)
+            bzd_arena_free(&arena, taken[size_class][i], i == 0 ? 16 * (size_class + 1) : FILLER_SIZE);
+    cr_assert_geq(arena.region_count, CLASSES);
+
+    for (bool is_done = false; !is_done;) {
+        uint32_t before = arena.region_count;
+        is_done = bzd_arena_release_spare_runs(&arena);
+        cr_assert_geq(arena.region_count + 1, before);
+    }
+
+    cr_assert_leq(arena.region_count, 1);
+}
