@@ -145,7 +145,8 @@ typedef blitzdb_status (*blitzdb_derive_fn)(void *user, size_t count, blitzdb *c
  * @brief Makes a collection of others and gives it a key, all as at one moment.
  *
  * Large sources are frozen, and the result is made and logged without a lock. If a source has changed by
- * then, `derive` is called once more, with the keys locked.
+ * then, `derive` is called once more, with the keys locked. In a transaction it is called once, under its
+ * locks and with what it has staged.
  *
  * @param[in] db handle; says which database.
  * @param[in] count,sources the keys that are read; at least one.

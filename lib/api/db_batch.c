@@ -15,6 +15,7 @@ enum operation_kind {
     OPERATION_CHECK_PRESENT,
     OPERATION_CHECK_ABSENT,
     OPERATION_REQUEST, /**< to a collection */
+    OPERATION_CALL,    /**< on several collections; it has its own keys */
 };
 
 /** One change. Bytes are named by their offset, because the buffer that holds them may move. */
@@ -24,18 +25,18 @@ struct operation {
     size_t key_at, key_size;
     size_t value_at, value_size;
     size_t expected_at;
-    blitzdb_set_options set;     /**< of a set; `expected` is filled in at commit */
-    int64_t number;              /**< increment or expiry */
-    struct bzd_request *request; /**< owned */
+    blitzdb_set_options set; /**< of a set; `expected` is filled in at commit */
+    int64_t number;          /**< increment or expiry */
+    void *kept;              /**< owned: the request or the call */
 };
 
 struct blitzdb_batch {
-    blitzdb *db; /**< the handle it was made with */
-    unsigned selected;
+    blitzdb *db;                  /**< the handle it was made with */
+    size_t source_count;          /**< of all calls */
     struct bzd_buffer operations; /**< array of struct operation */
     struct bzd_buffer bytes;      /**< keys and values */
     struct bzd_scope scope;       /**< its `batch` is NULL until the handle is asked for */
-    struct blitzdb handle;
+    struct blitzdb handle;        /**< its keyspace is the selected one */
 };
 
 static const struct operation *operation_at(const blitzdb_batch *batch, size_t index) {
@@ -44,7 +45,7 @@ static const struct operation *operation_at(const blitzdb_batch *batch, size_t i
 
 static void free_requests(const blitzdb_batch *batch) {
     for (size_t i = 0; batch->scope.batch != NULL && i < blitzdb_batch_count(batch); i++)
-        bzd_free(&batch->db->core->env, operation_at(batch, i)->request);
+        bzd_free(&batch->db->core->env, operation_at(batch, i)->kept);
 }
 
 blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out) {
@@ -58,7 +59,7 @@ blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out) {
     if (batch == NULL)
         return BLITZDB_NO_MEMORY;
     batch->db = db;
-    batch->selected = db->keyspace;
+    batch->handle.keyspace = db->keyspace;
     bzd_buffer_init(&batch->operations, env);
     bzd_buffer_init(&batch->bytes, env);
     *batch_out = batch;
@@ -80,6 +81,7 @@ void blitzdb_batch_clear(blitzdb_batch *batch) {
     if (batch == NULL)
         return;
     free_requests(batch);
+    batch->source_count = 0;
     bzd_buffer_clear(&batch->operations, KEEP_BYTES);
     bzd_buffer_clear(&batch->bytes, KEEP_BYTES);
 }
@@ -87,7 +89,7 @@ void blitzdb_batch_clear(blitzdb_batch *batch) {
 blitzdb_status blitzdb_batch_select(blitzdb_batch *batch, unsigned keyspace) {
     if (batch == NULL || keyspace >= BLITZDB_KEYSPACES)
         return BLITZDB_INVALID;
-    batch->selected = keyspace;
+    batch->handle.keyspace = keyspace;
     return BLITZDB_OK;
 }
 
@@ -117,7 +119,7 @@ static blitzdb_status add(blitzdb_batch *batch, struct operation *operation, str
         status = bzd_buffer_reserve(&batch->bytes, key.size + value.size + expected.size);
     if (status != BLITZDB_OK)
         return status;
-    operation->selected = batch->selected;
+    operation->selected = batch->handle.keyspace;
     operation->key_at = batch->bytes.size;
     operation->key_size = key.size;
     operation->value_at = operation->key_at + key.size;
@@ -176,23 +178,36 @@ blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key,
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
 }
 
-static blitzdb_status add_request(blitzdb_batch *batch, struct bzd_slice key,
-                                  const struct bzd_request *request) {
-    const blitzdb_env *env = &batch->db->core->env;
-    struct operation operation = {.kind = OPERATION_REQUEST, .request = bzd_request_copy(request, env)};
-    if (operation.request == NULL)
+/** Takes over a copy, which is NULL if there was no memory. */
+static blitzdb_status add_kept(blitzdb_batch *batch, enum operation_kind kind, struct bzd_slice key,
+                               void *kept) {
+    struct operation operation = {.kind = kind, .kept = kept};
+    if (kept == NULL)
         return BLITZDB_NO_MEMORY;
     blitzdb_status status = add(batch, &operation, key, bzd_slice_of(NULL, 0));
     if (status != BLITZDB_OK)
-        bzd_free(env, operation.request);
+        bzd_free(&batch->db->core->env, kept);
+    return status;
+}
+
+static blitzdb_status add_request(blitzdb_batch *batch, struct bzd_slice key,
+                                  const struct bzd_request *request) {
+    return add_kept(batch, OPERATION_REQUEST, key, bzd_request_copy(request, &batch->db->core->env));
+}
+
+static blitzdb_status add_call(blitzdb_batch *batch, const struct bzd_call *call) {
+    blitzdb_status status =
+        add_kept(batch, OPERATION_CALL, bzd_slice_of(NULL, 0), bzd_call_copy(call, &batch->db->core->env));
+    if (status == BLITZDB_OK)
+        batch->source_count += call->count;
     return status;
 }
 
 blitzdb_status blitzdb_batch_handle(blitzdb_batch *batch, blitzdb **handle_out) {
     if (batch == NULL || handle_out == NULL)
         return BLITZDB_INVALID;
-    batch->scope = (struct bzd_scope){.batch = batch, .keep = add_request};
-    *handle_out = bzd_scope_handle(&batch->handle, batch->db->core, 0, &batch->scope);
+    batch->scope = (struct bzd_scope){.batch = batch, .keep = add_request, .keep_call = add_call};
+    *handle_out = bzd_scope_handle(&batch->handle, batch->db->core, batch->handle.keyspace, &batch->scope);
     return bzd_enter_any(*handle_out);
 }
 
@@ -266,8 +281,17 @@ static blitzdb_status run_expire_at(const struct operation *operation, struct bz
     return status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status; /* it had none: as wanted */
 }
 
-static blitzdb_status run_operation(const blitzdb_batch *batch, const struct operation *operation,
-                                    struct bzd_txn *txn, struct bzd_draft *draft) {
+static blitzdb_status run_call(const struct bzd_call *call, struct bzd_txn *txn,
+                               const struct bzd_distinct *distinct) {
+    const struct bzd_scope scope = {.txn = txn, .keys = distinct};
+    blitzdb inside;
+    return call->run(call, bzd_scope_handle(&inside, txn->core, call->target.keyspace, &scope));
+}
+
+static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, struct bzd_txn *txn,
+                                    const struct bzd_distinct *distinct) {
+    const struct operation *operation = operation_at(batch, index);
+    struct bzd_draft *draft = bzd_distinct_draft(distinct, index);
     int64_t result;
     size_t value_size;
     switch (operation->kind) {
@@ -284,7 +308,9 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, const struct ope
     case OPERATION_EXPIRE_AT:
         return run_expire_at(operation, txn, draft);
     case OPERATION_REQUEST:
-        return bzd_request_stage(operation->request, txn, draft);
+        return bzd_request_stage(operation->kept, txn, draft);
+    case OPERATION_CALL:
+        return run_call(operation->kept, txn, distinct);
     case OPERATION_CHECK_PRESENT:
         return draft->present ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     case OPERATION_CHECK_ABSENT:
@@ -296,10 +322,9 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, const struct ope
 /** Runs all operations on locked drafts; one that fails rolls everything back. */
 static blitzdb_status run_all(blitzdb_batch *batch, struct bzd_txn *txn, struct bzd_distinct *distinct,
                               unsigned durability, size_t *failed_index_out) {
-    size_t count = distinct->count;
+    size_t count = blitzdb_batch_count(batch);
     for (size_t i = 0; i < count; i++) {
-        blitzdb_status status =
-            run_operation(batch, operation_at(batch, i), txn, bzd_distinct_draft(distinct, i));
+        blitzdb_status status = run_operation(batch, i, txn, distinct);
         if (status != BLITZDB_OK) {
             bzd_txn_abort(txn);
             *failed_index_out = i;
@@ -314,11 +339,13 @@ static blitzdb_status run_all(blitzdb_batch *batch, struct bzd_txn *txn, struct 
  * named, but for its header and a number that is counted. */
 static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *distinct) {
     size_t growth = 0;
-    for (size_t i = 0; i < distinct->count; i++) {
+    for (size_t i = 0; i < blitzdb_batch_count(batch); i++) {
         const struct operation *operation = operation_at(batch, i);
         struct bzd_draft *draft = bzd_distinct_draft(distinct, i);
         if (operation->kind == OPERATION_REQUEST)
-            growth += bzd_request_growth(operation->request, operation->key_size);
+            growth += bzd_request_growth(operation->kept, operation->key_size);
+        if (operation->kind == OPERATION_CALL)
+            growth += ((const struct bzd_call *)operation->kept)->growth;
         bool counts = operation->kind == OPERATION_INCREMENT;
         if (!counts && operation->kind != OPERATION_SET && operation->kind != OPERATION_APPEND)
             continue;
@@ -331,6 +358,28 @@ static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *d
     return growth;
 }
 
+static void name_key(struct bzd_distinct *distinct, const blitzdb_key *key) {
+    bzd_distinct_add(distinct, key->keyspace, bzd_slice_of(key->data, key->size));
+}
+
+/** One key for each operation, in their order; then the sources of the calls. */
+static void name_keys(const blitzdb_batch *batch, struct bzd_distinct *distinct) {
+    size_t count = blitzdb_batch_count(batch);
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *operation = operation_at(batch, i);
+        if (operation->kind == OPERATION_CALL)
+            name_key(distinct, &((const struct bzd_call *)operation->kept)->target);
+        else
+            bzd_distinct_add(distinct, operation->selected,
+                             bytes_at(batch, operation->key_at, operation->key_size));
+    }
+    for (size_t i = 0; batch->source_count > 0 && i < count; i++) {
+        const struct bzd_call *call = operation_at(batch, i)->kept;
+        for (size_t j = 0; operation_at(batch, i)->kind == OPERATION_CALL && j < call->count; j++)
+            name_key(distinct, &call->sources[j]);
+    }
+}
+
 blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out) {
     if (batch == NULL || durability > BLITZDB_DURABILITY_ALWAYS)
         return BLITZDB_INVALID;
@@ -341,12 +390,9 @@ blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, s
     if (status != BLITZDB_OK || count == 0)
         return status;
     struct bzd_distinct distinct;
-    status = bzd_distinct_init(&distinct, &core->store, count);
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        const struct operation *operation = operation_at(batch, i);
-        bzd_distinct_add(&distinct, operation->selected,
-                         bytes_at(batch, operation->key_at, operation->key_size));
-    }
+    status = bzd_distinct_init(&distinct, &core->store, count + batch->source_count);
+    if (status == BLITZDB_OK)
+        name_keys(batch, &distinct);
     struct bzd_txn txn;
     if (status == BLITZDB_OK)
         status = bzd_txn_begin(&txn, batch->db, distinct.drafts, distinct.draft_count,

@@ -173,13 +173,41 @@ static bool read_options(const blitzdb_combine_options *given, blitzdb_combine_o
            (options->type == BLITZDB_TYPE_SET || options->type == BLITZDB_TYPE_SORTED_SET);
 }
 
+static blitzdb_status run_kept(const struct bzd_call *call, blitzdb *inside) {
+    blitzdb_combine_options options;
+    memcpy(&options, call->arguments.data, sizeof options);
+    options.weights = call->more.size > 0 ? (const void *)call->more.data : NULL;
+    options.target = &call->target;
+    return blitzdb_combine(inside, call->count, call->sources, &options, NULL, NULL, NULL);
+}
+
+/** Without a target it is a read, and a batch takes none. */
+static blitzdb_status keep(const struct bzd_scope *scope, size_t count, const blitzdb_key sources[],
+                           const blitzdb_combine_options *options) {
+    blitzdb_status status =
+        options->target != NULL ? bzd_check_keys(count, sources, options->target) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    const struct bzd_call call = {
+        .run = run_kept,
+        .count = count,
+        .sources = sources,
+        .target = *options->target,
+        .growth = options->target->size + BZD_ANCHOR_SIZE_MAX,
+        .arguments = bzd_slice_of(options, sizeof *options),
+        .more = bzd_slice_of(options->weights, options->weights != NULL ? count * sizeof(double) : 0)};
+    return scope->keep_call(scope->batch, &call);
+}
+
 blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sources[],
                                const blitzdb_combine_options *options, blitzdb_element_fn see, void *user,
                                blitzdb_outcome *outcome_out) {
     struct combining job = {.see = see, .user = user, .outcome_out = outcome_out};
-    blitzdb_status status = read_options(options, &job.options) ? bzd_enter(db) : BLITZDB_INVALID;
+    blitzdb_status status = read_options(options, &job.options) ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
+    if (db->scope != NULL && db->scope->batch != NULL)
+        return keep(db->scope, count, sources, &job.options);
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;

@@ -4,7 +4,7 @@
  *     freeze the sources -> make the result and log it, unlocked -> lock, compare the sources -> store
  *
  * A frozen source is the same as long as its key has that root. If one is not, or all are small, the result
- * is made under the locks.
+ * is made under the locks. So it is in a transaction, of what that has staged.
  */
 #include "collections/reading.h"
 #include "write/section.h"
@@ -33,7 +33,7 @@ static blitzdb_status init(struct derivation *job, const blitzdb_key *sources, c
         return BLITZDB_NO_MEMORY;
     job->handles = (blitzdb **)(void *)(job->values + count);
     job->keys = (blitzdb_key *)(void *)(job->handles + count);
-    int64_t now_ms = bzd_clock_ms(job->db);
+    int64_t now_ms = job->db->scope != NULL ? bzd_txn_now_ms(job->db->scope->txn) : bzd_clock_ms(job->db);
     for (size_t i = 0; i < count; i++) {
         bzd_keyless_init(&job->values[i], core, now_ms);
         job->handles[i] = &job->values[i].handle;
@@ -53,13 +53,16 @@ static void deinit(struct derivation *job) {
         bzd_heap_collect_bytes(&core->store.heap, made_bytes);
 }
 
-/** Freezes the sources, or does so again; `inside` is any handle of a section that has them. */
+/** Freezes the sources, or does so again; `inside` is any handle of a section or transaction that has them.
+ */
 static blitzdb_status freeze(struct derivation *job, const blitzdb *inside) {
     for (size_t i = 0; i < job->count; i++) {
         const blitzdb_key *key = &job->keys[i];
         const struct bzd_value before = job->values[i].value, *now = &job->values[i].value;
-        blitzdb_status status = bzd_reading_freeze(&job->values[i], &inside->section->handles[key->keyspace],
-                                                   bzd_slice_of(key->data, key->size));
+        blitzdb handle = *inside;
+        handle.keyspace = key->keyspace;
+        blitzdb_status status =
+            bzd_reading_freeze(&job->values[i], &handle, bzd_slice_of(key->data, key->size));
         if (status != BLITZDB_OK)
             return status;
         job->is_made &= now->type == before.type && now->trees->root == before.trees->root;
@@ -92,10 +95,10 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     return bzd_whole_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
-/** Takes a step in a section of this kind over all keys, or in the one that the call is part of. */
+/** Takes a step in a section of this kind over all keys, or under the locks that the caller holds. */
 static blitzdb_status locked(struct derivation *job, uint32_t kind,
                              blitzdb_status (*step)(struct derivation *, const blitzdb *)) {
-    if (job->db->section != NULL)
+    if (job->db->section != NULL || job->db->scope != NULL)
         return step(job, job->db);
     const blitzdb_section_options options = {
         .struct_size = sizeof options, .keys = job->keys, .key_count = job->count + 1, .kind = kind};
@@ -118,7 +121,23 @@ static bool is_small(const struct derivation *job) {
     return bytes <= BZD_PART_BYTES;
 }
 
+static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_scope *scope) {
+    const blitzdb_key *target = &job->keys[job->count];
+    struct bzd_draft *draft =
+        bzd_scope_draft(scope, target->keyspace, bzd_slice_of(target->data, target->size));
+    blitzdb_status status = draft != NULL ? make(job) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    if (!is_small(job) && !bzd_whole_can_fit(&job->result, job->db->core))
+        return BLITZDB_MEMORY_LIMIT;
+    job->outcome.removed = draft->present;
+    job->result.is_one_record = true;
+    return bzd_whole_stage(&job->result, scope->txn, draft);
+}
+
 static blitzdb_status make_and_store(struct derivation *job) {
+    if (job->db->scope != NULL)
+        return make_and_stage(job, job->db->scope);
     if (!is_small(job)) {
         blitzdb_status status = make(job);
         if (status != BLITZDB_OK)
@@ -136,9 +155,10 @@ blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sourc
                               const blitzdb_key *target, blitzdb_derive_fn derive, void *user,
                               blitzdb_outcome *outcome_out) {
     struct derivation job = {.db = db, .count = count, .derive = derive, .user = user};
-    blitzdb_status status = count > 0 && sources != NULL && derive != NULL ? bzd_enter(db) : BLITZDB_INVALID;
-    for (size_t i = 0; i < count + (target != NULL) && status == BLITZDB_OK; i++)
-        status = bzd_check_key(i < count ? &sources[i] : target);
+    blitzdb_status status = derive != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = db->scope == NULL || db->scope->txn != NULL ? bzd_check_keys(count, sources, target)
+                                                             : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
         status = init(&job, sources, target);
     if (status != BLITZDB_OK)

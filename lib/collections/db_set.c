@@ -49,15 +49,14 @@ blitzdb_status blitzdb_set_pop(blitzdb *db, const void *key, size_t key_size, ui
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-/** In a transaction of one key the member stays: it is about to be added to the same set. */
+/** With `flags` the member stays: it is about to be added to the same set. */
 static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_slice name = bzd_element_name(request->elements);
     struct bzd_found found;
     if (bzd_editing_find(editing, name, &found) == NULL)
         return BLITZDB_OK;
     blitzdb_status status = bzd_editing_keep(editing, request->elements);
-    return status == BLITZDB_OK && editing->subject.txn->count > 1 ? bzd_editing_remove(editing, name, true)
-                                                                   : status;
+    return status == BLITZDB_OK && request->flags == 0 ? bzd_editing_remove(editing, name, true) : status;
 }
 
 blitzdb_status blitzdb_set_move(blitzdb *db, const void *key, size_t key_size, const void *to, size_t to_size,

@@ -9,8 +9,7 @@ static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb 
         reading->now_ms = bzd_value_has_deadlines(&reading->value) ? scope->value->now_ms : 0;
         return BLITZDB_OK;
     }
-    const struct bzd_draft *draft =
-        scope->txn != NULL ? bzd_distinct_find(scope->keys, db->keyspace, key) : NULL;
+    const struct bzd_draft *draft = bzd_scope_draft(scope, db->keyspace, key);
     if (draft == NULL)
         return BLITZDB_INVALID;
     bzd_draft_value(draft, &reading->value);

@@ -57,6 +57,28 @@ struct bzd_request *bzd_request_copy(const struct bzd_request *request, const bl
     return &copy->request;
 }
 
+struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env) {
+    struct copy {
+        struct bzd_call call;
+        blitzdb_key sources[];
+    } * copy;
+    size_t bytes = call->arguments.size + call->more.size + call->target.size;
+    for (size_t i = 0; i < call->count; i++)
+        bytes += sizeof *call->sources + call->sources[i].size;
+    copy = bzd_alloc(env, sizeof *copy + bytes);
+    if (copy == NULL)
+        return NULL;
+    uint8_t *to = (uint8_t *)(copy->sources + call->count);
+    copy->call = *call;
+    copy->call.sources = memcpy(copy->sources, call->sources, call->count * sizeof *call->sources);
+    copy->call.arguments.data = copy_bytes(&to, call->arguments.data, call->arguments.size);
+    copy->call.more.data = copy_bytes(&to, call->more.data, call->more.size);
+    copy->call.target.data = copy_bytes(&to, call->target.data, call->target.size);
+    for (size_t i = 0; i < call->count; i++)
+        copy->sources[i].data = copy_bytes(&to, call->sources[i].data, call->sources[i].size);
+    return &copy->call;
+}
+
 /* -- Running ----------------------------------------------------------------------------------------- */
 
 static blitzdb_status check(const struct bzd_request *request, const blitzdb *db, struct bzd_slice key) {
@@ -169,13 +191,65 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
     return to->now.expire_at_ms == expire_at_ms ? BLITZDB_OK : bzd_txn_expire_at(txn, to, expire_at_ms);
 }
 
+/** Stages both halves or none: the transaction may go on after a failure. deliver() follows. */
+static blitzdb_status stage_move(const struct bzd_request *take, const struct bzd_request *put,
+                                 struct bzd_editing *taking, struct bzd_subject from, struct bzd_draft *to) {
+    const struct bzd_savepoint before = bzd_txn_save(from.txn, from.draft);
+    struct bzd_request first = *take;
+    first.flags = from.draft == to;
+    blitzdb_status status = run(&first, taking, from);
+    if (status == BLITZDB_OK)
+        status = before.draft.present ? put_taken(*put, taking, to, before.draft.now.expire_at_ms)
+                                      : BLITZDB_NOT_FOUND;
+    return bzd_txn_keep_or_restore(from.txn, from.draft, &before, status);
+}
+
+static blitzdb_status run_kept_move(const struct bzd_call *call, blitzdb *inside) {
+    const struct bzd_request *halves = (const void *)call->arguments.data;
+    const blitzdb_element member = {.data = call->more.data, .size = call->more.size};
+    struct bzd_request take = halves[0];
+    take.elements = &member;
+    take.results = (struct bzd_results){0};
+    return bzd_request_move(&take, &halves[1], inside, bzd_slice_of(call->sources->data, call->sources->size),
+                            bzd_slice_of(call->target.data, call->target.size));
+}
+
+static blitzdb_status keep_move(const struct bzd_request *take, const struct bzd_request *put,
+                                const blitzdb *db, struct bzd_slice key, struct bzd_slice to) {
+    const struct bzd_request halves[] = {*take, *put};
+    const struct bzd_call call = {.run = run_kept_move,
+                                  .count = 1,
+                                  .sources = &(blitzdb_key){key.data, key.size, db->keyspace},
+                                  .target = {to.data, to.size, db->keyspace},
+                                  .growth = bzd_request_growth(put, to.size),
+                                  .arguments = bzd_slice_of(halves, sizeof halves),
+                                  .more = take->count > 0 ? bzd_element_name(take->elements)
+                                                          : bzd_slice_of(NULL, 0)};
+    return db->scope->keep_call(db->scope->batch, &call);
+}
+
+static blitzdb_status move_in_scope(const struct bzd_request *take, const struct bzd_request *put,
+                                    const blitzdb *db, struct bzd_slice key, struct bzd_slice to) {
+    if (db->scope->batch != NULL)
+        return keep_move(take, put, db, key, to);
+    const struct bzd_subject from = {.txn = db->scope->txn,
+                                     .draft = bzd_scope_draft(db->scope, db->keyspace, key)};
+    struct bzd_draft *target = bzd_scope_draft(db->scope, db->keyspace, to);
+    struct bzd_editing taking;
+    if (from.draft == NULL || target == NULL)
+        return BLITZDB_INVALID;
+    return deliver(take, &taking, stage_move(take, put, &taking, from, target));
+}
+
 blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
                                 struct bzd_slice key, struct bzd_slice to) {
     blitzdb_status status = check(take, db, key);
     if (status == BLITZDB_OK)
-        status = db->scope == NULL ? bzd_check_bytes(to.data, to.size) : BLITZDB_INVALID;
+        status = bzd_check_bytes(to.data, to.size);
     if (status != BLITZDB_OK)
         return status;
+    if (db->scope != NULL)
+        return move_in_scope(take, put, db, key, to);
     struct bzd_draft drafts[2] = {{.key = key, .selected = db->keyspace},
                                   {.key = to, .selected = db->keyspace}};
     size_t count = bzd_slice_equal(key, to) ? 1 : 2;
@@ -184,11 +258,7 @@ blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd
     status = bzd_txn_begin(&txn, db, drafts, count, bzd_request_growth(put, to.size));
     if (status != BLITZDB_OK)
         return status;
-    if (!drafts->present)
-        return bzd_txn_end(&txn, BLITZDB_NOT_FOUND);
-    int64_t expire_at_ms = drafts->now.expire_at_ms;
-    status = run(take, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts});
-    if (status == BLITZDB_OK)
-        status = put_taken(*put, &taking, &drafts[count - 1], expire_at_ms);
+    status = stage_move(take, put, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts},
+                        &drafts[count - 1]);
     return deliver(take, &taking, bzd_txn_end(&txn, status));
 }

@@ -36,7 +36,7 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
                                   size_t key_size);
 
 /** Runs one that takes an element out of a key, and another with that element on `to`, in one step. The
- * results are the first one's. */
+ * results are the first one's, whose `flags` are set to whether both keys are the same. */
 blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
                                 struct bzd_slice key, struct bzd_slice to);
 
@@ -47,5 +47,7 @@ blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_t
 size_t bzd_request_growth(const struct bzd_request *request, size_t key_size);
 /** A copy with all that it points to, and without results, in one block to be freed; NULL: no memory. */
 struct bzd_request *bzd_request_copy(const struct bzd_request *request, const blitzdb_env *env);
+/** The same for a call whose keys were checked. */
+struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env);
 
 #endif

@@ -11,12 +11,24 @@
 
 struct bzd_request;
 
+/** A write that names several keys, as a batch keeps it. The commit runs it through the handle of its
+ * transaction, in the keyspace of the target. */
+struct bzd_call {
+    blitzdb_status (*run)(const struct bzd_call *call, blitzdb *inside);
+    size_t count;
+    const blitzdb_key *sources;
+    blitzdb_key target;
+    size_t growth;                    /**< bytes that it is known to add; 0: it is never refused */
+    struct bzd_slice arguments, more; /**< for `run`: a structure, and what is copied right behind it */
+};
+
 /** One of the three is set. */
 struct bzd_scope {
     struct bzd_txn *txn;
     const struct bzd_distinct *keys; /**< of that */
     blitzdb_batch *batch;
     blitzdb_status (*keep)(blitzdb_batch *batch, struct bzd_slice key, const struct bzd_request *request);
+    blitzdb_status (*keep_call)(blitzdb_batch *batch, const struct bzd_call *call);
     struct blitzdb_value *value;
 };
 
@@ -32,6 +44,21 @@ static inline blitzdb *bzd_scope_handle(blitzdb *handle, struct bzd_core *core, 
                                         const struct bzd_scope *scope) {
     *handle = (struct blitzdb){.core = core, .keyspace = keyspace, .lane = &bzd_lane_closed, .scope = scope};
     return handle;
+}
+
+/** The draft of a key; NULL: this is no transaction, or it has not named the key. */
+static inline struct bzd_draft *bzd_scope_draft(const struct bzd_scope *scope, unsigned keyspace,
+                                                struct bzd_slice key) {
+    return scope->txn != NULL ? bzd_distinct_find(scope->keys, keyspace, key) : NULL;
+}
+
+/** Checks the keys of a call that reads some, and may write one. */
+static inline blitzdb_status bzd_check_keys(size_t count, const blitzdb_key sources[],
+                                            const blitzdb_key *target) {
+    blitzdb_status status = count > 0 && sources != NULL ? BLITZDB_OK : BLITZDB_INVALID;
+    for (size_t i = 0; i < count + (target != NULL) && status == BLITZDB_OK; i++)
+        status = bzd_check_key(i < count ? &sources[i] : target);
+    return status;
 }
 
 /** Makes an empty value, which must not move. */

@@ -230,6 +230,27 @@ void bzd_txn_del(struct bzd_draft *draft) {
     draft->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
 }
 
+struct bzd_savepoint bzd_txn_save(const struct bzd_txn *txn, struct bzd_draft *draft) {
+    const struct bzd_savepoint saved = {*draft, txn->records.size, txn->record_count};
+    draft->staged = 0;
+    return saved;
+}
+
+blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_draft *draft,
+                                       const struct bzd_savepoint *saved, blitzdb_status status) {
+    if (status != BLITZDB_OK) {
+        bzd_shard_drop_entry(draft->shard, draft->staged);
+        *draft = saved->draft;
+        txn->records.size = saved->records_size;
+        txn->record_count = saved->record_count;
+    } else if (draft->present && draft->staged == 0) { /* it was not changed */
+        draft->staged = saved->draft.staged;
+    } else {
+        bzd_shard_drop_entry(draft->shard, saved->draft.staged);
+    }
+    return status;
+}
+
 static bool needs_record(const struct bzd_draft *draft) {
     return draft->change != BZD_CHANGE_NONE && draft->change != BZD_CHANGE_RECORDED;
 }

@@ -68,6 +68,13 @@ struct bzd_txn {
     struct bzd_shard_set shards; /**< not used for a single draft, which knows its shard */
 };
 
+/** What a draft and the records were before changes that count only together. */
+struct bzd_savepoint {
+    struct bzd_draft draft; /**< owns what was staged */
+    size_t records_size;
+    uint32_t record_count;
+};
+
 /** Waits at the doors of log and memory limit, locks and looks up. `growth`: bytes it may add, 0: none. */
 blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_draft *drafts, size_t count,
                              size_t growth);
@@ -88,6 +95,11 @@ blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const s
                            const struct bzd_record *record);
 /** Stages a deletion; nothing if the key is absent. */
 void bzd_txn_del(struct bzd_draft *draft);
+/** Sets aside what a draft has staged, so that changes leave it whole. The next function follows. */
+struct bzd_savepoint bzd_txn_save(const struct bzd_txn *txn, struct bzd_draft *draft);
+/** Unless `status` is OK, takes back the draft's changes and all records since then. Answers that. */
+blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_draft *draft,
+                                       const struct bzd_savepoint *saved, blitzdb_status status);
 /** Tells whether the changes stay within the memory limit, or at least take no more than they free. */
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow);
 /** Logs, publishes, unlocks and waits for what the durability asks; default: the handle's. */

@@ -80,7 +80,7 @@ void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
 static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *whole, struct bzd_buffer *edits,
                                     struct bzd_record *record) {
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    if (!is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
+    if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_whole(&whole->value, edits, record);
     if (whole->source != NULL && checkpoint->window == BZD_WINDOW_CLOSED) {
         record->type = BZD_RECORD_COPY;

@@ -17,6 +17,7 @@
 struct bzd_whole {
     struct bzd_value value; /**< borrowed; it does not change meanwhile */
     int64_t expire_at_ms;
+    bool is_one_record;             /**< MAKE whatever its size: an abort must leave no parts in the log */
     const struct bzd_draft *source; /**< shows it in the same transaction; NULL: none does */
     uint64_t number;                /**< of its parts in the log; 0: they are not there */
     uint64_t unused;                /**< the number of parts that were prepared, and not staged; 0: none */

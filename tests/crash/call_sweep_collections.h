@@ -102,7 +102,35 @@ static blitzdb_status read_packed_elements(blitzdb *db) {
     return status == BLITZDB_OK ? packed.status : status;
 }
 
-enum { OTHER_CALLS = 15 };
+static blitzdb_status move_and_combine_in_batch(blitzdb *db) {
+    static const blitzdb_key keys[] = {{"s0", 2, 0}, {"z0", 2, 0}};
+    const blitzdb_combine_options options = {
+        .struct_size = sizeof options, .type = BLITZDB_TYPE_SORTED_SET, .target = &keys[1]};
+    blitzdb_batch *batch = NULL;
+    blitzdb_status status = blitzdb_batch_create(db, &batch);
+    status = status == BLITZDB_OK ? blitzdb_batch_handle(batch, &db) : status;
+    status = status == BLITZDB_OK ? blitzdb_set_move(db, "s0", 2, "s1", 2, "1", 1, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_set_move(db, "s0", 2, "s1", 2, "2", 1, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_combine(db, 2, keys, &options, NULL, NULL, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_batch_commit(batch, 0, NULL) : status;
+    blitzdb_batch_destroy(batch);
+    return status;
+}
+
+/** Commits even if the move has failed, which must have staged nothing then. */
+static blitzdb_status move_in_txn(blitzdb *db) {
+    static const blitzdb_key keys[] = {{"l0", 2, 0}, {"l1", 2, 0}};
+    blitzdb_txn *txn;
+    blitzdb_status status = blitzdb_txn_begin(db, keys, 2, &txn);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_txn_handle(txn, 0, &db);
+    status = status == BLITZDB_OK ? blitzdb_list_move(db, "l0", 2, 0, "l1", 2, 0, NULL, NULL, NULL) : status;
+    blitzdb_status committed = blitzdb_txn_commit(txn, 0);
+    return status == BLITZDB_OK ? committed : status;
+}
+
+enum { OTHER_CALLS = 17 };
 static unsigned other_call;
 
 /** The calls that no operation makes. */
@@ -140,6 +168,10 @@ static blitzdb_status do_other_call(struct probe *probe) {
         return blitzdb_list_splice(db, "l0", 2, 1, 3, 1, &(blitzdb_element){.data = "new", .size = 3}, NULL);
     case 13:
         return read_packed_elements(db);
+    case 14:
+        return move_and_combine_in_batch(db);
+    case 15:
+        return move_in_txn(db);
     default:
         return read_elements(db, &seen);
     }

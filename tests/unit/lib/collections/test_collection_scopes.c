@@ -61,6 +61,111 @@ Test(scopes, a_batch_keeps_its_changes) {
     blitzdb_batch_destroy(batch);
 }
 
+static const blitzdb_key named[] = {{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}, {"l", 1, 0}, {"m", 1, 0}};
+
+/** Each call needs the one before it. Their arguments do not outlive them. */
+static void move_and_combine(blitzdb *handle) {
+    char text[] = "aby";
+    double weights[] = {2, 10};
+    const blitzdb_key sources[] = {{text, 1, 0}, {text + 1, 1, 0}};
+    const blitzdb_combine_options options = {
+        .struct_size = sizeof options, .type = SORTED, .weights = weights, .target = &named[2]};
+    OK(add(handle, "a", SET, "x y", 0));
+    OK(blitzdb_set_move(handle, T("a"), T("a"), T("x"), NULL));
+    OK(blitzdb_set_move(handle, text, 1, text + 1, 1, text + 2, 1, NULL));
+    OK(blitzdb_combine(handle, 2, sources, &options, NULL, NULL, NULL));
+    OK(add(handle, "c", SORTED, "z:11", 0));
+    OK(add(handle, "l", LIST, "1 2 3", 0));
+    OK(blitzdb_list_move(handle, T("l"), BLITZDB_LIST_HEAD, T("l"), BLITZDB_LIST_TAIL, NULL, NULL, NULL));
+    OK(blitzdb_list_move(handle, T("l"), BLITZDB_LIST_HEAD, T("m"), BLITZDB_LIST_TAIL, NULL, NULL, NULL));
+    memset(text, 0, sizeof text);
+    memset(weights, 0, sizeof weights);
+}
+
+static void expect_moved_and_combined(blitzdb *handle) {
+    const char *const expected[] = {"x", "y", "x:2 y:10 z:11", "3 1", "2"};
+    for (size_t i = 0; i < 5; i++)
+        cr_assert_str_eq(all(handle, named[i].data), expected[i]);
+}
+
+static blitzdb_txn *stage_moves(void) {
+    const blitzdb_key other = {"a", 1, 1};
+    const blitzdb_combine_options to_other = {.struct_size = sizeof to_other, .target = &other};
+    blitzdb_txn *txn;
+    blitzdb *inside;
+    OK(blitzdb_txn_begin(db, named, 5, &txn));
+    OK(blitzdb_txn_handle(txn, 0, &inside));
+    move_and_combine(inside);
+    cr_assert_eq(blitzdb_list_move(inside, T("l"), 0, T("a"), 0, NULL, NULL, NULL), BLITZDB_WRONG_TYPE);
+    cr_assert_eq(blitzdb_set_move(inside, T("a"), T("l"), T("x"), NULL), BLITZDB_WRONG_TYPE);
+    cr_assert_eq(blitzdb_set_move(inside, T("a"), T("other"), T("x"), NULL), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_combine(inside, 1, &other, NULL, NULL, NULL, NULL), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_combine(inside, 2, named, &to_other, NULL, NULL, NULL), BLITZDB_INVALID);
+    OK(blitzdb_combine(inside, 2, named, NULL, NULL, NULL, &outcome));
+    cr_assert_eq(outcome.length, 2);
+    expect_moved_and_combined(inside);
+    return txn;
+}
+
+/* A move that fails has taken nothing, in memory or in the log, and the transaction goes on. */
+Test(scopes, a_transaction_moves_and_combines) {
+    blitzdb_txn_abort(stage_moves());
+    reopen();
+    cr_assert_eq(count_keys(db), 0);
+
+    OK(blitzdb_txn_commit(stage_moves(), 0));
+
+    expect_moved_and_combined(db);
+    reopen();
+    expect_moved_and_combined(db);
+}
+
+/* Each is one change, and the last takes all back if it fails. */
+Test(scopes, a_batch_moves_and_combines) {
+    blitzdb_batch *batch;
+    blitzdb *later;
+    size_t failed;
+    OK(blitzdb_batch_create(db, &batch));
+    OK(blitzdb_batch_handle(batch, &later));
+    move_and_combine(later);
+    cr_assert_eq(blitzdb_combine(later, 2, named, NULL, NULL, NULL, NULL), BLITZDB_INVALID);
+    OK(set_text(db, "m", "a string"));
+
+    cr_assert_eq(blitzdb_batch_commit(batch, 0, &failed), BLITZDB_WRONG_TYPE);
+    cr_assert(failed == 7 && count_keys(db) == 1);
+    OK(blitzdb_del(db, T("m")));
+    OK(blitzdb_batch_commit(batch, 0, NULL));
+    blitzdb_batch_destroy(batch);
+
+    reopen();
+    expect_moved_and_combined(db);
+}
+
+/* There and back, with a move in the selected keyspace between. The target loses its expiry. */
+Test(scopes, a_batch_combines_large_sets_across_keyspaces) {
+    const blitzdb_key other = {"a", 1, 1};
+    blitzdb_combine_options options = {.struct_size = sizeof options, .target = &other};
+    blitzdb_batch *batch;
+    blitzdb *later;
+    int64_t expire_at_ms;
+    fill("a", SET, 0, BZD_PART_BYTES / 4, 0);
+    OK(blitzdb_batch_create(db, &batch));
+    OK(blitzdb_batch_expire_at(batch, T("a"), BLITZDB_EXPIRE_MAX_MS));
+    OK(blitzdb_batch_select(batch, 1));
+    OK(blitzdb_batch_handle(batch, &later));
+    OK(blitzdb_combine(later, 2, keys, &options, NULL, NULL, NULL));
+    OK(blitzdb_set_move(later, T("a"), T("b"), T("00000007"), NULL));
+    options.target = keys;
+    OK(blitzdb_combine(later, 1, &other, &options, NULL, NULL, NULL));
+
+    OK(blitzdb_batch_commit(batch, 0, NULL));
+    blitzdb_batch_destroy(batch);
+    reopen();
+
+    OK(blitzdb_expire_time(db, T("a"), &expire_at_ms));
+    cr_assert(expire_at_ms == 0 && length(db, "a") == BZD_PART_BYTES / 4 - 1);
+}
+
 /* A change in place is one; a member that is there already is none. */
 Test(scopes, a_watch_sees_changes) {
     blitzdb_watch *watch;
