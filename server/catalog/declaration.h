@@ -66,10 +66,11 @@ enum bzs_command_traits {
     BZS_PUSHES = 1 << 7,     /**< is answered by pushes, which CLIENT REPLY does not mute */
     BZS_FOR_SUBSCRIBERS =
         1 << 8, /**< a subscriber may call it that speaks RESP2, where pushes look like replies */
-    BZS_KEEPS_CACHING = 1 << 9,       /**< CLIENT CACHING still counts for the command behind it */
-    BZS_STOPS_WITH_WRITES = 1 << 10,  /**< is refused while writes are because no snapshot succeeds */
-    BZS_PRIVATE = 1 << 11,            /**< its arguments may be passwords: they are shown to nobody */
-    BZS_PRIVATE_BEHIND_AUTH = 1 << 12 /**< MONITOR shows them, but for the two behind the word AUTH */
+    BZS_KEEPS_CACHING = 1 << 9,        /**< CLIENT CACHING still counts for the command behind it */
+    BZS_STOPS_WITH_WRITES = 1 << 10,   /**< is refused while writes are because no snapshot succeeds */
+    BZS_PRIVATE = 1 << 11,             /**< its arguments may be passwords: they are shown to nobody */
+    BZS_PRIVATE_BEHIND_AUTH = 1 << 12, /**< MONITOR shows them, but for the two behind the word AUTH */
+    BZS_RUNS_SCRIPT = 1 << 13,         /**< its handler runs in an attempt, see dispatch/attempt.h */
 };
 
 /** Categories of access rules, "@read" and so on. */
