@@ -86,6 +86,18 @@ static const char *const command_lines[] = {
     "LPOS l 1 COUNT 0", "LMOVE l new LEFT RIGHT", "LMPOP 2 none l LEFT", "BLPOP l 0",
     "BLMOVE l l LEFT RIGHT 0", "SORT l DESC STORE l", "SORT s BY h->* GET #", "COPY h new", "RENAME z new",
     "MOVE l 1", "DUMP h", "DUMP z", "PFADD new a b", "PFADD new a|PFMERGE new2 new",
+    "DUMP s", "RPUSH l @ x @|DUMP l", "HSETEX h EXAT 4000000000 FIELDS 1 f @|DUMP h",
+    /* In LZF: a string, members, a field that expires and its value, a listpack, two nodes of a list. */
+    ("RESTORE a 0 \"\\x00\\xc3\\x02\\x01\\x00\\x78\\x0c\\x00\\x5b\\xe0\\x81\\x7e\\xe2\\x65\\x82\\x22"
+     "\" REPLACE"),
+    ("RESTORE s 0 \"\\x02\\x03\\xc3\\x02\\x01\\x00\\x78\\xc3\\x02\\x01\\x00\\x79\\x01\\x7a\\x0c\\x00\\xb2"
+     "\\xa7\\x7c\\xd7\\xaa\\x52\\xe3\\x05\" REPLACE"),
+    ("RESTORE h 0 \"\\x18\\x00\\x40\\x94\\x52\\xa3\\x03\\x00\\x00\\x01\\x01\\xc3\\x02\\x01\\x00\\x66\\xc3"
+     "\\x02\\x01\\x00\\x76\\x0c\\x00\\x12\\x5b\\x0c\\x85\\x4b\\x62\\x71\\x79\" REPLACE"),
+    ("RESTORE z 0 \"\\x11\\xc3\\x0d\\x0c\\x0b\\x0c\\x00\\x00\\x00\\x02\\x00\\x81\\x66\\x02\\x07\\x01\\xff"
+     "\\x0c\\x00\\xcc\\xe4\\x4d\\x77\\x50\\x3d\\xcd\\x5b\" REPLACE"),
+    ("RESTORE l 0 \"\\x12\\x02\\x01\\xc3\\x02\\x01\\x00\\x78\\x02\\xc3\\x0d\\x0c\\x0b\\x0c\\x00\\x00\\x00"
+     "\\x02\\x00\\x81\\x66\\x02\\x07\\x01\\xff\\x0c\\x00\\xb8\\x56\\x81\\x5f\\x09\\x24\\x5d\\x38\" REPLACE"),
     "*MULTI|HSET h f 2|LPOP l|EXEC",
 };
 /* clang-format on */

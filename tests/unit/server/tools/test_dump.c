@@ -1,4 +1,5 @@
-/* The dump of blitzdb-cli: its bytes as documented, and that nothing but a whole one is taken for one. */
+/* The dump of blitzdb-cli: its bytes as documented, and that nothing but a whole one is taken for one.
+ * Also the reader of dump.rdb, without memory. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,7 @@
 #include "dump_format.h"
 #include "dump_reader.h"
 #include "dump_writer.h"
+#include "rdb_source.h"
 #include "refuse_allocations.h"
 
 static const uint8_t id[8] = {0xa0, 0xa1, 0xa2, 0xa3, 0xa4, 0xa5, 0xa6, 0xa7};
@@ -348,4 +350,45 @@ Test(dump, no_memory) {
     }
     cr_assert_gt(refused, 3);
     free(image.bytes);
+}
+
+/** Ten letters in LZF, for which the reader needs memory. */
+#define LZF "\xc3\5\x0a\0x\xe0\0\0"
+
+/** The number of entries until the end or a failure. */
+static int read_rdb(struct bzx_failure *failure) {
+    /* clang-format off */
+    static const char rdb[] = "REDIS0004"
+        "\xfa" LZF LZF                                           /* a property */
+        "\0" LZF LZF                                             /* a string */
+        "\4" LZF "\1" LZF LZF                                    /* a hash */
+        "\x14" LZF "\xc3\x0b\x0a\x09\x0a\0\0\0\1\0\x81x\2\xff"   /* a set in a listpack */
+        "\1" LZF "\2" LZF "\xc3\5\x41\x09\0x\xe0\xff\0"          /* a list for which the entry grows */
+        "\xff";
+    /* clang-format on */
+    struct bzx_tally tally = {0};
+    struct bzx_file_in in;
+    struct bzx_rdb_reader reader = {.in = &in, .tally = &tally, .choice = {-1, NULL}};
+    struct bzx_entry entry;
+    int count = 0;
+    bzx_file_in_memory(&in, (const uint8_t *)rdb, sizeof rdb - 1);
+    if (bzx_rdb_reader_begin(&reader, failure))
+        while (bzx_rdb_reader_next(&reader, &entry, failure) == BZX_STEP_ENTRY)
+            count++;
+    bzx_rdb_reader_deinit(&reader);
+    return count;
+}
+
+/* No refused allocation is taken for damage, or for the end of the file. */
+Test(dump, rdb_without_memory) {
+    enum { KEYS = 4, LZF_STRINGS = 12 };
+    int allowed = 0;
+    for (int count = 0; count < KEYS; allowed++) {
+        struct bzx_failure failure = {BZX_EXIT_OK, ""};
+        allocations_left = allowed;
+        count = read_rdb(&failure);
+        allocations_left = -1;
+        cr_assert_str_eq(failure.text, count < KEYS ? "no memory" : "", "%d: %s", allowed, failure.text);
+    }
+    cr_assert_gt(allowed, LZF_STRINGS + 1);
 }
