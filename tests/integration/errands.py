@@ -73,6 +73,34 @@ class Stage:
         finally:
             self.server.process.send_signal(signal.SIGCONT)
 
+    def start_again(self):
+        same(self.server.wait(), 0)
+        self.server.start()
+        self.own = client_of(self.server)
+
+    @contextlib.contextmanager
+    def side_held(self):
+        """A new process, whose two side threads take no job. Each byte for the pipe lets one of them begin."""
+        send(self.own, "SHUTDOWN")
+        self.start_again()
+        path = os.path.join(self.server.gate, "side")
+        os.mkfifo(path)
+        pipe = self.server.pipes[self] = os.open(path, os.O_RDWR)  # stays open for a thread that is late
+        try:
+            yield pipe
+        finally:
+            os.unlink(path)
+            os.write(pipe, b"go")
+
+    def abandon(self, *lines):
+        """Queues each long command for a client that is killed then."""
+        for line in lines:
+            client = self.client()
+            with self.one_turn():
+                send(client, line, "SET behind 1")
+                send(self.own, "CLIENT KILL ID %d" % self.ids[client])
+            same((self.own.read(), client.reader.read()), (1, b""))
+
     def close(self):
         for client in self.clients[1:]:
             client.close()
@@ -316,10 +344,36 @@ def shutdown(stage):
     with stage.one_turn():
         send(slow, "LPOP long 4999")
         send(ender, "SHUTDOWN")
-    same((slow.read(), waiter.reader.read(), stage.server.wait()), (LONG[:-1], b"", 0))
-    stage.server.start()
-    stage.own = client_of(stage.server)
+    same((slow.read(), waiter.reader.read()), (LONG[:-1], b""))
+    stage.start_again()
     same((stage.run("LLEN long"), stage.run("GET behind")), (1, None))
+
+
+def gone_while_queued(stage):
+    """Their writes are done. Their reads are not, or they would miss the key."""
+    stage.fill()
+    stage.run("COPY long unread")
+    with stage.side_held() as pipe:
+        listener = stage.client("CONFIG SET notify-keyspace-events Em", "SUBSCRIBE __keyevent@0__:keymiss")
+        stage.abandon("DUMP unread", "LRANGE unread 0 -1", "SORT long STORE sorted")
+        stage.run("DEL unread")
+        os.write(pipe, b"1")  # one thread keeps the order
+        same(stage.run("LPOS long x", "LLEN sorted"), len(LONG))
+        same((stage.run("GET behind"), listener.read()[2]), (None, b"behind"))
+
+
+def queued_at_shutdown(stage):
+    """Writes that have not begun when the last worker ends are done and kept."""
+    stage.fill()
+    with stage.side_held():
+        stage.abandon("SORT long STORE a", "LRANGE long 0 -1", "COPY long b", "SORT long DESC STORE c")
+        same(stage.run("EXISTS a b c"), 0)
+        tasks = "/proc/%d/task" % stage.server.process.pid
+        before = len(os.listdir(tasks))
+        send(stage.own, "SHUTDOWN")
+        wait_until(lambda: len(os.listdir(tasks)) < before, "the worker has ended")
+    stage.start_again()
+    same([stage.run("LRANGE %s 0 -1" % key) for key in ("a", "b", "c", "behind")], [LONG, LONG, LONG[::-1], []])
 
 
 EVERYWHERE = [
@@ -345,6 +399,8 @@ IN_ONE_THREAD = [
     gone_meanwhile,
     answered_after_sync,
     shutdown,
+    gone_while_queued,
+    queued_at_shutdown,
 ]
 
 
