@@ -170,6 +170,8 @@ class StringRun(Run):
             self.batch(session, [[b"hello", protocol]])
             for command in fixed_commands():
                 self.note(session, command, *(each.exchange(encode(command), 1)[0] for each in session))
+        for connection in self.open_session():  # the limit that they have set would close a client of a long run
+            connection.ask("config", "set", "client-output-buffer-limit", "normal 0 0 0")
 
     def counters(self):
         """Compares the hits and misses that INFO reports, before any SCAN: Redis counts hits in SCAN TYPE."""
