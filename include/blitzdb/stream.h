@@ -1,0 +1,539 @@
+/**
+ * @file
+ * @brief Streams: entries in the order of their ids, and groups of consumers that share the work on them.
+ *
+ * An entry is an id and one or more fields. A *group* hands each entry to one of its *consumers* and keeps it
+ * *pending* until it is acknowledged; what a consumer has left undone another one can claim.
+ *
+ * A stream stays when its last entry goes. Every call is atomic, and takes the handles of sections,
+ * transactions, batches (writes only) and values. Of collection.h only blitzdb_collection_length() takes a
+ * stream. Callbacks are bound as ::blitzdb_element_fn is; those of writes run when the write is done.
+ */
+#ifndef BLITZDB_STREAM_H
+#define BLITZDB_STREAM_H
+
+#include <blitzdb/collection.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The id of an entry; none has 0-0. */
+typedef struct blitzdb_stream_id {
+    uint64_t ms;       /**< usually the Unix time in milliseconds at which it was added */
+    uint64_t sequence; /**< orders those of one millisecond */
+} blitzdb_stream_id;
+
+/** An entry as it is shown. */
+typedef struct blitzdb_stream_entry {
+    blitzdb_stream_id id;  /**< which */
+    size_t field_count;    /**< fields that blitzdb_stream_next_field() has yet to give; 0 at first: it was
+                              removed */
+    const void *opaque[4]; /**< where they are */
+} blitzdb_stream_entry;
+
+/** Who reads: a group, and one of its consumers. Names are any bytes. */
+typedef struct blitzdb_stream_reader {
+    const void *group;    /**< name of the group */
+    size_t group_size;    /**< its bytes */
+    const void *consumer; /**< name of the consumer; NULL where a call allows it: none, or all */
+    size_t consumer_size; /**< its bytes */
+} blitzdb_stream_reader;
+
+/** A stream as a whole. An id that there is none for is 0-0. */
+typedef struct blitzdb_stream_info {
+    uint64_t length;                  /**< entries */
+    uint64_t added;                   /**< entries ever */
+    uint64_t groups;                  /**< their number */
+    blitzdb_stream_id first_id;       /**< of the first entry */
+    blitzdb_stream_id last_id;        /**< the next entry gets a greater one */
+    blitzdb_stream_id max_removed_id; /**< the greatest that was removed by its id */
+} blitzdb_stream_info;
+
+/** A group. */
+typedef struct blitzdb_stream_group {
+    const void *name;          /**< any bytes */
+    size_t name_size;          /**< their number */
+    blitzdb_stream_id last_id; /**< the entries behind this one are new to it */
+    int64_t entries_read;      /**< entries ever added up to that; -1: not known */
+    int64_t lag;               /**< entries that are new to it; -1 where Redis cannot tell */
+    uint64_t consumers;        /**< their number */
+    uint64_t pending;          /**< entries that wait to be acknowledged */
+} blitzdb_stream_group;
+
+/** A consumer. Times are Unix times in milliseconds. */
+typedef struct blitzdb_stream_consumer {
+    const void *name;  /**< any bytes */
+    size_t name_size;  /**< their number */
+    int64_t seen_ms;   /**< when it last asked for entries */
+    int64_t active_ms; /**< when it last got one that became pending; -1: never */
+    uint64_t pending;  /**< entries that it has to acknowledge */
+} blitzdb_stream_consumer;
+
+/** A pending entry. The entry itself may have been removed. */
+typedef struct blitzdb_stream_pending {
+    blitzdb_stream_id id; /**< which */
+    const void *consumer; /**< who has it; NULL: nobody */
+    size_t consumer_size; /**< the bytes of that name */
+    int64_t delivered_ms; /**< when it was last handed out: Unix time in milliseconds */
+    uint64_t deliveries;  /**< how often */
+} blitzdb_stream_pending;
+
+/** Sees an entry. */
+typedef int (*blitzdb_stream_entry_fn)(void *user, blitzdb_stream_entry *entry);
+/** Sees a group. */
+typedef int (*blitzdb_stream_group_fn)(void *user, const blitzdb_stream_group *group);
+/** Sees a consumer. */
+typedef int (*blitzdb_stream_consumer_fn)(void *user, const blitzdb_stream_consumer *consumer);
+/** Sees a pending entry. */
+typedef int (*blitzdb_stream_pending_fn)(void *user, const blitzdb_stream_pending *pending);
+
+/** Options of the calls, combined with `|`; each names those that it takes. */
+enum blitzdb_stream_flags {
+    BLITZDB_STREAM_EXISTING = 0x1,      /**< an absent stream is not made (NOMKSTREAM) */
+    BLITZDB_STREAM_GIVEN_ID = 0x2,      /**< the entry gets `id` */
+    BLITZDB_STREAM_GIVEN_MS = 0x4,      /**< it gets `id.ms` and the next sequence */
+    BLITZDB_STREAM_MAX_LENGTH = 0x8,    /**< the oldest entries go until `max_length` are left */
+    BLITZDB_STREAM_MIN_ID = 0x10,       /**< the entries before `min_id` go */
+    BLITZDB_STREAM_DROP_PENDING = 0x20, /**< what goes is no longer pending in any group (DELREF) */
+    BLITZDB_STREAM_ONLY_ACKED = 0x40,   /**< only what all groups have read and acknowledged goes (ACKED) */
+    BLITZDB_STREAM_REMOVE = 0x80,       /**< what is acknowledged is removed as well (XACKDEL) */
+    BLITZDB_STREAM_NO_ACK = 0x100,      /**< what is delivered does not become pending */
+    BLITZDB_STREAM_AGAIN = 0x200, /**< what the consumer has pending behind `after`, instead of what is new */
+    BLITZDB_STREAM_AT_END = 0x400,     /**< the last id of the stream stands for that of the group (`$`) */
+    BLITZDB_STREAM_FORCE = 0x800,      /**< an entry that is not pending is claimed too */
+    BLITZDB_STREAM_UNCOUNTED = 0x1000, /**< a claim does not count as a delivery (JUSTID) */
+    BLITZDB_STREAM_GIVEN_TIME =
+        0x2000, /**< what is claimed gets `delivered_ms`, unless that is negative or yet to come */
+    BLITZDB_STREAM_GIVEN_DELIVERIES = 0x4000, /**< it gets `deliveries` */
+    BLITZDB_STREAM_REVERSE = 0x8000,          /**< from the greatest id to the least */
+    BLITZDB_STREAM_UP_TO = 0x10000,           /**< the range ends at `max` */
+};
+
+/** How an entry is added, and how a stream is trimmed. */
+typedef struct blitzdb_stream_options {
+    size_t struct_size; /**< sizeof(blitzdb_stream_options) */
+    uint32_t flags;     /**< ::blitzdb_stream_flags from EXISTING to ONLY_ACKED */
+    uint32_t step;      /**< a multiple of so many entries is trimmed, or all of them, which is cheaper (`~`);
+                           default: 1 */
+    blitzdb_stream_id id;     /**< see the flags; default: made of the time */
+    blitzdb_stream_id min_id; /**< see the flags */
+    uint64_t max_length;      /**< see the flags */
+    uint64_t limit;           /**< at most so many entries are trimmed; default: any number */
+} blitzdb_stream_options;
+
+/** Initializer for blitzdb_stream_options: the id is made of the time, nothing is trimmed. */
+#define BLITZDB_STREAM_OPTIONS_INIT BLITZDB_INIT(blitzdb_stream_options)
+
+/** A stretch of entries, or of pending ones. Both ends are in it. */
+typedef struct blitzdb_stream_span {
+    size_t struct_size;    /**< sizeof(blitzdb_stream_span) */
+    uint32_t flags;        /**< ::BLITZDB_STREAM_REVERSE, ::BLITZDB_STREAM_UP_TO */
+    uint32_t reserved;     /**< leave zero */
+    blitzdb_stream_id min; /**< the least id */
+    blitzdb_stream_id max; /**< the greatest, with ::BLITZDB_STREAM_UP_TO */
+    uint64_t limit;        /**< at most so many; default: all */
+    int64_t min_idle_ms;   /**< only pending entries that were delivered at least so long ago */
+} blitzdb_stream_span;
+
+/** Initializer for blitzdb_stream_span: all, first to last. */
+#define BLITZDB_STREAM_SPAN_INIT BLITZDB_INIT(blitzdb_stream_span)
+
+/** What a consumer is given by blitzdb_stream_deliver() and blitzdb_stream_claim(). */
+typedef struct blitzdb_stream_delivery {
+    size_t struct_size;        /**< sizeof(blitzdb_stream_delivery) */
+    uint32_t flags;            /**< ::blitzdb_stream_flags */
+    uint32_t reserved;         /**< leave zero */
+    uint64_t limit;            /**< at most so many entries, unless they are named; default: all */
+    blitzdb_stream_id after;   /**< see ::BLITZDB_STREAM_AGAIN */
+    blitzdb_stream_id start;   /**< where a claim begins to search */
+    blitzdb_stream_id last_id; /**< a claim raises that of the group to this */
+    int64_t min_idle_ms;       /**< only what was delivered at least so long ago is claimed */
+    int64_t delivered_ms;      /**< see ::BLITZDB_STREAM_GIVEN_TIME; default: now */
+    uint64_t deliveries;       /**< see ::BLITZDB_STREAM_GIVEN_DELIVERIES; default: one more */
+} blitzdb_stream_delivery;
+
+/** Initializer for blitzdb_stream_delivery: all there is. */
+#define BLITZDB_STREAM_DELIVERY_INIT BLITZDB_INIT(blitzdb_stream_delivery)
+
+/** What a write did. */
+typedef struct blitzdb_stream_outcome {
+    blitzdb_stream_id
+        id; /**< of the entry that was added; where the search of a claim goes on, 0-0: it is over */
+    uint64_t delivered;     /**< entries that were delivered or claimed */
+    uint64_t removed;       /**< entries that are gone */
+    uint64_t settled;       /**< entries that are no longer pending in the group of the call */
+    uint64_t new_consumers; /**< 1 if the consumer was made */
+} blitzdb_stream_outcome;
+
+/** What became of one id; the numbers are those of XDELEX and XACKDEL. */
+enum blitzdb_stream_result {
+    BLITZDB_ENTRY_ABSENT = -1, /**< there is no such entry; for an acknowledgement: it was not pending */
+    BLITZDB_ENTRY_DONE = 1,    /**< as asked */
+    BLITZDB_ENTRY_KEPT = 2,    /**< it stays for ::BLITZDB_STREAM_ONLY_ACKED */
+};
+
+/**
+ * @brief Appends an entry, and then trims the stream if the options say so.
+ *
+ * @collection_key
+ * @param[in] count,fields at least one, with `data` and `value`; copied. All together have less than
+ * ::BLITZDB_SIZE_MAX bytes.
+ * @param[in] options NULL: the defaults.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
+ * @retval BLITZDB_CONDITION_FAILED the id is not greater than the last one.
+ * @retval BLITZDB_OUT_OF_RANGE the last id is the greatest of all.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size,
+                                                                size_t count, const blitzdb_element fields[],
+                                                                const blitzdb_stream_options *options,
+                                                                blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Shows or counts entries, all as of one moment; many of them without a lock.
+ *
+ * @collection_key
+ * @param[in] span which; NULL: all.
+ * @param[in] see,user called for each; NULL: they are only counted.
+ * @param[out] count_out their number, written before the first is shown; may be NULL.
+ * @retval BLITZDB_OK shown, even if the key is absent.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length, and linear in what is shown.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_range(blitzdb *db, const void *key,
+                                                                  size_t key_size,
+                                                                  const blitzdb_stream_span *span,
+                                                                  blitzdb_stream_entry_fn see, void *user,
+                                                                  uint64_t *count_out);
+
+/**
+ * @brief Takes the next field out of an entry that is being shown.
+ *
+ * @param[in,out] entry the entry, or a copy of it.
+ * @param[out] field_out its `data` and `value`, valid until the callback returns.
+ * @return 1, or 0 if there is none left.
+ * @any_thread
+ * @constant_time
+ * @since 0.1.1
+ */
+BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_element *field_out);
+
+/**
+ * @brief Removes the oldest entries.
+ *
+ * @collection_key
+ * @param[in] options which.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if the key is absent.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length; with DROP_PENDING or ONLY_ACKED also linear in the groups and what they have
+ * pending there.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key,
+                                                                 size_t key_size,
+                                                                 const blitzdb_stream_options *options,
+                                                                 blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Removes entries by their ids.
+ *
+ * @collection_key
+ * @param[in] count,ids which.
+ * @param[in] flags 0, ::BLITZDB_STREAM_DROP_PENDING or ::BLITZDB_STREAM_ONLY_ACKED.
+ * @param[out] results_out a ::blitzdb_stream_result for each, of no meaning after a failure; may be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if the key is absent.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each; with a flag also for each group.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove(blitzdb *db, const void *key,
+                                                                   size_t key_size, size_t count,
+                                                                   const blitzdb_stream_id ids[],
+                                                                   unsigned flags, int32_t results_out[],
+                                                                   blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Makes a group, and the stream if it is absent.
+ *
+ * @collection_key
+ * @param[in] group its `name`, `last_id` and `entries_read`.
+ * @param[in] flags ::BLITZDB_STREAM_EXISTING, ::BLITZDB_STREAM_AT_END.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
+ * @retval BLITZDB_CONDITION_FAILED the group is there.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_create_group(blitzdb *db, const void *key,
+                                                                         size_t key_size,
+                                                                         const blitzdb_stream_group *group,
+                                                                         unsigned flags);
+
+/**
+ * @brief Gives a consumer entries that are new to its group, and makes them pending (XREADGROUP).
+ *
+ * @collection_key
+ * @param[in] reader who; an absent consumer is made.
+ * @param[in] delivery its `limit`, ::BLITZDB_STREAM_NO_ACK and ::BLITZDB_STREAM_AGAIN; NULL: the defaults.
+ * @param[in] see,user called for each when `outcome_out` is written; may be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if there was none.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_deliver(blitzdb *db, const void *key,
+                                                                    size_t key_size,
+                                                                    const blitzdb_stream_reader *reader,
+                                                                    const blitzdb_stream_delivery *delivery,
+                                                                    blitzdb_stream_entry_fn see, void *user,
+                                                                    blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Says that entries are dealt with: they are no longer pending in a group.
+ *
+ * @collection_key
+ * @param[in] group,group_size its name.
+ * @param[in] count,ids which.
+ * @param[in] flags 0, or ::BLITZDB_STREAM_REMOVE and those of blitzdb_stream_remove().
+ * @param[out] results_out a ::blitzdb_stream_result for each, of no meaning after a failure; may be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if none was pending.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_acknowledge(blitzdb *db, const void *key,
+                                                                        size_t key_size, const void *group,
+                                                                        size_t group_size, size_t count,
+                                                                        const blitzdb_stream_id ids[],
+                                                                        unsigned flags, int32_t results_out[],
+                                                                        blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Gives a consumer pending entries that others have had for long (XCLAIM, XAUTOCLAIM).
+ *
+ * Those that were removed from the stream are settled instead, and shown last, without fields.
+ *
+ * @collection_key
+ * @param[in] reader who; an absent consumer is made.
+ * @param[in] count,ids which. With NULL, ten times `limit` pending entries are searched, from `start` on.
+ * @param[in] delivery with the flags from FORCE to GIVEN_DELIVERIES; NULL: the defaults.
+ * @param[in] see,user called for each when `outcome_out` is written; may be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if there was none.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status
+blitzdb_stream_claim(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader *reader,
+                     size_t count, const blitzdb_stream_id ids[], const blitzdb_stream_delivery *delivery,
+                     blitzdb_stream_entry_fn see, void *user, blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Tells the length, ids and counters of a stream.
+ *
+ * @collection_key
+ * @param[out] info_out all that.
+ * @retval BLITZDB_OK told.
+ * @retval BLITZDB_NOT_FOUND no such key.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_describe(blitzdb *db, const void *key,
+                                                                     size_t key_size,
+                                                                     blitzdb_stream_info *info_out);
+
+/**
+ * @brief Shows the groups in the order of their names, or one of them.
+ *
+ * @collection_key
+ * @param[in] group,group_size which; NULL: all.
+ * @param[in] see,user called for each; NULL: they are only counted.
+ * @param[out] count_out their number, written before the first is shown; may be NULL.
+ * @retval BLITZDB_OK shown, even if there was none.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_groups(blitzdb *db, const void *key,
+                                                                        size_t key_size, const void *group,
+                                                                        size_t group_size,
+                                                                        blitzdb_stream_group_fn see,
+                                                                        void *user, uint64_t *count_out);
+
+/**
+ * @brief Shows the consumers of a group in the order of their names, or one of them.
+ *
+ * @collection_key
+ * @param[in] reader which; without a consumer: all.
+ * @param[in] see,user called for each; NULL: they are only counted.
+ * @param[out] count_out their number, written before the first is shown; may be NULL.
+ * @retval BLITZDB_OK shown, even if there was none.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length, for each.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_consumers(
+    blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader *reader,
+    blitzdb_stream_consumer_fn see, void *user, uint64_t *count_out);
+
+/**
+ * @brief Shows the pending entries of a group, or of one consumer, in the order of their ids.
+ *
+ * @collection_key
+ * @param[in] reader whose; without a consumer: all.
+ * @param[in] span which; NULL: all.
+ * @param[in] see,user called for each; NULL: they are only counted.
+ * @param[out] count_out their number, written before the first is shown; may be NULL.
+ * @retval BLITZDB_OK shown, even if there was none.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_read
+ * @par Complexity
+ * logarithmic in the length, for each that is looked at; many are looked at without a lock.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_pending(
+    blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader *reader,
+    const blitzdb_stream_span *span, blitzdb_stream_pending_fn see, void *user, uint64_t *count_out);
+
+/**
+ * @brief Sets the last id and the counters of a stream, and makes it if it is absent (XSETID).
+ *
+ * @collection_key
+ * @param[in] info its `last_id`, `added` and `max_removed_id`.
+ * @param[in] flags 0 or ::BLITZDB_STREAM_EXISTING.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
+ * @retval BLITZDB_CONDITION_FAILED an entry has a greater id than `last_id`.
+ * @retval BLITZDB_OUT_OF_RANGE there are more entries than `added`.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_set_ids(blitzdb *db, const void *key,
+                                                                    size_t key_size,
+                                                                    const blitzdb_stream_info *info,
+                                                                    unsigned flags);
+
+/**
+ * @brief Sets where a group reads on.
+ *
+ * @collection_key
+ * @param[in] group its `name`, `last_id` and `entries_read`.
+ * @param[in] flags 0 or ::BLITZDB_STREAM_AT_END.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_set_group(blitzdb *db, const void *key,
+                                                                      size_t key_size,
+                                                                      const blitzdb_stream_group *group,
+                                                                      unsigned flags);
+
+/**
+ * @brief Removes a group with its consumers and what it has pending.
+ *
+ * @collection_key
+ * @param[in] group,group_size its name.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove_group(blitzdb *db, const void *key,
+                                                                         size_t key_size, const void *group,
+                                                                         size_t group_size);
+
+/**
+ * @brief Makes a consumer.
+ *
+ * @collection_key
+ * @param[in] group,group_size the name of its group.
+ * @param[in] consumer its `name`, `seen_ms` and `active_ms`; if both are 0: now, and never.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @retval BLITZDB_CONDITION_FAILED the consumer is there.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status
+blitzdb_stream_create_consumer(blitzdb *db, const void *key, size_t key_size, const void *group,
+                               size_t group_size, const blitzdb_stream_consumer *consumer);
+
+/**
+ * @brief Removes a consumer, and settles what it has pending.
+ *
+ * @collection_key
+ * @param[in] reader which.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @retval BLITZDB_CONDITION_FAILED no such consumer.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length, for each that it has pending.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status
+blitzdb_stream_remove_consumer(blitzdb *db, const void *key, size_t key_size,
+                               const blitzdb_stream_reader *reader, blitzdb_stream_outcome *outcome_out);
+
+/**
+ * @brief Makes an id pending just as told, whether it was or not, and whether there is such an entry or not.
+ *
+ * @collection_key
+ * @param[in] group,group_size its name.
+ * @param[in] pending all of it.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NOT_FOUND no such key or group.
+ * @retval BLITZDB_CONDITION_FAILED no such consumer.
+ * @collection_write
+ * @par Complexity
+ * logarithmic in the length.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status
+blitzdb_stream_set_pending(blitzdb *db, const void *key, size_t key_size, const void *group,
+                           size_t group_size, const blitzdb_stream_pending *pending);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
