@@ -105,10 +105,19 @@ static void add_frozen(struct walk *walk) {
     bzd_free(walk->edits.env, frozen);
 }
 
+static void add_attachments(struct walk *walk, struct bzd_store *store) {
+    bzd_rwlock_read_acquire(&store->shards->lock);
+    for (const struct bzd_attachment *at = store->attachments; at != NULL && walk->status == BLITZDB_OK;
+         at = at->next)
+        walk->status = bzd_snapshot_writer_add(walk->writer, &at->record);
+    bzd_rwlock_read_release(&store->shards->lock);
+}
+
 blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
                            bzd_collect_pause_fn pause, void *user, blitzdb_error *error) {
     struct walk walk = {.writer = writer, .pause = pause, .user = user, .error = error};
     bzd_buffer_init(&walk.edits, store->env);
+    add_attachments(&walk, store);
     uint64_t cursor = 0;
     for (uint32_t i = 0; i < store->shard_count && walk.status == BLITZDB_OK; i += cursor == 0) {
         walk.shard = &store->shards[i];

@@ -13,7 +13,7 @@
 /** Called between two short pieces of work, without a lock; anything but OK ends the snapshot. */
 typedef blitzdb_status (*bzd_collect_pause_fn)(void *user, blitzdb_error *error);
 
-/** Adds all entries, and has full blocks written on the way. `pause` may be NULL. */
+/** Adds all attachments and entries, and has full blocks written on the way. `pause` may be NULL. */
 blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
                            bzd_collect_pause_fn pause, void *user, blitzdb_error *error);
 

@@ -25,7 +25,7 @@
  *     4      4     payload size in bytes
  *     8      4     number of records in the payload; 0xFFFFFFFF: this is the last block
  *     12     4     block number
- *     16     ..    records of type SET, SET_EXPIRING and MAKE (record.h), in no order; and for each
+ *     16     ..    records of type SET, SET_EXPIRING, MAKE and ATTACH (record.h), in no order; and for each
  *                  large collection its PARTs in their order, then its ADOPT
  *
  * A payload above 1 MiB is thus one record, of at most 1 GiB + 32 KiB: key, or field, and value of 512 MiB

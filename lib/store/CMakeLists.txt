@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE watch.c
             shard.c
+            attachment.c
             store.c
             apply.c
             compact.c

@@ -156,6 +156,15 @@ static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_rec
     return BLITZDB_OK;
 }
 
+/** Takes no lock: nobody reads attachments while records are applied. */
+static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *record) {
+    struct bzd_attachment *attachment = bzd_attachment_create(store->env, record);
+    if (attachment == NULL)
+        return BLITZDB_NO_MEMORY;
+    bzd_attachment_put(store->env, &store->attachments, attachment);
+    return BLITZDB_OK;
+}
+
 blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
     bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
     switch (record->type) {
@@ -174,6 +183,8 @@ blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record 
         return BLITZDB_OK;
     case BZD_RECORD_COPY:
         return copy(store, record);
+    case BZD_RECORD_ATTACH:
+        return attach(store, record);
     default:
         return apply_to_key(store, record, NULL);
     }

@@ -12,8 +12,8 @@
 #ifndef BZD_STORE_H
 #define BZD_STORE_H
 
+#include "store/attachment.h"
 #include "store/shard.h"
-#include "types/record.h"
 
 enum {
     BZD_SHARDS_MAX = 1024,
@@ -42,6 +42,8 @@ struct bzd_store {
     struct bzd_arena arenas[BZD_ARENAS];
     struct bzd_heap heap;
     struct bzd_parts *parts; /**< a list, while records are applied; see apply.h */
+    /* changes under all write locks */
+    struct bzd_attachment *attachments;
     /* atomic; changes when a table grows or shrinks */
     _Atomic uint64_t table_claim; /**< bytes of all tables, and what they are about to take */
 };

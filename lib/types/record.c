@@ -30,6 +30,7 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_ADOPT] = HAS_KEY | HAS_VERSION | HAS_NUMBER | HAS_COUNT | HAS_EXPIRY,
     [BZD_RECORD_COPY] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
     [BZD_RECORD_FORGET] = HAS_NUMBER,
+    [BZD_RECORD_ATTACH] = HAS_KEY | HAS_VALUE,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {
@@ -110,7 +111,8 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     if ((fields & HAS_VALUE) != 0)
         record.value = bzd_cursor_sized(cursor, has_edits ? UINT32_MAX : BLITZDB_SIZE_MAX);
     record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
-    if (cursor->failed || record.keyspace >= BLITZDB_KEYSPACES || (has_edits && !has_valid_edits(&record)))
+    unsigned keyspaces = type == BZD_RECORD_ATTACH ? 1 : BLITZDB_KEYSPACES;
+    if (cursor->failed || record.keyspace >= keyspaces || (has_edits && !has_valid_edits(&record)))
         return false;
     *record_out = record;
     return true;

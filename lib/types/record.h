@@ -21,6 +21,10 @@
  *     12 COPY         k  v key size  key  v keyspace of the source  v size  its key  v expiry
  *     13 FORGET       v number of parts that no ADOPT will come for
  *
+ * Format 3 adds:
+ *
+ *     14 ATTACH       0  v name size  name  v value size  value (empty: removes it)
+ *
  * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
  * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
  * So replay may begin before a snapshot. PARTs build a collection without a key, which ADOPT gives to one.
@@ -55,6 +59,7 @@ enum bzd_record_type {
     BZD_RECORD_ADOPT = 11,
     BZD_RECORD_COPY = 12,
     BZD_RECORD_FORGET = 13,
+    BZD_RECORD_ATTACH = 14,
 };
 
 /** A record taken apart; the slices are borrowed. */
@@ -72,7 +77,7 @@ struct bzd_record {
 
 /** The oldest format that has a type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
-    return type < BZD_RECORD_MAKE ? 1 : 2;
+    return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 3;
 }
 
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */
@@ -82,7 +87,7 @@ static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
 
 static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
     return type <= BZD_RECORD_SET_EXPIRING || type == BZD_RECORD_MAKE || type == BZD_RECORD_PART ||
-           type == BZD_RECORD_ADOPT;
+           type == BZD_RECORD_ADOPT || type == BZD_RECORD_ATTACH;
 }
 
 /** Bytes bzd_record_encode() writes. */
