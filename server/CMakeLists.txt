@@ -28,6 +28,16 @@ else()
     message(STATUS "BlitzDB: libmicrohttpd (libmicrohttpd-dev) not found, http-port of blitzdb-server is off")
 endif()
 
+# LuaJIT runs scripts, libmd has the SHA-1 that names them. Without them the server refuses scripts, and says why.
+option(BLITZDB_SCRIPTS "Run scripts in blitzdb-server (needs LuaJIT and libmd)" ON)
+pkg_check_modules(lua QUIET IMPORTED_TARGET GLOBAL luajit>=2.1 libmd)
+set(BLITZDB_HAS_LUA FALSE CACHE INTERNAL "")
+if(BLITZDB_SCRIPTS AND lua_FOUND)
+    set(BLITZDB_HAS_LUA TRUE CACHE INTERNAL "")
+elseif(BLITZDB_SCRIPTS)
+    message(STATUS "BlitzDB: LuaJIT or libmd (libluajit-5.1-dev, libmd-dev) not found, scripts of blitzdb-server are off")
+endif()
+
 # Everything but main.c is a library, so that tests reach the modules. It takes an open database, and like any
 # customer of BlitzDB it knows the public headers only.
 add_library(blitzdb_server_core STATIC)
@@ -44,6 +54,7 @@ set(folders
     catalog
     session
     dispatch
+    scripting
     commands
     connection
     net
@@ -52,7 +63,7 @@ foreach(folder IN LISTS folders)
     add_subdirectory(${folder})
 endforeach()
 target_include_directories(blitzdb_server_core PUBLIC .)
-target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_HTTP=$<BOOL:${has_http}>)
+target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_HTTP=$<BOOL:${has_http}> BZS_HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
 target_link_libraries(
     blitzdb_server_core
     PUBLIC blitzdb_server_base blitzdb::blitzdb_static Threads::Threads

@@ -24,6 +24,8 @@ git command -v git
 pkg-config command -v pkg-config
 libcriterion-dev pkg-config --exists criterion
 libsodium-dev pkg-config --exists libsodium
+libluajit-5.1-dev pkg-config --exists luajit
+libmd-dev pkg-config --exists libmd
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
 liburing-dev pkg-config --exists liburing
 libedit-dev pkg-config --exists libedit

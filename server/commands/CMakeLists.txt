@@ -51,6 +51,8 @@ target_sources(
             connection/multi.c
             connection/pubsub.c
             connection/wait.c
+            scripts/script.c
+            scripts/function.c
             server/server.c
             server/info.c
             server/info_commands.c
@@ -63,7 +65,7 @@ target_sources(
             server/memory.c
             server/acl.c
             server/cluster.c
-            server/scripting.c
+            server/module.c
             server/command.c
             server/document.c
             server/debug.c

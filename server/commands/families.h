@@ -29,7 +29,9 @@
     FAMILY(info)                                                                                             \
     FAMILY(slowlog)                                                                                          \
     FAMILY(latency)                                                                                          \
-    FAMILY(scripting)                                                                                        \
+    FAMILY(script)                                                                                           \
+    FAMILY(function)                                                                                         \
+    FAMILY(module)                                                                                           \
     FAMILY(cluster)                                                                                          \
     FAMILY(acl)                                                                                              \
     FAMILY(debug)                                                                                            \

@@ -1,10 +1,6 @@
 /**
  * @file
- * @brief Scripts, functions and modules: none of them exists here, and these are the answers that say so.
- *
- * What asks for what is there, or removes it, gets the answer of a server that has none; what would bring in
- * or run code is refused. An interpreter in the server has been a steady source of vulnerabilities, so
- * leaving it out is a decision.
+ * @brief FUNCTION and FCALL.
  */
 #include <string.h>
 
@@ -21,55 +17,13 @@ static void refuse_script(struct bzs_call *call) {
                     call->command->name);
 }
 
-static void refuse_module(struct bzs_call *call) {
-    bzs_reply_error(call->reply, "ERR '%s' is not available: this server has no modules.",
-                    call->command->name);
-}
-
 /** Reads the optional SYNC or ASYNC of a FLUSH. */
 static bool is_flush_mode(struct bzs_slice word) {
     return bzs_arg_is(word, "sync") || bzs_arg_is(word, "async");
 }
 
-static void run_script_exists(struct bzs_call *call) {
-    bzs_reply_array(call->reply, call->argc - 2);
-    for (size_t i = 2; i < call->argc; i++)
-        bzs_reply_integer(call->reply, 0);
-}
-
-static void run_script_flush(struct bzs_call *call) {
-    if (call->argc > 3 || (call->argc == 3 && !is_flush_mode(call->argv[2])))
-        bzs_reply_error(call->reply, "ERR SCRIPT FLUSH only support SYNC|ASYNC option");
-    else
-        bzs_reply_simple(call->reply, "OK");
-}
-
 static void run_kill(struct bzs_call *call) {
     bzs_reply_error(call->reply, "NOTBUSY No scripts in execution right now.");
-}
-
-static void run_script_debug(struct bzs_call *call) {
-    if (bzs_arg_is(call->argv[2], "no"))
-        bzs_reply_simple(call->reply, "OK");
-    else if (bzs_arg_is(call->argv[2], "yes") || bzs_arg_is(call->argv[2], "sync"))
-        refuse_script(call);
-    else
-        bzs_reply_error(call->reply, "ERR Use SCRIPT DEBUG YES/SYNC/NO");
-}
-
-static void run_script_help(struct bzs_call *call) {
-    static const char *const lines[] = {"DEBUG NO",
-                                        "    Accepted, as nothing is debugged.",
-                                        "EXISTS <sha1> [<sha1> ...]",
-                                        "    0 for each: there are no scripts.",
-                                        "FLUSH [ASYNC|SYNC]",
-                                        "    Accepted, as there is nothing to remove.",
-                                        "KILL",
-                                        "    No script is ever running.",
-                                        "LOAD <script>",
-                                        "    Refused.",
-                                        NULL};
-    bzs_reply_help(call, lines);
 }
 
 static void run_function_flush(struct bzs_call *call) {
@@ -151,71 +105,11 @@ static void run_function_help(struct bzs_call *call) {
     bzs_reply_help(call, lines);
 }
 
-static void run_module_list(struct bzs_call *call) {
-    bzs_reply_array(call->reply, 0);
-}
-
-static void run_module_help(struct bzs_call *call) {
-    static const char *const lines[] = {"LIST", "    An empty list.", "LOAD, LOADEX, UNLOAD", "    Refused.",
-                                        NULL};
-    bzs_reply_help(call, lines);
-}
-
 enum {
     RUNS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
     TELLS = BZS_LOADING | BZS_STALE,
     CHANGES = BZS_NOSCRIPT | BZS_WRITE,
     BRINGS_IN = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING,
-};
-
-static const struct bzs_command script_commands[] = {
-    {.name = "script|debug",
-     .handler = run_script_debug,
-     .arity = 3,
-     .flags = BZS_NOSCRIPT,
-     .since = "3.2.0",
-     .summary = "Would set how scripts are debugged.",
-     .arguments = "mode(yes=YES sync=SYNC no=NO)"},
-    {.name = "script|exists",
-     .handler = run_script_exists,
-     .arity = -3,
-     .flags = BZS_NOSCRIPT,
-     .since = "2.6.0",
-     .summary = "Tells which scripts are there: none.",
-     .complexity = "O(N) for N digests",
-     .arguments = "*sha1",
-     .tips = "request_policy:all_shards response_policy:agg_logical_and"},
-    {.name = "script|flush",
-     .handler = run_script_flush,
-     .arity = -2,
-     .flags = BZS_NOSCRIPT,
-     .since = "2.6.0",
-     .summary = "Removes all scripts; there are none.",
-     .arguments = "?async@6.2.0(async=ASYNC sync=SYNC)",
-     .history = "6.2.0 ASYNC and SYNC",
-     .tips = "request_policy:all_nodes response_policy:all_succeeded"},
-    {.name = "script|help",
-     .handler = run_script_help,
-     .arity = 2,
-     .flags = TELLS,
-     .since = "5.0.0",
-     .summary = "Explains the subcommands."},
-    {.name = "script|kill",
-     .handler = run_kill,
-     .arity = 2,
-     .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
-     .since = "2.6.0",
-     .summary = "Would stop a running script.",
-     .tips = "request_policy:all_shards response_policy:one_succeeded"},
-    {.name = "script|load",
-     .handler = refuse_script,
-     .arity = 3,
-     .flags = BZS_NOSCRIPT | BZS_STALE,
-     .since = "2.6.0",
-     .summary = "Refused: this server runs no scripts.",
-     .arguments = "script",
-     .tips = "request_policy:all_nodes response_policy:all_succeeded"},
-    {.name = NULL},
 };
 
 static const struct bzs_command function_commands[] = {
@@ -288,83 +182,9 @@ static const struct bzs_command function_commands[] = {
     {.name = NULL},
 };
 
-static const struct bzs_command module_commands[] = {
-    {.name = "module|help",
-     .handler = run_module_help,
-     .arity = 2,
-     .flags = TELLS,
-     .since = "5.0.0",
-     .summary = "Explains the subcommands."},
-    {.name = "module|list",
-     .handler = run_module_list,
-     .arity = 2,
-     .flags = BZS_ADMIN | BZS_NOSCRIPT,
-     .since = "4.0.0",
-     .summary = "Lists the modules: none.",
-     .tips = "nondeterministic_output_order"},
-    {.name = "module|load",
-     .handler = refuse_module,
-     .arity = -3,
-     .flags = BRINGS_IN,
-     .since = "4.0.0",
-     .summary = "Refused: this server has no modules.",
-     .arguments = "path ?*arg"},
-    {.name = "module|loadex",
-     .handler = refuse_module,
-     .arity = -3,
-     .flags = BRINGS_IN,
-     .since = "7.0.0",
-     .summary = "Refused: this server has no modules.",
-     .arguments = "path ?*+configs=CONFIG{name value} ?*args=ARGS{arg}"},
-    {.name = "module|unload",
-     .handler = refuse_module,
-     .arity = 3,
-     .flags = BRINGS_IN,
-     .since = "4.0.0",
-     .summary = "Refused: this server has no modules.",
-     .arguments = "name"},
-    {.name = NULL},
-};
-
 #define NO_SCRIPTS "Refused: this server runs no scripts."
 
-const struct bzs_command bzs_commands_scripting[] = {
-    {.name = "eval",
-     .handler = refuse_script,
-     .arity = -3,
-     .flags = RUNS,
-     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
-     .group = BZS_GROUP_SCRIPTING,
-     .since = "2.6.0",
-     .summary = NO_SCRIPTS,
-     .arguments = "script numkeys:integer ?*key:key ?*arg"},
-    {.name = "eval_ro",
-     .handler = refuse_script,
-     .arity = -3,
-     .flags = RUNS | BZS_READONLY,
-     .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
-     .group = BZS_GROUP_SCRIPTING,
-     .since = "7.0.0",
-     .summary = NO_SCRIPTS,
-     .arguments = "script numkeys:integer ?*key:key ?*arg"},
-    {.name = "evalsha",
-     .handler = refuse_script,
-     .arity = -3,
-     .flags = RUNS,
-     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
-     .group = BZS_GROUP_SCRIPTING,
-     .since = "2.6.0",
-     .summary = NO_SCRIPTS,
-     .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
-    {.name = "evalsha_ro",
-     .handler = refuse_script,
-     .arity = -3,
-     .flags = RUNS | BZS_READONLY,
-     .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
-     .group = BZS_GROUP_SCRIPTING,
-     .since = "7.0.0",
-     .summary = NO_SCRIPTS,
-     .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
+const struct bzs_command bzs_commands_function[] = {
     {.name = "fcall",
      .handler = refuse_script,
      .arity = -3,
@@ -389,17 +209,5 @@ const struct bzs_command bzs_commands_scripting[] = {
      .group = BZS_GROUP_SCRIPTING,
      .since = "7.0.0",
      .summary = "Groups the commands about functions."},
-    {.name = "module",
-     .arity = -2,
-     .subcommands = module_commands,
-     .group = BZS_GROUP_SERVER,
-     .since = "4.0.0",
-     .summary = "Groups the commands about modules."},
-    {.name = "script",
-     .arity = -2,
-     .subcommands = script_commands,
-     .group = BZS_GROUP_SCRIPTING,
-     .since = "2.6.0",
-     .summary = "Groups the commands about scripts."},
     {.name = NULL},
 };

@@ -1,0 +1,19 @@
+# Scripts and functions. These files know no Lua, and are in every server.
+target_sources(blitzdb_server_core PRIVATE scripts.c)
+if(NOT BLITZDB_HAS_LUA)
+    return()
+endif()
+
+# The interpreter.
+set(sources)
+
+# The libraries that scripts have beside Lua's own.
+list(APPEND sources)
+
+# Functions.
+list(APPEND sources)
+
+target_sources(blitzdb_server_core PRIVATE ${sources})
+target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::lua)
+# An error of Lua unwinds through these files as an exception does.
+set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_OPTIONS -fexceptions)
