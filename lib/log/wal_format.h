@@ -9,7 +9,7 @@
  *
  *     offset size  what
  *     0      8     magic "BLITZLOG"
- *     8      4     format version: 1; made 2, and synced, before the first record of a collection
+ *     8      4     format version: 1; raised, and synced, before the first record that needs it (record.h)
  *     12     4     CRC-32C of bytes 16 to 63
  *     16     8     segment id, random: seeds the checksums of the groups
  *     24     8     start position: of the first byte behind this header
@@ -63,7 +63,7 @@
 #define BZD_WAL_SPARE_PREFIX "spare-"
 
 enum {
-    BZD_WAL_VERSION = 2, /* the newest */
+    BZD_WAL_VERSION = 3, /* the newest */
     BZD_WAL_SEGMENT_HEADER_SIZE = 64,
     BZD_WAL_GROUP_HEADER_SIZE = 32,
     BZD_DATABASE_ID_SIZE = 16,

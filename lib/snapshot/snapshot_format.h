@@ -11,7 +11,7 @@
  *
  *     offset size  what
  *     0      8     magic "BLITZSNP"
- *     8      4     format version: 1, or 2 if it holds a collection
+ *     8      4     format version: the oldest that has all its records (record.h)
  *     12     4     CRC-32C of bytes 16 to 63
  *     16     8     snapshot id, random: seeds the checksums of the blocks
  *     24     8     start position in the log
@@ -48,7 +48,7 @@
 #define BZD_SNAPSHOT_NAME_PREFIX "snapshot-"
 
 enum {
-    BZD_SNAPSHOT_VERSION = 2, /* the newest */
+    BZD_SNAPSHOT_VERSION = 3, /* the newest */
     BZD_SNAPSHOT_HEADER_SIZE = 64,
     BZD_SNAPSHOT_BLOCK_HEADER_SIZE = 16,
     BZD_SNAPSHOT_BLOCK_SIZE = 1 << 20,
