@@ -3,7 +3,7 @@
  * @brief Settings of Redis and Valkey that have no meaning in this server: files may contain them, CONFIG GET
  *        shows their default there, and the log names those that were set.
  *
- * Most are about things that are not here: replicas, scripts, defragmentation. Some would change what is
+ * Most are about things that are not here: replicas, clusters, defragmentation. Some would change what is
  * allowed or who is believed, such as `tls-port`: these are refused unless they have their default.
  */
 #ifndef BLITZDB_SERVER_CONFIG_INERT_H
