@@ -1,7 +1,7 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch collections many_readers expiry packages)
+foreach(example IN ITEMS hello tour counter notes batch tentative collections many_readers expiry packages)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -43,6 +43,7 @@ string(CONCAT tour_output "apple is red\ncherry: not found\npear is green\napple
               "first: OK, second: CONDITION_FAILED\n3 visits\norder:1 = 3 pears\n6 keys, 0 evicted\n")
 blitzdb_expect_output(tour "${tour_output}")
 blitzdb_add_example_test(batch batch)
+blitzdb_add_example_test(tentative tentative)
 blitzdb_add_example_test(collections collections)
 string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\nbest: bob 30 eve 20\n"
               "before: bob 30 eve 20\nnow: ann 35 bob 30\n$")

@@ -72,6 +72,7 @@
 #include <blitzdb/packed.h>      /* many keys and values in one piece of memory, for bindings */
 #include <blitzdb/scan.h>        /* walk over the keys, glob patterns */
 #include <blitzdb/section.h>     /* many calls as one, watched keys */
+#include <blitzdb/tentative.h>   /* sections that pause, and can be taken back */
 #include <blitzdb/transaction.h> /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */

@@ -1,6 +1,7 @@
 /** Handles of keyspaces, and calls on whole keyspaces: count, flush, exchange, and a random key. */
 #include "write/admit.h"
 #include "write/journal.h"
+#include "write/tentative.h"
 
 blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspace_out) {
     blitzdb_status status = bzd_enter(db);
@@ -42,7 +43,7 @@ static blitzdb_status lock_all(const blitzdb *db) {
     blitzdb_status status = bzd_admit(db, 0);
     if (status == BLITZDB_OK && db->section == NULL)
         bzd_store_write_acquire_all(&db->core->store);
-    return status;
+    return status == BLITZDB_OK && bzd_is_tentative(db) ? bzd_tentative_confirm(db->section) : status;
 }
 
 /** Unlocks every shard and waits for the record's durability. */

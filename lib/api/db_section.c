@@ -1,8 +1,9 @@
-/** Sections and watched keys: the public face of section.h and watch.h. */
+/** Sections and watched keys: the public face of section.h, tentative.h and watch.h. */
 #include "base/struct_size.h"
 #include "write/evict.h"
 #include "write/journal.h"
 #include "write/spot.h"
+#include "write/tentative.h"
 
 struct blitzdb_watch {
     struct bzd_watch watch;
@@ -15,6 +16,7 @@ struct blitzdb_watch {
 
 struct blitzdb_section {
     struct bzd_section section;
+    struct bzd_tentative tentative[]; /**< one or none */
 };
 
 /* ---- Watches ---- */
@@ -83,6 +85,13 @@ void blitzdb_watch_destroy(blitzdb_watch *watch) {
 
 /* ---- Beginning a section ---- */
 
+static blitzdb_status check_keys(const blitzdb_key *keys, size_t count) {
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; keys != NULL && i < count && status == BLITZDB_OK; i++)
+        status = bzd_check_key(&keys[i]);
+    return status;
+}
+
 static blitzdb_status check_options(const blitzdb_section_options *given, blitzdb_section_options *out) {
     *out = (blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT;
     if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *out))
@@ -91,19 +100,12 @@ static blitzdb_status check_options(const blitzdb_section_options *given, blitzd
     if (out->kind > BLITZDB_SECTION_READS || (out->key_count > 0 && out->keys == NULL) ||
         (out->watch_count > 0 && out->watches == NULL))
         return BLITZDB_INVALID;
-    if (out->whole == 0 && out->key_count == 0 && out->watch_count == 0)
-        return BLITZDB_INVALID;
-    for (size_t i = 0; i < out->key_count; i++) {
-        blitzdb_status status = bzd_check_key(&out->keys[i]);
-        if (status != BLITZDB_OK)
-            return status;
-    }
-    return BLITZDB_OK;
+    return check_keys(out->keys, out->key_count);
 }
 
 static void acquire(struct bzd_section *section) {
     struct bzd_store *store = &section->core->store;
-    if (section->kind == BLITZDB_SECTION_READS)
+    if (section->shares_locks)
         bzd_store_read_acquire(store, &section->shards);
     else
         bzd_store_write_acquire(store, &section->shards);
@@ -111,7 +113,7 @@ static void acquire(struct bzd_section *section) {
 
 static void release(struct bzd_section *section) {
     struct bzd_store *store = &section->core->store;
-    if (section->kind == BLITZDB_SECTION_READS)
+    if (section->shares_locks)
         bzd_store_read_release(store, &section->shards);
     else
         bzd_store_write_release(store, &section->shards);
@@ -137,6 +139,8 @@ static void place(struct bzd_section *section, const blitzdb_section_options *op
  * nothing is locked. */
 static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_options *options) {
     struct bzd_store *store = &section->core->store;
+    section->whole = options->whole != 0;
+    section->shares_locks = section->kind == BLITZDB_SECTION_READS;
     for (;;) {
         uint64_t map = bzd_store_map(store);
         place(section, options, map);
@@ -152,6 +156,30 @@ static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_op
             return BLITZDB_CONDITION_FAILED;
         }
     return BLITZDB_OK;
+}
+
+static blitzdb_status reach_for_watch(struct bzd_section *section, const blitzdb_watch *watch) {
+    const blitzdb_key key = {watch->key, watch->key_size, watch->db->keyspace};
+    blitzdb_status status = bzd_tentative_reach(section, &key, 1);
+    return status == BLITZDB_OK && has_changed(watch, section->now_ms) ? BLITZDB_CONDITION_FAILED : status;
+}
+
+/** The same for a tentative one. With all locks taken at once it does not pause, and so cannot lose. */
+static blitzdb_status lock_tentative(struct bzd_section *section, const blitzdb_section_options *options) {
+    blitzdb_status status = BLITZDB_OK;
+    section->tentative->due_ms = BZD_NEVER;
+    for (size_t i = 0; i < options->watch_count; i++)
+        bzd_shard_set_add(&section->tentative->shards,
+                          (uint32_t)(options->watches[i]->shard - section->core->store.shards));
+    if (options->whole != 0 || options->key_count > 0)
+        status = bzd_tentative_reach(section, options->whole != 0 ? NULL : options->keys, options->key_count);
+    for (size_t i = 0; i < options->watch_count && status == BLITZDB_OK; i++)
+        status = reach_for_watch(section, options->watches[i]);
+    if (status != BLITZDB_OK) {
+        (void)bzd_tentative_confirm(section); /* it has changed nothing */
+        release(section);
+    }
+    return status;
 }
 
 /** What stands before the locks: the log takes records, and there is room, or it can be made. */
@@ -173,37 +201,59 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     section->core = db->core;
     section->durability = db->durability;
     section->kind = options->kind;
-    section->whole = options->whole != 0;
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
         section->handles[i] =
             (struct blitzdb){db->core, i, BLITZDB_DURABILITY_DEFAULT, section, &bzd_lane_closed, NULL};
     bzd_buffer_init(&section->records, &db->core->env);
     blitzdb_status status = admit(section);
-    return status == BLITZDB_OK ? lock(section, options) : status;
+    if (status != BLITZDB_OK)
+        return status;
+    return section->tentative != NULL ? lock_tentative(section, options) : lock(section, options);
 }
 
-blitzdb_status blitzdb_section_begin(blitzdb *db, const blitzdb_section_options *given,
-                                     blitzdb_section **section_out) {
+/** Notes what has to be ended if the database is closed with this thread. */
+static void note_own(struct bzd_core *core, blitzdb_section *section) {
+    if (bzd_thread_end_is_mine(&core->owner))
+        core->own_section = section;
+}
+
+static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, bool is_tentative,
+                             blitzdb_section **section_out) {
     blitzdb_section_options options;
     blitzdb_status status = bzd_enter_outside(db);
     if (status == BLITZDB_OK)
         status = section_out == NULL ? BLITZDB_INVALID : check_options(given, &options);
     if (status != BLITZDB_OK)
         return status;
+    if (!is_tentative && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
+        return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
-    blitzdb_section *section = bzd_alloc_zeroed(env, sizeof *section);
+    blitzdb_section *section =
+        bzd_alloc_zeroed(env, sizeof *section + is_tentative * sizeof *section->tentative);
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
+    section->section.tentative = is_tentative ? section->tentative : NULL;
     status = begin(&section->section, db, &options);
     if (status != BLITZDB_OK) {
         bzd_free(env, section);
         return status;
     }
-    if (bzd_thread_end_is_mine(&db->core->owner))
-        db->core->own_section = section;
+    note_own(db->core, section);
     *section_out = section;
     return BLITZDB_OK;
 }
+
+blitzdb_status blitzdb_section_begin(blitzdb *db, const blitzdb_section_options *options,
+                                     blitzdb_section **section_out) {
+    return create(db, options, false, section_out);
+}
+
+blitzdb_status blitzdb_section_begin_tentative(blitzdb *db, const blitzdb_section_options *options,
+                                               blitzdb_section **section_out) {
+    return create(db, options, true, section_out);
+}
+
+/* ---- On its way ---- */
 
 blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspace, blitzdb **handle_out) {
     if (section == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
@@ -212,7 +262,35 @@ blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspac
     return bzd_enter(*handle_out);
 }
 
+blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key *keys, size_t count) {
+    blitzdb_status status = section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = check_keys(keys, count);
+    if (status != BLITZDB_OK || section->section.tentative == NULL)
+        return status;
+    note_own(section->section.core, section);
+    return bzd_tentative_reach(&section->section, keys, count);
+}
+
+blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
+    blitzdb_status status = section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status =
+            section->section.tentative != NULL ? bzd_tentative_pause(&section->section) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        note_own(section->section.core, NULL);
+    return status;
+}
+
 /* ---- Ending it ---- */
+
+blitzdb_status blitzdb_section_abort(blitzdb_section *section) {
+    blitzdb_status status = blitzdb_section_pause(section);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_tentative_discard(&section->section);
+    return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+}
 
 blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) {
     if (ended == NULL)
@@ -224,10 +302,14 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
         return status; /* the parent's: its locks are not ours to give back */
     bool is_known = durability <= BLITZDB_DURABILITY_ALWAYS;
     bool says = is_known && durability != BLITZDB_DURABILITY_DEFAULT;
-    if (bzd_thread_end_is_mine(&core->owner))
-        core->own_section = NULL;
     uint64_t position = 0;
-    status = bzd_journal_append_section(section, &position);
+    note_own(core, NULL);
+    if (section->tentative != NULL)
+        status = bzd_tentative_confirm(section);
+    if (status == BLITZDB_OK)
+        status = bzd_journal_append_section(section, &position);
+    else
+        bzd_tentative_discard(section);
     release(section);
     if (section->kind != BLITZDB_SECTION_READS)
         (void)bzd_evict_make_room(core, 0);

@@ -7,6 +7,7 @@
 #include "write/evict.h"
 #include "write/journal.h"
 #include "write/spot.h"
+#include "write/tentative.h"
 
 /** A call on one key. */
 struct writing {
@@ -167,15 +168,21 @@ static blitzdb_status settle(blitzdb *db, blitzdb_status status, uint64_t positi
                                                  : status;
 }
 
+/** The short way in a section, over a value of the same size. */
+static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
+                                 uint64_t *position_out) {
+    struct bzd_spot spot;
+    blitzdb_status status = bzd_section_find_spot(db, key, &spot);
+    if (status == BLITZDB_OK && bzd_is_tentative(db))
+        status = bzd_tentative_save(db->section, &spot, key);
+    return status == BLITZDB_OK ? set_at(db, &spot, key, value, false, position_out) : status;
+}
+
 /** There is no room for another value, but one of the same size needs none. */
 static blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key, struct bzd_slice value) {
     uint64_t position = 0;
-    struct bzd_spot spot;
-    blitzdb_status status = BLITZDB_OK;
-    if (db->section == NULL)
-        status = set_outside(db, key, value, false, &position);
-    else if ((status = bzd_section_find_spot(db, key, &spot)) == BLITZDB_OK)
-        status = set_at(db, &spot, key, value, false, &position);
+    blitzdb_status status = db->section == NULL ? set_outside(db, key, value, false, &position)
+                                                : set_inside(db, key, value, &position);
     return status == BLITZDB_NOT_FOUND ? BLITZDB_MEMORY_LIMIT : settle(db, status, position);
 }
 

@@ -77,7 +77,7 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
     blitzdb_status status = bzd_txn_reserve(subject->txn, &record, subject->is_all);
     if (status != BLITZDB_OK)
         return status;
-    status = value->type->apply(value->trees, edit, found);
+    status = bzd_txn_edit(subject->txn, draft, value, edit, found);
     if (status == BLITZDB_OK) {
         value->version += editing->core->logging;
         bzd_txn_record(subject->txn, draft, &record);

@@ -5,6 +5,7 @@ target_sources(
             shard.c
             attachment.c
             store.c
+            kept.c
             apply.c
             compact.c
             key_events.c

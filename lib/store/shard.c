@@ -27,20 +27,13 @@ static void note_deadlines(struct bzd_shard *shard, const struct bzd_value *valu
         atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
 }
 
-static void write_value(uint8_t *block, struct bzd_slice value) {
-    struct bzd_slice present = bzd_entry_value(block);
-    BZD_ASSERT(present.size == value.size);
-    if (value.size > 0) /* the bytes may be those of the present value */
-        memmove(block + ((const uint8_t *)present.data - block), value.data, value.size);
-}
-
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
     uint8_t room[BZD_ANCHOR_SIZE_MAX], *block = bzd_arena_at(shard->arena, ref);
     struct bzd_slice anchor = bzd_value_anchor(value, room);
     bzd_rwlock_assert_write_held(&shard->lock);
     /* The entry shares its cache line with those of other shards: it is written only if it has to be. */
     if (memcmp(bzd_entry_value(block).data, anchor.data, anchor.size) != 0)
-        write_value(block, anchor);
+        bzd_entry_overwrite(block, anchor);
     note_deadlines(shard, value);
 }
 
@@ -131,8 +124,7 @@ static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
 
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
-    if (shard->watchers != NULL)
-        bzd_watchers_note_put(shard->watchers, hash);
+    bzd_shard_note_put(shard, hash);
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, 1);
@@ -147,13 +139,14 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
     bzd_rwlock_assert_write_held(&shard->lock);
-    if (shard->watchers != NULL)
-        bzd_watchers_note_put(shard->watchers, hash);
-    write_value(bzd_arena_at(shard->arena, ref), value);
+    bzd_shard_note_put(shard, hash);
+    bzd_entry_overwrite(bzd_arena_at(shard->arena, ref), value);
 }
 
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
+    if (shard->watchers != NULL && !shard->is_muted)
+        bzd_watchers_note_removal(shard->watchers, hash);
     bzd_table_remove(&shard->table, hash, ref);
     free_entry(shard, ref);
 }
@@ -225,6 +218,8 @@ void bzd_shard_forget(struct bzd_shard *shard) {
     bzd_rwlock_assert_write_held(&shard->lock);
     for (uint32_t bucket = 0; shard->collections > 0 && bucket < shard->table.bucket_count; bucket++)
         bzd_table_visit_bucket(&shard->table, bucket, release_value, shard);
+    if (shard->watchers != NULL)
+        bzd_watchers_note_flush(shard->watchers);
     shard->collections = 0;
     atomic_store_explicit(&shard->has_deadlines, false, memory_order_relaxed);
     bzd_table_deinit(&shard->table);

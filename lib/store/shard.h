@@ -45,6 +45,7 @@ struct bzd_shard {
     uint32_t sweep_drain;          /**< the drain of the arena that went on when the pass began, 0: none */
     bool sweep_repeats;            /**< the pass before changed so much that this one is made at once */
     bool table_rests;              /**< bzd_table_maintain() found nothing to do, the last time */
+    bool is_muted;                 /**< changes may be taken back: `watchers` are not told */
     struct bzd_noted_table noted;
     blitzdb_key_fn key_fn;         /**< told about keys that come and go by themselves; NULL: nobody is */
     void *key_user;                /**< handed to it */
@@ -88,6 +89,12 @@ static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uin
 
 /** Whether it has: the entry has expired, or all of its few elements have. */
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms);
+
+/** Tells who watches a key that it was written. */
+static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
+    if (shard->watchers != NULL && !shard->is_muted)
+        bzd_watchers_note_put(shard->watchers, hash);
+}
 
 /** Publishes an entry in place of `old_ref` (0: the key is new and room is reserved); the old block is freed.
  */

@@ -7,6 +7,13 @@ enum { BUCKETS_MIN = 4 };
 
 static void mark(struct bzd_watch *watch) {
     atomic_store_explicit(&watch->changed, true, memory_order_release);
+    if (watch->alarm != NULL)
+        atomic_store(watch->alarm, true);
+}
+
+static void mark_gone(struct bzd_watch *watch) {
+    if (watch->alarm != NULL && watch->was_present)
+        mark(watch);
 }
 
 static struct bzd_watch **bucket_of(struct bzd_watchers *watchers, uint64_t hash) {
@@ -68,6 +75,18 @@ void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash) {
     for (struct bzd_watch *watch = *bucket_of(watchers, hash); watch != NULL; watch = watch->next)
         if (watch->hash == hash)
             mark(watch);
+}
+
+void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash) {
+    for (struct bzd_watch *watch = *bucket_of(watchers, hash); watch != NULL; watch = watch->next)
+        if (watch->hash == hash)
+            mark_gone(watch);
+}
+
+void bzd_watchers_note_flush(struct bzd_watchers *watchers) {
+    for (uint32_t i = 0; i < watchers->bucket_count; i++)
+        for (struct bzd_watch *watch = watchers->buckets[i]; watch != NULL; watch = watch->next)
+            mark_gone(watch);
 }
 
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second) {

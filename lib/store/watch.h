@@ -10,7 +10,7 @@
  *     watch ... EXEC      changed: an entry of this key was put meanwhile, or the one that was there is gone
  *
  * So only what puts an entry marks watches. That one has gone, by whatever way, is seen when it is asked for:
- * one that came back was put.
+ * one that came back was put. Who has too many watches to ask each of them gives them an alarm.
  *
  * Guarded by the shard's lock: written under its write lock; `changed` may be read without.
  */
@@ -32,6 +32,7 @@ struct bzd_watch {
     unsigned selected;    /**< its keyspace, as selected */
     bool was_present;     /**< when the watch began */
     _Atomic bool changed; /**< for good */
+    _Atomic bool *alarm;  /**< NULL, or what is set with it, and also when the key goes */
 };
 
 /** The watches of one shard. */
@@ -41,6 +42,11 @@ struct bzd_watchers {
     struct bzd_watch *buckets[];
 };
 
+/** The first of a chain in which all watches with a hash are; `watchers` may be NULL. */
+static inline struct bzd_watch *bzd_watchers_chain(const struct bzd_watchers *watchers, uint64_t hash) {
+    return watchers != NULL ? watchers->buckets[hash & (watchers->bucket_count - 1)] : NULL;
+}
+
 /** Adds a watch; `*watchers` may be NULL and may move. NO_MEMORY: it was not added. */
 blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_env *env,
                                 struct bzd_watch *watch);
@@ -48,6 +54,10 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
+/** Sets the alarms of a key that has gone. */
+void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash);
+/** Sets those of all keys. */
+void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);
 

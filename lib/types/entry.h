@@ -24,6 +24,7 @@
 #include <blitzdb/types.h>
 
 #include "base/codec.h"
+#include "base/invariant.h"
 
 /** Parts of the flags byte. */
 enum {
@@ -140,6 +141,14 @@ static inline int64_t bzd_entry_expire_at(const uint8_t *block) {
         return 0;
     bzd_entry_decode(block, &entry);
     return entry.expire_at_ms;
+}
+
+/** Writes a value over the one of an entry, which has the same size. */
+static inline void bzd_entry_overwrite(uint8_t *block, struct bzd_slice value) {
+    struct bzd_slice present = bzd_entry_value(block);
+    BZD_ASSERT(present.size == value.size);
+    if (value.size > 0) /* the bytes may be those of the present value */
+        memmove(block + ((const uint8_t *)present.data - block), value.data, value.size);
 }
 
 #endif

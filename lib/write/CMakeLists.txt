@@ -5,6 +5,7 @@ target_sources(
     PRIVATE lane.c
             core.c
             section.c
+            tentative.c
             journal.c
             evict.c
             admit.c

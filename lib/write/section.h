@@ -25,13 +25,15 @@ struct bzd_section {
     unsigned durability; /**< of the handle it was begun with */
     unsigned kind;       /**< ::blitzdb_section_kind */
     bool whole;          /**< every shard is locked */
+    bool shares_locks;   /**< they are held for reading */
     bool may_grow;       /**< there was room at begin, or it can be made behind the end */
     int64_t now_ms;      /**< the moment at which all of its calls take place */
     struct bzd_shard_set shards;
     struct bzd_buffer records; /**< encoded one behind the other */
     uint32_t record_count;
-    bool is_lost;    /**< the log has failed since the first of them */
-    size_t promised; /**< bytes that the log keeps free for them; 0: nothing was logged */
+    bool is_lost;                    /**< the log has failed since the first of them */
+    size_t promised;                 /**< bytes that the log keeps free for them; 0: nothing was logged */
+    struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
 };
 
 /** The moment at which a call through this handle takes place. */

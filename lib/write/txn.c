@@ -6,6 +6,7 @@
 #include "write/admit.h"
 #include "write/evict.h"
 #include "write/journal.h"
+#include "write/tentative.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
@@ -195,15 +196,31 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
     return status == BLITZDB_OK && is_all ? bzd_journal_promise(txn->db, size, &txn->promised) : status;
 }
 
+static struct bzd_spot spot_of(const struct bzd_draft *draft) {
+    return (struct bzd_spot){draft->shard, draft->keyspace, draft->hash};
+}
+
+blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_value *value,
+                            const struct bzd_edit *edit, struct bzd_found *found) {
+    if (!bzd_is_tentative(txn->db) || draft->staged != 0)
+        return value->type->apply(value->trees, edit, found);
+    const struct bzd_spot spot = spot_of(draft);
+    struct bzd_kept *kept;
+    blitzdb_status status = bzd_tentative_find(txn->db->section, &spot, draft->key, &kept);
+    return status == BLITZDB_OK ? bzd_kept_edit(kept, value, edit, found) : status;
+}
+
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record) {
     struct bzd_buffer *records = &txn->records;
     draft->has_records = true;
     if (draft->change != BZD_CHANGE_EXPIRY)
         draft->change = BZD_CHANGE_RECORDED;
-    if (draft->staged == 0 && draft->shard->watchers != NULL)
-        bzd_watchers_note_put(draft->shard->watchers, draft->hash);
+    if (draft->staged == 0)
+        bzd_shard_note_put(draft->shard, draft->hash);
     if (!txn->core->logging)
         return;
+    if (bzd_is_tentative(txn->db) && (record->type == BZD_RECORD_ADOPT || record->type == BZD_RECORD_COPY))
+        txn->db->section->tentative->needs_window = true;
     records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
     txn->record_count++;
 }
@@ -283,6 +300,18 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
     }
     for (size_t i = 0; i < txn->count; i++)
         txn->drafts[i].shard->pending_inserts = 0;
+    return status;
+}
+
+/** Lets a tentative section keep the entries that are about to go. */
+static blitzdb_status keep_way_back(const struct bzd_txn *txn) {
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++) {
+        const struct bzd_draft *draft = &txn->drafts[i];
+        const struct bzd_spot spot = spot_of(draft);
+        if (draft->staged != 0 || draft->change == BZD_CHANGE_DEL)
+            status = bzd_tentative_save(txn->db->section, &spot, draft->key);
+    }
     return status;
 }
 
@@ -403,6 +432,8 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     }
     uint64_t position = 0;
     blitzdb_status status = reserve_room(txn);
+    if (status == BLITZDB_OK && bzd_is_tentative(txn->db))
+        status = keep_way_back(txn);
     if (status == BLITZDB_OK && core->logging)
         status = append_records(txn, &position);
     if (status != BLITZDB_OK) {

@@ -88,6 +88,9 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, i
 /** Makes room for a record of a collection, if writes are logged. With `is_all` the transaction will have no
  * other, and its commit will publish it. */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
+/** Edits one element of the collection that a draft shows, in place; as the `apply` of its type. */
+blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_value *value,
+                            const struct bzd_edit *edit, struct bzd_found *found);
 /** Adds that record: the entry that the draft shows was changed accordingly. */
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record);
 /** Stages a collection that is not empty, with the record that leads to it and says its expiry. */

@@ -1,0 +1,53 @@
+/**
+ * @file
+ * @brief A kept key has two states: the one in its table, and another one that is kept beside the store.
+ *
+ * While a tentative section works, the other state is the way back; while it pauses, the two have changed
+ * places. The other state is a copy of an entry, outside of the arenas, which a flush resets. A collection
+ * that is edited in place is not frozen for that, which would have every edit copy pages: its edits are
+ * noted in reverse, and made only if the way back is taken.
+ *
+ * The shard of the key is locked for writing in all calls.
+ */
+#ifndef BZD_KEPT_H
+#define BZD_KEPT_H
+
+#include "store/store.h"
+
+struct bzd_kept {
+    struct bzd_watch name;  /**< by which its section finds it */
+    struct bzd_watch watch; /**< in its shard, from the first pause on */
+    struct bzd_kept *next;  /**< of its section */
+    struct bzd_kept *next_in_use;
+    bool is_in_use; /**< the table has the section's state */
+    struct bzd_spot spot;
+    bool has_other;
+    uint8_t *other; /**< an entry, which owns its collection; NULL: the key is absent */
+    struct bzd_buffer
+        edits;        /**< each followed by its offset: they lead back from `other`, or else from the table */
+    uint64_t version; /**< that they lead to */
+    uint8_t *leaving; /**< during an exchange: the copy of the entry in the table */
+    bzd_ref coming;   /**< and the block for its place */
+    struct bzd_slice key;
+};
+
+/** NULL: no memory. */
+struct bzd_kept *bzd_kept_create(const blitzdb_env *env, const struct bzd_spot *spot, struct bzd_slice key);
+void bzd_kept_destroy(struct bzd_kept *kept);
+
+static inline bool bzd_kept_is_changed(const struct bzd_kept *kept) {
+    return kept->has_other || kept->edits.size > 0;
+}
+
+/** The entry in the table, expired or not; NULL: none. */
+const uint8_t *bzd_kept_entry(const struct bzd_kept *kept);
+/** Keeps the way back, before the entry in the table is replaced or removed. NO_MEMORY. */
+blitzdb_status bzd_kept_save(struct bzd_kept *kept);
+/** Makes an edit of one element to the collection in the table, as its type's `apply`, and keeps the way
+ * back. */
+blitzdb_status bzd_kept_edit(struct bzd_kept *kept, struct bzd_value *value, const struct bzd_edit *edit,
+                             struct bzd_found *found);
+/** Exchanges the two states of all keys from `first` up to `end` along `next_in_use`. NO_MEMORY: of none. */
+blitzdb_status bzd_kept_exchange(struct bzd_kept *first, const struct bzd_kept *end);
+
+#endif

@@ -1,0 +1,242 @@
+/* Tentative sections: invisible while they pause, whole or gone in the end, and lost when they have to be. */
+#include <errno.h>
+
+#include "collection_fixture.h"
+#include "rng.h"
+
+TestSuite(tentative, .init = fixture_open, .fini = fixture_close, .timeout = 120);
+
+static const char *const keys[] = {"string", "number", "hash", "set", "sorted", "list"};
+enum { KEYS = sizeof keys / sizeof *keys };
+
+static blitzdb_section *section;
+static blitzdb *inside;
+
+static blitzdb_status begin(void) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_status status = blitzdb_section_begin_tentative(db, &options, &section);
+    return status == BLITZDB_OK ? blitzdb_section_handle(section, 0, &inside) : status;
+}
+
+static blitzdb_status reach(const char *key) {
+    return blitzdb_section_reach(section, &(blitzdb_key){T(key), 0}, 1);
+}
+
+static blitzdb_status end(void) {
+    return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+}
+
+/** Begins one that has seen a key, has written another, and pauses. */
+static void pause_after_seeing(const char *key) {
+    OK(begin());
+    OK(key != NULL ? reach(key) : blitzdb_section_reach(section, NULL, 0));
+    OK(reach("written"));
+    OK(blitzdb_set(inside, T("written"), T("1")));
+    OK(blitzdb_section_pause(section));
+}
+
+static void assert_lost(void) {
+    cr_assert_eq(reach("any"), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(end(), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
+}
+
+/** A write to `keys[dice % KEYS]`, the same for the same dice. */
+static blitzdb_status write_some(blitzdb *handle, uint64_t dice) {
+    const uint32_t type = (uint32_t)(dice % KEYS), what = (dice >> 8) % 16,
+                   number = (uint32_t)(dice >> 16) % 300;
+    const char *key = keys[type];
+    char text[32];
+    sprintf(text, "%08u%c%u%s", number, type == SORTED ? ':' : '=', what, what == 15 ? " second" : "");
+    if (what == 0)
+        return number < 10 ? blitzdb_del(handle, T(key))
+                           : blitzdb_expire_at(handle, T(key), 4000000000000 + number, 0);
+    if (type < HASH)
+        return type == 0 ? blitzdb_set(handle, T(key), T(text))
+                         : blitzdb_increment(handle, T(key), number, NULL);
+    if (what < 4 && type >= SORTED)
+        return blitzdb_collection_take(
+            handle, T(key), type,
+            &(blitzdb_range){.struct_size = sizeof(blitzdb_range), .offset = number, .limit = 1 + what / 3},
+            NULL, NULL, NULL);
+    if (what < 7)
+        return type == LIST ? blitzdb_list_set(handle, T(key), number, T(text))
+                            : blitzdb_collection_remove(handle, T(key), type, parse(text), parsed, NULL);
+    return add(handle, key, type, text, 0);
+}
+
+static uint64_t mix(uint64_t sum, const void *bytes, size_t size) {
+    for (size_t i = 0; i < size; i++)
+        sum = (sum ^ ((const uint8_t *)bytes)[i]) * 0x100000001B3;
+    return sum;
+}
+
+static int add_element(void *sum, const blitzdb_element *element) {
+    *(uint64_t *)sum +=
+        mix(mix((uint64_t)element->score, element->data, element->size), element->value, element->value_size);
+    return 0;
+}
+
+static int add_in_order(void *sum, const blitzdb_element *element) {
+    *(uint64_t *)sum *= 31;
+    return add_element(sum, element);
+}
+
+static uint64_t digest(blitzdb *handle) {
+    const blitzdb_range range = {.struct_size = sizeof range};
+    uint64_t sum = 0;
+    for (unsigned type = 0; type < KEYS; type++) {
+        char text[32] = "";
+        int64_t expire_at_ms = 0;
+        if (blitzdb_expire_time(handle, T(keys[type]), &expire_at_ms) == BLITZDB_NOT_FOUND)
+            continue;
+        OK(type < HASH ? blitzdb_get(handle, T(keys[type]), text, sizeof text, NULL)
+                       : blitzdb_collection_range(handle, T(keys[type]), type, &range,
+                                                  type < SORTED ? add_element : add_in_order, &sum, NULL));
+        sum = mix(sum + (uint64_t)expire_at_ms, text, sizeof text);
+    }
+    return sum;
+}
+
+/** Some writes with pauses between them, of which the model gets those that took place. */
+static void play_a_section(blitzdb *model, struct rng *rng) {
+    uint64_t done[12];
+    size_t count = 0;
+    if (begin() != BLITZDB_OK)
+        return;
+    for (size_t steps = rng_next(rng) % 13; steps > 0; steps--) {
+        done[count] = rng_next(rng);
+        count +=
+            reach(keys[done[count] % KEYS]) == BLITZDB_OK && write_some(inside, done[count]) == BLITZDB_OK;
+        if (rng_next(rng) % 5 == 0 && blitzdb_section_pause(section) == BLITZDB_OK)
+            cr_assert_eq(digest(db), digest(model));
+    }
+    if (rng_next(rng) % 3 == 0 && blitzdb_section_abort(section) == BLITZDB_OK)
+        return;
+    blitzdb_status status = end();
+    cr_assert(status == BLITZDB_OK || mem_env_faults(disk) > 0);
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        OK(write_some(model, done[i]));
+}
+
+static void play(bool with_faults) {
+    struct rng rng = {7};
+    blitzdb *model;
+    OK(blitzdb_open(NULL, NULL, &model));
+    for (unsigned i = 0; i < 3000; i++) {
+        uint64_t dice = rng_next(&rng);
+        cr_assert_eq(write_some(db, dice), write_some(model, dice));
+    }
+    for (unsigned round = 1; round <= 600; round++) {
+        if (with_faults)
+            mem_env_fail(disk, &(struct mem_env_fault){
+                                   .call = MEM_CALL_ANY_MEMORY, .nth = 1 + round % 40, .error = ENOMEM});
+        play_a_section(model, &rng);
+        mem_env_disarm(disk);
+        if (round % 50 == 0)
+            reopen();
+        cr_assert_eq(digest(db), digest(model), "round %u", round);
+    }
+    OK(blitzdb_close(model));
+}
+
+/* In memory and in the log, whatever the type and the edit. */
+Test(tentative, is_whole_or_gone) {
+    play(false);
+}
+
+/* The same when any one allocation fails. */
+Test(tentative, is_whole_or_gone_without_memory) {
+    play(true);
+}
+
+/* Other keys do not matter, and neither does a snapshot. */
+Test(tentative, outlives_what_does_not_concern_it) {
+    pause_after_seeing("seen");
+    for (unsigned i = 0; i < 1000; i++)
+        OK(blitzdb_set(db, &i, sizeof i, T("")));
+    OK(blitzdb_snapshot(db, NULL));
+
+    OK(end());
+
+    reopen();
+    OK(exists_text(db, "written"));
+}
+
+/* Each way in which what it has seen can end. */
+Test(tentative, loses_to_every_change) {
+    for (unsigned way = 0; way < 7; way++) {
+        OK(blitzdb_flush_all(db));
+        OK(add(db, "seen", HASH, "a=1 b=2", 0));
+        OK(blitzdb_hash_expire_at(db, T("seen"), 1, parsed, 10, BLITZDB_EXPIRE_FROM_NOW, NULL, NULL));
+        OK(blitzdb_expire_at(db, T("seen"), mem_env_now_ms(disk) + 20, 0));
+        pause_after_seeing(way == 0 ? NULL : "seen");
+
+        mem_env_advance_ms(disk, way == 5 ? 20 : way == 6 ? 10 : 0);
+        OK(way < 2    ? add(db, "seen", HASH, "b=3", 0)
+           : way == 2 ? blitzdb_del(db, T("seen"))
+           : way == 3 ? blitzdb_flush_all(db)
+           : way == 4 ? blitzdb_swap_keyspaces(db, 0, 1)
+                      : BLITZDB_OK);
+        for (uint32_t i = 0, next_ms; way == 6 && i < 200; i++)
+            OK(blitzdb_pump(db, &next_ms));
+
+        assert_lost();
+    }
+}
+
+/* By its own clock the key lives, and others have seen it gone. */
+Test(tentative, does_not_meet_a_key_that_expired_during_a_pause) {
+    OK(blitzdb_set(db, T("any"), T("1")));
+    OK(blitzdb_expire_at(db, T("any"), mem_env_now_ms(disk) + 20, 0));
+    pause_after_seeing("seen");
+
+    mem_env_advance_ms(disk, 20);
+
+    assert_lost();
+}
+
+/* The record of a large copy names its source, which a snapshot does not allow. */
+Test(tentative, a_large_copy_loses_to_a_snapshot) {
+    fill("large", SET, 0, 5000, 0);
+    OK(begin());
+    OK(blitzdb_section_reach(section, NULL, 0));
+    OK(blitzdb_copy(inside, &(blitzdb_key){T("large"), 0}, &(blitzdb_key){T("written"), 0}, 0));
+    OK(blitzdb_section_pause(section));
+
+    OK(blitzdb_snapshot(db, NULL));
+
+    assert_lost();
+}
+
+/* A run that was taken back does not spoil the watch of the next. */
+Test(tentative, watches_hear_of_final_changes_only) {
+    blitzdb_watch *watch;
+    const blitzdb_section_options options = {
+        .struct_size = sizeof options, .watches = &watch, .watch_count = 1};
+    OK(blitzdb_watch_create(db, T("written"), &watch));
+
+    pause_after_seeing("seen");
+    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_begin_tentative(db, &options, &section));
+    OK(end());
+
+    pause_after_seeing("seen");
+    OK(end());
+    cr_assert_eq(blitzdb_section_begin_tentative(db, &options, &section), BLITZDB_CONDITION_FAILED);
+    blitzdb_watch_destroy(watch);
+}
+
+/* What it had put aside is flushed too. */
+Test(tentative, a_flush_makes_it_ordinary) {
+    pause_after_seeing("seen");
+    OK(reach("seen"));
+    cr_assert_eq(blitzdb_set(inside, T("written"), T("not reached for")), BLITZDB_INVALID);
+    OK(blitzdb_section_reach(section, NULL, 0));
+
+    OK(blitzdb_flush_all(inside));
+
+    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_INVALID);
+    OK(end());
+    cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
+}
