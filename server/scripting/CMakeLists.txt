@@ -8,7 +8,9 @@ endif()
 set(sources)
 
 # The libraries that scripts have beside Lua's own.
-list(APPEND sources)
+foreach(name bit cjson cmsgpack coding json_decode json_encode struct)
+    list(APPEND sources libraries/${name}.c)
+endforeach()
 
 # Functions.
 list(APPEND sources)

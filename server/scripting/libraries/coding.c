@@ -1,0 +1,142 @@
+#include "scripting/libraries/coding.h"
+
+#include <limits.h>
+#include <stdlib.h>
+
+void bzs_coded_init(struct bzs_coded *out, lua_State *lua) {
+    lua_pushnil(lua);
+    out->lua = lua;
+    out->data = out->first;
+    out->size = 0;
+    out->capacity = sizeof out->first;
+    out->slot = lua_gettop(lua);
+}
+
+/* Lua refuses strings and blocks of 2 GiB, so that the sum cannot overflow. */
+void bzs_coded_grow(struct bzs_coded *out, size_t more) {
+    bzs_lua_spend(out->lua, out->size / 8);
+    out->capacity += more > out->capacity ? more : out->capacity;
+    out->data = memcpy(lua_newuserdata(out->lua, out->capacity), out->data, out->size);
+    lua_replace(out->lua, out->slot);
+}
+
+void bzs_coded_bits(struct bzs_coded *out, uint64_t bits, size_t size, bool is_big_endian) {
+    char *to = bzs_coded_extend(out, size);
+    for (size_t i = 0; i < size; i++, bits >>= 8)
+        to[is_big_endian ? size - 1 - i : i] = (char)bits;
+}
+
+int bzs_coded_push(const struct bzs_coded *out) {
+    bzs_lua_spend(out->lua, out->size / 8);
+    lua_pushlstring(out->lua, out->data, out->size);
+    return 1;
+}
+
+uint64_t bzs_bits_read(const char *data, size_t size, bool is_big_endian) {
+    uint64_t bits = 0;
+    for (size_t i = 0; i < size; i++)
+        bits = bits << 8 | (uint8_t)data[is_big_endian ? i : size - 1 - i];
+    return bits;
+}
+
+int64_t bzs_bits_signed(uint64_t bits, size_t size) {
+    uint64_t sign = size > 0 && size < 8 ? UINT64_C(1) << (8 * size - 1) : 0;
+    return (int64_t)((bits ^ sign) - sign);
+}
+
+union narrow {
+    uint32_t bits;
+    float number;
+};
+
+union wide {
+    uint64_t bits;
+    double number;
+};
+
+double bzs_bits_floating(uint64_t bits, size_t size) {
+    return size == 4 ? (double)(union narrow){.bits = (uint32_t)bits}.number
+                     : (union wide){.bits = bits}.number;
+}
+
+uint64_t bzs_bits_of_floating(double number, size_t size) {
+    return size == 4 ? (union narrow){.number = (float)number}.bits : (union wide){.number = number}.bits;
+}
+
+bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
+    *last_out = *count_out = 0;
+    for (lua_pushnil(lua); lua_next(lua, -2); lua_pop(lua, 1)) {
+        bzs_lua_spend(lua, 4);
+        double key = lua_type(lua, -2) == LUA_TNUMBER ? lua_tonumber(lua, -2) : 0;
+        if (key < 1 || key > INT_MAX || key != (int)key) {
+            lua_pop(lua, 2);
+            return false;
+        }
+        if (key > *last_out)
+            *last_out = (int)key;
+        ++*count_out;
+    }
+    return true;
+}
+
+/** What a key is sorted by. */
+struct bzs_member {
+    enum { NUMBER, STRING, OTHER } rank;
+    int index; /**< in the list of keys, which keeps `text` alive */
+    double number;
+    const char *text;
+    size_t size;
+};
+
+static struct bzs_member member_of(lua_State *lua, int index) {
+    struct bzs_member member = {.index = index, .text = ""};
+    int type = lua_type(lua, -1);
+    member.rank = type == LUA_TNUMBER ? NUMBER : type == LUA_TSTRING ? STRING : OTHER;
+    if (member.rank == STRING)
+        member.text = lua_tolstring(lua, -1, &member.size);
+    else
+        member.number = member.rank == NUMBER ? lua_tonumber(lua, -1) : lua_toboolean(lua, -1);
+    return member;
+}
+
+static int compare_members(const void *left, const void *right) {
+    const struct bzs_member *a = left;
+    const struct bzs_member *b = right;
+    if (a->rank != b->rank)
+        return a->rank < b->rank ? -1 : 1;
+    if (a->number != b->number)
+        return a->number < b->number ? -1 : 1;
+    int order = memcmp(a->text, b->text, a->size < b->size ? a->size : b->size);
+    return order != 0 ? order : (a->size > b->size) - (a->size < b->size);
+}
+
+void bzs_members_begin(struct bzs_members *members, lua_State *lua) {
+    int table = lua_gettop(lua);
+    int count = 0;
+    lua_createtable(lua, 8, 0);
+    for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
+        bzs_lua_spend(lua, 32); /* with its share of the sorting */
+        lua_pushvalue(lua, -2);
+        lua_rawseti(lua, table + 1, ++count);
+    }
+    struct bzs_member *sorted = lua_newuserdata(lua, (size_t)count * sizeof *sorted);
+    for (int i = 0; i < count; i++) {
+        lua_rawgeti(lua, table + 1, i + 1);
+        sorted[i] = member_of(lua, i + 1);
+        lua_pop(lua, 1);
+    }
+    qsort(sorted, (size_t)count, sizeof *sorted, compare_members);
+    *members = (struct bzs_members){.lua = lua, .sorted = sorted, .table = table, .count = count};
+}
+
+bool bzs_members_next(struct bzs_members *members) {
+    if (members->done == members->count) {
+        lua_settop(members->lua, members->table);
+        return false;
+    }
+    int index = members->sorted[members->done++].index;
+    lua_rawgeti(members->lua, members->table + 1, index);
+    lua_rawget(members->lua, members->table);
+    lua_rawgeti(members->lua, members->table + 1, index);
+    return true;
+}
