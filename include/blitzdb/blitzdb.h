@@ -66,6 +66,7 @@
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
 
 /* Now and then: more than one key, more than one moment. */
+#include <blitzdb/attachment.h>  /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>       /* changes done together or not at all */
 #include <blitzdb/expiry.h>      /* keys that end by themselves */
 #include <blitzdb/keyspace.h>    /* count, empty or exchange keyspaces */

@@ -1,4 +1,4 @@
-/** Handles of keyspaces, and calls on whole keyspaces: count, flush, exchange, and a random key. */
+/** Handles of keyspaces, and calls beyond single keys: count, flush, exchange, attachments, a random key. */
 #include "write/admit.h"
 #include "write/journal.h"
 #include "write/tentative.h"
@@ -113,6 +113,71 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
     return unlock_all(db, status, position);
 }
 
+/** Every shard is locked. A removal that finds nothing has no record, which would raise the format. */
+static blitzdb_status attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
+    struct bzd_core *core = db->core;
+    if (record->value.size == 0 && *bzd_attachment_link(&core->store.attachments, record->key) == NULL)
+        return BLITZDB_OK;
+    struct bzd_attachment *attachment = bzd_attachment_create(&core->env, record);
+    if (attachment == NULL)
+        return BLITZDB_NO_MEMORY;
+    bzd_log_need_format(&core->log, bzd_record_format(record->type));
+    blitzdb_status status = bzd_journal_append(db, record, position_out);
+    if (status == BLITZDB_OK)
+        bzd_attachment_put(&core->env, &core->store.attachments, attachment);
+    else
+        bzd_free(&core->env, attachment);
+    return status;
+}
+
+blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name, const void *value, size_t value_size) {
+    blitzdb_status status = name != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = strlen(name) > BLITZDB_SIZE_MAX ? BLITZDB_TOO_LARGE : bzd_check_bytes(value, value_size);
+    if (status == BLITZDB_OK)
+        status = lock_all(db);
+    if (status != BLITZDB_OK)
+        return status;
+    const struct bzd_record record = {
+        .type = BZD_RECORD_ATTACH, .key = {name, strlen(name)}, .value = {value, value_size}};
+    uint64_t position = 0;
+    status = attach(db, &record, &position);
+    return unlock_all(db, status, position);
+}
+
+/** Makes a copy for the caller, with a zero behind it. */
+static blitzdb_status hand_out(const struct bzd_core *core, struct bzd_slice bytes, void **copy_out,
+                               size_t *size_out) {
+    char *copy = bzd_alloc(&core->env, bytes.size + 1);
+    if (copy == NULL)
+        return BLITZDB_NO_MEMORY;
+    memcpy(copy, bytes.data, bytes.size);
+    copy[bytes.size] = '\0';
+    *copy_out = copy;
+    *size_out = bytes.size;
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **value_out,
+                                      size_t *value_size_out) {
+    static const struct bzd_shard_set none;
+    blitzdb_status status =
+        name != NULL && value_out != NULL && value_size_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_store *store = &db->core->store;
+    bool needs_lock = db->section == NULL || memcmp(&db->section->shards, &none, sizeof none) == 0;
+    if (needs_lock)
+        bzd_rwlock_read_acquire(&store->shards->lock);
+    const struct bzd_attachment *found =
+        *bzd_attachment_link(&store->attachments, bzd_slice_of(name, strlen(name)));
+    status = found != NULL ? hand_out(db->core, found->record.value, value_out, value_size_out)
+                           : BLITZDB_NOT_FOUND;
+    if (needs_lock)
+        bzd_rwlock_read_release(&store->shards->lock);
+    return status;
+}
+
 /** Picks one of the live entries it is shown, each with the same chance. */
 struct draw {
     struct bzd_core *core;
@@ -139,14 +204,7 @@ static blitzdb_status copy_key(struct draw *draw, void **key_out, size_t *key_si
         return BLITZDB_NOT_FOUND;
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(draw->shard->arena, draw->ref), &entry);
-    char *copy = bzd_alloc(&draw->core->env, entry.key.size + 1);
-    if (copy == NULL)
-        return BLITZDB_NO_MEMORY;
-    memcpy(copy, entry.key.data, entry.key.size);
-    copy[entry.key.size] = '\0';
-    *key_out = copy;
-    *key_size_out = entry.key.size;
-    return BLITZDB_OK;
+    return hand_out(draw->core, entry.key, key_out, key_size_out);
 }
 
 /** Looks at buckets of a shard, from a random one on: at a few, or at all of them if `thorough`. */
