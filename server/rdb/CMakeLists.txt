@@ -3,7 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE crc64.c
             cursor.c
-            packed.c
+            libraries.c packed.c
             unpack.c
             payload.c
             rdb_file.c)

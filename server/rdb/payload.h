@@ -18,7 +18,10 @@
 
 enum { BZS_RDB_FOOTER_SIZE = 10 };
 
-/** Checks the footer of the payload that the cursor is over, takes it off, and begins the value. */
+/** Checks the footer of the payload that the cursor is over, takes it off, and answers its version. */
+unsigned bzs_rdb_take_footer(struct bzs_rdb_cursor *payload);
+
+/** Does that, and begins the value. */
 void bzs_rdb_payload_open(struct bzs_rdb_unpack *unpack, struct bzs_rdb_cursor *payload);
 
 /** What has to be known of a value before its first element is written. */
@@ -47,5 +50,11 @@ int bzs_rdb_payload_add(void *payload, const blitzdb_element *element);
 
 /** Writes the footer; then `data` is to be released with free(). False: no memory. */
 bool bzs_rdb_payload_end(struct bzs_rdb_payload *payload);
+
+/* The pieces, for what is no value. The last one answers false if memory was refused to any. */
+void bzs_rdb_put_bytes(struct bzs_rdb_payload *payload, const void *data, size_t size);
+void bzs_rdb_put_number(struct bzs_rdb_payload *payload, uint64_t number, unsigned size);
+void bzs_rdb_put_string(struct bzs_rdb_payload *payload, const void *data, size_t size);
+bool bzs_rdb_put_checksum(struct bzs_rdb_payload *payload);
 
 #endif

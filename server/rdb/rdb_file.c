@@ -3,9 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rdb/libraries.h"
+
 enum mark {
     MARK_SLOT = 244,
-    MARK_FUNCTIONS = 245,
     MARK_MODULE = 247,
     MARK_IDLE_TIME = 248,
     MARK_FREQUENCY = 249,
@@ -36,7 +37,6 @@ static const struct passed {
     {BZS_RDB_STREAM_4, "(SS)LLLLLLLL(SLLL(888L)(S88(88)))LL(S(SLL))LL", "key of type stream"},
     {BZS_RDB_STREAM_5, "(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL", "key of type stream"},
     {BZS_RDB_ARRAY, "A", "key of type array"},
-    {MARK_FUNCTIONS, "S", "library of functions"},
     {MARK_MODULE, "LM", "state of a module"},
     {MARK_SLOT, "LLL", NULL},
     {MARK_IDLE_TIME, "L", NULL},
@@ -149,6 +149,8 @@ static void take_record(struct bzs_rdb_file *file, unsigned kind) {
         int64_t time_ms =
             kind == MARK_EXPIRY_MS ? bzs_rdb_take_signed(cursor, 8) : 1000 * bzs_rdb_take_signed(cursor, 4);
         file->expire_at_ms = time_ms > 0 ? time_ms : 1;
+    } else if (kind == BZS_RDB_LIBRARY) {
+        file->library = bzs_rdb_take_string(cursor, &file->spare_room);
     } else if (kind <= BZS_RDB_ARRAY) {
         take_key(file, kind);
     } else {
@@ -167,9 +169,11 @@ bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
     for (blitzdb_element unread; bzs_rdb_unpack_next(&file->value, &unread);)
         continue;
     file->foreign = NULL;
+    file->library.data = NULL;
     file->has_key = false;
     file->expire_at_ms = 0;
-    while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL) {
+    while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL &&
+           file->library.data == NULL) {
         unsigned kind = (unsigned)bzs_rdb_take_number(&file->cursor, 1);
         if (kind == MARK_END) {
             take_checksum(file);

@@ -20,6 +20,7 @@ struct bzs_rdb_file {
     uint64_t crc; /**< of all bytes, once the end was reached */
 
     const char *foreign; /**< what was passed over, as "key of type stream"; NULL: `value` is to be read */
+    struct bzs_slice library; /**< the code, if the record is a library of functions; else NULL */
     bool has_key;
     unsigned keyspace;
     struct bzs_slice key;
@@ -32,8 +33,8 @@ struct bzs_rdb_file {
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes);
 
 /**
- * Goes to the next key or foreign thing; what was not read of the last value is checked on the way. False at
- * the end, behind which the cursor stands then, and after a failure.
+ * Goes to the next key, library or foreign thing; what was not read of the last value is checked on the way.
+ * False at the end, behind which the cursor stands then, and after a failure.
  */
 bool bzs_rdb_file_next(struct bzs_rdb_file *file);
 

@@ -73,15 +73,15 @@ def samples_of_servers(place):
     client_of(server).ask("FLUSHALL")
     write_sample(server, True)
     expiring = contents(server)
-    stream, functions, module = "key of type stream", "library of functions", "key of a module"
+    stream, module = "key of type stream", "key of a module"
     for name, wanted, foreign in (
         ("redis-6.2", plain, [stream]),
-        ("redis-7.0", plain, [stream, functions]),
-        ("redis-7.2", plain, [stream, functions]),
-        ("redis-7.4", expiring, [stream, functions]),
-        ("redis-8.6", expiring, [stream, functions, module]),
-        ("redis-8.8", expiring, [stream, functions, module, "key of type array"]),
-        ("valkey-9.1", expiring, [stream, functions]),
+        ("redis-7.0", plain, [stream]),
+        ("redis-7.2", plain, [stream]),
+        ("redis-7.4", expiring, [stream]),
+        ("redis-8.6", expiring, [stream, module]),
+        ("redis-8.8", expiring, [stream, module, "key of type array"]),
+        ("valkey-9.1", expiring, [stream]),
     ):
         (path,) = SAMPLES.glob(name + "*")
         for option in ("--rdb", "--aof"):

@@ -14,6 +14,7 @@ add_library(
     # sources and sinks
     entry.c
     entry_commands.c
+    library_entry.c
     dump_writer.c
     dump_reader.c
     export_sink.c

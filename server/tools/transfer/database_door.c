@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "library_entry.h"
+
 blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bzx_failure *failure) {
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
     blitzdb_error error = {0};
@@ -41,6 +43,7 @@ struct database_source {
     blitzdb *handle;            /**< of the current keyspace */
     blitzdb_iterator *iterator; /**< likewise */
     struct bzx_packing elements;
+    struct bzs_rdb_libraries libraries; /**< follow the keys */
     const char *pattern;
     unsigned keyspace; /**< the current one */
     unsigned end;      /**< behind the last one */
@@ -89,13 +92,14 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
         blitzdb_iterator_destroy(self->iterator);
         self->iterator = NULL;
     }
-    return BZX_STEP_END;
+    return bzx_library_next(&self->libraries, entry_out, failure);
 }
 
 static void close_source(struct bzx_source *source) {
     struct database_source *self = (struct database_source *)source;
     blitzdb_iterator_destroy(self->iterator);
     bzx_byte_buffer_deinit(&self->elements.bytes);
+    (void)bzs_rdb_libraries_close(&self->libraries);
     if (self->owner == BZX_DATABASE_OWNED)
         (void)blitzdb_close(self->db); /* it was only read */
     free(self);
@@ -125,6 +129,8 @@ struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owne
     self->db = db;
     self->owner = owner;
     self->pattern = pattern;
+    if (keyspace < 0 && pattern == NULL)
+        bzs_rdb_libraries_open_stored(&self->libraries, db);
     self->keyspace = keyspace >= 0 ? (unsigned)keyspace : 0;
     self->end = keyspace >= 0 ? self->keyspace + 1 : BLITZDB_KEYSPACES;
     self->source = (struct bzx_source){.next = next, .close = close_source};
@@ -160,7 +166,10 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
                                    struct bzx_failure *failure) {
     blitzdb *handle = NULL;
     blitzdb_status status = blitzdb_keyspace(store->db, entry->keyspace, &handle);
-    if (status == BLITZDB_OK)
+    bool is_library = entry->type == BZX_TYPE_LIBRARY;
+    if (is_library)
+        status = bzx_library_store(store->db, entry, store->keeps_existing);
+    else if (status == BLITZDB_OK)
         status = entry->type == BLITZDB_TYPE_STRING ? store_string(handle, entry, store->keeps_existing)
                                                     : store_collection(handle, entry, store->keeps_existing);
     if (status == BLITZDB_OK)
@@ -173,7 +182,9 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
         store->tally->existing++;
     else if (status == BLITZDB_OUT_OF_RANGE)
         bzx_tally_skip(store->tally, "expiry more than 2^47 ms after 1970", 1);
-    else if (status == BLITZDB_CORRUPT)
+    else if (status == BLITZDB_INVALID && is_library)
+        bzx_tally_skip(store->tally, "library without a name", 1);
+    else if (status == BLITZDB_CORRUPT && !is_library)
         (void)bzx_fail_duplicate(failure);
     else
         (void)fail_status(store->name, status, failure);
@@ -193,7 +204,9 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         return true;
     }
     enum bzx_stored stored = bzx_database_store(&((struct database_sink *)sink)->store, entry, failure);
-    if (stored == BZX_STORED)
+    if (stored == BZX_STORED && entry->type == BZX_TYPE_LIBRARY)
+        sink->tally->libraries++;
+    else if (stored == BZX_STORED)
         bzx_tally_count(sink->tally, measure.bytes, entry->expire_at_ms != 0);
     return stored != BZX_STORED_FAILED;
 }

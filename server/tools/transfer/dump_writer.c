@@ -108,7 +108,10 @@ struct dump_sink {
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     if (!bzx_dump_writer_add(&((struct dump_sink *)sink)->writer, entry, failure))
         return false;
-    bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
+    if (entry->type == BZX_TYPE_LIBRARY)
+        sink->tally->libraries++;
+    else
+        bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
     return true;
 }
 

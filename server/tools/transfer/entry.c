@@ -8,6 +8,8 @@
 #include "base/codec.h"
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry) {
+    if (entry->type == BZX_TYPE_LIBRARY)
+        return choice.keyspace < 0 && choice.pattern == NULL;
     if (choice.keyspace >= 0 && entry->keyspace != (unsigned)choice.keyspace)
         return false;
     return choice.pattern == NULL || blitzdb_glob_match(choice.pattern, strlen(choice.pattern), entry->key,
@@ -33,7 +35,7 @@ bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_eleme
 
 struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     struct bzx_measure measure = {{.type = entry->type}, entry->key_size, entry->expire_at_ms, true};
-    if (entry->type == BLITZDB_TYPE_STRING) {
+    if (entry->type == BLITZDB_TYPE_STRING || entry->type == BZX_TYPE_LIBRARY) {
         measure.bytes += entry->value_size;
         measure.is_valid = entry->value_size <= BLITZDB_SIZE_MAX;
         return measure;

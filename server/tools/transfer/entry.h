@@ -10,6 +10,9 @@
 #include "byte_buffer.h"
 #include "rdb/payload.h"
 
+/** The type of an entry that is no key but a library of functions; its value is the code. */
+enum { BZX_TYPE_LIBRARY = 16 };
+
 /** One key with all that belongs to it; the bytes are borrowed. */
 struct bzx_entry {
     const void *key;
@@ -21,7 +24,7 @@ struct bzx_entry {
     uint32_t type; /**< ::blitzdb_type */
 };
 
-/** Which keys the user wants. */
+/** Which keys the user wants. Libraries go along only with all of them. */
 struct bzx_choice {
     int keyspace;        /**< negative: all */
     const char *pattern; /**< NULL: all */

@@ -144,6 +144,9 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
                                     {entry->value, entry->value_size},
                                     {"PXAT", 4},
                                     {time, bzs_format_integer(entry->expire_at_ms, time)}};
+    const struct bzs_slice load[] = {{"FUNCTION", 8}, {"LOAD", 4}, {"REPLACE", 7}, set[2]};
+    if (entry->type == BZX_TYPE_LIBRARY)
+        return bzx_command_encode(&self->line, load, 4);
     bool is_other = !self->has_keyspace || self->keyspace != entry->keyspace;
     self->has_keyspace = true;
     self->keyspace = entry->keyspace;
@@ -159,12 +162,17 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
                                                                                       write_command};
     enum { KEEP_MAX = 1 << 20 };
     struct export_sink *self = (struct export_sink *)sink;
+    if (entry->type == BZX_TYPE_LIBRARY && writers[self->format] != write_command)
+        return true; /* a table of keys has no place for it */
     bzx_byte_buffer_clear(&self->line, KEEP_MAX);
     if (!writers[self->format](self, entry))
         return bzx_fail_memory(failure);
     if (!bzx_file_out_write(&self->out, self->line.data, self->line.size, failure))
         return false;
-    bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
+    if (entry->type == BZX_TYPE_LIBRARY)
+        sink->tally->libraries++;
+    else
+        bzx_tally_count(sink->tally, bzx_entry_measure(entry).bytes, entry->expire_at_ms != 0);
     return true;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "bzt_interrupt.h"
+#include "library_entry.h"
 
 static size_t offset_of(const struct bzx_rdb_reader *reader) {
     return (size_t)(reader->file.cursor.at - reader->file.begin);
@@ -42,6 +43,10 @@ bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *fai
 /* Makes an entry of the current record, if it is one. */
 static bool take_entry(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out) {
     struct bzs_rdb_file *file = &reader->file;
+    if (file->library.data != NULL) {
+        *entry_out = bzx_library_entry(file->library);
+        return true;
+    }
     *entry_out = (struct bzx_entry){.key = file->key.data,
                                     .key_size = file->key.size,
                                     .expire_at_ms = file->expire_at_ms,

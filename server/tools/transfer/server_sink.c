@@ -217,12 +217,34 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
     return distinct == count || bzx_fail_duplicate(failure);
 }
 
+static bool put_library(struct server_sink *self, const struct bzx_entry *entry) {
+    struct bzs_slice words[4] = {{"FUNCTION", 8}, {"LOAD", 4}, {"REPLACE", 7}};
+    size_t count = self->keeps_existing ? 3 : 4;
+    words[count - 1] = (struct bzs_slice){entry->value, entry->value_size};
+    if (!read_until(self, 0) || !append(self, words, count))
+        return false;
+    struct bzt_reply *reply = bzx_server_read_any(self->client, self->failure);
+    self->is_broken = reply == NULL;
+    if (reply == NULL)
+        return false;
+    if (reply->type != BZT_ERROR)
+        self->sink.tally->libraries++;
+    else if (says(reply, "' already exists"))
+        self->sink.tally->existing++;
+    else
+        bzx_tally_skip(self->sink.tally, "library that the server refuses", 1);
+    bzt_reply_destroy(reply);
+    return true;
+}
+
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
     struct bzx_measure measure = bzx_entry_measure(entry);
     struct owed owed = {.is_entry = true, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
     bool has_expiring_fields = measure.outline.earliest_ms != 0;
     self->failure = failure;
+    if (entry->type == BZX_TYPE_LIBRARY)
+        return put_library(self, entry);
     if (bzx_is_expired(measure.gone_at_ms)) {
         sink->tally->expired++;
         return true;

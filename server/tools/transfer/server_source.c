@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "bzt_interrupt.h"
+#include "library_entry.h"
 #include "server_keyspaces.h"
 #include "server_reply.h"
 
@@ -46,6 +47,10 @@ struct server_source {
     struct bzt_reply alone[2];       /* borrows from `values` */
     struct bzx_packing elements;
     int64_t now_ms; /* of the server, without PEXPIRETIME */
+
+    bool wants_libraries;        /* which follow the keys */
+    struct bzt_reply *functions; /* answer to FUNCTION DUMP */
+    struct bzs_rdb_libraries libraries;
 };
 
 static const struct bzt_reply *batch_keys(const struct server_source *self) {
@@ -356,6 +361,21 @@ static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, 
     return is_string || unpack(self, entry_out, failure);
 }
 
+static bool ask_libraries(struct server_source *self, struct bzx_failure *failure) {
+    if (!self->wants_libraries || self->functions != NULL)
+        return true;
+    if (!bzt_client_append_words(self->client, "FUNCTION", "DUMP", NULL))
+        return bzx_fail_memory(failure);
+    const struct bzt_reply *reply = self->functions = bzx_server_read_any(self->client, failure);
+    if (reply == NULL)
+        return false;
+    if (reply->type == BZT_BULK)
+        bzs_rdb_libraries_open(&self->libraries, (struct bzs_slice){reply->text, reply->size});
+    else if (reply->type != BZT_ERROR || strstr(reply->text, "unknown command") == NULL)
+        bzx_tally_skip(self->source.tally, "FUNCTION DUMP (refused)", 1);
+    return true;
+}
+
 static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out,
                           struct bzx_failure *failure) {
     struct server_source *self = (struct server_source *)source;
@@ -371,7 +391,8 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
         if (has_keys ? !fetch(self, failure) : !next_batch(self, &is_end, failure))
             return BZX_STEP_FAILED;
         if (is_end)
-            return BZX_STEP_END;
+            return ask_libraries(self, failure) ? bzx_library_next(&self->libraries, entry_out, failure)
+                                                : BZX_STEP_FAILED;
     }
 }
 
@@ -406,6 +427,8 @@ static void close_source(struct bzx_source *source) {
     struct server_source *self = (struct server_source *)source;
     drop_batch(self);
     bzx_byte_buffer_deinit(&self->elements.bytes);
+    (void)bzs_rdb_libraries_close(&self->libraries);
+    bzt_reply_destroy(self->functions);
     bzt_client_close(self->client);
     free(self);
 }
@@ -446,6 +469,7 @@ struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, co
     self->client = client;
     bzt_client_take_any_size(client);
     self->pattern = pattern;
+    self->wants_libraries = keyspace < 0 && pattern == NULL;
     if (!bzx_server_keyspaces_ask(&self->keyspaces, client, failure) || !ask_expire_time(self, failure)) {
         close_source(&self->source);
         return NULL;

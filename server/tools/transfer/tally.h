@@ -20,12 +20,13 @@ struct bzx_skipped {
 
 /** Zeroed: nothing yet. */
 struct bzx_tally {
-    uint64_t entries;  /**< put into the sink */
-    uint64_t bytes;    /**< of their keys and values */
-    uint64_t expiring; /**< of these, entries with an expiry */
-    uint64_t expired;  /**< not put: their time had passed */
-    uint64_t existing; /**< not put: the key was there and --skip-existing was given */
-    uint64_t gone;     /**< deleted or expired between being listed and being read */
+    uint64_t entries;   /**< put into the sink */
+    uint64_t bytes;     /**< of their keys and values */
+    uint64_t expiring;  /**< of these, entries with an expiry */
+    uint64_t expired;   /**< not put: their time had passed */
+    uint64_t existing;  /**< not put: the key was there and --skip-existing was given */
+    uint64_t gone;      /**< deleted or expired between being listed and being read */
+    uint64_t libraries; /**< of functions, put beside the entries */
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
