@@ -13,6 +13,7 @@ static const struct {
     [BZS_GROUP_SET] = {"set", BZS_AT_SET},
     [BZS_GROUP_SORTED_SET] = {"sorted-set", BZS_AT_SORTEDSET},
     [BZS_GROUP_LIST] = {"list", BZS_AT_LIST},
+    [BZS_GROUP_STREAM] = {"stream", BZS_AT_STREAM},
     [BZS_GROUP_GEO] = {"geo", BZS_AT_GEO},
     [BZS_GROUP_HYPERLOGLOG] = {"hyperloglog", BZS_AT_HYPERLOGLOG},
     [BZS_GROUP_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},

@@ -108,6 +108,7 @@ enum bzs_command_group {
     BZS_GROUP_SET,
     BZS_GROUP_SORTED_SET,
     BZS_GROUP_LIST,
+    BZS_GROUP_STREAM,
     BZS_GROUP_GEO,
     BZS_GROUP_HYPERLOGLOG,
     BZS_GROUP_TRANSACTIONS,
@@ -141,10 +142,11 @@ struct bzs_key_range {
 
 /** Where some keys of a command stand, and what happens to them: a key specification of Redis. */
 struct bzs_key_spec {
-    unsigned flags;  /**< ::bzs_key_flags; 0: there is no such specification */
-    int first;       /**< argument of the first key */
-    int last;        /**< how far behind the first one the last one is; negative: from the end */
-    int step;        /**< from one key to the next; 0 means 1 */
+    unsigned flags; /**< ::bzs_key_flags; 0: there is no such specification */
+    int first;      /**< argument of the first key */
+    int last;       /**< how far behind the first one the last one is; negative: from the end */
+    int step;       /**< from one key to the next; 0 means 1 */
+    int limit; /**< for clients: keys are 1/limit of the arguments that are left; `look` has to find them */
     bool is_counted; /**< argument `first` is a number instead, and that many keys follow */
     bool is_unknown; /**< no numbers can tell where they are */
     /** The key stands behind the last such word, in capitals, from argument `first` on. */
@@ -174,7 +176,7 @@ struct bzs_command {
     const char *name;    /**< lower case */
     bzs_handler handler; /**< NULL: it only has subcommands */
     /** True if this call would keep other clients waiting: it runs in a side thread then, see
-     * commands/long.h. NULL: never, as for every ::BZS_BLOCKING one. */
+     * commands/long.h. NULL: never. A call that may wait is not long. */
     bool (*is_long)(const struct bzs_call *call);
     int arity;           /**< number of arguments with the name; negative: at least that many */
     unsigned flags;      /**< ::bzs_command_flags */

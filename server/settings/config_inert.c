@@ -178,7 +178,6 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"stream-idmp-duration", "100", BZS_INERT},
     {"stream-idmp-maxsize", "100", BZS_INERT},
     {"stream-node-max-bytes", "4096", BZS_INERT},
-    {"stream-node-max-entries", "100", BZS_INERT},
     {"tcp-keepalive-probes", "3", BZS_INERT},
     {"tls-auth-clients", "yes", BZS_INERT},
     {"tls-auth-clients-user", "off", BZS_INERT},

@@ -99,6 +99,8 @@ const struct bzs_setting bzs_settings[] = {
      "kept for clients that set it; no list is compressed", BZS_CHANGES},
     {"hll-sparse-max-bytes", BZS_SIZE, AT(hll_sparse_size_max), 0, INT64_MAX, NULL, "3000", NULL, "SIZE",
      "size up to which a HyperLogLog stays in its sparse form", BZS_CHANGES},
+    {"stream-node-max-entries", BZS_NUMBER, AT(stream_step), 0, INT64_MAX, NULL, "100", NULL, "NUMBER",
+     "entries by which XADD and XTRIM with ~ trim at a time; 0 is the default", BZS_CHANGES},
     {"dump-for-valkey", BZS_CHOICE, AT(dumps_for_valkey), 0, 0, yes_no, "no", NULL, "yes|no",
      "DUMP packs a hash whose fields expire for Valkey 9, not for Redis 7.4", BZS_CHANGES},
     {"enable-scripts", BZS_CHOICE, AT(runs_scripts), 0, 0, yes_no, "yes", NULL, "yes|no",

@@ -52,7 +52,7 @@ static void reply_key_specification(struct bzs_call *call, const struct bzs_key_
     begin_key_step(call, "find_keys", "range", 3);
     reply_field(call, "lastkey", keys->last);
     reply_field(call, "keystep", keys->step > 0 ? keys->step : 1);
-    reply_field(call, "limit", 0);
+    reply_field(call, "limit", keys->limit);
 }
 
 static void reply_key_specifications(struct bzs_call *call, const struct bzs_command *command) {

@@ -12,9 +12,9 @@ struct argument {
     char opening; /* '(' or '{' if it has parts, else 0 */
 };
 
-/** Reads up to the next mark. */
+/** Reads up to the next mark; `=` itself is a token of some commands. */
 static struct bzs_slice read_word(const char **text) {
-    size_t size = strcspn(*text, " :=@!#(){}");
+    size_t size = **text == '=' ? 1 : strcspn(*text, " :=@!#(){}");
     struct bzs_slice word = {*text, size};
     *text += size;
     return word;
