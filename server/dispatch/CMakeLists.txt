@@ -8,6 +8,11 @@ target_sources(
             write_stop.c
             stand_in.c
             serving.c
+            scope.c
+            attempt_pace.c
+            attempt_call.c
+            attempt_aside.c
+            attempt.c
             aside.c
             modes.c
             run.c

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalog/lookup.h"
+#include "engine/effects.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "session/session.h"
@@ -137,14 +138,77 @@ void bzs_account_close(const struct bzs_session *session) {
     begin_group(session, now_ns);
 }
 
-bool bzs_account_error(const struct bzs_session *session, uint64_t output) {
-    const struct bzs_reply *reply = session->reply;
+/** The numbers of one command in a tally. */
+struct tally_row {
+    const struct bzs_command *command;
+    struct bzs_command_sum sum;
+};
+
+static void log_slow(struct bzs_server *server, const struct bzs_effect *effect) {
+    struct bzs_slow_command slow = {.unix_s = effect->numbers[0],
+                                    .microseconds = (uint64_t)effect->numbers[1],
+                                    .argv = effect->parts,
+                                    .argc = effect->part_count,
+                                    .together = 1,
+                                    .address = ""};
+    bzs_slowlog_add(&server->telemetry->slowlog, &slow, (size_t)atomic_load(&server->telemetry->slow_max));
+}
+
+void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
+                       const struct bzs_command_sum *sum) {
+    int64_t slow_us = atomic_load_explicit(&call->server->telemetry->slow_us, memory_order_relaxed);
+    int64_t taken_us = (int64_t)(sum->nanoseconds / 1000);
+    if (taken_us >= slow_us && slow_us >= 0 && sum->calls > 0 && (call->command->traits & BZS_PRIVATE) == 0)
+        bzs_effects_cause(call->server, &(struct bzs_effect){log_slow,
+                                                             {bzs_call_now_ms(call) / 1000, taken_us},
+                                                             call->argv,
+                                                             call->argc,
+                                                             .is_report = true});
+    for (size_t at = 0; at < tally->size; at += sizeof(struct tally_row)) {
+        struct tally_row *row = (void *)(tally->data + at);
+        if (row->command != call->command)
+            continue;
+        row->sum.calls += sum->calls;
+        row->sum.nanoseconds += sum->nanoseconds;
+        row->sum.rejected += sum->rejected;
+        row->sum.failed += sum->failed;
+        return;
+    }
+    if (call->command != NULL) /* without memory it goes uncounted */
+        bzs_reply_raw(tally, &(struct tally_row){call->command, *sum}, sizeof(struct tally_row));
+}
+
+void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_reply *tally) {
+    struct bzs_worker *worker = session->worker;
+    bool keeps_histograms =
+        atomic_load_explicit(&worker->server->telemetry->keeps_histograms, memory_order_relaxed);
+    for (size_t at = 0; at < tally->size; at += sizeof(struct tally_row)) {
+        const struct tally_row *row = (void *)(tally->data + at);
+        struct bzs_command_account *command = &worker->account->commands[bzs_command_id(row->command)];
+        if (row->sum.calls > 0)
+            book_run(worker->account, &(struct bzs_run){row->command, row->sum.calls},
+                     row->sum.nanoseconds / row->sum.calls, row->sum.nanoseconds, keeps_histograms);
+        bzs_counter_add(&command->rejected, row->sum.rejected);
+        bzs_counter_add(&command->failed, row->sum.failed);
+        bzs_counter_add(&worker->counters.commands, row->sum.calls);
+    }
+}
+
+static void count_error(struct bzs_server *server, const struct bzs_effect *effect) {
+    bzs_telemetry_count_error(server->telemetry, effect->parts->data, effect->parts->size);
+}
+
+bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output) {
     size_t begin = (size_t)(output - reply->discarded);
-    bool is_error = output >= reply->discarded && begin < reply->size && reply->data[begin] == '-';
-    if (is_error)
-        bzs_telemetry_count_error(session->worker->server->telemetry, reply->data + begin + 1,
-                                  reply->size - begin - 1);
-    return is_error;
+    if (output < reply->discarded || begin >= reply->size || reply->data[begin] != '-')
+        return false;
+    struct bzs_slice text = {reply->data + begin + 1, reply->size - begin - 1};
+    bzs_effects_cause(server, &(struct bzs_effect){count_error, {0}, &text, 1, .is_report = true});
+    return true;
+}
+
+bool bzs_account_error(const struct bzs_session *session, uint64_t output) {
+    return bzs_account_error_in(session->worker->server, session->reply, output);
 }
 
 void bzs_account_failed(const struct bzs_call *call, uint64_t output) {

@@ -6,6 +6,7 @@
 #ifndef BLITZDB_SERVER_ASIDE_H
 #define BLITZDB_SERVER_ASIDE_H
 
+#include "dispatch/attempt.h"
 #include "session/call.h"
 
 /** Hands the command over if it is long, and lets the session wait; false: it has to run here. */
@@ -13,7 +14,9 @@ bool bzs_aside_takes(struct bzs_call *call);
 
 /** Runs the handler of a command, here or there. */
 static inline void bzs_aside_or_here(struct bzs_call *call) {
-    if (call->command->is_long == NULL || !bzs_aside_takes(call))
+    if (__builtin_expect((call->command->traits & BZS_RUNS_SCRIPT) != 0, 0))
+        bzs_attempt_handle(call);
+    else if (call->command->is_long == NULL || !bzs_aside_takes(call))
         call->command->handler(call);
 }
 

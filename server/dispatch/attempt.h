@@ -63,4 +63,10 @@ void bzs_attempt_kill(struct bzs_call *call, bool is_function);
 /** Answers `running_script` of FUNCTION STATS: the function that has run for the longest time, or null. */
 void bzs_attempt_reply_running(struct bzs_call *call);
 
+/** Runs and answers a script, or an EXEC all of whose commands can be repeated; the session may wait then. */
+void bzs_attempt_handle(struct bzs_call *call);
+
+/** Serves blocked clients behind scripts whose keys are not known. Without locks. */
+void bzs_attempt_serve_all(struct bzs_server *server);
+
 #endif

@@ -7,6 +7,7 @@
 #include "dispatch/accounting.h"
 #include "dispatch/aside.h"
 #include "dispatch/monitor.h"
+#include "dispatch/scope.h"
 #include "dispatch/transaction.h"
 #include "engine/worker.h"
 #include "push/tracking.h"
@@ -25,8 +26,9 @@ static bool refuses_mode(struct bzs_call *call) {
             call->command->name);
         return true;
     }
-    if ((modes & BZS_MODE_MONITOR) != 0 && ((call->command->flags & (BZS_READONLY | BZS_WRITE)) != 0 ||
-                                            (call->command->traits & BZS_PUBLISHES) != 0)) {
+    if ((modes & BZS_MODE_MONITOR) != 0 &&
+        ((call->command->flags & (BZS_READONLY | BZS_WRITE)) != 0 ||
+         (call->command->traits & (BZS_PUBLISHES | BZS_RUNS_SCRIPT)) != 0)) {
         bzs_reply_error(call->reply, "ERR Replica can't interact with the keyspace");
         return true;
     }
@@ -36,9 +38,9 @@ static bool refuses_mode(struct bzs_call *call) {
 /** Whether others see what a command does, or what the queue does that it runs. */
 static bool is_seen(const struct bzs_session *session, const struct bzs_command *command) {
     bool runs_queue = (command->traits & BZS_RUNS_QUEUE) != 0 && session->multi != NULL;
-    unsigned flags = command->flags | (runs_queue ? session->multi->flags : 0);
+    bool writes = runs_queue ? session->multi->may_write : bzs_command_may_write(command);
     unsigned traits = command->traits | (runs_queue ? session->multi->traits : 0);
-    return (flags & BZS_WRITE) != 0 || (traits & BZS_PUBLISHES) != 0;
+    return writes || (traits & BZS_PUBLISHES) != 0;
 }
 
 /** When the pause ends that concerns the command; 0: none does. */
@@ -48,6 +50,16 @@ static int64_t paused_until(const struct bzs_session *session, const struct bzs_
     int64_t until_ms = atomic_load(&server->hub.pause_until_ms);
     bool concerned = atomic_load(&server->hub.pause_all) || is_seen(session, command);
     return concerned && until_ms > tick_ms ? until_ms : 0;
+}
+
+static void put_off(struct bzs_call *call, int64_t until_ms) {
+    struct bzs_session *session = call->session;
+    size_t size;
+    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
+    if (session->postponed == NULL)
+        session->close_now = true;
+    else
+        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
 }
 
 /** Puts the command off if the server pauses. Who finds that the time is up takes the pause back, so that
@@ -60,19 +72,48 @@ static bool postpones(struct bzs_call *call) {
     if (atomic_load(&hub->pause_until_ms) <= session->worker->tick_ms)
         bzs_hub_end_old_pause(hub, session->worker->tick_ms);
     int64_t until_ms = paused_until(session, call->command);
-    if (until_ms == 0)
+    if (until_ms != 0)
+        put_off(call, until_ms);
+    return until_ms != 0;
+}
+
+static struct bzs_obstacle obstacle_of(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    bool writes = bzs_command_may_write(call->command) && !bzs_multi_is_open(multi);
+    struct bzs_scope scope;
+    if (bzs_multi_is_open(multi) && (call->command->traits & BZS_RUNS_QUEUE) != 0) {
+        bzs_scope_of_queue(&scope, multi, call->session->keyspace);
+        writes = multi->may_write;
+    } else {
+        bzs_scope_of_call(&scope, call);
+    }
+    struct bzs_intent intent = {NULL, writes && (scope.whole || scope.count > 0), scope.keys, scope.count};
+    struct bzs_obstacle obstacle = bzs_long_scripts_obstacle(call->server, &intent);
+    bzs_scope_deinit(&scope);
+    return obstacle;
+}
+
+/** Puts the command off, or refuses it, if a long script claims its keys. */
+static bool yields_to_claim(struct bzs_call *call) {
+    if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
+        (call->command->flags & BZS_ALLOW_BUSY) != 0)
         return false;
-    size_t size;
-    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
-    if (session->postponed == NULL)
-        session->close_now = true;
-    else
-        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
+    uint64_t releases = call->server->long_scripts.releases; /* first: no release goes unnoticed */
+    struct bzs_obstacle obstacle = obstacle_of(call);
+    if (obstacle.busy == NULL)
+        return false;
+    if (obstacle.until_ms <= call->session->worker->tick_ms) {
+        bzs_transaction_refuse(call, "%s", obstacle.busy);
+        return true;
+    }
+    put_off(call, obstacle.until_ms);
+    call->session->wait.is_for_claim = true;
+    call->session->wait.releases = releases;
     return true;
 }
 
 bool bzs_modes_admit(struct bzs_call *call) {
-    return !refuses_mode(call) && !postpones(call);
+    return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call);
 }
 
 /* ---- Running it ---- */
@@ -150,6 +191,8 @@ void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin) {
 }
 
 bool bzs_modes_is_unblocked(const struct bzs_session *session) {
+    if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
+        return session->wait.releases != session->worker->server->long_scripts.releases;
     return atomic_load(&session->blocked) > BZS_BLOCKED ||
            (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->postponed->command) == 0);
 }

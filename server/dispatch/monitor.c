@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "engine/effects.h"
 #include "engine/shared.h"
 #include "push/mailbox.h"
 #include "push/peer.h"
@@ -65,18 +66,27 @@ static void send_to(void *user, struct bzs_peer *peer) {
     bzs_peer_post(peer, NULL, user);
 }
 
-void bzs_monitor_show(const struct bzs_call *call) {
-    struct bzs_hub *hub = &call->server->hub;
-    if ((call->command->flags & (BZS_ADMIN | BZS_SKIP_MONITOR)) != 0 || call->session->postponed != NULL)
-        return;
-    if (atomic_load(&hub->monitors.member_count) == 0)
+static void send_line(struct bzs_server *server, const struct bzs_effect *effect) {
+    struct bzs_reply line = {.data = (char *)(uintptr_t)effect->parts->data, .size = effect->parts->size};
+    struct bzs_message *message = bzs_message_of_reply(BZS_MESSAGE_PLAIN, &line);
+    if (message != NULL)
+        bzs_topics_visit(&server->hub.monitors, everybody, send_to, message);
+    bzs_message_release(message);
+}
+
+void bzs_monitor_show_always(const struct bzs_call *call) {
+    if (atomic_load(&call->server->hub.monitors.member_count) == 0)
         return;
     struct bzs_reply line;
     bzs_reply_init(&line);
     put_line(&line, call);
-    struct bzs_message *message = bzs_message_of_reply(BZS_MESSAGE_PLAIN, &line);
-    if (message != NULL)
-        bzs_topics_visit(&hub->monitors, everybody, send_to, message);
-    bzs_message_release(message);
+    struct bzs_slice text = {line.data, line.size};
+    if (!line.failed)
+        bzs_effects_cause(call->server, &(struct bzs_effect){send_line, {0}, &text, 1, .is_report = true});
     bzs_reply_deinit(&line);
+}
+
+void bzs_monitor_show(const struct bzs_call *call) {
+    if ((call->command->flags & (BZS_ADMIN | BZS_SKIP_MONITOR)) == 0 && call->session->postponed == NULL)
+        bzs_monitor_show_always(call);
 }

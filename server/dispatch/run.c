@@ -86,12 +86,6 @@ static bool may_run(struct bzs_call *call) {
     return !bzs_modes_matter(call) || bzs_modes_admit(call);
 }
 
-static inline void note_write(const struct bzs_call *call) {
-    bool writes = (call->command->flags & BZS_WRITE) != 0;
-    call->session->wrote |= writes;
-    call->session->must_hold |= writes && call->session->holds_replies;
-}
-
 /** Runs the handler and accounts for it; see accounting.h for what is timed how. */
 static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t output) {
     struct bzs_session *session = call->session;
@@ -106,7 +100,7 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_aside_or_here(call);
     if (session->errand != NULL) /* conclude_errand() does the rest */
         return;
-    note_write(call);
+    bzs_session_note_write(session, (call->command->flags & BZS_WRITE) != 0);
     if (!session->in_exec)
         bzs_serving_follow(call->server, call->command, call->argv, call->argc);
     if (call->reply->errors != errors)
@@ -153,6 +147,7 @@ static void account_for_errand(const struct bzs_call *call, const struct bzs_err
     bzs_counter_add(&worker->counters.hits, errand->hits);
     bzs_counter_add(&worker->counters.misses, errand->misses);
     bzs_account_begin(call->session);
+    bzs_account_book_tally(call->session, &errand->tally);
     worker->account->group.begin_ns -= errand->taken_ns;
     bzs_group_add(&worker->account->group, call, 1);
     bzs_account_close(call->session);
@@ -171,7 +166,8 @@ static void conclude_errand(struct bzs_session *session) {
                             .reply = session->reply};
     session->errand = NULL;
     bzs_reply_init(&errand->behind);
-    note_write(&call);
+    bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
+    bzs_session_select(session, errand->keyspace);
     bzs_modes_track(&call);
     account_for_errand(&call, errand);
     bzs_errand_answer(errand, session->reply);

@@ -16,7 +16,7 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
     return errand;
 }
 
-void bzs_stand_in_run(struct bzs_errand *errand) {
+void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
     struct bzs_worker worker = {.server = errand->worker->server, .owner = &bzs_worker_owner_none};
     struct bzs_session session = {.worker = &worker,
                                   .reply = &errand->reply,
@@ -35,7 +35,7 @@ void bzs_stand_in_run(struct bzs_errand *errand) {
     int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     bzs_worker_read_clocks(&worker);
     errand->log_begin = bzs_server_log_position(worker.server);
-    call.command->handler(&call);
+    handler(&call);
     errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
     errand->hits = worker.counters.hits;
     errand->misses = worker.counters.misses;

@@ -20,7 +20,12 @@ static inline bool bzs_stand_in_is_possible(const struct bzs_call *call) {
 /** Makes an errand of a call; NULL: no memory. */
 struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call);
 
-/** Runs its handler. */
-void bzs_stand_in_run(struct bzs_errand *errand);
+/** Runs a handler for it. */
+void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler);
+
+/** Runs that of its command. */
+static inline void bzs_stand_in_run(struct bzs_errand *errand) {
+    bzs_stand_in_run_with(errand, errand->queued->command->handler);
+}
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/command.h"
 #include "engine/shared.h"
 
 struct bzs_multi *bzs_transaction_of(struct bzs_session *session) {
@@ -78,4 +79,23 @@ void bzs_transaction_refuse(struct bzs_call *call, const char *format, ...) {
                     reason + (strncmp(reason, "ERR ", 4) == 0 ? 4 : 0));
     bzs_multi_destroy(call->session->multi);
     call->session->multi = NULL;
+}
+
+void bzs_transaction_reply_refused(struct bzs_call *call, blitzdb_status status) {
+    static const char prefix[] = "EXECABORT Transaction discarded because of: ";
+    uint64_t start = bzs_reply_stream_end(call->reply);
+    struct bzs_reply reason;
+    if (status == BLITZDB_CONDITION_FAILED) {
+        bzs_reply_null_array(call->reply);
+        return;
+    }
+    bzs_reply_init(&reason);
+    struct bzs_call told = *call;
+    told.reply = &reason;
+    bzs_reply_status(&told, status);
+    if (bzs_reply_pending(&reason) > 3) /* what stands between "-" and the end of the line */
+        bzs_reply_error(call->reply, "%s%.*s", prefix, (int)(bzs_reply_pending(&reason) - 3),
+                        reason.data + 1);
+    call->reply->failed |= bzs_reply_stream_end(call->reply) == start;
+    bzs_reply_deinit(&reason);
 }

@@ -30,4 +30,7 @@ void bzs_transaction_refuse(struct bzs_call *call, const char *format, ...)
 /** Begins to watch a key, unless it does; false: memory ran out. */
 bool bzs_transaction_watch(struct bzs_session *session, struct bzs_slice name);
 
+/** Answers why the section of an EXEC did not begin. */
+void bzs_transaction_reply_refused(struct bzs_call *call, blitzdb_status status);
+
 #endif

@@ -5,6 +5,8 @@ target_sources(
             login_limit.c
             side.c
             waiters.c
+            long_scripts.c
+            effects.c
             events.c
             worker.c
             totals.c

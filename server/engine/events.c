@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/effects.h"
 #include "engine/shared.h"
 #include "push/pubsub.h"
 #include "push/tracking.h"
@@ -27,7 +28,7 @@ static void tell_on(struct bzs_server *server, const char *head, struct bzs_slic
         free(name);
 }
 
-void bzs_events_tell(struct bzs_server *server, const struct bzs_event *event) {
+static void tell(struct bzs_server *server, const struct bzs_event *event) {
     char head[64];
     int64_t wanted = atomic_load_explicit(&server->config->notify_events, memory_order_relaxed);
     struct bzs_slice name = {event->name, strlen(event->name)};
@@ -47,15 +48,36 @@ static bool tracks(struct bzs_server *server) {
     return (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) & BZS_WATCHING_TRACKING) != 0;
 }
 
+static void tell_kept(struct bzs_server *server, const struct bzs_effect *effect) {
+    tell(server, &(struct bzs_event){(unsigned)effect->numbers[0], effect->numbers[1], effect->parts[0].data,
+                                     effect->parts[1]});
+}
+
+void bzs_events_tell(struct bzs_server *server, const struct bzs_event *event) {
+    if ((atomic_load_explicit(&server->config->notify_events, memory_order_relaxed) & event->kind) == 0)
+        return;
+    const struct bzs_slice parts[] = {{event->name, strlen(event->name) + 1}, event->key};
+    bzs_effects_cause(
+        server, &(struct bzs_effect){tell_kept, {event->keyspace, event->kind}, parts, .part_count = 2});
+}
+
+static void invalidate(struct bzs_server *server, const struct bzs_effect *effect) {
+    if (effect->part_count == 0)
+        bzs_tracking_invalidate_all(&server->hub);
+    else
+        bzs_tracking_invalidate(&server->hub, effect->parts[0], (uint64_t)effect->numbers[0]);
+}
+
 void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct bzs_event *event) {
     if (tracks(server))
-        bzs_tracking_invalidate(&server->hub, event->key, writer);
+        bzs_effects_cause(server,
+                          &(struct bzs_effect){invalidate, {(int64_t)writer}, &event->key, .part_count = 1});
     bzs_events_tell(server, event);
 }
 
 void bzs_events_flushed(struct bzs_server *server) {
     if (tracks(server))
-        bzs_tracking_invalidate_all(&server->hub);
+        bzs_effects_cause(server, &(struct bzs_effect){.happen = invalidate});
 }
 
 void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_t key_size, unsigned event) {
@@ -70,8 +92,11 @@ void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_
     if (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) == 0)
         return;
     struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
-    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
+    if (event == BLITZDB_KEY_CREATED) { /* the only one that is taken back with a script */
         bzs_events_tell(server, &told);
-    else
-        bzs_events_changed(server, 0, &told);
+        return;
+    }
+    if (event != BLITZDB_KEY_EMPTIED && tracks(server)) /* there another event invalidates the key */
+        bzs_tracking_invalidate(&server->hub, told.key, 0);
+    tell(server, &told);
 }

@@ -82,6 +82,7 @@ static void begin_parts(struct bzs_server *server) {
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
     bzs_side_init(&server->side);
+    bzs_long_scripts_init(&server->long_scripts);
     bzs_waiters_init(&server->waiters);
     begin_telemetry(server);
     bzs_rates_init(&server->rates);
@@ -214,6 +215,7 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
 }
 
 bool bzs_server_save_rest(struct bzs_server *server) {
+    bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
     bzs_keeper_stop(&server->keeper);
     bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
@@ -221,6 +223,7 @@ bool bzs_server_save_rest(struct bzs_server *server) {
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
+    bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
     bzs_opener_deinit(&server->loader);
     if (server->loader.db != NULL && blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
@@ -231,9 +234,12 @@ void bzs_server_end_threads(struct bzs_server *server) {
 
 blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_server_end_threads(server);
+    if (server->scripts != NULL)
+        server->destroy_scripts(server->scripts);
     bzs_syncer_deinit(&server->syncer);
     bzs_keeper_deinit(&server->keeper);
     bzs_side_deinit(&server->side);
+    bzs_long_scripts_deinit(&server->long_scripts);
     bzs_waiters_deinit(&server->waiters);
     bzs_hub_deinit(&server->hub);
     if (server->stopped_fd >= 0)

@@ -4,7 +4,7 @@
  *        what, and the numbers.
  *
  *     worker 0 .. worker N-1   each: one thread that runs the commands of its sessions on the shared database
- *     side threads             up to N + 1, started when needed: long commands
+ *     side threads             up to N + 1, started when needed: long commands; up to 64 more: long scripts
  *     syncer                   one thread: log syncs for held replies and WAITAOF
  *     keeper                   one thread: snapshots in the background, rates, memory peak
  *     loader                   one thread at the start: opens the database
@@ -32,6 +32,7 @@
 #include "database/opener.h"
 #include "database/syncer.h"
 #include "engine/login_limit.h"
+#include "engine/long_scripts.h"
 #include "engine/numbers.h"
 #include "engine/side.h"
 #include "engine/waiters.h"
@@ -39,6 +40,7 @@
 #include "settings/config.h"
 #include "telemetry/messages.h"
 
+struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
 
@@ -67,6 +69,7 @@ struct bzs_server {
     struct bzs_opener loader;
     struct bzs_login_limit login_limit;
     struct bzs_side side;
+    struct bzs_long_scripts long_scripts;
     struct bzs_waiters waiters;   /**< who is blocked on which key */
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
@@ -87,7 +90,10 @@ struct bzs_server {
     _Atomic unsigned workers_running;
     _Atomic uint64_t connections_total;
     _Atomic uint64_t connections_rejected;
-    _Atomic int64_t intruder_said_ms; /**< when the log was last told of one; see intruder.h */
+    _Atomic int64_t intruder_said_ms;      /**< when the log was last told of one; see intruder.h */
+    _Atomic(struct bzs_scripts *) scripts; /**< cache and interpreters; NULL until the first script */
+    void (*destroy_scripts)(struct bzs_scripts *scripts);  /**< set by who sets `scripts` */
+    _Atomic uint64_t functions_version, functions_counted; /**< see scripting/function_store.h */
     _Atomic bool stopping;
     _Atomic bool saves_at_end; /**< what changed since the last snapshot has to be saved after the workers */
 };

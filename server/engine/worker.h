@@ -20,6 +20,7 @@
 
 #include "base/link.h"
 #include "engine/numbers.h"
+#include "protocol/reply.h"
 #include "push/mailbox.h"
 #include "settings/config.h"
 
@@ -54,6 +55,13 @@ struct bzs_worker_owner {
 /** For a worker whose thread is the caller's: nobody sleeps, and mail stays in its box. */
 extern const struct bzs_worker_owner bzs_worker_owner_none;
 
+/** Memory that one script after the other uses; see dispatch/attempt.h. */
+struct bzs_script_buffers {
+    struct bzs_reply answer;  /**< of the command that it calls */
+    struct bzs_reply effects; /**< see effects.h */
+    struct bzs_reply tally;   /**< see dispatch/accounting.h */
+};
+
 /** One worker. */
 struct bzs_worker {
     /* Constant after initialisation */
@@ -74,6 +82,7 @@ struct bzs_worker {
     size_t input_size;       /**< of the input being run, if an errand may keep its memory; else 0 */
     bool calls_others;       /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
+    struct bzs_script_buffers script_buffers;
 
     /* Written by the own thread, read by all; on cache lines of their own */
     _Alignas(64) struct bzs_counters counters;

@@ -88,8 +88,7 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
-    bool is_reading =
-        session->errand != NULL && (session->errand->queued->command->flags & BZS_READONLY) != 0;
+    bool is_reading = session->errand != NULL && (session->errand->queued->command->flags & BZS_WRITE) == 0;
     struct bzs_reply *reply = is_reading ? &session->errand->behind : session->reply;
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)

@@ -34,6 +34,8 @@ static void refresh(struct bzs_hub *hub) {
         watching |= BZS_WATCHING_MONITORS;
     if (atomic_load(&hub->pause_until_ms) != 0)
         watching |= BZS_WATCHING_PAUSE;
+    if (hub->claim_count > 0)
+        watching |= BZS_WATCHING_CLAIMS;
     atomic_store(&hub->watching, watching);
 }
 
@@ -46,6 +48,13 @@ void bzs_hub_refresh(struct bzs_hub *hub) {
 void bzs_hub_watch_events(struct bzs_hub *hub, bool on) {
     pthread_mutex_lock(&hub->mutex);
     hub->tells_events = on;
+    refresh(hub);
+    pthread_mutex_unlock(&hub->mutex);
+}
+
+void bzs_hub_count_claims(struct bzs_hub *hub, int change) {
+    pthread_mutex_lock(&hub->mutex);
+    hub->claim_count += change;
     refresh(hub);
     pthread_mutex_unlock(&hub->mutex);
 }

@@ -23,6 +23,7 @@ enum bzs_watching {
     BZS_WATCHING_TRACKING = 2, /**< a client has CLIENT TRACKING on */
     BZS_WATCHING_MONITORS = 4, /**< a client is in MONITOR */
     BZS_WATCHING_PAUSE = 8,    /**< CLIENT PAUSE may be in force */
+    BZS_WATCHING_CLAIMS = 16,  /**< a long script claims keys */
 };
 
 /** The tables. */
@@ -30,6 +31,7 @@ struct bzs_hub {
     struct bzs_config *config; /**< constant, borrowed: what the limits are */
     pthread_mutex_t mutex;     /**< who changes `watching` or the pause; a leaf */
     bool tells_events;         /**< guarded by mutex */
+    int claim_count;           /**< guarded by mutex */
     struct bzs_topics channels, shard_channels, patterns;
     struct bzs_topics cached_keys; /**< keys that clients may have in a cache of their own */
     struct bzs_topics prefixes;    /**< of CLIENT TRACKING BCAST */
@@ -50,6 +52,8 @@ void bzs_hub_deinit(struct bzs_hub *hub);
 /** Makes `watching` true again after the tables, the pause or, with this flag, the events have changed. */
 void bzs_hub_refresh(struct bzs_hub *hub);
 void bzs_hub_watch_events(struct bzs_hub *hub, bool on);
+/** A claim of engine/long_scripts.h begins (1) or ends (-1). */
+void bzs_hub_count_claims(struct bzs_hub *hub, int change);
 
 /** Begins to show a peer every command that runs; false: no memory. In the thread of its worker. */
 bool bzs_hub_add_monitor(struct bzs_hub *hub, struct bzs_peer *peer);

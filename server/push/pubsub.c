@@ -10,7 +10,7 @@
 /** One publication. Its messages are made when the first receiver is found. */
 struct publication {
     struct bzs_slice channel, payload;
-    const char *kind;                /* the first word of the push */
+    const char *kind;                /* the first word of the push; NULL: receivers are only counted */
     const struct bzs_topic *pattern; /* whose members are visited; NULL: those of the channel */
     struct bzs_message *message;
     size_t receivers;
@@ -33,6 +33,10 @@ static struct bzs_message *encode(const struct publication *publication) {
 /** Without memory for the message nobody gets it, which PUBLISH may do: it promises nothing. */
 static void send_to(void *user, struct bzs_peer *peer) {
     struct publication *publication = user;
+    if (publication->kind == NULL) {
+        publication->receivers++;
+        return;
+    }
     if (publication->message == NULL)
         publication->message = encode(publication);
     if (publication->message == NULL)
@@ -55,18 +59,23 @@ static void send_to_pattern(void *user, const struct bzs_topic *topic) {
     bzs_message_release(publication->message);
 }
 
+static size_t publish(struct bzs_hub *hub, struct publication *publication, bool is_shard) {
+    bzs_topics_visit(is_shard ? &hub->shard_channels : &hub->channels, publication->channel, send_to,
+                     publication);
+    bzs_message_release(publication->message);
+    if (!is_shard && atomic_load_explicit(&hub->patterns.topic_count, memory_order_relaxed) > 0)
+        bzs_topics_walk(&hub->patterns, send_to_pattern, publication);
+    return publication->receivers;
+}
+
 size_t bzs_publish(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload) {
-    struct publication publication = {.channel = channel, .payload = payload, .kind = "message"};
-    bzs_topics_visit(&hub->channels, channel, send_to, &publication);
-    bzs_message_release(publication.message);
-    if (atomic_load_explicit(&hub->patterns.topic_count, memory_order_relaxed) > 0)
-        bzs_topics_walk(&hub->patterns, send_to_pattern, &publication);
-    return publication.receivers;
+    return publish(hub, &(struct publication){channel, payload, .kind = "message"}, false);
 }
 
 size_t bzs_publish_shard(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload) {
-    struct publication publication = {.channel = channel, .payload = payload, .kind = "smessage"};
-    bzs_topics_visit(&hub->shard_channels, channel, send_to, &publication);
-    bzs_message_release(publication.message);
-    return publication.receivers;
+    return publish(hub, &(struct publication){channel, payload, .kind = "smessage"}, true);
+}
+
+size_t bzs_publish_count(struct bzs_hub *hub, struct bzs_slice channel, bool is_shard) {
+    return publish(hub, &(struct publication){.channel = channel}, is_shard);
 }

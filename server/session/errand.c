@@ -45,6 +45,7 @@ static void release(struct bzs_job *job) {
     struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
     bzs_reply_deinit(&errand->reply);
     bzs_reply_deinit(&errand->behind);
+    bzs_reply_deinit(&errand->tally);
     bzs_queued_destroy(errand->queued);
     free(errand->input);
     free(errand);

@@ -27,7 +27,7 @@ struct bzs_errand {
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
-    uint8_t keyspace;
+    void *user; /**< of who runs it */
 
     /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
     struct bzs_session *_Atomic session;
@@ -47,6 +47,9 @@ struct bzs_errand {
     struct bzs_reply reply;
     uint64_t log_begin; /**< where the log ended before */
     uint64_t hits, misses;
+    uint8_t keyspace;       /**< a transaction may change it */
+    bool wrote;             /**< a script did */
+    struct bzs_reply tally; /**< of the commands of a script, see dispatch/accounting.h */
     int64_t taken_ns;
     struct bzs_job job;
     struct bzs_errand *next; /**< among those that are back */

@@ -120,6 +120,8 @@ bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, c
     multi->commands[multi->command_count++] = queued;
     multi->memory_bytes += size + sizeof(struct bzs_queued *);
     multi->flags |= command->flags;
+    multi->may_write |= bzs_command_may_write(command);
+    multi->runs_once |= (command->flags & BZS_NOSCRIPT) != 0 && (command->traits & BZS_RUNS_SCRIPT) == 0;
     multi->traits |= command->traits;
     return true;
 }

@@ -12,6 +12,9 @@
  * nobody else runs anything on these keys meanwhile, everybody sees all of it or nothing, and the log has it
  * as one record. Commands that are not about data need no section and run in their place.
  *
+ * A queue with scripts is an attempt (dispatch/attempt.h) if its other commands are such as scripts may call.
+ * Otherwise its section is about everything.
+ *
  * A session without MULTI and WATCH has none of this: its pointer is NULL. For the thread of its worker.
  */
 #ifndef BLITZDB_SERVER_MULTI_H
@@ -38,12 +41,21 @@ struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const st
 /** Releases it; NULL is allowed. */
 void bzs_queued_destroy(struct bzs_queued *queued);
 
+/** True for a write, and for a script that may make some. */
+static inline bool bzs_command_may_write(const struct bzs_command *command) {
+    return (command->flags & BZS_WRITE) != 0 ||
+           ((command->traits & BZS_RUNS_SCRIPT) != 0 && (command->flags & BZS_READONLY) == 0);
+}
+
 /** What a session has queued and watches. */
 struct bzs_multi {
-    bool open;       /**< MULTI was called */
-    bool spoiled;    /**< a command was refused: EXEC will be, too */
-    unsigned flags;  /**< ::bzs_command_flags of all commands together */
-    unsigned traits; /**< ::bzs_command_traits of them */
+    bool open;                /**< MULTI was called */
+    bool spoiled;             /**< a command was refused: EXEC will be, too */
+    unsigned flags;           /**< ::bzs_command_flags of all commands together */
+    unsigned traits;          /**< ::bzs_command_traits of them */
+    bool may_write;           /**< one of them may */
+    bool runs_once;           /**< one of them cannot be taken back and repeated */
+    blitzdb_section *section; /**< while EXEC runs, unless it is an attempt */
     struct bzs_queued **commands;
     size_t command_count, command_capacity;
     size_t memory_bytes; /**< of the queue and the watches */

@@ -57,7 +57,7 @@ enum bzs_session_modes {
 /** Whether a session waits, and who ends it; values of `blocked`. */
 enum bzs_session_blocked {
     BZS_NOT_BLOCKED = 0,
-    BZS_POSTPONED,    /**< by CLIENT PAUSE, whose end alone ends it */
+    BZS_POSTPONED,    /**< by CLIENT PAUSE or a claim, whose end alone ends it */
     BZS_BEING_SERVED, /**< its key has come, and some thread runs its command */
     BZS_BLOCKED,
     BZS_UNBLOCK_TIMEOUT, /**< CLIENT UNBLOCK: as if the time was up */
@@ -86,11 +86,12 @@ struct bzs_session {
     uint8_t durability;           /**< ::bzs_durability */
     bool holds_replies;           /**< writes are answered after their sync */
     bool authenticated;           /**< true from the start if no password is set; see below who sets it */
-    bool in_exec;                 /**< the commands of a transaction run: none of them may wait */
+    bool in_exec;                 /**< the commands of a transaction or script run: none may wait */
     bool wrote;                   /**< a write command ran in this turn */
     bool must_hold;               /**< one of them is answered after its sync only */
     bool close_when_sent;         /**< it is over once the output has left; nothing more is run */
     bool close_now;               /**< it is over, and its output is dropped */
+    bool syncs_functions;         /**< REPLCONF has asked for an RDB of the functions alone */
     bool ends_server;             /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
@@ -159,6 +160,12 @@ struct bzs_peer *bzs_session_peer(struct bzs_session *session);
 static inline bool bzs_session_is_over(const struct bzs_session *session) {
     return session->close_when_sent || session->close_now ||
            atomic_load_explicit(&session->killed, memory_order_relaxed);
+}
+
+/** Notes whether a command was a write, whose answer may have to wait for the log. */
+static inline void bzs_session_note_write(struct bzs_session *session, bool writes) {
+    session->wrote |= writes;
+    session->must_hold |= writes && session->holds_replies;
 }
 
 /** True while the last command waits. */

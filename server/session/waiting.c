@@ -5,7 +5,7 @@ static bool is_durable(const struct bzs_wait *wait, const struct bzs_wait_state 
 }
 
 bool bzs_wait_is_for_others(const struct bzs_wait *wait) {
-    return wait->kind == BZS_WAIT_PAUSE || wait->kind == BZS_WAIT_KEYS ||
+    return (wait->kind == BZS_WAIT_PAUSE && !wait->is_for_claim) || wait->kind == BZS_WAIT_KEYS ||
            (wait->kind != BZS_WAIT_NONE && wait->needs_replicas);
 }
 

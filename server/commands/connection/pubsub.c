@@ -7,6 +7,7 @@
 
 #include "commands/command.h"
 #include "dispatch/modes.h"
+#include "engine/effects.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "push/peer.h"
@@ -151,13 +152,28 @@ static void run_sunsubscribe(struct bzs_call *call) {
     unsubscribe(call, &by_shard);
 }
 
+static size_t publish_now(struct bzs_server *server, const struct bzs_slice parts[2], bool is_shard) {
+    return (is_shard ? bzs_publish_shard : bzs_publish)(&server->hub, parts[0], parts[1]);
+}
+
+static void publish_kept(struct bzs_server *server, const struct bzs_effect *effect) {
+    publish_now(server, effect->parts, effect->numbers[0] != 0);
+}
+
+static void publish(struct bzs_call *call, bool is_shard) {
+    bool is_kept =
+        bzs_effects_keep(&(struct bzs_effect){publish_kept, {is_shard}, &call->argv[1], .part_count = 2});
+    size_t count = is_kept ? bzs_publish_count(&call->server->hub, call->argv[1], is_shard)
+                           : publish_now(call->server, &call->argv[1], is_shard);
+    bzs_reply_integer(call->reply, (int64_t)count);
+}
+
 static void run_publish(struct bzs_call *call) {
-    bzs_reply_integer(call->reply, (int64_t)bzs_publish(&call->server->hub, call->argv[1], call->argv[2]));
+    publish(call, false);
 }
 
 static void run_spublish(struct bzs_call *call) {
-    bzs_reply_integer(call->reply,
-                      (int64_t)bzs_publish_shard(&call->server->hub, call->argv[1], call->argv[2]));
+    publish(call, true);
 }
 
 /** The names that match a pattern, gathered: how many there are is announced first. */

@@ -1,0 +1,143 @@
+/** Attempts in side threads, and what commands ask about them; see attempt_state.h. */
+#include <stdio.h>
+
+#include "dispatch/attempt_state.h"
+#include "dispatch/stand_in.h"
+#include "push/peer.h"
+#include "session/address.h"
+
+enum { THREADS_MAX = 64 }; /* more long scripts than this wait for their turn */
+
+/** What an attempt needs beside its errand, as its session may end at any time. */
+struct journey {
+    struct bzs_job job;
+    struct bzs_long_script script;
+    struct bzs_errand *errand;
+    struct bzs_multi *queue;
+    struct bzs_peer *peer;
+    uint8_t modes;
+    char address[BZS_ADDRESS_SIZE];
+};
+
+void bzs_attempt_show(const struct bzs_attempt *attempt, struct bzs_long_script *shown) {
+    pthread_mutex_t *mutex = &attempt->call->server->long_scripts.mutex;
+    pthread_mutex_lock(mutex);
+    shown->is_function = (attempt->script.flags & BZS_ATTEMPT_FUNCTION) != 0;
+    shown->argv = attempt->script.argv;
+    shown->argc = attempt->script.argc;
+    pthread_mutex_unlock(mutex);
+}
+
+static void handle(struct bzs_call *call) {
+    struct bzs_errand *errand = call->session->errand;
+    struct journey *journey = errand->user;
+    struct bzs_script_buffers *buffers = &call->session->worker->script_buffers;
+    struct bzs_attempt attempt = {
+        .call = call, .queue = journey->queue, .aside = &journey->script, .buffers = buffers};
+    call->session->address = journey->address;
+    call->session->peer = journey->peer;
+    call->session->modes = journey->modes;
+    bzs_attempt_make(&attempt);
+    errand->wrote = call->session->wrote;
+    errand->keyspace = call->session->keyspace;
+    errand->tally = buffers->tally;
+    bzs_reply_deinit(&buffers->answer);
+    bzs_reply_deinit(&buffers->effects);
+}
+
+static void destroy(struct journey *journey) {
+    bzs_long_scripts_leave(journey->errand->worker->server, &journey->script);
+    bzs_multi_destroy(journey->queue);
+    bzs_peer_release(journey->peer);
+    free(journey);
+}
+
+static void run(struct bzs_job *job) {
+    struct journey *journey = BZS_LINK_OWNER(job, struct journey, job);
+    struct bzs_errand *errand = journey->errand;
+    bzs_stand_in_run_with(errand, handle);
+    destroy(journey);
+    bzs_errand_send_back(errand);
+}
+
+static struct journey *create(const struct bzs_attempt *attempt, struct bzs_errand *errand) {
+    const struct bzs_session *session = attempt->call->session;
+    struct journey *journey = malloc(sizeof(*journey));
+    if (journey == NULL)
+        return NULL;
+    *journey = (struct journey){.job.run = run,
+                                .script = {.since_ms = session->worker->tick_ms,
+                                           .is_function = (attempt->script.flags & BZS_ATTEMPT_FUNCTION) != 0,
+                                           .wrote = attempt->script.wrote},
+                                .errand = errand,
+                                .queue = attempt->queue != NULL ? session->multi : NULL,
+                                .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
+                                .modes = session->modes};
+    snprintf(journey->address, sizeof(journey->address), "%s", session->address);
+    errand->user = journey;
+    bzs_long_scripts_join(attempt->call->server, &journey->script);
+    return journey;
+}
+
+static bool send_off(const struct bzs_attempt *attempt, struct bzs_errand *errand) {
+    struct journey *journey = create(attempt, errand);
+    if (journey == NULL)
+        return false;
+    if (bzs_side_add(&attempt->call->server->long_scripts.side, &journey->job, THREADS_MAX - 1))
+        return true;
+    journey->queue = NULL;
+    destroy(journey);
+    return false;
+}
+
+bool bzs_attempt_go_aside(const struct bzs_attempt *attempt) {
+    struct bzs_session *session = attempt->call->session;
+    struct bzs_errand *errand = bzs_stand_in_prepare(attempt->call);
+    if (errand == NULL)
+        return false;
+    if (!send_off(attempt, errand)) {
+        bzs_errand_destroy(errand);
+        return false;
+    }
+    if (attempt->queue != NULL)
+        session->multi = NULL;
+    session->errand = errand;
+    session->wait = BZS_WAIT_FOR_ERRAND;
+    return true;
+}
+
+void bzs_attempt_kill(struct bzs_call *call, bool is_function) {
+    const char *error = bzs_long_scripts_kill(call->server, is_function);
+    if (error != NULL)
+        bzs_reply_error(call->reply, "%s", error);
+    else
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static void reply_function(struct bzs_reply *reply, const struct bzs_long_script *script) {
+    bzs_reply_map(reply, 3);
+    bzs_reply_text(reply, "name");
+    bzs_reply_bulk(reply, script->argv[1].data, script->argv[1].size);
+    bzs_reply_text(reply, "command");
+    bzs_reply_array(reply, script->argc);
+    for (size_t i = 0; i < script->argc; i++)
+        bzs_reply_bulk(reply, script->argv[i].data, script->argv[i].size);
+    bzs_reply_text(reply, "duration_ms");
+    bzs_reply_integer(reply, bzs_clock_ms(CLOCK_MONOTONIC) - script->since_ms);
+}
+
+void bzs_attempt_reply_running(struct bzs_call *call) {
+    struct bzs_long_scripts *scripts = &call->server->long_scripts;
+    const struct bzs_long_script *oldest = NULL;
+    pthread_mutex_lock(&scripts->mutex);
+    for (struct bzs_link *link = scripts->all.previous; link != &scripts->all; link = link->previous) {
+        const struct bzs_long_script *script = BZS_LINK_OWNER(link, struct bzs_long_script, link);
+        if (script->is_function && script->argv != NULL)
+            oldest = script;
+    }
+    if (oldest != NULL)
+        reply_function(call->reply, oldest);
+    else
+        bzs_reply_null(call->reply);
+    pthread_mutex_unlock(&scripts->mutex);
+}
