@@ -16,6 +16,7 @@ set(folders
     check
     write
     collections
+    streams
     api)
 
 # Compiled once; the shared and the static library are made of the same objects.

@@ -63,6 +63,7 @@
 #include <blitzdb/list.h>       /* elements in a row */
 #include <blitzdb/set.h>        /* different members */
 #include <blitzdb/sorted_set.h> /* members in the order of their scores */
+#include <blitzdb/stream.h>     /* entries in the order of their ids, groups of consumers */
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
 
 /* Now and then: more than one key, more than one moment. */

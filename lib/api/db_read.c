@@ -201,7 +201,8 @@ static blitzdb_status inspect(const blitzdb *db, const struct bzd_spot *spot, st
     if (ref == 0)
         return BLITZDB_NOT_FOUND;
     bzd_shard_value(spot->shard, ref, &value);
-    info_out->value_size = bzd_entry_is_string(block) ? bzd_entry_value(block).size : bzd_value_count(&value);
+    info_out->value_size =
+        bzd_entry_is_string(block) ? bzd_entry_value(block).size : bzd_value_shown_count(&value);
     info_out->memory_bytes = bzd_shard_memory_of(spot->shard, ref);
     info_out->expire_at_ms = bzd_entry_expire_at(block);
     info_out->use = bzd_table_marks(&spot->shard->table, spot->hash, ref);

@@ -26,10 +26,11 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
     struct bzd_reading reading;
     if (length_out == NULL)
         return BLITZDB_INVALID;
-    blitzdb_status status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
+    blitzdb_status status = bzd_reading_begin_whole(&reading, db, bzd_slice_of(key, key_size), type);
     if (status != BLITZDB_OK)
         return status;
-    *length_out = bzd_value_length(&reading.value, reading.now_ms);
+    *length_out = reading.now_ms != 0 ? bzd_value_length(&reading.value, reading.now_ms)
+                                      : bzd_value_shown_count(&reading.value);
     bzd_reading_end(&reading);
     return BLITZDB_OK;
 }

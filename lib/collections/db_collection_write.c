@@ -65,7 +65,7 @@ blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_s
                                       size_t count, const blitzdb_element elements[], unsigned flags,
                                       blitzdb_outcome *outcome_out) {
     const struct bzd_type *known = bzd_type_at(type);
-    if (known == NULL || (flags & ~flags_of_type(known)) != 0)
+    if (known == NULL || bzd_type_hides_elements(known) || (flags & ~flags_of_type(known)) != 0)
         return BLITZDB_INVALID;
     const struct bzd_request request = {.run = bzd_run_add,
                                         .type = type,
@@ -79,7 +79,8 @@ blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_s
 }
 
 static bool refuses(const struct bzd_editing *editing, enum bzd_edit_kind kind) {
-    return editing->value.type != NULL && !bzd_type_takes(editing->value.type, kind);
+    const struct bzd_type *type = editing->value.type;
+    return type != NULL && (!bzd_type_takes(type, kind) || bzd_type_hides_elements(type));
 }
 
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {

@@ -91,7 +91,7 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     if (editing->subject.txn != NULL && editing->core->logging &&
         bzd_edit_append(&editing->edits, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    editing->ways += 1 + (editing->value.trees[1].root != 0 ? edit->count : 0);
+    editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
     if (!editing->is_frozen && is_last && fits_in_place(editing, edit))
         return apply_in_place(editing, edit, found);
     if (!editing->is_frozen)
@@ -142,7 +142,9 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
         status = status == BLITZDB_OK ? stage(editing) : status;
         bzd_value_release(&editing->value);
     }
-    if (editing->edits.data != NULL)
+    if (editing->edits.data != NULL) {
+        bzd_log_need_format(&editing->core->log, bzd_format_of_edits(editing->value.type->number));
         bzd_buffer_deinit(&editing->edits);
+    }
     return status;
 }

@@ -47,8 +47,8 @@ blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb 
     return status == BLITZDB_OK ? begin(reading, db, key, is_use) : status;
 }
 
-blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
-                                 unsigned type) {
+blitzdb_status bzd_reading_begin_whole(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                       unsigned type) {
     blitzdb_status status = bzd_scope_enter(db, key, type);
     if (status == BLITZDB_OK)
         status = begin(reading, db, key, true);
@@ -58,6 +58,15 @@ blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db,
     if (status != BLITZDB_OK)
         bzd_reading_end(reading);
     return status;
+}
+
+blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                 unsigned type) {
+    blitzdb_status status = bzd_reading_begin_whole(reading, db, key, type);
+    if (status != BLITZDB_OK || !bzd_type_hides_elements(reading->value.type))
+        return status;
+    bzd_reading_end(reading);
+    return BLITZDB_WRONG_TYPE;
 }
 
 void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {

@@ -19,6 +19,9 @@ struct bzd_reading {
 blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                      bool is_use);
 /** The same for a collection of a ::blitzdb_type, or of any. */
+blitzdb_status bzd_reading_begin_whole(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
+                                       unsigned type);
+/** The same for one whose elements are to be shown. */
 blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                  unsigned type);
 /** Says that so many elements will be gone through: for more than a few, writers are let go on. */

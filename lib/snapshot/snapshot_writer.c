@@ -67,8 +67,8 @@ static blitzdb_status make_room(struct bzd_snapshot_writer *writer, size_t size)
 
 blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const struct bzd_record *record) {
     BZD_ASSERT(bzd_record_fits_snapshot(record->type));
-    if (bzd_record_format(record->type) > writer->format)
-        writer->format = bzd_record_format(record->type);
+    if (bzd_record_format_of(record) > writer->format)
+        writer->format = bzd_record_format_of(record);
     size_t size = bzd_record_size(record);
     blitzdb_status status = make_room(writer, size);
     if (status != BLITZDB_OK)

@@ -7,6 +7,7 @@ target_sources(
             type_list.c
             type_set.c
             type_sorted_set.c
+            type_stream.c
             value.c
             record.c
             string.c)

@@ -21,7 +21,7 @@
  *     12 COPY         k  v key size  key  v keyspace of the source  v size  its key  v expiry
  *     13 FORGET       v number of parts that no ADOPT will come for
  *
- * Format 3 adds:
+ * Format 3 adds the stream as a type, and:
  *
  *     14 ATTACH       0  v name size  name  v value size  value (empty: removes it)
  *
@@ -41,6 +41,8 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+
+#include <blitzdb/types.h>
 
 #include "base/bytes.h"
 #include "base/codec.h"
@@ -78,6 +80,16 @@ struct bzd_record {
 /** The oldest format that has a type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
     return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 3;
+}
+
+/** The same for the edits of a ::blitzdb_type. */
+static inline uint32_t bzd_format_of_edits(unsigned collection) {
+    return collection < BLITZDB_TYPE_STREAM ? 2 : 3;
+}
+
+static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
+    return record->collection != 0 ? bzd_format_of_edits(record->collection)
+                                   : bzd_record_format(record->type);
 }
 
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */

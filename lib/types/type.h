@@ -36,7 +36,7 @@ struct bzd_type {
     unsigned parts;  /**< ::bzd_element_parts that its elements may have */
     unsigned edits;  /**< a bit for each ::bzd_edit_kind that it takes */
     unsigned tree_count;
-    /** The first tree has an item for each element. A second one is hashed, and leads from names to those. */
+    /** The first tree has an item for each element. A second one follows from it; if hashed, by name. */
     struct bzd_shape shapes[BZD_TREES_MAX];
     /** Reads an item of the first tree. */
     void (*decode)(struct bzd_slice item, struct bzd_decoded *out);
@@ -50,9 +50,19 @@ struct bzd_type {
     /** Makes an edit whose ranks exist, or whose name was searched for and, if it is to be removed, found. A
      * failure changes no element, but in a CUT of more than one. */
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
+    /** Whether an element may have this name. NULL: any. */
+    bool (*is_name)(struct bzd_slice name);
+    /** The length that users are told of a type that hides its elements from them. NULL: it does not. */
+    uint64_t (*length)(const struct bzd_tree *trees);
 };
 
-extern const struct bzd_type bzd_type_string, bzd_type_hash, bzd_type_set, bzd_type_sorted_set, bzd_type_list;
+extern const struct bzd_type bzd_type_string, bzd_type_hash, bzd_type_set, bzd_type_sorted_set, bzd_type_list,
+    bzd_type_stream;
+
+/** NULL is allowed. */
+static inline bool bzd_type_hides_elements(const struct bzd_type *type) {
+    return type != NULL && type->length != NULL;
+}
 
 static inline bool bzd_type_takes(const struct bzd_type *type, enum bzd_edit_kind kind) {
     return (type->edits >> kind & 1) != 0;

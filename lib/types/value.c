@@ -3,7 +3,7 @@
 static const struct bzd_type *const all_types[] = {
     [BLITZDB_TYPE_STRING] = &bzd_type_string, [BLITZDB_TYPE_HASH] = &bzd_type_hash,
     [BLITZDB_TYPE_SET] = &bzd_type_set,       [BLITZDB_TYPE_SORTED_SET] = &bzd_type_sorted_set,
-    [BLITZDB_TYPE_LIST] = &bzd_type_list,
+    [BLITZDB_TYPE_LIST] = &bzd_type_list,     [BLITZDB_TYPE_STREAM] = &bzd_type_stream,
 };
 
 const struct bzd_type *bzd_type_at(unsigned number) {
@@ -16,6 +16,8 @@ bool bzd_edits_are_valid(const struct bzd_type *type, struct bzd_slice edits, bo
     do {
         if (!bzd_edit_decode(&cursor, &edit) || !bzd_type_takes(type, edit.kind) ||
             (bzd_element_parts(&edit.element) & ~type->parts) != 0 ||
+            (type->is_name != NULL && edit.kind != BZD_EDIT_CUT &&
+             !type->is_name(bzd_element_name(&edit.element))) ||
             (only_puts && edit.kind != BZD_EDIT_PUT))
             return false;
     } while (bzd_cursor_left(&cursor) > 0);

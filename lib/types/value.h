@@ -48,6 +48,11 @@ static inline uint64_t bzd_value_count(const struct bzd_value *value) {
     return bzd_tree_count(value->trees->home.heap, value->trees->root);
 }
 
+/** The same as users are told it: of a stream, the entries. */
+static inline uint64_t bzd_value_shown_count(const struct bzd_value *value) {
+    return bzd_type_hides_elements(value->type) ? value->type->length(value->trees) : bzd_value_count(value);
+}
+
 /** Memory beside the entry, shared or not. */
 uint64_t bzd_value_bytes(const struct bzd_value *value);
 

@@ -20,7 +20,7 @@ static blitzdb_status append_part(struct bzd_core *core, const struct bzd_whole 
     uint64_t position;
     if (!core->logging || core->checkpoint.windows != whole->windows)
         return BLITZDB_CANCELED;
-    bzd_log_need_format(&core->log, bzd_record_format(part->type));
+    bzd_log_need_format(&core->log, bzd_record_format_of(part));
     return bzd_journal_append(&core->handles[0][0], part, &position);
 }
 
@@ -80,6 +80,7 @@ void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
 static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *whole, struct bzd_buffer *edits,
                                     struct bzd_record *record) {
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
+    bzd_log_need_format(&core->log, bzd_format_of_edits(whole->value.type->number));
     if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_whole(&whole->value, edits, record);
     if (whole->source != NULL && checkpoint->window == BZD_WINDOW_CLOSED) {

@@ -1,0 +1,10 @@
+# Streams: what their rows say, how a call writes them, then the calls of stream.h.
+target_sources(
+    blitzdb_internal
+    PRIVATE rows.c
+            revision.c
+            db_stream_read.c
+            db_stream_add.c
+            db_stream_remove.c
+            db_stream_groups.c
+            db_stream_deliver.c)

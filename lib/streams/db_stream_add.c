@@ -1,0 +1,147 @@
+/** The calls of stream.h that append an entry, and that say which id comes next. */
+#include "streams/db_stream_remove.h"
+
+/** Lists of fields stay as long as their stream, so there are few and short ones. */
+enum { LISTS_MAX = 32, LIST_SIZE_MAX = 2048 };
+
+static blitzdb_status choose_id(struct bzd_revision *revision, blitzdb_stream_id last,
+                                blitzdb_stream_id *id_out) {
+    const blitzdb_stream_id given = revision->call.order->options.id;
+    blitzdb_stream_id next = last;
+    if (!bzd_id_advance(&next))
+        return BLITZDB_OUT_OF_RANGE;
+    if (bzd_revision_has(revision, BLITZDB_STREAM_GIVEN_ID)) {
+        *id_out = given;
+    } else if (bzd_revision_has(revision, BLITZDB_STREAM_GIVEN_MS)) {
+        *id_out = given.ms == next.ms ? next : (blitzdb_stream_id){given.ms, 0};
+    } else {
+        const uint64_t now_ms = (uint64_t)bzd_editing_now_ms(revision->editing);
+        *id_out = now_ms > last.ms ? (blitzdb_stream_id){now_ms, 0} : next;
+    }
+    return bzd_id_is_less(last, *id_out) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+}
+
+/** The number of the entry's list of fields, which is put if it is new; 0: it gets none. */
+static uint8_t share_list(struct bzd_revision *revision) {
+    const struct bzd_slice list = revision->call.list;
+    struct bzd_place place;
+    uint8_t number = 1;
+    if (list.size > LIST_SIZE_MAX || revision->status != BLITZDB_OK)
+        return 0;
+    for (bzd_place_at_rank(&place, revision->now->trees, 0); bzd_place_step(&place, false); number++) {
+        const blitzdb_element row = bzd_row_at(&place);
+        if (*(const uint8_t *)row.data != BZD_ROW_FIELDS)
+            break;
+        if (bzd_slice_equal(list, bzd_row_value(&row)))
+            return number;
+        if (number == LISTS_MAX)
+            return 0;
+    }
+    bzd_revision_put(revision, (struct bzd_row_name){.size = 2, .bytes = {BZD_ROW_FIELDS, number}}, &list, 1);
+    return number;
+}
+
+static void put_entry(struct bzd_revision *revision, blitzdb_stream_id id, bool is_last) {
+    uint8_t front[1 + BZD_VARINT_MAX] = {share_list(revision)};
+    struct bzd_slice parts[] = {{front, 1}, {NULL, 0}, revision->call.values};
+    if (front[0] == 0) {
+        parts[1] = revision->call.list;
+        parts[0].size = (size_t)(bzd_put_varint(front + 1, parts[1].size) - front);
+    }
+    revision->is_last = is_last;
+    bzd_revision_put(revision, bzd_name_of_entry(id), parts, 3);
+}
+
+static blitzdb_status run_add(struct bzd_revision *revision) {
+    if (bzd_revision_lacks_stream(revision))
+        return BLITZDB_NOT_FOUND;
+    struct bzd_stream_head head = bzd_rows_head(revision->now);
+    blitzdb_status status = choose_id(revision, head.last_id, &revision->outcome.id);
+    if (status != BLITZDB_OK)
+        return status;
+    if (revision->before.trees->root == 0)
+        bzd_revision_put_head(revision, &head);
+    head.last_id = revision->outcome.id;
+    const uint64_t excess = bzd_stream_excess(revision, &head.last_id);
+    put_entry(revision, head.last_id, excess == 0);
+    bzd_stream_trim(revision, &head, excess);
+    return BLITZDB_OK;
+}
+
+/** Checks fields, and tells a size that is enough for encode_fields(). */
+static blitzdb_status measure_fields(size_t count, const blitzdb_element fields[], size_t *size_out) {
+    enum { SIZES_MAX = 2 * 5 };
+    blitzdb_status status = count > 0 && fields != NULL ? BLITZDB_OK : BLITZDB_INVALID;
+    *size_out = BZD_VARINT_MAX;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
+        status = bzd_check_bytes(fields[i].data, fields[i].size);
+        if (status == BLITZDB_OK)
+            status = bzd_check_bytes(fields[i].value, fields[i].value_size);
+        *size_out += SIZES_MAX + fields[i].size + fields[i].value_size;
+        if (status == BLITZDB_OK && *size_out > BLITZDB_SIZE_MAX)
+            status = BLITZDB_TOO_LARGE;
+    }
+    return status;
+}
+
+static void encode_fields(size_t count, const blitzdb_element fields[], uint8_t *bytes,
+                          struct bzd_stream_call *call) {
+    const struct bzd_slice last = bzd_row_value(&fields[count - 1]);
+    uint8_t *to = bzd_put_varint(bytes, count);
+    for (size_t i = 0; i < count; i++)
+        to = bzd_put_sized(to, bzd_element_name(&fields[i]));
+    call->list = bzd_slice_of(bytes, (size_t)(to - bytes));
+    const uint8_t *values = to;
+    for (size_t i = 0; i + 1 < count; i++)
+        to = bzd_put_sized(to, bzd_row_value(&fields[i]));
+    call->values = count > 1 ? bzd_slice_of(values, (size_t)(to - values) + last.size) : last;
+    if (count > 1 && last.size > 0)
+        memcpy(to, last.data, last.size);
+}
+
+blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                  const blitzdb_element fields[], const blitzdb_stream_options *options,
+                                  blitzdb_stream_outcome *outcome_out) {
+    struct bzd_stream_order order = {.run = run_add, .grows = true};
+    struct bzd_stream_call call = {.order = &order};
+    uint8_t room[1024];
+    size_t size;
+    blitzdb_status status = bzd_enter_any(db);
+    if (status == BLITZDB_OK)
+        status =
+            bzd_stream_take_options(options, &order) ? measure_fields(count, fields, &size) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    uint8_t *bytes = size <= sizeof room ? room : bzd_alloc(&db->core->env, size);
+    if (bytes == NULL)
+        return BLITZDB_NO_MEMORY;
+    encode_fields(count, fields, bytes, &call);
+    status = bzd_revision_submit(&call, db, key, key_size, outcome_out);
+    if (bytes != room)
+        bzd_free(&db->core->env, bytes);
+    return status;
+}
+
+static blitzdb_status run_set_ids(struct bzd_revision *revision) {
+    const blitzdb_stream_info *info = &revision->call.order->info;
+    struct bzd_rows entries;
+    if (bzd_revision_lacks_stream(revision))
+        return BLITZDB_NOT_FOUND;
+    bzd_rows_of_entries(&entries, revision->now, BZD_ID_MIN, info->last_id);
+    if (entries.ranks.end < bzd_value_count(revision->now))
+        return BLITZDB_CONDITION_FAILED;
+    if (info->added < bzd_rows_left(&entries))
+        return BLITZDB_OUT_OF_RANGE;
+    const struct bzd_stream_head head = {info->added - bzd_rows_left(&entries), info->last_id,
+                                         info->max_removed_id, bzd_rows_head(revision->now).groups_ever};
+    bzd_revision_put_head(revision, &head);
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_stream_set_ids(blitzdb *db, const void *key, size_t key_size,
+                                      const blitzdb_stream_info *info, unsigned flags) {
+    if (info == NULL || flags > BLITZDB_STREAM_EXISTING)
+        return BLITZDB_INVALID;
+    const struct bzd_stream_order order = {.run = run_set_ids, .grows = true, .flags = flags, .info = *info};
+    return bzd_revision_submit(&(struct bzd_stream_call){.order = &order}, db, key, key_size, NULL);
+}

@@ -1,0 +1,180 @@
+/** The calls of stream.h that remove entries, or acknowledge them. */
+#include "streams/db_stream_remove.h"
+
+enum {
+    HOW_MANY = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID,
+    MINDS_GROUPS = BLITZDB_STREAM_DROP_PENDING | BLITZDB_STREAM_ONLY_ACKED,
+};
+
+static bool has_both(unsigned flags, unsigned pair) {
+    return (flags & pair) == pair;
+}
+
+/** What the groups have to do with an entry. */
+enum hold { HOLD_NONE, HOLD_PENDING, HOLD_UNREAD };
+
+/** Has all groups let go of an id, or tells what holds it, as the flags say. */
+static enum hold release(struct bzd_revision *revision, blitzdb_stream_id id) {
+    enum hold hold = HOLD_NONE;
+    struct bzd_rows groups;
+    struct bzd_found found;
+    if (!bzd_revision_has(revision, MINDS_GROUPS))
+        return HOLD_NONE;
+    for (bzd_rows_of_groups(&groups, &revision->before); bzd_rows_next(&groups);) {
+        const blitzdb_element row = bzd_row_at(&groups.place);
+        const struct bzd_stream_group group = bzd_group_of_row(&row);
+        if (bzd_revision_has(revision, BLITZDB_STREAM_DROP_PENDING))
+            (void)bzd_revision_remove(revision, bzd_name_of_pending(group.number, id));
+        else if (bzd_id_is_less(group.last_id, id))
+            return HOLD_UNREAD;
+        else if (bzd_rows_find(revision->now, bzd_name_of_pending(group.number, id), &found) != NULL)
+            hold = HOLD_PENDING;
+    }
+    return hold;
+}
+
+/** Counts what was removed in the head, which keeps the last id from now on. */
+static void note_removed(struct bzd_revision *revision, struct bzd_stream_head *head) {
+    head->gone += revision->outcome.removed;
+    if (revision->outcome.removed > 0)
+        bzd_revision_put_head(revision, head);
+}
+
+/* -- Trimming ---------------------------------------------------------------------------------------- */
+
+bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_order *order) {
+    if (!bzd_stream_take_struct(given, &order->options, sizeof order->options))
+        return false;
+    const unsigned flags = order->flags = order->options.flags;
+    return flags < 2 * BLITZDB_STREAM_ONLY_ACKED && !has_both(flags, HOW_MANY) &&
+           !has_both(flags, MINDS_GROUPS) &&
+           !has_both(flags, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_GIVEN_MS);
+}
+
+uint64_t bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming) {
+    const blitzdb_stream_options *options = &revision->call.order->options;
+    if (!bzd_revision_has(revision, HOW_MANY))
+        return 0;
+    const uint64_t length = bzd_value_shown_count(revision->now) + (coming != NULL);
+    uint64_t kept = options->max_length;
+    if (bzd_revision_has(revision, BLITZDB_STREAM_MIN_ID)) {
+        struct bzd_rows rows;
+        bzd_rows_of_entries(&rows, revision->now, options->min_id, BZD_ID_MAX);
+        kept = bzd_rows_left(&rows) + (coming != NULL && !bzd_id_is_less(*coming, options->min_id));
+    }
+    uint64_t excess = length > kept ? length - kept : 0;
+    if (options->limit != 0 && excess > options->limit)
+        excess = options->limit;
+    return excess < length && options->step > 1 ? excess - excess % options->step : excess;
+}
+
+/** Goes on behind entries that are pending, up to the first that a group has not read. */
+static void trim_one_by_one(struct bzd_revision *revision, uint64_t excess) {
+    const blitzdb_stream_options *options = &revision->call.order->options;
+    blitzdb_stream_id id = BZD_ID_MIN;
+    enum hold hold;
+    do {
+        struct bzd_rows rows;
+        bzd_rows_of_entries(&rows, revision->now, id, BZD_ID_MAX);
+        if (revision->status != BLITZDB_OK || !bzd_rows_next(&rows))
+            return;
+        id = bzd_rows_id(&rows);
+        if (bzd_revision_has(revision, BLITZDB_STREAM_MIN_ID) && !bzd_id_is_less(id, options->min_id))
+            return;
+        hold = release(revision, id);
+        if (hold == HOLD_NONE)
+            revision->outcome.removed += bzd_revision_remove(revision, bzd_name_of_entry(id));
+    } while (hold != HOLD_UNREAD && revision->outcome.removed < excess && bzd_id_advance(&id));
+}
+
+void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, uint64_t excess) {
+    if (excess == 0)
+        return;
+    if (bzd_revision_has(revision, MINDS_GROUPS) && head->groups_ever > 0) {
+        trim_one_by_one(revision, excess);
+    } else {
+        const uint64_t first = bzd_value_count(revision->now) - bzd_value_shown_count(revision->now);
+        bzd_revision_cut(revision, (struct bzd_ranks){first, first + excess});
+        revision->outcome.removed = excess;
+    }
+    note_removed(revision, head);
+}
+
+static blitzdb_status run_trim(struct bzd_revision *revision) {
+    struct bzd_stream_head head = bzd_rows_head(revision->now);
+    bzd_stream_trim(revision, &head, bzd_stream_excess(revision, NULL));
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key, size_t key_size,
+                                   const blitzdb_stream_options *options,
+                                   blitzdb_stream_outcome *outcome_out) {
+    struct bzd_stream_order order = {.run = run_trim};
+    if (options == NULL || !bzd_stream_take_options(options, &order))
+        return BLITZDB_INVALID;
+    return bzd_revision_submit(&(struct bzd_stream_call){.order = &order}, db, key, key_size, outcome_out);
+}
+
+/* -- By id ------------------------------------------------------------------------------------------- */
+
+static int32_t remove_entry(struct bzd_revision *revision, struct bzd_stream_head *head,
+                            blitzdb_stream_id id) {
+    if (release(revision, id) != HOLD_NONE)
+        return BLITZDB_ENTRY_KEPT;
+    if (!bzd_revision_remove(revision, bzd_name_of_entry(id)))
+        return BLITZDB_ENTRY_ABSENT;
+    revision->outcome.removed++;
+    if (bzd_id_is_less(head->max_removed_id, id))
+        head->max_removed_id = id;
+    return BLITZDB_ENTRY_DONE;
+}
+
+static int32_t acknowledge(struct bzd_revision *revision, struct bzd_stream_head *head,
+                           blitzdb_stream_id id) {
+    if (!bzd_revision_remove(revision, bzd_name_of_pending(revision->group.number, id)))
+        return BLITZDB_ENTRY_ABSENT;
+    revision->outcome.settled++;
+    bool is_kept = bzd_revision_has(revision, BLITZDB_STREAM_REMOVE) &&
+                   remove_entry(revision, head, id) == BLITZDB_ENTRY_KEPT;
+    return is_kept ? BLITZDB_ENTRY_KEPT : BLITZDB_ENTRY_DONE;
+}
+
+static blitzdb_status run_by_id(struct bzd_revision *revision) {
+    const struct bzd_stream_call *call = &revision->call;
+    const bool removes = bzd_revision_has(revision, BLITZDB_STREAM_REMOVE);
+    struct bzd_stream_head head = removes ? bzd_rows_head(revision->now) : (struct bzd_stream_head){0};
+    for (size_t i = 0; i < call->count; i++) {
+        revision->is_last = !removes && i + 1 == call->count;
+        int32_t result = call->order->needs_group ? acknowledge(revision, &head, call->ids[i])
+                                                  : remove_entry(revision, &head, call->ids[i]);
+        if (call->results != NULL)
+            call->results[i] = result;
+    }
+    note_removed(revision, &head);
+    return BLITZDB_OK;
+}
+
+static bool are_flags_of_removal(unsigned flags) {
+    return flags == 0 || flags == BLITZDB_STREAM_DROP_PENDING || flags == BLITZDB_STREAM_ONLY_ACKED;
+}
+
+blitzdb_status blitzdb_stream_remove(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                     const blitzdb_stream_id ids[], unsigned flags, int32_t results_out[],
+                                     blitzdb_stream_outcome *outcome_out) {
+    const struct bzd_stream_order order = {.run = run_by_id, .flags = flags | BLITZDB_STREAM_REMOVE};
+    const struct bzd_stream_call call = {.order = &order, .count = count, .ids = ids, .results = results_out};
+    return are_flags_of_removal(flags) ? bzd_revision_submit(&call, db, key, key_size, outcome_out)
+                                       : BLITZDB_INVALID;
+}
+
+blitzdb_status blitzdb_stream_acknowledge(blitzdb *db, const void *key, size_t key_size, const void *group,
+                                          size_t group_size, size_t count, const blitzdb_stream_id ids[],
+                                          unsigned flags, int32_t results_out[],
+                                          blitzdb_stream_outcome *outcome_out) {
+    const struct bzd_stream_order order = {.run = run_by_id, .needs_group = true, .flags = flags};
+    const struct bzd_stream_call call = {
+        .order = &order, .group = {group, group_size}, .count = count, .ids = ids, .results = results_out};
+    if (flags != 0 && !are_flags_of_removal(flags ^ BLITZDB_STREAM_REMOVE))
+        return BLITZDB_INVALID;
+    return bzd_revision_submit(&call, db, key, key_size, outcome_out);
+}

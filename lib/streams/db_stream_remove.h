@@ -1,0 +1,17 @@
+/**
+ * @file
+ * @brief Trimming, which an append does as well.
+ */
+#ifndef BZD_DB_STREAM_REMOVE_H
+#define BZD_DB_STREAM_REMOVE_H
+
+#include "streams/revision.h"
+
+/** Takes options, or NULL, and their flags into an order; false: they are not valid. */
+bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_order *order);
+/** The entries that the options want gone; with `coming`, once that one is there too. */
+uint64_t bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming);
+/** Removes so many, as far as the flags allow it. */
+void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, uint64_t excess);
+
+#endif

@@ -1,0 +1,175 @@
+#include "streams/revision.h"
+
+/* -- As a request ------------------------------------------------------------------------------------ */
+
+/** Where the results of a request are left. One of a batch has none. */
+struct receipt {
+    const struct bzd_stream_call *call;
+    blitzdb_stream_outcome outcome;
+};
+
+static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_element *parts = request->elements;
+    struct receipt *receipt = request->results.user;
+    struct bzd_revision revision; /* not cleared: that would take as long as an edit */
+    revision.call = receipt != NULL
+                        ? *receipt->call
+                        : (struct bzd_stream_call){.order = parts[0].data,
+                                                   .group = bzd_element_name(&parts[1]),
+                                                   .consumer = bzd_row_value(&parts[1]),
+                                                   .count = parts[0].value_size / sizeof(blitzdb_stream_id),
+                                                   .ids = parts[0].value};
+    revision.editing = editing;
+    revision.before = editing->value;
+    revision.now = &editing->value;
+    revision.status = BLITZDB_OK;
+    revision.is_last = false;
+    revision.outcome = (blitzdb_stream_outcome){0};
+    if (revision.call.order->needs_group &&
+        !bzd_rows_group(revision.now, revision.call.group, &revision.group))
+        return BLITZDB_NOT_FOUND;
+    blitzdb_status status = revision.call.order->run(&revision);
+    if (receipt != NULL)
+        receipt->outcome = revision.outcome;
+    return revision.status != BLITZDB_OK ? revision.status : status;
+}
+
+blitzdb_status bzd_revision_submit(const struct bzd_stream_call *call, blitzdb *db, const void *key,
+                                   size_t key_size, blitzdb_stream_outcome *outcome_out) {
+    if (call->count > BLITZDB_SIZE_MAX / sizeof *call->ids)
+        return BLITZDB_TOO_LARGE;
+    /* A batch copies these bytes in a row: what has to be aligned comes first. */
+    const blitzdb_element parts[] = {
+        {call->order, sizeof *call->order, call->ids, call->count * sizeof *call->ids, 0, 0},
+        {call->group.data, call->group.size, call->consumer.data, call->consumer.size, 0, 0}};
+    struct receipt receipt = {.call = call};
+    const struct bzd_request request = {.run = run,
+                                        .type = BLITZDB_TYPE_STREAM,
+                                        .grows = call->order->grows,
+                                        .has_values = true,
+                                        .count = 2,
+                                        .elements = parts,
+                                        .results.user = &receipt};
+    blitzdb_status status = bzd_request_submit(&request, db, key, key_size);
+    if (status == BLITZDB_OK && outcome_out != NULL && (db->scope == NULL || db->scope->batch == NULL))
+        *outcome_out = receipt.outcome;
+    return status;
+}
+
+/* -- Edits ------------------------------------------------------------------------------------------- */
+
+static uint8_t *append(uint8_t *to, struct bzd_slice bytes) {
+    if (bytes.size > 0)
+        memcpy(to, bytes.data, bytes.size);
+    return to + bytes.size;
+}
+
+static blitzdb_status put_row(struct bzd_revision *revision, const struct bzd_row_name *name,
+                              const struct bzd_edit *edit) {
+    struct bzd_found found;
+    found.is_there = false;
+    if (name->bytes[0] >= BZD_ROW_ENTRY)
+        bzd_place_at_rank(found.places, revision->now->trees, bzd_value_count(revision->now));
+    else
+        bzd_row_find(revision->now->trees, name, &found);
+    if (found.is_there && bzd_slice_equal(bzd_row_value(&found.it.element), bzd_row_value(&edit->element)))
+        return BLITZDB_OK;
+    return bzd_editing_apply(revision->editing, edit, &found, revision->is_last);
+}
+
+void bzd_revision_put(struct bzd_revision *revision, struct bzd_row_name name, const struct bzd_slice *parts,
+                      size_t count) {
+    const blitzdb_env *env = &revision->editing->core->env;
+    const size_t name_size = name.size + name.rest.size;
+    size_t size = name_size;
+    uint8_t room[1024];
+    for (size_t i = 0; i < count; i++)
+        size += parts[i].size;
+    if (revision->status != BLITZDB_OK)
+        return;
+    uint8_t *bytes = size <= sizeof room ? room : size <= BLITZDB_SIZE_MAX ? bzd_alloc(env, size) : NULL;
+    if (bytes == NULL) {
+        revision->status = size <= BLITZDB_SIZE_MAX ? BLITZDB_NO_MEMORY : BLITZDB_TOO_LARGE;
+        return;
+    }
+    memcpy(bytes, name.bytes, sizeof name.bytes);
+    uint8_t *to = append(bytes + name.size, name.rest);
+    for (size_t i = 0; i < count; i++)
+        to = append(to, parts[i]);
+    const struct bzd_edit edit = {.kind = BZD_EDIT_PUT,
+                                  .element = {bytes, name_size, bytes + name_size, size - name_size, 0, 0}};
+    revision->status = put_row(revision, &name, &edit);
+    if (bytes != room)
+        bzd_free(env, bytes);
+}
+
+bool bzd_revision_remove(struct bzd_revision *revision, struct bzd_row_name name) {
+    struct bzd_found found;
+    if (revision->status != BLITZDB_OK || bzd_rows_find(revision->now, name, &found) == NULL)
+        return false;
+    const blitzdb_element *row = &found.it.element;
+    const struct bzd_edit edit = {
+        .kind = BZD_EDIT_REMOVE,
+        .element = {.data = name.rest.size > 0 ? row->data : name.bytes, .size = row->size}};
+    revision->status = bzd_editing_apply(revision->editing, &edit, &found, revision->is_last);
+    return true;
+}
+
+void bzd_revision_cut(struct bzd_revision *revision, struct bzd_ranks ranks) {
+    if (revision->status == BLITZDB_OK)
+        revision->status = bzd_editing_cut(revision->editing, ranks.begin, ranks.end - ranks.begin, false);
+}
+
+/* -- Rows -------------------------------------------------------------------------------------------- */
+
+enum { NUMBERS_MAX = 6 };
+
+static void put_numbers(struct bzd_revision *revision, struct bzd_row_name name,
+                        const uint64_t numbers[NUMBERS_MAX]) {
+    uint8_t bytes[NUMBERS_MAX * BZD_VARINT_MAX], *to = bytes;
+    size_t count = NUMBERS_MAX;
+    while (count > 0 && numbers[count - 1] == 0)
+        count--;
+    for (size_t i = 0; i < count; i++)
+        to = bzd_put_varint(to, numbers[i]);
+    bzd_revision_put(revision, name, &(struct bzd_slice){bytes, (size_t)(to - bytes)}, 1);
+}
+
+void bzd_revision_put_head(struct bzd_revision *revision, const struct bzd_stream_head *head) {
+    const blitzdb_stream_id last = head->last_id, removed = head->max_removed_id;
+    const uint64_t numbers[NUMBERS_MAX] = {head->gone, last.ms,          last.sequence,
+                                           removed.ms, removed.sequence, head->groups_ever};
+    put_numbers(revision, bzd_row_section(BZD_ROW_HEAD), numbers);
+}
+
+void bzd_revision_put_group(struct bzd_revision *revision) {
+    const struct bzd_stream_group *group = &revision->group;
+    const uint64_t numbers[NUMBERS_MAX] = {group->number, group->last_id.ms, group->last_id.sequence,
+                                           (uint64_t)group->entries_read + 1, group->consumers_ever};
+    put_numbers(revision, bzd_name_of_group(revision->call.group), numbers);
+}
+
+void bzd_revision_put_consumer(struct bzd_revision *revision, const struct bzd_stream_consumer *consumer) {
+    const uint64_t numbers[NUMBERS_MAX] = {consumer->number, (uint64_t)consumer->seen_ms,
+                                           (uint64_t)consumer->active_ms + 1};
+    put_numbers(revision, bzd_name_of_consumer(revision->group.number, revision->call.consumer), numbers);
+}
+
+void bzd_revision_put_pending(struct bzd_revision *revision, const struct bzd_stream_pending *pending) {
+    const uint64_t numbers[NUMBERS_MAX] = {
+        pending->consumer, (uint64_t)pending->delivered_ms - pending->id.ms, pending->deliveries - 1};
+    put_numbers(revision, bzd_name_of_pending(revision->group.number, pending->id), numbers);
+}
+
+struct bzd_stream_consumer bzd_revision_enrol(struct bzd_revision *revision) {
+    struct bzd_stream_group *group = &revision->group;
+    struct bzd_stream_consumer consumer = {.active_ms = -1};
+    if (bzd_rows_consumer(revision->now, group->number, revision->call.consumer, &consumer))
+        return consumer;
+    consumer.number = ++group->consumers_ever;
+    revision->outcome.new_consumers = 1;
+    bzd_revision_put(revision, bzd_name_of_consumer_number(group->number, consumer.number),
+                     &revision->call.consumer, 1);
+    bzd_revision_put_group(revision);
+    return consumer;
+}
