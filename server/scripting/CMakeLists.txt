@@ -1,11 +1,25 @@
 # Scripts and functions. These files know no Lua, and are in every server.
-target_sources(blitzdb_server_core PRIVATE scripts.c)
+target_sources(blitzdb_server_core PRIVATE cache.c scripts.c)
 if(NOT BLITZDB_HAS_LUA)
+    target_sources(blitzdb_server_core PRIVATE absent.c)
     return()
 endif()
 
 # The interpreter.
-set(sources)
+set(sources
+    interpreter.c
+    view.c
+    values.c
+    compile.c
+    standard/base.c
+    standard/table.c
+    standard/math.c
+    standard/pattern.c
+    standard/string.c
+    standard/redis.c
+    globals.c
+    invoke.c
+    eval.c)
 
 # The libraries that scripts have beside Lua's own.
 foreach(name bit cjson cmsgpack coding json_decode json_encode struct)
@@ -19,3 +33,4 @@ target_sources(blitzdb_server_core PRIVATE ${sources})
 target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::lua)
 # An error of Lua unwinds through these files as an exception does.
 set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_OPTIONS -fexceptions)
+set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_DEFINITIONS bzs_bits_read=bzs_lua_bits_read)

@@ -10,6 +10,9 @@
 
 #include "scripting/state.h"
 
+/** Gives a new state its globals. */
+void bzs_sandbox_open(lua_State *lua);
+
 /** Replaces the table at the top of the stack by a view of it. */
 void bzs_lua_freeze(lua_State *lua);
 
@@ -18,6 +21,9 @@ void bzs_lua_freeze_globals(lua_State *lua);
 
 /** Pushes the table behind the view at `index`; false, and nothing pushed, if that is no view. */
 bool bzs_lua_push_viewed(lua_State *lua, int index);
+
+/** Raises unless argument `index` is a table, and no view. */
+void bzs_lua_check_writable(lua_State *lua, int index);
 
 /** Pushes the function that a text is, never bytecode, or else the compiler's message and answers false. */
 bool bzs_lua_compile(lua_State *lua, struct bzs_slice text, const char *name);

@@ -5,7 +5,27 @@
 #ifndef BLITZDB_SERVER_SCRIPTS_H
 #define BLITZDB_SERVER_SCRIPTS_H
 
+#include "scripting/cache.h"
 #include "session/call.h"
+
+/** Error replies. */
+#define BZS_NO_SCRIPT "NOSCRIPT No matching script. Please use EVAL."
+#define BZS_SCRIPT_NO_MEMORY "ERR not enough memory"
+#define BZS_SCRIPT_TOO_LARGE BZS_SCRIPT_NO_MEMORY ": more than script-memory-limit is needed"
+
+struct bzs_interpreter;
+
+/** Interpreters that wait for the sessions of one worker: one for its thread, and two for long scripts. */
+enum { BZS_IDLE_MAX = 3 };
+
+/** What a server has from its first script on. */
+struct bzs_scripts {
+    struct bzs_cache cache;
+    _Atomic size_t interpreter_bytes; /**< roughly, and as they were after their last scripts */
+    struct bzs_idle {
+        _Alignas(64) _Atomic(struct bzs_interpreter *) interpreters[BZS_IDLE_MAX];
+    } idle[BZS_THREADS_MAX];
+};
 
 /** What a script says of itself in its first line, or a function when it is registered. */
 enum bzs_script_flags {
@@ -23,7 +43,17 @@ extern const char *const bzs_script_flag_names[];
 /** The flag of this name; 0: there is none. */
 unsigned bzs_script_flag(struct bzs_slice name);
 
-/** False, with the error reply, if the program was built without Lua or scripts are turned off. */
+/** Sees to it that the server has its `scripts`. False, with the error reply, if the program was built
+ * without Lua, scripts are turned off, or there is no memory. */
 bool bzs_scripts_are_on(struct bzs_call *call);
+
+/** Runs and answers EVAL or EVALSHA, whose `numkeys` was checked. */
+void bzs_script_run(struct bzs_call *call, bool is_digest);
+
+/** Does and answers SCRIPT LOAD. */
+void bzs_script_load(struct bzs_call *call);
+
+/** Ends an interpreter that is neither idle nor running. */
+void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts);
 
 #endif

@@ -28,7 +28,8 @@ void bzs_lua_spend(lua_State *lua, size_t work);
 /** A number that is new for each script: what a library lets a script set ends when it changes. */
 uint64_t bzs_lua_run_number(lua_State *lua);
 
-/** Stops what runs with this error reply, a constant text, if it still runs after so much processor time. */
+/** Stops what runs with this error reply, a constant text, if it still runs after so much processor time; 0:
+ * never. */
 void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error);
 
 /** Argument `index`, which has to be a string or a number. */

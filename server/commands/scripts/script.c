@@ -2,59 +2,83 @@
  * @file
  * @brief EVAL and SCRIPT.
  */
-#include <string.h>
-
 #include "commands/command.h"
+#include "dispatch/attempt.h"
+#include "engine/shared.h"
+#include "scripting/scripts.h"
 
-static void refuse_script(struct bzs_call *call) {
-    bzs_reply_error(call->reply,
-                    "ERR '%s' is not available: this server runs no scripts, on purpose. "
-                    "MULTI and EXEC execute several commands as one.",
-                    call->command->name);
+static bool check_key_count(struct bzs_call *call) {
+    int64_t count = 0;
+    if (!bzs_arg_integer(call, 2, &count))
+        return false;
+    if (count > (int64_t)call->argc - 3)
+        return bzs_refuse(call, "ERR Number of keys can't be greater than number of args");
+    return count >= 0 || bzs_refuse(call, "ERR Number of keys can't be negative");
 }
 
-/** Reads the optional SYNC or ASYNC of a FLUSH. */
-static bool is_flush_mode(struct bzs_slice word) {
-    return bzs_arg_is(word, "sync") || bzs_arg_is(word, "async");
+static void run_eval(struct bzs_call *call) {
+    if (check_key_count(call))
+        bzs_script_run(call, false);
+}
+
+static void run_evalsha(struct bzs_call *call) {
+    if (call->argv[1].size != BZS_DIGEST_SIZE)
+        bzs_reply_error(call->reply, BZS_NO_SCRIPT);
+    else if (check_key_count(call))
+        bzs_script_run(call, true);
+}
+
+static bool is_long_text(const struct bzs_call *call) {
+    enum { SHORT_BYTES_MAX = 64 * 1024 };
+    return call->argv[2].size > SHORT_BYTES_MAX;
 }
 
 static void run_script_exists(struct bzs_call *call) {
+    struct bzs_scripts *scripts = call->server->scripts;
     bzs_reply_array(call->reply, call->argc - 2);
     for (size_t i = 2; i < call->argc; i++)
-        bzs_reply_integer(call->reply, 0);
+        bzs_reply_integer(call->reply, scripts != NULL && bzs_cache_read(&scripts->cache, call->argv[i], NULL,
+                                                                         0) != SIZE_MAX);
 }
 
 static void run_script_flush(struct bzs_call *call) {
-    if (call->argc > 3 || (call->argc == 3 && !is_flush_mode(call->argv[2])))
+    bool has_mode =
+        call->argc == 3 && (bzs_arg_is(call->argv[2], "sync") || bzs_arg_is(call->argv[2], "async"));
+    if (call->argc > 2 && !has_mode) {
         bzs_reply_error(call->reply, "ERR SCRIPT FLUSH only support SYNC|ASYNC option");
-    else
-        bzs_reply_simple(call->reply, "OK");
+        return;
+    }
+    if (call->server->scripts != NULL)
+        bzs_cache_clear(&call->server->scripts->cache);
+    bzs_reply_simple(call->reply, "OK");
 }
 
 static void run_kill(struct bzs_call *call) {
-    bzs_reply_error(call->reply, "NOTBUSY No scripts in execution right now.");
+    bzs_attempt_kill(call, false);
 }
 
 static void run_script_debug(struct bzs_call *call) {
     if (bzs_arg_is(call->argv[2], "no"))
         bzs_reply_simple(call->reply, "OK");
     else if (bzs_arg_is(call->argv[2], "yes") || bzs_arg_is(call->argv[2], "sync"))
-        refuse_script(call);
+        bzs_reply_error(
+            call->reply,
+            "ERR 'script|debug' is not available: this server has no debugger. Use redis.log() and MONITOR.");
     else
         bzs_reply_error(call->reply, "ERR Use SCRIPT DEBUG YES/SYNC/NO");
 }
 
 static void run_script_help(struct bzs_call *call) {
     static const char *const lines[] = {"DEBUG NO",
-                                        "    Accepted, as nothing is debugged.",
+                                        "    Accepted; there is no debugger.",
                                         "EXISTS <sha1> [<sha1> ...]",
-                                        "    0 for each: there are no scripts.",
+                                        "    1 for each script that is in the cache, else 0.",
                                         "FLUSH [ASYNC|SYNC]",
-                                        "    Accepted, as there is nothing to remove.",
+                                        "    Empties the cache.",
                                         "KILL",
-                                        "    No script is ever running.",
+                                        "    Stops the running scripts that have not written.",
                                         "LOAD <script>",
-                                        "    Refused.",
+                                        "    Puts a script into the cache, and answers its name for EVALSHA.",
                                         NULL};
     bzs_reply_help(call, lines);
 }
@@ -62,8 +86,6 @@ static void run_script_help(struct bzs_call *call) {
 enum {
     RUNS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
     TELLS = BZS_LOADING | BZS_STALE,
-    CHANGES = BZS_NOSCRIPT | BZS_WRITE,
-    BRINGS_IN = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING,
 };
 
 static const struct bzs_command script_commands[] = {
@@ -72,14 +94,14 @@ static const struct bzs_command script_commands[] = {
      .arity = 3,
      .flags = BZS_NOSCRIPT,
      .since = "3.2.0",
-     .summary = "Would set how scripts are debugged.",
+     .summary = "Accepts NO: there is no debugger.",
      .arguments = "mode(yes=YES sync=SYNC no=NO)"},
     {.name = "script|exists",
      .handler = run_script_exists,
      .arity = -3,
      .flags = BZS_NOSCRIPT,
      .since = "2.6.0",
-     .summary = "Tells which scripts are there: none.",
+     .summary = "Tells which scripts are in the cache.",
      .complexity = "O(N) for N digests",
      .arguments = "*sha1",
      .tips = "request_policy:all_shards response_policy:agg_logical_and"},
@@ -88,7 +110,7 @@ static const struct bzs_command script_commands[] = {
      .arity = -2,
      .flags = BZS_NOSCRIPT,
      .since = "2.6.0",
-     .summary = "Removes all scripts; there are none.",
+     .summary = "Empties the cache of scripts.",
      .arguments = "?async@6.2.0(async=ASYNC sync=SYNC)",
      .history = "6.2.0 ASYNC and SYNC",
      .tips = "request_policy:all_nodes response_policy:all_succeeded"},
@@ -103,57 +125,64 @@ static const struct bzs_command script_commands[] = {
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
      .since = "2.6.0",
-     .summary = "Would stop a running script.",
+     .summary = "Stops the running scripts that have not written.",
      .tips = "request_policy:all_shards response_policy:one_succeeded"},
     {.name = "script|load",
-     .handler = refuse_script,
+     .handler = bzs_script_load,
+     .is_long = is_long_text,
      .arity = 3,
      .flags = BZS_NOSCRIPT | BZS_STALE,
      .since = "2.6.0",
-     .summary = "Refused: this server runs no scripts.",
+     .summary = "Puts a script into the cache.",
      .arguments = "script",
      .tips = "request_policy:all_nodes response_policy:all_succeeded"},
     {.name = NULL},
 };
 
-#define NO_SCRIPTS "Refused: this server runs no scripts."
-
 const struct bzs_command bzs_commands_script[] = {
     {.name = "eval",
-     .handler = refuse_script,
+     .handler = run_eval,
      .arity = -3,
      .flags = RUNS,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "2.6.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a script in Lua.",
+     .complexity = "That of the script",
      .arguments = "script numkeys:integer ?*key:key ?*arg"},
     {.name = "eval_ro",
-     .handler = refuse_script,
+     .handler = run_eval,
      .arity = -3,
      .flags = RUNS | BZS_READONLY,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "7.0.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a script that may not write.",
+     .complexity = "That of the script",
      .arguments = "script numkeys:integer ?*key:key ?*arg"},
     {.name = "evalsha",
-     .handler = refuse_script,
+     .handler = run_evalsha,
      .arity = -3,
      .flags = RUNS,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "2.6.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a script of the cache.",
+     .complexity = "That of the script",
      .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
     {.name = "evalsha_ro",
-     .handler = refuse_script,
+     .handler = run_evalsha,
      .arity = -3,
      .flags = RUNS | BZS_READONLY,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "7.0.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a script of the cache that may not write.",
+     .complexity = "That of the script",
      .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
     {.name = "script",
      .arity = -2,

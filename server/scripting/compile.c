@@ -1,0 +1,188 @@
+/**
+ * Compiles Lua 5.1. LuaJIT would read three things otherwise, so it gets a copy with the same lines in which:
+ *
+ * - an escape that 5.1 does not know, as in "\." and "\x", is the character alone;
+ * - there is no number such as 1LL or 1i, which would load the foreign function interface;
+ * - `return redis.call(...)` is `return (""):_pass(redis.call(...))`, and so for every global: LuaJIT drops
+ *   the caller of a tail call to C too, and with it the line that an error names.
+ */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "scripting/interpreter.h"
+#include "scripting/sandbox.h"
+
+enum { NESTING_MAX = 256 }; /* the parser gives up before */
+
+struct scanner {
+    lua_State *lua;
+    const char *at, *end;        /* a zero byte stands at the end */
+    const char *copied;          /* what is before it is in `copy` */
+    size_t depth;                /* of parentheses */
+    bool is_passed[NESTING_MAX]; /* the call that ends at this depth needs one more */
+    luaL_Buffer copy;
+};
+
+/** Puts a text in the place of the next so many bytes. */
+static void replace(struct scanner *scanner, size_t size, const char *text) {
+    luaL_addlstring(&scanner->copy, scanner->copied, (size_t)(scanner->at - scanner->copied));
+    luaL_addstring(&scanner->copy, text);
+    scanner->at += size;
+    scanner->copied = scanner->at;
+}
+
+static bool is_name_byte(char byte) {
+    return isalnum((unsigned char)byte) || byte == '_' || (unsigned char)byte > 127;
+}
+
+static const char *behind_name(const char *at) {
+    while (is_name_byte(*at))
+        at++;
+    return at;
+}
+
+static void scan_string(struct scanner *scanner) {
+    char quote = *scanner->at++;
+    while (scanner->at < scanner->end && *scanner->at != quote)
+        if (*scanner->at != '\\' || scanner->at + 1 == scanner->end)
+            scanner->at++;
+        else if (scanner->at[1] != '\0' && strchr("abfnrtv\\\"'\r\n0123456789", scanner->at[1]) != NULL)
+            scanner->at += 2;
+        else
+            replace(scanner, 1, "");
+    scanner->at += scanner->at < scanner->end;
+}
+
+/** The size of `[==[` or `]==]`, with any number of signs; 0 if there is none. */
+static size_t bracket_size(const char *at, char bracket) {
+    if (*at != bracket)
+        return 0;
+    size_t signs = strspn(at + 1, "=");
+    return at[1 + signs] == bracket ? signs + 2 : 0;
+}
+
+static void scan_long_string(struct scanner *scanner) {
+    size_t size = bracket_size(scanner->at, '[');
+    for (scanner->at += size; scanner->at < scanner->end; scanner->at++) {
+        if (bracket_size(scanner->at, ']') == size) {
+            scanner->at += size;
+            return;
+        }
+    }
+}
+
+static void scan_comment(struct scanner *scanner) {
+    scanner->at += 2;
+    if (bracket_size(scanner->at, '[') > 0) {
+        scan_long_string(scanner);
+        return;
+    }
+    while (scanner->at < scanner->end && *scanner->at != '\n' && *scanner->at != '\r')
+        scanner->at++;
+}
+
+/** False, and the scanner stays, if it is none of Lua 5.1; then it is pushed. */
+static bool scan_number(struct scanner *scanner) {
+    char *read = NULL;
+    (void)strtod(scanner->at, &read);
+    const char *end = read;
+    while (is_name_byte(*end) || *end == '.')
+        end++;
+    if (end == read)
+        scanner->at = end;
+    else
+        lua_pushlstring(scanner->lua, scanner->at, (size_t)(end - scanner->at));
+    return end == read;
+}
+
+/** True before `name(` and `name.field(`, if that is the name of a global. */
+static bool calls_global(lua_State *lua, const char *name) {
+    const char *end = behind_name(name), *call = *end == '.' ? behind_name(end + 1) : end;
+    if (call[strspn(call, " \t")] != '(')
+        return false;
+    lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
+    lua_pushlstring(lua, name, (size_t)(end - name));
+    lua_rawget(lua, -2);
+    bool is_global = !lua_isnil(lua, -1);
+    lua_pop(lua, 2);
+    return is_global;
+}
+
+static void scan_name(struct scanner *scanner) {
+    const char *name = scanner->at;
+    scanner->at = behind_name(name);
+    if (scanner->at - name != 6 || memcmp(name, "return", 6) != 0 || scanner->depth >= NESTING_MAX)
+        return;
+    scanner->at += strspn(scanner->at, " \t\r\n");
+    if (calls_global(scanner->lua, scanner->at)) {
+        replace(scanner, 0, "(\"\"):_pass(");
+        scanner->is_passed[scanner->depth] = true;
+    }
+}
+
+static void scan_sign(struct scanner *scanner) {
+    char sign = *scanner->at++;
+    scanner->depth += sign == '(';
+    if (sign == ')' && --scanner->depth < NESTING_MAX && scanner->is_passed[scanner->depth]) {
+        replace(scanner, 0, ")");
+        scanner->is_passed[scanner->depth] = false;
+    }
+}
+
+/** Pushes the copy; false: a malformed number instead. */
+static bool scan(struct scanner *scanner) {
+    luaL_buffinit(scanner->lua, &scanner->copy);
+    replace(scanner, 0, " "); /* so it begins neither as bytecode nor with a line that LuaJIT skips */
+    while (scanner->at < scanner->end) {
+        const char *at = scanner->at;
+        bzs_lua_spend(scanner->lua, 1);
+        if (*at == '"' || *at == '\'')
+            scan_string(scanner);
+        else if (at[0] == '-' && at[1] == '-')
+            scan_comment(scanner);
+        else if (bracket_size(at, '[') > 0)
+            scan_long_string(scanner);
+        else if (!is_name_byte(*at))
+            scan_sign(scanner);
+        else if (!isdigit((unsigned char)*at))
+            scan_name(scanner);
+        else if (!scan_number(scanner))
+            return false;
+    }
+    replace(scanner, 0, "");
+    luaL_pushresult(&scanner->copy);
+    return true;
+}
+
+/** Gives the parser a little at a time: some texts take it quadratic time. */
+static const char *read_piece(lua_State *lua, void *context, size_t *size_out) {
+    enum { PIECE_BYTES = 1024 };
+    struct bzs_slice *rest = context;
+    *size_out = rest->size < PIECE_BYTES ? rest->size : PIECE_BYTES;
+    bzs_lua_spend(lua, *size_out);
+    rest->data += *size_out;
+    rest->size -= *size_out;
+    return rest->data - *size_out;
+}
+
+bool bzs_lua_compile(lua_State *lua, struct bzs_slice text, const char *name) {
+    lua_pushlstring(lua, text.data, text.size);
+    int result = lua_gettop(lua);
+    const char *begin = lua_tostring(lua, result);
+    struct scanner scanner = {.lua = lua, .at = begin, .end = begin + text.size, .copied = begin};
+    bool is_compiled = scan(&scanner);
+    struct bzs_slice pushed = bzs_lua_check_text(lua, -1);
+    if (is_compiled) {
+        is_compiled = lua_loadx(lua, read_piece, &pushed, name, "t") == 0;
+    } else {
+        int line = 1;
+        for (const char *at = begin; at < scanner.at; at++)
+            line += *at == '\n';
+        lua_pushfstring(lua, "%s:%d: malformed number near '%s'", name + (*name == '@'), line, pushed.data);
+    }
+    bzs_lua_obey(lua, BZS_GO_ON);
+    lua_replace(lua, result);
+    lua_settop(lua, result);
+    return is_compiled;
+}

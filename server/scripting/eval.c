@@ -1,0 +1,169 @@
+/** Finds the scripts of EVAL and EVALSHA: compiled in the interpreter, or as text in the cache. */
+#include <sha1.h>
+#include <string.h>
+
+#include "base/words.h"
+#include "engine/shared.h"
+#include "scripting/interpreter.h"
+#include "scripting/invoke.h"
+#include "scripting/sandbox.h"
+
+/** A compiled script is a table of these. */
+enum { FUNCTION = 1, DIGEST, FLAGS };
+
+enum { COMPILE_MS_MAX = 2000 };
+
+static bool refuse(struct bzs_call *call, const char *error) {
+    bzs_reply_error(call->reply, "%s", error);
+    return false;
+}
+
+static bool refuse_word(struct bzs_call *call, const char *error, struct bzs_slice word) {
+    bzs_reply_error(call->reply, "%s%.*s", error, bzs_shown_size(word), word.data);
+    return false;
+}
+
+static bool begins_with(struct bzs_slice text, const char *prefix) {
+    return text.size >= strlen(prefix) && memcmp(text.data, prefix, strlen(prefix)) == 0;
+}
+
+static bool read_option(struct bzs_call *call, struct bzs_slice option, unsigned *flags) {
+    size_t first = strlen("flags=");
+    if (!begins_with(option, "flags="))
+        return refuse_word(call, "ERR Unknown lua shebang option: ", option);
+    for (size_t at = first; option.size > first && at <= option.size; at++) {
+        struct bzs_slice name = {option.data + at, 0};
+        for (; at < option.size && option.data[at] != ','; at++)
+            name.size++;
+        if (bzs_script_flag(name) == 0)
+            return refuse_word(call, "ERR Unexpected flag in script shebang: ", name);
+        *flags |= bzs_script_flag(name);
+    }
+    return true;
+}
+
+/** Takes `#!lua flags=...` off the text, but for its line end. */
+static bool read_shebang(lua_State *lua, struct bzs_call *call, struct bzs_slice *text, unsigned *flags_out) {
+    const char *line_end = memchr(text->data, '\n', text->size);
+    if (line_end == NULL)
+        return refuse(call, "ERR Invalid script shebang");
+    size_t size = (size_t)(line_end - text->data);
+    char *cursor = memcpy(lua_newuserdata(lua, size), text->data, size);
+    const char *end = cursor + size;
+    *text = (struct bzs_slice){line_end, text->size - size};
+    *flags_out = 0;
+    struct bzs_slice word;
+    enum bzs_words_result found = bzs_words_next(&cursor, end, &word);
+    if (found == BZS_WORDS_WORD && (word.size != strlen("#!lua") || !begins_with(word, "#!lua")))
+        return refuse_word(call, "ERR Unexpected engine in script shebang: ", word);
+    while (found == BZS_WORDS_WORD) {
+        found = bzs_words_next(&cursor, end, &word);
+        if (found == BZS_WORDS_WORD && !read_option(call, word, flags_out))
+            return false;
+    }
+    return found == BZS_WORDS_END || refuse(call, "ERR Invalid engine in script shebang");
+}
+
+/** Pushes the compiled script. */
+static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text,
+                    char digest_out[BZS_DIGEST_SIZE + 1]) {
+    unsigned flags = BZS_SCRIPT_UNDECLARED;
+    SHA1Data((const uint8_t *)text.data, text.size, digest_out);
+    if (begins_with(text, "#!") && !read_shebang(lua, call, &text, &flags))
+        return false;
+    lua_createtable(lua, FLAGS, 0);
+    bzs_lua_limit_time(lua, COMPILE_MS_MAX, "ERR Error compiling script (new function): it takes too long");
+    if (!bzs_lua_compile(lua, text, "@user_script")) {
+        bzs_reply_error(call->reply, "ERR Error compiling script (new function): %s", lua_tostring(lua, -1));
+        return false;
+    }
+    lua_rawseti(lua, -2, FUNCTION);
+    lua_pushstring(lua, digest_out);
+    lua_rawseti(lua, -2, DIGEST);
+    lua_pushinteger(lua, (lua_Integer)flags);
+    lua_rawseti(lua, -2, FLAGS);
+    return true;
+}
+
+/** The same for a text that a client has sent, which goes into the cache. */
+static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text, bool is_loaded) {
+    size_t bytes_max = (size_t)call->server->config->script_cache_max;
+    char digest[BZS_DIGEST_SIZE + 1];
+    if (text.size > bytes_max)
+        return refuse(call, "ERR The script is larger than script-cache-size");
+    if (!compile(lua, call, text, digest))
+        return false;
+    return bzs_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max) ||
+           refuse(call, BZS_SCRIPT_NO_MEMORY);
+}
+
+/** The same for a text of the cache. */
+static bool compile_cached(lua_State *lua, struct bzs_call *call, struct bzs_slice name) {
+    struct bzs_cache *cache = &call->server->scripts->cache;
+    char digest[BZS_DIGEST_SIZE + 1];
+    size_t size = bzs_cache_read(cache, name, NULL, 0);
+    char *text = size != SIZE_MAX ? lua_newuserdata(lua, size) : NULL;
+    if (text == NULL || bzs_cache_read(cache, name, text, size) != size)
+        return refuse(call, BZS_NO_SCRIPT);
+    return compile(lua, call, (struct bzs_slice){text, size}, digest);
+}
+
+static void follow_epoch(lua_State *lua, uint64_t epoch) {
+    struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
+    if (interpreter->cache_epoch == epoch)
+        return;
+    lua_newtable(lua);
+    lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_BY_DIGEST);
+    lua_newtable(lua);
+    lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_BY_TEXT);
+    interpreter->cache_epoch = epoch;
+}
+
+/** A text that comes again is found as it is, which costs far less than its digest. */
+static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_place place,
+                 struct bzs_lua_target *target) {
+    struct bzs_slice name = call->argv[1];
+    follow_epoch(lua, call->server->scripts->cache.epoch);
+    lua_rawgeti(lua, LUA_REGISTRYINDEX, place);
+    lua_pushlstring(lua, name.data, name.size);
+    lua_rawget(lua, 1);
+    if (lua_isnil(lua, -1)) {
+        if (!(place == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name, false)
+                                       : compile_cached(lua, call, name)))
+            return false;
+        lua_pushlstring(lua, name.data, name.size);
+        lua_pushvalue(lua, -2);
+        lua_rawset(lua, 1);
+    }
+    lua_rawgeti(lua, -1, DIGEST);
+    target->name = lua_tostring(lua, -1);
+    lua_rawgeti(lua, -2, FLAGS);
+    target->flags = (unsigned)lua_tointeger(lua, -1);
+    lua_rawgeti(lua, -3, FUNCTION);
+    return true;
+}
+
+static bool find_by_text(lua_State *lua, struct bzs_call *call, void *target) {
+    return find(lua, call, BZS_LUA_BY_TEXT, target);
+}
+
+static bool find_by_digest(lua_State *lua, struct bzs_call *call, void *target) {
+    return find(lua, call, BZS_LUA_BY_DIGEST, target);
+}
+
+void bzs_script_run(struct bzs_call *call, bool is_digest) {
+    bzs_lua_invoke(call, is_digest ? find_by_digest : find_by_text, false);
+}
+
+static bool load(lua_State *lua, struct bzs_call *call, void *context) {
+    (void)context;
+    if (!compile_sent(lua, call, call->argv[2], true))
+        return false;
+    lua_rawgeti(lua, -1, DIGEST);
+    bzs_reply_text(call->reply, lua_tostring(lua, -1));
+    return true;
+}
+
+void bzs_script_load(struct bzs_call *call) {
+    bzs_lua_borrow(call, load, NULL);
+}

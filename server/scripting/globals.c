@@ -1,0 +1,102 @@
+/** All that a script can reach. Of LuaJIT it gets what is named here, whatever else a version of it has. */
+#include <lualib.h>
+#include <string.h>
+
+#include "scripting/interpreter.h"
+#include "scripting/libraries/libraries.h"
+#include "scripting/sandbox.h"
+#include "scripting/standard/standard.h"
+#include "scripting/values.h"
+
+/** A table of Lua's own library. */
+struct part {
+    const char *name;
+    const luaL_Reg *replaced;
+    const char *kept;
+};
+
+static const struct part base = {
+    "_G", bzs_lua_base,
+    "_VERSION assert error gcinfo getmetatable ipairs next rawequal select tonumber type"};
+
+static const struct part parts[] = {
+    {"coroutine", bzs_lua_coroutine, "resume running status yield"},
+    {"table", bzs_lua_table, "concat foreach foreachi getn maxn remove"},
+    {"string", bzs_lua_string, "byte char len lower reverse sub upper"},
+    {"math", bzs_lua_math,
+     "abs acos asin atan atan2 ceil cos cosh deg exp floor fmod frexp huge ldexp log10 max min modf pi pow "
+     "rad sin sinh sqrt tan tanh"},
+};
+
+static const luaL_Reg libraries[] = {
+    {"redis", bzs_lua_open_redis},   {"cjson", bzs_lua_open_cjson}, {"cmsgpack", bzs_lua_open_cmsgpack},
+    {"struct", bzs_lua_open_struct}, {"bit", bzs_lua_open_bit},
+};
+
+static void push_part(lua_State *lua, const struct part *part) {
+    lua_newtable(lua);
+    lua_getglobal(lua, part->name);
+    for (const char *name = part->kept; *name != '\0'; name += *name == ' ') {
+        size_t size = strcspn(name, " ");
+        lua_pushlstring(lua, name, size);
+        lua_pushvalue(lua, -1);
+        lua_rawget(lua, -3);
+        lua_rawset(lua, -4);
+        name += size;
+    }
+    for (const luaL_Reg *row = part->replaced; row->name != NULL; row++) {
+        lua_getfield(lua, -1, row->name);
+        lua_pushcclosure(lua, row->func, 1);
+        lua_setfield(lua, -3, row->name);
+    }
+    lua_pop(lua, 1);
+}
+
+static void push_globals(lua_State *lua) {
+    push_part(lua, &base);
+    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+        push_part(lua, &parts[i]);
+        bzs_lua_freeze(lua);
+        lua_setfield(lua, -2, parts[i].name);
+    }
+    for (size_t i = 0; i < sizeof(libraries) / sizeof(libraries[0]); i++) {
+        lua_pushcfunction(lua, libraries[i].func);
+        lua_call(lua, 0, 1);
+        bzs_lua_freeze(lua);
+        lua_setfield(lua, -2, libraries[i].name);
+    }
+    lua_getfield(lua, -1, "redis");
+    lua_setfield(lua, -2, "server");
+}
+
+/** Strings find their methods in the real table; getmetatable() shows a view with the view of it. */
+static void lock_strings(lua_State *lua, int globals) {
+    lua_getfield(lua, globals, "string");
+    lua_pushliteral(lua, "");
+    bzs_lua_push_viewed(lua, -2);
+    bzs_lua_wrap(lua, "__index");
+    lua_pushvalue(lua, -3);
+    bzs_lua_wrap(lua, "__index");
+    bzs_lua_freeze(lua);
+    lua_setfield(lua, -2, "__metatable");
+    lua_setmetatable(lua, -2);
+    lua_pop(lua, 2);
+}
+
+void bzs_sandbox_open(lua_State *lua) {
+    /* Not luaopen_jit(), which is what starts the compiler. */
+    static const lua_CFunction own[] = {luaopen_base, luaopen_table, luaopen_string, luaopen_math};
+    for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
+        lua_pushcfunction(lua, own[i]);
+        lua_call(lua, 0, 0);
+    }
+    push_globals(lua);
+    int globals = lua_gettop(lua);
+    lock_strings(lua, globals);
+    lua_pushvalue(lua, globals);
+    bzs_lua_freeze_globals(lua);
+    lua_pushvalue(lua, -1);
+    lua_setfield(lua, globals, "_G");
+    lua_replace(lua, LUA_GLOBALSINDEX);
+    lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
+}

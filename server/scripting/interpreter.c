@@ -1,0 +1,217 @@
+#include "scripting/interpreter.h"
+
+#include <stdlib.h>
+
+#include "engine/shared.h"
+
+enum {
+    TICK_WORK = 1000,    /* instructions from one tick to the next */
+    TICK_WORK_SLOW = 50, /* the same while there are large blocks */
+    LARGE_BYTES = 256 * 1024,
+    HUGE_BYTES = 4 * 1024 * 1024, /* to fill such a block takes a millisecond */
+    KEPT_BYTES_MAX = 32 * 1024 * 1024,
+    STACK_BYTES_MAX = 400 * 1024, /* of 1 MiB at least; commands and Lua's parser come on top */
+};
+
+static void on_count(lua_State *lua, lua_Debug *where);
+
+static bool exceeds(const struct bzs_interpreter *interpreter, size_t added_max) {
+    return interpreter->used > interpreter->run.used_before + added_max;
+}
+
+/** Makes the hook come as often as things stand. Allowed at any point, in the allocator too. */
+static void set_pace(struct bzs_interpreter *interpreter) {
+    int count = interpreter->large_count > 0 ? TICK_WORK_SLOW : TICK_WORK;
+    if (interpreter->run.stop != NULL || exceeds(interpreter, interpreter->run.memory_max))
+        count = 1;
+    if (count != lua_gethookcount(interpreter->lua))
+        lua_sethook(interpreter->lua, on_count, LUA_MASKCOUNT, count);
+}
+
+static void stop(struct bzs_interpreter *interpreter, const char *error) {
+    if (interpreter->run.stop == NULL)
+        interpreter->run.stop = error;
+    set_pace(interpreter);
+}
+
+/** The reply of a run that does not count is seen by nobody. */
+static void note_verdict(struct bzs_interpreter *interpreter, enum bzs_verdict verdict) {
+    if (verdict != BZS_GO_ON)
+        stop(interpreter, "ERR Script killed by user with SCRIPT KILL...");
+}
+
+static void step_aside(struct bzs_interpreter *interpreter) {
+    if (interpreter->run.attempt != NULL)
+        note_verdict(interpreter, bzs_attempt_step_aside(interpreter->run.attempt));
+}
+
+static void spoil(struct bzs_interpreter *interpreter, const char *error) {
+    interpreter->is_spoiled = true;
+    stop(interpreter, error);
+}
+
+void bzs_lua_obey(lua_State *lua, enum bzs_verdict verdict) {
+    struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
+    note_verdict(interpreter, verdict);
+    if (interpreter->run.stop != NULL) {
+        lua_pushnil(lua);
+        lua_error(lua);
+    }
+}
+
+static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
+    const struct bzs_lua_run *run = &interpreter->run;
+    interpreter->work = 0;
+    if (exceeds(interpreter, run->memory_max)) {
+        step_aside(interpreter);
+        bzs_lua_obey(lua, BZS_GO_ON);
+        lua_gc(lua, LUA_GCCOLLECT, 0);
+        /* With less room than this it would do nothing but collect. */
+        if (exceeds(interpreter, run->memory_max - run->memory_max / 16))
+            spoil(interpreter, BZS_SCRIPT_TOO_LARGE);
+    }
+    if (run->deadline_ms != 0 && bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) > run->deadline_ms)
+        stop(interpreter, run->too_late);
+    set_pace(interpreter);
+    bzs_lua_obey(lua, run->attempt != NULL ? bzs_attempt_tick(run->attempt) : BZS_GO_ON);
+}
+
+void bzs_lua_spend(lua_State *lua, size_t work) {
+    struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
+    if ((uintptr_t)__builtin_frame_address(0) < interpreter->run.stack_end)
+        stop(interpreter, "ERR C stack overflow");
+    interpreter->work += work;
+    if (interpreter->work >= TICK_WORK || interpreter->run.stop != NULL)
+        tick(lua, interpreter);
+}
+
+static void on_count(lua_State *lua, lua_Debug *where) {
+    (void)where;
+    bzs_lua_spend(lua, TICK_WORK);
+}
+
+uint64_t bzs_lua_run_number(lua_State *lua) {
+    return bzs_interpreter_of(lua)->run_number;
+}
+
+void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error) {
+    struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
+    run->deadline_ms = limit_ms > 0 ? bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) + limit_ms : 0;
+    run->too_late = error;
+}
+
+/** Looks at an allocation that is large or beyond the limit, and has been counted already. */
+static __attribute__((cold)) bool admit(struct bzs_interpreter *interpreter, size_t old_size, size_t size) {
+    if (size > old_size && exceeds(interpreter, 2 * interpreter->run.memory_max)) {
+        spoil(interpreter, BZS_SCRIPT_TOO_LARGE);
+        return false;
+    }
+    if (size > old_size && size >= HUGE_BYTES)
+        step_aside(interpreter);
+    interpreter->large_count += size >= LARGE_BYTES;
+    interpreter->large_count -= old_size >= LARGE_BYTES;
+    set_pace(interpreter);
+    return true;
+}
+
+static void *allocate(void *context, void *block, size_t old_size, size_t size) {
+    struct bzs_interpreter *interpreter = context;
+    interpreter->used += size - old_size;
+    bool is_usual = (size | old_size) < LARGE_BYTES && !exceeds(interpreter, interpreter->run.memory_max);
+    void *moved = NULL;
+    if (is_usual || admit(interpreter, old_size, size))
+        moved = interpreter->allocate(interpreter->heap, block, old_size, size);
+    if (moved == NULL && size > 0) {
+        interpreter->used -= size - old_size;
+        spoil(interpreter, BZS_SCRIPT_NO_MEMORY);
+    }
+    return moved;
+}
+
+#ifndef __has_feature
+#define __has_feature(name) 0
+#endif
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || __has_feature(address_sanitizer) ||     \
+    __has_feature(thread_sanitizer)
+/** Sanitizers know the blocks of malloc() only. */
+static void *allocate_visibly(void *context, void *block, size_t old_size, size_t size) {
+    (void)context;
+    (void)old_size;
+    if (size > 0)
+        return realloc(block, size);
+    free(block);
+    return NULL;
+}
+#define NEW_STATE() lua_newstate(allocate_visibly, NULL)
+#else
+#define NEW_STATE() luaL_newstate()
+#endif
+
+static struct bzs_interpreter *create(void) {
+    struct bzs_interpreter *interpreter = calloc(1, sizeof(*interpreter));
+    lua_State *lua = interpreter != NULL ? NEW_STATE() : NULL;
+    if (lua == NULL) {
+        free(interpreter);
+        return NULL;
+    }
+    interpreter->lua = lua;
+    interpreter->used = (size_t)lua_gc(lua, LUA_GCCOUNT, 0) * 1024 + (size_t)lua_gc(lua, LUA_GCCOUNTB, 0);
+    interpreter->allocate = lua_getallocf(lua, &interpreter->heap);
+    lua_setallocf(lua, allocate, interpreter);
+    return interpreter;
+}
+
+void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
+    scripts->interpreter_bytes -= interpreter->reported;
+    lua_setallocf(interpreter->lua, interpreter->allocate, interpreter->heap);
+    lua_close(interpreter->lua);
+    free(interpreter);
+}
+
+struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
+    if (!bzs_scripts_are_on(call))
+        return NULL;
+    struct bzs_idle *idle = &call->server->scripts->idle[call->session->worker->index];
+    struct bzs_interpreter *interpreter = NULL;
+    for (size_t i = 0; i < BZS_IDLE_MAX && interpreter == NULL; i++)
+        interpreter = atomic_exchange(&idle->interpreters[i], NULL);
+    if (interpreter == NULL)
+        interpreter = create();
+    if (interpreter == NULL) {
+        bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
+        return NULL;
+    }
+    interpreter->run_number++;
+    interpreter->run = (struct bzs_lua_run){
+        .server = call->server,
+        .stack_end = (uintptr_t)__builtin_frame_address(0) - STACK_BYTES_MAX,
+        .used_before = interpreter->used,
+        .memory_max = (size_t)call->server->config->script_memory_max,
+    };
+    set_pace(interpreter);
+    return interpreter;
+}
+
+/** Only a great change is told: the sum is shared by all threads. */
+static void report(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
+    size_t used = interpreter->used, reported = interpreter->reported;
+    if (used > reported + reported / 4 || used < reported / 2) {
+        scripts->interpreter_bytes += used - reported;
+        interpreter->reported = used;
+    }
+}
+
+void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_call *call) {
+    struct bzs_scripts *scripts = call->server->scripts;
+    struct bzs_idle *idle = &scripts->idle[call->session->worker->index];
+    bool is_kept = !interpreter->is_spoiled && interpreter->used <= KEPT_BYTES_MAX;
+    report(interpreter, scripts);
+    for (size_t i = 0; is_kept && i < BZS_IDLE_MAX; i++) {
+        struct bzs_interpreter *none = NULL;
+        if (atomic_compare_exchange_strong(&idle->interpreters[i], &none, interpreter))
+            return;
+    }
+    if (interpreter->used >= HUGE_BYTES)
+        step_aside(interpreter);
+    bzs_interpreter_destroy(interpreter, scripts);
+}

@@ -1,0 +1,172 @@
+#include "scripting/invoke.h"
+
+#include <stdio.h>
+
+#include "base/decimal.h"
+#include "scripting/interpreter.h"
+#include "scripting/sandbox.h"
+#include "scripting/values.h"
+
+/** One use of an interpreter. */
+struct job {
+    struct bzs_call *call;
+    bzs_lua_work work;
+    void *context;
+    bool is_done;
+    struct bzs_lua_target target;
+    char place[96]; /* ", on @user_script:1.", once an error was raised there */
+};
+
+/** The error handler: notes the line while the stack is still there. */
+static int locate(lua_State *lua) {
+    enum { LEVELS_MAX = 8 };
+    struct job *job = bzs_interpreter_of(lua)->run.job;
+    lua_Debug frame;
+    for (int level = 1; level < LEVELS_MAX && lua_getstack(lua, level, &frame); level++) {
+        if (lua_getinfo(lua, "Sl", &frame) && frame.currentline > 0) {
+            snprintf(job->place, sizeof(job->place), ", on %.64s:%d.", frame.source, frame.currentline);
+            break;
+        }
+    }
+    return 1;
+}
+
+static int do_job(lua_State *lua) {
+    struct job *job = bzs_interpreter_of(lua)->run.job;
+    job->is_done = job->work(lua, job->call, job->context);
+    return 0;
+}
+
+/** Turns what was raised into the text of its error reply. */
+static int describe(lua_State *lua) {
+    if (!lua_istable(lua, 1))
+        lua_pushfstring(lua, "ERR %s", bzs_lua_push_text_of(lua, 1));
+    else if (!bzs_lua_push_field(lua, 1, "err", LUA_TSTRING))
+        lua_pushliteral(lua, "ERR unknown error");
+    return 1;
+}
+
+/** These three lie at the bottom of the stack: outside of a protected call nothing may be allocated. */
+enum { LOCATE = 1, DO_JOB, DESCRIBE };
+
+static int furnish(lua_State *lua) {
+    static const lua_CFunction functions[] = {[LOCATE] = locate, [DO_JOB] = do_job, [DESCRIBE] = describe};
+    for (int i = LOCATE; i <= DESCRIBE; i++) {
+        lua_pushcfunction(lua, functions[i]);
+        lua_rawseti(lua, LUA_REGISTRYINDEX, i);
+    }
+    bzs_sandbox_open(lua);
+    return 0;
+}
+
+static bool prepare(lua_State *lua) {
+    if (lua_gettop(lua) > 0)
+        return true;
+    if (lua_cpcall(lua, furnish, NULL) != 0)
+        return false;
+    for (int i = LOCATE; i <= DESCRIBE; i++)
+        lua_rawgeti(lua, LUA_REGISTRYINDEX, i);
+    return true;
+}
+
+static void reply_raised(struct bzs_interpreter *interpreter, const struct job *job) {
+    lua_State *lua = interpreter->lua;
+    const char *text = interpreter->run.stop;
+    if (text == NULL) {
+        lua_pushvalue(lua, DESCRIBE);
+        lua_insert(lua, -2);
+        text = lua_pcall(lua, 1, 1, 0) == 0 ? lua_tostring(lua, -1) : BZS_SCRIPT_NO_MEMORY;
+    }
+    if (interpreter->run.attempt != NULL)
+        bzs_reply_error(job->call->reply, "%s script: %s%s", text, job->target.name, job->place);
+    else
+        bzs_reply_error(job->call->reply, "%s", text);
+}
+
+static void work_protected(struct bzs_interpreter *interpreter, struct job *job) {
+    struct bzs_reply *reply = job->call->reply;
+    uint64_t begin = bzs_reply_stream_end(reply), errors = reply->errors;
+    interpreter->run.job = job;
+    lua_pushvalue(interpreter->lua, DO_JOB);
+    if (lua_pcall(interpreter->lua, 0, 0, LOCATE) == 0)
+        return;
+    bzs_reply_truncate(reply, begin);
+    reply->errors = errors;
+    reply_raised(interpreter, job);
+    lua_settop(interpreter->lua, DESCRIBE);
+}
+
+bool bzs_lua_borrow(struct bzs_call *call, bzs_lua_work work, void *context) {
+    struct job job = {.call = call, .work = work, .context = context};
+    struct bzs_interpreter *interpreter = bzs_interpreter_acquire(call);
+    if (interpreter == NULL)
+        return false;
+    if (prepare(interpreter->lua)) {
+        work_protected(interpreter, &job);
+    } else {
+        interpreter->is_spoiled = true;
+        bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
+    }
+    bzs_interpreter_release(interpreter, call);
+    return job.is_done;
+}
+
+static void push_list(lua_State *lua, const struct bzs_slice *words, size_t count) {
+    lua_createtable(lua, (int)count, 0);
+    for (size_t i = 0; i < count; i++) {
+        lua_pushlstring(lua, words[i].data, words[i].size);
+        lua_rawseti(lua, -2, (int)i + 1);
+        if (i % 256 == 255)
+            bzs_lua_spend(lua, 4096);
+    }
+}
+
+/** Pops two values into KEYS and ARGV. */
+static void set_arguments(lua_State *lua) {
+    lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
+    lua_insert(lua, -3);
+    lua_setfield(lua, -3, "ARGV");
+    lua_setfield(lua, -2, "KEYS");
+    lua_pop(lua, 1);
+}
+
+static unsigned attempt_flags(unsigned flags, bool is_function) {
+    return (flags & BZS_SCRIPT_UNDECLARED ? 0U : BZS_ATTEMPT_DECLARED) |
+           (flags & BZS_SCRIPT_NO_WRITES ? BZS_ATTEMPT_NO_WRITES : 0U) |
+           (flags & BZS_SCRIPT_ALLOW_OOM ? BZS_ATTEMPT_ALLOW_OOM : 0U) |
+           (is_function ? BZS_ATTEMPT_FUNCTION : 0U);
+}
+
+struct invocation {
+    bzs_lua_work find;
+    bool is_function;
+};
+
+static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
+    const struct invocation *invocation = context;
+    struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
+    struct job *job = run->job;
+    if (invocation->is_function) { /* it must not see those of the last script */
+        lua_settop(lua, 2);
+        set_arguments(lua);
+    }
+    if (!invocation->find(lua, call, &job->target))
+        return false;
+    run->deadline_ms = 0;
+    run->attempt = bzs_attempt_begin(call, attempt_flags(job->target.flags, invocation->is_function));
+    if (run->attempt == NULL)
+        return false;
+    int64_t key_count = 0;
+    bzs_parse_integer(call->argv[2], &key_count);
+    push_list(lua, call->argv + 3, (size_t)key_count);
+    push_list(lua, call->argv + 3 + key_count, call->argc - 3 - (size_t)key_count);
+    if (!invocation->is_function)
+        set_arguments(lua);
+    lua_call(lua, invocation->is_function ? 2 : 0, 1);
+    bzs_lua_reply(lua, call->reply);
+    return true;
+}
+
+void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function) {
+    bzs_lua_borrow(call, invoke, &(struct invocation){find, is_function});
+}

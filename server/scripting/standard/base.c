@@ -1,0 +1,182 @@
+/** The basic functions, and those of `coroutine`. */
+#include "scripting/interpreter.h"
+#include "scripting/sandbox.h"
+#include "scripting/standard/standard.h"
+#include "scripting/values.h"
+
+/** To unwind the stack costs as much as so many instructions. */
+enum { ERROR_WORK = 1000 };
+
+/** Calls the function at index 2 with what is above it. Index 1 becomes whether that went well. */
+static bool call_protected(lua_State *lua, int handler) {
+    bzs_lua_spend(lua, 1);
+    bool is_fine = lua_pcall(lua, lua_gettop(lua) - 2, LUA_MULTRET, handler) == 0;
+    bzs_lua_spend(lua, is_fine ? 0 : ERROR_WORK);
+    lua_pushboolean(lua, is_fine);
+    lua_replace(lua, 1);
+    return is_fine;
+}
+
+/** The error of a command is caught as its text. */
+static int base_pcall(lua_State *lua) {
+    luaL_checkany(lua, 1);
+    lua_pushnil(lua);
+    lua_insert(lua, 1);
+    if (!call_protected(lua, 0) && lua_istable(lua, 2) && bzs_lua_push_field(lua, 2, "err", LUA_TSTRING))
+        lua_replace(lua, 2);
+    return lua_gettop(lua);
+}
+
+/** A handler for an error of the hook would run inside the hook, where nothing could stop it. */
+static int handle_unless_stopped(lua_State *lua) {
+    return bzs_interpreter_of(lua)->run.stop != NULL ? 1 : bzs_lua_forward(lua, 1);
+}
+
+static int base_xpcall(lua_State *lua) {
+    luaL_checkany(lua, 2);
+    lua_settop(lua, 2);
+    lua_pushcclosure(lua, handle_unless_stopped, 1);
+    lua_insert(lua, 1);
+    call_protected(lua, 1);
+    return lua_gettop(lua);
+}
+
+static int return_failure(lua_State *lua) {
+    lua_pushnil(lua);
+    lua_insert(lua, -2);
+    return 2;
+}
+
+static int base_loadstring(lua_State *lua) {
+    struct bzs_slice text = bzs_lua_check_text(lua, 1);
+    return bzs_lua_compile(lua, text, luaL_optstring(lua, 2, text.data)) ? 1 : return_failure(lua);
+}
+
+static int join_pieces(lua_State *lua) {
+    luaL_Buffer text;
+    luaL_buffinit(lua, &text);
+    for (;;) {
+        bzs_lua_spend(lua, 8);
+        lua_pushvalue(lua, 1);
+        lua_call(lua, 0, 1);
+        if (!lua_isnil(lua, -1) && !lua_isstring(lua, -1))
+            return luaL_error(lua, "reader function must return a string");
+        if (lua_objlen(lua, -1) == 0)
+            break;
+        luaL_addvalue(&text);
+    }
+    lua_pop(lua, 1);
+    luaL_pushresult(&text);
+    return 1;
+}
+
+static int base_load(lua_State *lua) {
+    const char *name = luaL_optstring(lua, 2, "=(load)");
+    luaL_checktype(lua, 1, LUA_TFUNCTION);
+    lua_pushcfunction(lua, join_pieces);
+    lua_pushvalue(lua, 1);
+    bool is_loaded = lua_pcall(lua, 1, 1, 0) == 0 && bzs_lua_compile(lua, bzs_lua_check_text(lua, -1), name);
+    return is_loaded ? 1 : return_failure(lua);
+}
+
+static int base_tostring(lua_State *lua) {
+    luaL_checkany(lua, 1);
+    bzs_lua_spend(lua, 8);
+    if (!lua_istable(lua, 1) || !luaL_callmeta(lua, 1, "__tostring"))
+        bzs_lua_push_text_of(lua, 1);
+    return 1;
+}
+
+static int base_unpack(lua_State *lua) {
+    luaL_checktype(lua, 1, LUA_TTABLE);
+    int first = luaL_optint(lua, 2, 1), last = luaL_optint(lua, 3, (int)lua_objlen(lua, 1));
+    int64_t count = first <= last ? (int64_t)last - first + 1 : 0;
+    if (count > BZS_LUA_VALUES_MAX || !lua_checkstack(lua, (int)count))
+        return luaL_error(lua, "too many results to unpack");
+    bzs_lua_spend(lua, (size_t)count);
+    for (int i = 0; i < count; i++)
+        lua_rawgeti(lua, 1, first + i);
+    return (int)count;
+}
+
+/** Goes through a copy of what a view shows. */
+static int base_pairs(lua_State *lua) {
+    luaL_checktype(lua, 1, LUA_TTABLE);
+    lua_settop(lua, 1);
+    if (bzs_lua_push_viewed(lua, 1)) {
+        lua_newtable(lua);
+        lua_replace(lua, 1);
+        for (lua_pushnil(lua); lua_next(lua, 2) != 0; lua_rawset(lua, 1)) {
+            lua_pushvalue(lua, -2);
+            lua_insert(lua, -2);
+        }
+    }
+    lua_pushvalue(lua, lua_upvalueindex(1));
+    lua_pushvalue(lua, 1);
+    lua_call(lua, 1, 3);
+    return 3;
+}
+
+static int base_rawget(lua_State *lua) {
+    luaL_checktype(lua, 1, LUA_TTABLE);
+    luaL_checkany(lua, 2);
+    lua_settop(lua, 2);
+    if (bzs_lua_push_viewed(lua, 1))
+        lua_replace(lua, 1);
+    lua_rawget(lua, 1);
+    return 1;
+}
+
+static int base_rawset(lua_State *lua) {
+    bzs_lua_check_writable(lua, 1);
+    luaL_checkany(lua, 2);
+    luaL_checkany(lua, 3);
+    lua_settop(lua, 3);
+    lua_rawset(lua, 1);
+    return 1;
+}
+
+static int base_setmetatable(lua_State *lua) {
+    bzs_lua_check_writable(lua, 1);
+    luaL_argcheck(lua, lua_isnil(lua, 2) || lua_istable(lua, 2), 2, "nil or table expected");
+    if (luaL_getmetafield(lua, 1, "__metatable"))
+        return luaL_error(lua, "cannot change a protected metatable");
+    lua_settop(lua, 2);
+    lua_setmetatable(lua, 1);
+    return 1;
+}
+
+/** Counts, and does nothing else: the collector serves the next script too. */
+static int base_collectgarbage(lua_State *lua) {
+    static const char *const options[] = {"count",   "step",     "collect",    "stop",
+                                          "restart", "setpause", "setstepmul", NULL};
+    int option = luaL_checkoption(lua, 1, "collect", options);
+    if (option == 1)
+        lua_pushboolean(lua, true);
+    else
+        lua_pushnumber(lua, option == 0 ? (lua_Number)bzs_interpreter_of(lua)->used / 1024 : 0);
+    return 1;
+}
+
+const luaL_Reg bzs_lua_base[] = {
+    {"pcall", base_pcall},
+    {"xpcall", base_xpcall},
+    {"loadstring", base_loadstring},
+    {"load", base_load},
+    {"tostring", base_tostring},
+    {"unpack", base_unpack},
+    {"pairs", base_pairs},
+    {"rawget", base_rawget},
+    {"rawset", base_rawset},
+    {"setmetatable", base_setmetatable},
+    {"collectgarbage", base_collectgarbage},
+    {NULL, NULL},
+};
+
+/** A chain of coroutines of C functions would fill the C stack without one instruction. */
+static int coroutine_make(lua_State *lua) {
+    luaL_argcheck(lua, lua_isfunction(lua, 1) && !lua_iscfunction(lua, 1), 1, "Lua function expected");
+    return bzs_lua_forward(lua, 1);
+}
+
+const luaL_Reg bzs_lua_coroutine[] = {{"create", coroutine_make}, {"wrap", coroutine_make}, {NULL, NULL}};

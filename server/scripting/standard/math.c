@@ -1,0 +1,59 @@
+/** Functions of `math`. Random numbers are those of lrand48() in POSIX, as in Redis. */
+#include <math.h>
+
+#include "engine/shared.h"
+#include "scripting/interpreter.h"
+#include "scripting/standard/standard.h"
+
+#define IS_SEEDED (UINT64_C(1) << 48)
+
+/** From 0 up to, but without, 1. A script that sets no seed gets one of its own. */
+static lua_Number draw(struct bzs_interpreter *interpreter) {
+    struct bzs_lua_run *run = &interpreter->run;
+    if (run->random == 0) {
+        uint64_t unique[] = {(uintptr_t)interpreter, interpreter->run_number,
+                             (uint64_t)bzs_clock_ns(CLOCK_MONOTONIC)};
+        run->random = bzs_hash(&run->server->hash_key, unique, sizeof(unique));
+    }
+    uint64_t bits = (run->random * UINT64_C(0x5deece66d) + 0xb) % IS_SEEDED;
+    run->random = bits | IS_SEEDED;
+    return (lua_Number)((bits >> 17) % INT32_MAX) / INT32_MAX;
+}
+
+static int math_random(lua_State *lua) {
+    lua_Number number = draw(bzs_interpreter_of(lua));
+    int count = lua_gettop(lua);
+    if (count > 2)
+        return luaL_error(lua, "wrong number of arguments");
+    if (count > 0) {
+        lua_Number least = count == 2 ? luaL_checkint(lua, 1) : 1, most = luaL_checkint(lua, count);
+        luaL_argcheck(lua, least <= most, count, "interval is empty");
+        number = floor(number * (most - least + 1)) + least;
+    }
+    lua_pushnumber(lua, number);
+    return 1;
+}
+
+static int math_randomseed(lua_State *lua) {
+    uint64_t seed = (uint32_t)bzs_lua_truncate(luaL_checknumber(lua, 1));
+    bzs_interpreter_of(lua)->run.random = IS_SEEDED | seed << 16 | 0x330e;
+    return 0;
+}
+
+/** A second argument is no base. */
+static int math_log(lua_State *lua) {
+    lua_pushnumber(lua, log(luaL_checknumber(lua, 1)));
+    return 1;
+}
+
+static int math_mod(lua_State *lua) {
+    lua_Number dividend = luaL_checknumber(lua, 1);
+    lua_pushnumber(lua, fmod(dividend, luaL_checknumber(lua, 2)));
+    return 1;
+}
+
+const luaL_Reg bzs_lua_math[] = {{"random", math_random},
+                                 {"randomseed", math_randomseed},
+                                 {"log", math_log},
+                                 {"mod", math_mod},
+                                 {NULL, NULL}};

@@ -1,0 +1,271 @@
+/** Functions of `string`. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/decimal.h"
+#include "scripting/standard/pattern.h"
+#include "scripting/standard/standard.h"
+#include "scripting/values.h"
+
+/** Reads text, pattern and start of find() and match(); returns the start as an offset. */
+static size_t begin_search(lua_State *lua, struct bzs_pattern *pattern) {
+    struct bzs_slice text = bzs_lua_check_text(lua, 1);
+    bzs_pattern_init(pattern, lua, text, luaL_checkstring(lua, 2), true);
+    lua_Integer start = luaL_optinteger(lua, 3, 1);
+    start += start < 0 ? (lua_Integer)text.size : -1;
+    return start < 0 ? 0 : (size_t)start > text.size ? text.size : (size_t)start;
+}
+
+static bool find_plain(struct bzs_pattern *pattern, struct bzs_slice wanted, size_t offset) {
+    size_t size = (size_t)(pattern->end - pattern->begin) - offset;
+    pattern->from = memmem(pattern->begin + offset, size, wanted.data, wanted.size);
+    pattern->to = pattern->from != NULL ? pattern->from + wanted.size : pattern->end;
+    pattern->capture_count = 0;
+    bzs_lua_spend(pattern->lua, ((size_t)(pattern->to - pattern->begin) - offset) / 16);
+    return pattern->from != NULL;
+}
+
+static int string_find(lua_State *lua) {
+    struct bzs_pattern pattern;
+    size_t offset = begin_search(lua, &pattern);
+    struct bzs_slice wanted = bzs_lua_check_text(lua, 2);
+    bool is_plain = lua_toboolean(lua, 4) || strpbrk(wanted.data, "$%(*+-.?[^") == NULL;
+    if (!(is_plain ? find_plain(&pattern, wanted, offset) : bzs_pattern_find(&pattern, offset))) {
+        lua_pushnil(lua);
+        return 1;
+    }
+    lua_pushinteger(lua, pattern.from - pattern.begin + 1);
+    lua_pushinteger(lua, pattern.to - pattern.begin);
+    return 2 + (pattern.capture_count > 0 ? bzs_pattern_push_all(&pattern) : 0);
+}
+
+static int string_match(lua_State *lua) {
+    struct bzs_pattern pattern;
+    if (bzs_pattern_find(&pattern, begin_search(lua, &pattern)))
+        return bzs_pattern_push_all(&pattern);
+    lua_pushnil(lua);
+    return 1;
+}
+
+static size_t offset_behind(const struct bzs_pattern *pattern) {
+    return (size_t)(pattern->to - pattern->begin) + (pattern->to == pattern->from);
+}
+
+/** Its upvalues are text, pattern and offset. */
+static int next_match(lua_State *lua) {
+    struct bzs_pattern pattern;
+    bzs_pattern_init(&pattern, lua, bzs_lua_check_text(lua, lua_upvalueindex(1)),
+                     lua_tostring(lua, lua_upvalueindex(2)), false);
+    if (!bzs_pattern_find(&pattern, (size_t)lua_tointeger(lua, lua_upvalueindex(3))))
+        return 0;
+    lua_pushinteger(lua, (lua_Integer)offset_behind(&pattern));
+    lua_replace(lua, lua_upvalueindex(3));
+    return bzs_pattern_push_all(&pattern);
+}
+
+static int string_gmatch(lua_State *lua) {
+    bzs_lua_check_text(lua, 1);
+    bzs_lua_check_text(lua, 2);
+    lua_settop(lua, 2);
+    lua_pushinteger(lua, 0);
+    lua_pushcclosure(lua, next_match, 3);
+    return 1;
+}
+
+static void add_between(luaL_Buffer *result, const char *from, const char *to) {
+    bzs_lua_spend(result->L, 8 + (size_t)(to - from) / 16);
+    luaL_addlstring(result, from, (size_t)(to - from));
+}
+
+/** Adds argument 3 of gsub(), a text in which `%1` is a capture. */
+static void add_template(luaL_Buffer *result, const struct bzs_pattern *pattern) {
+    struct bzs_slice template = bzs_lua_check_text(pattern->lua, 3);
+    bzs_lua_spend(pattern->lua, template.size);
+    for (size_t i = 0; i < template.size; i++) {
+        bool is_escaped = template.data[i] == '%';
+        i += is_escaped;
+        char byte = template.data[i];
+        if (!is_escaped || byte < '0' || byte > '9') {
+            luaL_addchar(result, byte);
+        } else if (byte == '0') {
+            add_between(result, pattern->from, pattern->to);
+        } else {
+            bzs_pattern_push(pattern, byte - '1');
+            luaL_addvalue(result);
+        }
+    }
+}
+
+/** Adds what argument 3, a table or a function, makes of the match. */
+static void add_computed(luaL_Buffer *result, const struct bzs_pattern *pattern) {
+    lua_State *lua = pattern->lua;
+    if (lua_istable(lua, 3)) {
+        bzs_pattern_push(pattern, 0);
+        lua_gettable(lua, 3);
+    } else {
+        lua_pushvalue(lua, 3);
+        lua_call(lua, bzs_pattern_push_all(pattern), 1);
+    }
+    if (lua_isstring(lua, -1)) {
+        luaL_addvalue(result);
+    } else if (lua_toboolean(lua, -1)) {
+        luaL_error(lua, "invalid replacement value (a %s)", luaL_typename(lua, -1));
+    } else {
+        lua_pop(lua, 1);
+        add_between(result, pattern->from, pattern->to);
+    }
+}
+
+static int string_gsub(lua_State *lua) {
+    struct bzs_pattern pattern;
+    struct bzs_slice text = bzs_lua_check_text(lua, 1);
+    bzs_pattern_init(&pattern, lua, text, luaL_checkstring(lua, 2), true);
+    int count = 0, most = luaL_optint(lua, 4, INT32_MAX);
+    bool is_template = lua_isstring(lua, 3);
+    luaL_argcheck(lua, is_template || lua_istable(lua, 3) || lua_isfunction(lua, 3), 3,
+                  "string/function/table expected");
+    if (pattern.is_anchored && most > 1)
+        most = 1;
+    luaL_Buffer result;
+    luaL_buffinit(lua, &result);
+    const char *done = text.data;
+    for (size_t offset = 0; count < most && bzs_pattern_find(&pattern, offset); count++) {
+        add_between(&result, done, pattern.from);
+        (is_template ? add_template : add_computed)(&result, &pattern);
+        done = pattern.to;
+        offset = offset_behind(&pattern);
+    }
+    add_between(&result, done, pattern.end);
+    luaL_pushresult(&result);
+    lua_pushinteger(lua, count);
+    return 2;
+}
+
+/** A third argument is no separator, and nothing is not repeated two billion times. */
+static int string_rep(lua_State *lua) {
+    size_t size = bzs_lua_check_text(lua, 1).size;
+    int count = luaL_checkint(lua, 2);
+    count = size > 0 && count > 0 ? count : 0;
+    bzs_lua_spend(lua, size * (size_t)count / 4);
+    lua_pushinteger(lua, count);
+    lua_replace(lua, 2);
+    return bzs_lua_forward(lua, 2);
+}
+
+static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
+    static const char *const escapes[256] = {
+        [0] = "\\000", ['\n'] = "\\\n", ['\r'] = "\\r", ['"'] = "\\\"", ['\\'] = "\\\\"};
+    luaL_addchar(result, '"');
+    for (size_t i = 0; i < text.size; i++) {
+        const char *escape = escapes[(unsigned char)text.data[i]];
+        bzs_lua_spend(result->L, 1);
+        luaL_addlstring(result, escape != NULL ? escape : text.data + i, escape != NULL ? strlen(escape) : 1);
+    }
+    luaL_addchar(result, '"');
+}
+
+/** How many flags and digits stand between a `%` and its letter: ten at most. */
+static size_t measure_options(lua_State *lua, const char *options) {
+    size_t flags = strspn(options, " #+-0"), width = strspn(options + flags, "0123456789");
+    size_t precision =
+        options[flags + width] == '.' ? 1 + strspn(options + flags + width + 1, "0123456789") : 0;
+    if (flags > 5)
+        luaL_error(lua, "invalid format (repeated flags)");
+    if (width > 2 || precision > 3)
+        luaL_error(lua, "invalid format (width or precision too long)");
+    return flags + width + precision;
+}
+
+/** Adds one value as printf() does with these options, which were measured, and this conversion. */
+static void add_printed(luaL_Buffer *result, struct bzs_slice options, const char *conversion, ...) {
+    char format[16] = "%", text[512]; /* the largest number has 309 digits, and 99 may follow */
+    memcpy(format + 1, options.data, options.size);
+    memcpy(format + 1 + options.size, conversion, strlen(conversion) + 1);
+    va_list value;
+    va_start(value, conversion);
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+    vsnprintf(text, sizeof(text), format, value);
+#pragma GCC diagnostic pop
+    va_end(value);
+    luaL_addstring(result, text);
+}
+
+static void add_integer(luaL_Buffer *result, struct bzs_slice options, char letter, lua_Number number) {
+    char text[BZS_DECIMAL_SIZE];
+    int64_t whole = bzs_lua_truncate(number);
+    if (letter != 'd' && letter != 'i' && number >= 0x1p63)
+        whole = number < 0x1p64 ? (int64_t)(uint64_t)number : 0;
+    if (letter == 'd' && options.size == 0)
+        luaL_addlstring(result, text, bzs_format_integer(whole, text));
+    else
+        add_printed(result, options, (char[]){'l', 'l', letter, '\0'}, (long long)whole);
+}
+
+/** As in Lua 5.1, a short text ends at a zero byte and a long one does not. */
+static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
+    enum { LONG_SIZE = 100 };
+    if (lua_type(result->L, index) == LUA_TNUMBER) {
+        bzs_lua_push_text_of(result->L, index);
+        lua_replace(result->L, index);
+    }
+    struct bzs_slice text = bzs_lua_check_text(result->L, index);
+    if (text.size >= LONG_SIZE && memchr(options.data, '.', options.size) == NULL)
+        add_between(result, text.data, text.data + text.size);
+    else if (options.size == 0)
+        luaL_addstring(result, text.data);
+    else
+        add_printed(result, options, "s", text.data);
+}
+
+static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int index) {
+    lua_State *lua = result->L;
+    const char letter[] = {options.data[options.size], '\0'};
+    bzs_lua_spend(lua, 32);
+    if (letter[0] == 's')
+        add_text(result, options, index);
+    else if (strspn(letter, "diouxX") > 0)
+        add_integer(result, options, letter[0], luaL_checknumber(lua, index));
+    else if (strspn(letter, "eEfgG") > 0)
+        add_printed(result, options, letter, luaL_checknumber(lua, index));
+    else if (letter[0] == 'c')
+        add_printed(result, options, letter, luaL_checkint(lua, index));
+    else if (letter[0] == 'q')
+        add_quoted(result, bzs_lua_check_text(lua, index));
+    else
+        luaL_error(lua, "invalid option '%%%s' to 'format'", letter);
+}
+
+/** LuaJIT's rounds halves otherwise than the C library, and quotes otherwise. */
+static int string_format(lua_State *lua) {
+    struct bzs_slice format = bzs_lua_check_text(lua, 1);
+    int index = 1, count = lua_gettop(lua);
+    luaL_Buffer result;
+    luaL_buffinit(lua, &result);
+    bzs_lua_spend(lua, format.size);
+    for (const char *at = format.data; at < format.data + format.size; at++) {
+        if (*at != '%' || *++at == '%') {
+            luaL_addchar(&result, *at);
+            continue;
+        }
+        index++;
+        luaL_argcheck(lua, index <= count, index, "no value");
+        struct bzs_slice options = {at, measure_options(lua, at)};
+        add_formatted(&result, options, index);
+        at += options.size;
+    }
+    luaL_pushresult(&result);
+    return 1;
+}
+
+/** Returns its arguments but the first; compile.c says what for. */
+static int string_pass(lua_State *lua) {
+    int count = lua_gettop(lua);
+    return count > 0 ? count - 1 : 0;
+}
+
+const luaL_Reg bzs_lua_string[] = {
+    {"find", string_find},     {"match", string_match}, {"gmatch", string_gmatch},
+    {"gfind", string_gmatch},  {"gsub", string_gsub},   {"rep", string_rep},
+    {"format", string_format}, {"_pass", string_pass},  {NULL, NULL},
+};
