@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/decimal.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
 #include "cli_docs.h"
@@ -31,16 +32,17 @@ static int status_of(const struct cli_session *session, enum cli_result result) 
     return failed ? CLI_EXIT_FAILED : CLI_EXIT_OK;
 }
 
-char *cli_batch_read_input(size_t *size_out) {
+/** NULL: no memory, or it cannot be read. */
+static char *read_all(FILE *file, size_t *size_out) {
     char *data = NULL;
     char piece[16 * 1024];
     FILE *memory = open_memstream(&data, size_out);
     if (memory == NULL)
         return NULL;
     bool fine = true;
-    for (size_t size; fine && (size = fread(piece, 1, sizeof piece, stdin)) > 0;)
+    for (size_t size; fine && (size = fread(piece, 1, sizeof piece, file)) > 0;)
         fine = fwrite(piece, 1, size, memory) == size;
-    fine = fclose(memory) == 0 && fine && !ferror(stdin);
+    fine = fclose(memory) == 0 && fine && !ferror(file);
     if (fine)
         return data;
     free(data);
@@ -64,6 +66,39 @@ static enum cli_result help(struct cli_session *session, const struct cli_words 
     return fine ? CLI_RAN : CLI_FAILED;
 }
 
+/** The arguments of the program are keys up to a comma. */
+static bool add_operands(struct cli_words *command, const struct cli_words *words, size_t argc,
+                         char count[BZS_DECIMAL_SIZE]) {
+    size_t keys = 0;
+    while (keys < argc && !cli_words_has(words, keys, ","))
+        keys++;
+    bool fine = cli_words_add(command, count, bzs_format_integer((int64_t)keys, count));
+    for (size_t i = 0; fine && i < words->count; i++)
+        if (i != keys || keys == argc)
+            fine = cli_words_add(command, words->words[i].data, words->words[i].size);
+    return fine;
+}
+
+static enum cli_result eval(struct cli_session *session, const struct cli_words *words) {
+    const struct cli_settings *settings = session->settings;
+    struct cli_words command = {0};
+    char count[BZS_DECIMAL_SIZE];
+    size_t size = 0;
+    enum cli_result result = CLI_FAILED;
+    FILE *file = fopen(settings->script, "rb");
+    char *script = file != NULL ? read_all(file, &size) : NULL;
+    if (script != NULL && cli_words_add(&command, "EVAL", 4) && cli_words_add(&command, script, size) &&
+        add_operands(&command, words, (size_t)settings->argc, count))
+        result = repeat(session, &command);
+    else
+        fprintf(stderr, "Error: %s cannot be read, or there is no memory for it\n", settings->script);
+    if (file != NULL)
+        (void)fclose(file);
+    cli_words_deinit(&command);
+    free(script);
+    return result;
+}
+
 int cli_batch_arguments(struct cli_session *session) {
     const struct cli_settings *settings = session->settings;
     struct cli_words words;
@@ -71,11 +106,13 @@ int cli_batch_arguments(struct cli_session *session) {
     size_t size = 0;
     bool fine = cli_words_take(&words, settings->argc, settings->argv);
     if (fine && settings->last_from_input) {
-        input = cli_batch_read_input(&size);
+        input = read_all(stdin, &size);
         fine = input != NULL && cli_words_add(&words, input, size);
     }
     enum cli_result result = CLI_FAILED;
-    if (fine && cli_words_has(&words, 0, "help"))
+    if (fine && settings->script != NULL)
+        result = eval(session, &words);
+    else if (fine && cli_words_has(&words, 0, "help"))
         result = help(session, &words);
     else if (fine)
         result = repeat(session, &words);

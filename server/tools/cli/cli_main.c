@@ -30,7 +30,7 @@ static int run_mode(struct cli_session *session) {
     default:
         break;
     }
-    if (session->settings->argc > 0)
+    if (session->settings->argc > 0 || session->settings->script != NULL)
         return cli_batch_arguments(session);
     bool is_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
     return is_terminal ? cli_interactive(session) : cli_batch_lines(session);
@@ -43,7 +43,7 @@ static bool is_late_subcommand(const struct cli_settings *settings) {
         const char *name;
         int words_min;
     } commands[] = {{"info", 1}, {"dump", 2}, {"restore", 4}};
-    if (settings->argc == 0 || !bzx_transfer_knows(settings->argv[0]))
+    if (settings->argc == 0 || settings->script != NULL || !bzx_transfer_knows(settings->argv[0]))
         return false;
     bool has_option = settings->argc > 1 && settings->argv[1][0] == '-';
     int words = settings->argc + settings->last_from_input;

@@ -20,6 +20,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
         {"-i", NULL, BZT_OPTION_SECONDS, &settings->interval_s, .most = SECONDS_MAX_MS},
         {"-x", NULL, BZT_OPTION_FLAG, .target = &settings->last_from_input},
         {"--ascii", NULL, BZT_OPTION_FLAG, .target = &settings->is_ascii},
+        {"--eval", NULL, BZT_OPTION_TEXT, .target = &settings->script},
         {"--pipe", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_PIPE},
         {"--stat", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_STAT},
         {"--scan", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_SCAN},
@@ -66,7 +67,10 @@ static bool check(const struct cli_settings *settings, struct bzt_error *error) 
              settings->mode != CLI_MODE_LATENCY_HISTORY && settings->argc > 0 &&
              settings->mode != CLI_MODE_HELP && settings->mode != CLI_MODE_VERSION)
         wrong = "this mode takes no command";
-    else if (settings->last_from_input && settings->argc == 0)
+    else if (settings->script != NULL && settings->mode != CLI_MODE_COMMANDS &&
+             settings->mode < CLI_MODE_HELP)
+        wrong = "this mode takes no script";
+    else if (settings->last_from_input && settings->argc == 0 && settings->script == NULL)
         wrong = "-x needs a command, whose last argument it reads";
     if (wrong != NULL)
         bzt_error_set(error, "%s", wrong);
@@ -125,6 +129,7 @@ void cli_settings_print_help(FILE *out) {
         "  --ascii                    draws with ASCII characters only\n"
         "\n"
         "What:\n"
+        "  --eval FILE [KEY...] [, ARGUMENT...]    runs a script of Lua\n"
         "  --pipe                     sends standard input, commands in RESP, and counts the replies\n"
         "  --stat                     a line of figures every second\n"
         "  --scan                     lists keys\n"

@@ -42,7 +42,8 @@ struct cli_settings {
     uint64_t samples;           /**< --samples; 0: no limit */
     double duration_s;          /**< --duration; 0: no limit */
 
-    int argc; /**< the command */
+    const char *script; /**< --eval: a file; the command is its keys, a comma and its arguments */
+    int argc;           /**< the command */
     char **argv;
 };
 
