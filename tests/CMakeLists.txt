@@ -198,6 +198,9 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/telemetry/histogram blitzdb_server_core)
     blitzdb_add_unit_test(server/telemetry/slowlog blitzdb_server_core)
     blitzdb_add_unit_test(server/commands/document blitzdb_server_core)
+    if(BLITZDB_HAS_LUA)
+        blitzdb_add_unit_test(server/commands/function blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+    endif()
     blitzdb_add_unit_test(server/catalog/catalog blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/lookup blitzdb_server_core)
     blitzdb_add_unit_test(server/net/metrics blitzdb_server_core)
@@ -466,6 +469,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         integration 600 hashes_and_sets ${BLITZDB_PYTHON} ${scripts}/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
     blitzdb_add_script(
         integration 900 differential ${BLITZDB_PYTHON} ${scripts}/differential.py ${server} --commands ${commands})
+    if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
+        blitzdb_add_script(
+            integration 600 functions ${BLITZDB_PYTHON} ${scripts}/functions.py $<TARGET_FILE:blitzdb-server>
+            $<TARGET_FILE:blitzdb-cli> redis-server)
+    endif()
     blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
     blitzdb_add_script(integration 600 attacks ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory})
     blitzdb_add_script(

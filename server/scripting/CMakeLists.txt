@@ -1,5 +1,5 @@
 # Scripts and functions. These files know no Lua, and are in every server.
-target_sources(blitzdb_server_core PRIVATE cache.c scripts.c)
+target_sources(blitzdb_server_core PRIVATE cache.c function_store.c scripts.c)
 if(NOT BLITZDB_HAS_LUA)
     target_sources(blitzdb_server_core PRIVATE absent.c)
     return()
@@ -27,7 +27,7 @@ foreach(name bit cjson cmsgpack coding json_decode json_encode struct)
 endforeach()
 
 # Functions.
-list(APPEND sources)
+list(APPEND sources function_library.c functions.c)
 
 target_sources(blitzdb_server_core PRIVATE ${sources})
 target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::lua)

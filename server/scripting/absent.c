@@ -1,4 +1,5 @@
 /** Scripts in a program without Lua: bzs_scripts_are_on() refuses them. */
+#include "scripting/functions.h"
 #include "scripting/scripts.h"
 
 void bzs_script_run(struct bzs_call *call, bool is_digest) {
@@ -13,4 +14,23 @@ void bzs_script_load(struct bzs_call *call) {
 void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
     (void)interpreter;
     (void)scripts;
+}
+
+void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change) {
+    (void)change;
+    bzs_scripts_are_on(call);
+}
+
+void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool with_code) {
+    (void)pattern;
+    (void)with_code;
+    bzs_scripts_are_on(call);
+}
+
+void bzs_functions_call(struct bzs_call *call) {
+    bzs_scripts_are_on(call);
+}
+
+void bzs_functions_compile(struct bzs_call *call) {
+    bzs_scripts_are_on(call);
 }

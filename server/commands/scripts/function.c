@@ -1,106 +1,170 @@
 /**
  * @file
- * @brief FUNCTION and FCALL.
+ * @brief FUNCTION and FCALL. What needs no Lua works also where scripts are turned off.
  */
-#include <string.h>
+#include "commands/scripts/function.h"
+
+#include <stdlib.h>
 
 #include "commands/command.h"
+#include "dispatch/attempt.h"
+#include "scripting/functions.h"
 
-/** What FUNCTION DUMP of Redis 7.0 answers if there are no functions: version and checksum. */
-static const char empty_dump[] = "\x0a\x00\x5d\x9b\x5c\x40\x0f\x7f\xa2\xda";
-enum { EMPTY_DUMP_SIZE = sizeof(empty_dump) - 1 };
-
-static void refuse_script(struct bzs_call *call) {
-    bzs_reply_error(call->reply,
-                    "ERR '%s' is not available: this server runs no scripts, on purpose. "
-                    "MULTI and EXEC execute several commands as one.",
-                    call->command->name);
+struct bzs_function_counts bzs_function_count(const struct bzs_call *call) {
+    struct bzs_function_counts counts;
+    if (bzs_function_store_count(call, &counts))
+        return counts;
+    struct bzs_reply unheard;
+    struct bzs_call quiet = *call;
+    quiet.reply = &unheard;
+    bzs_reply_init(&unheard);
+    bzs_functions_compile(&quiet);
+    bzs_reply_deinit(&unheard);
+    (void)bzs_function_store_count(call, &counts);
+    return counts;
 }
 
-/** Reads the optional SYNC or ASYNC of a FLUSH. */
-static bool is_flush_mode(struct bzs_slice word) {
-    return bzs_arg_is(word, "sync") || bzs_arg_is(word, "async");
+static bool has_none(const struct bzs_call *call) {
+    struct bzs_function_counts counts;
+    return bzs_function_store_count(call, &counts) && counts.libraries == 0;
 }
 
-static void run_kill(struct bzs_call *call) {
-    bzs_reply_error(call->reply, "NOTBUSY No scripts in execution right now.");
+/** A library may compute for half a second. */
+static bool is_always_long(const struct bzs_call *call) {
+    (void)call;
+    return true;
+}
+
+static void change(struct bzs_call *call, struct bzs_functions_change wanted) {
+    bzs_functions_change(call, &wanted);
+    if (wanted.status != BLITZDB_OK)
+        bzs_reply_status(call, wanted.status);
+}
+
+static void run_function_load(struct bzs_call *call) {
+    for (size_t i = 2; i + 1 < call->argc; i++)
+        if (!bzs_arg_is(call->argv[i], "replace")) {
+            bzs_reply_error(call->reply, "ERR Unknown option given: %.*s", bzs_shown_size(call->argv[i]),
+                            call->argv[i].data);
+            return;
+        }
+    change(call, (struct bzs_functions_change){BZS_FUNCTIONS_LOAD, call->argv[call->argc - 1],
+                                               .replaces = call->argc > 3});
+}
+
+static void run_function_restore(struct bzs_call *call) {
+    struct bzs_slice policy = call->argc > 3 ? call->argv[3] : (struct bzs_slice){"append", 6};
+    const struct bzs_functions_change wanted = {BZS_FUNCTIONS_RESTORE, call->argv[2],
+                                                .replaces = bzs_arg_is(policy, "replace"),
+                                                .flushes = bzs_arg_is(policy, "flush")};
+    if (call->argc > 4)
+        bzs_reply_subcommand_error(call);
+    else if (wanted.replaces || wanted.flushes || bzs_arg_is(policy, "append"))
+        change(call, wanted);
+    else
+        bzs_reply_error(call->reply,
+                        "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
+}
+
+static void run_function_delete(struct bzs_call *call) {
+    change(call, (struct bzs_functions_change){BZS_FUNCTIONS_DELETE, .argument = call->argv[2]});
+}
+
+static void flush(struct bzs_call *call) {
+    blitzdb_status status = bzs_function_store_put(call, &(struct bzs_function_update){.version = NULL});
+    if (status == BLITZDB_OK)
+        bzs_reply_simple(call->reply, "OK");
+    else
+        bzs_reply_status(call, status);
 }
 
 static void run_function_flush(struct bzs_call *call) {
     if (call->argc > 3)
         bzs_reply_subcommand_error(call);
-    else if (call->argc == 3 && !is_flush_mode(call->argv[2]))
-        bzs_reply_error(call->reply, "ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+    else if (call->argc == 2 || bzs_arg_is(call->argv[2], "sync") || bzs_arg_is(call->argv[2], "async"))
+        flush(call);
     else
-        bzs_reply_simple(call->reply, "OK");
+        bzs_reply_error(call->reply, "ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
 }
 
 static void run_function_list(struct bzs_call *call) {
+    size_t pattern = 0;
+    bool with_code = false;
     for (size_t i = 2; i < call->argc; i++) {
         struct bzs_slice word = call->argv[i];
-        bool is_name = bzs_arg_is(word, "libraryname");
-        if (is_name && i + 1 == call->argc) {
-            bzs_reply_error(call->reply, "ERR library name argument was not given");
-            return;
-        }
-        if (!is_name && !bzs_arg_is(word, "withcode")) {
+        if (pattern == 0 && bzs_arg_is(word, "libraryname")) {
+            pattern = ++i;
+        } else if (!with_code && bzs_arg_is(word, "withcode")) {
+            with_code = true;
+        } else {
             bzs_reply_error(call->reply, "ERR Unknown argument %.*s", bzs_shown_size(word), word.data);
             return;
         }
-        i += is_name;
     }
-    bzs_reply_array(call->reply, 0);
+    if (pattern == call->argc)
+        bzs_reply_error(call->reply, "ERR library name argument was not given");
+    else if (has_none(call))
+        bzs_reply_array(call->reply, 0);
+    else
+        bzs_functions_list(call, pattern > 0 ? call->argv[pattern] : (struct bzs_slice){"*", 1}, with_code);
 }
 
 static void run_function_stats(struct bzs_call *call) {
+    struct bzs_function_counts counts = bzs_function_count(call);
     bzs_reply_map(call->reply, 2);
     bzs_reply_text(call->reply, "running_script");
-    bzs_reply_null(call->reply);
+    bzs_attempt_reply_running(call);
     bzs_reply_text(call->reply, "engines");
-    bzs_reply_map(call->reply, 0);
+    bzs_reply_map(call->reply, BZS_HAS_LUA);
+    if (!BZS_HAS_LUA)
+        return;
+    bzs_reply_text(call->reply, "LUA");
+    bzs_reply_map(call->reply, 2);
+    bzs_reply_text(call->reply, "libraries_count");
+    bzs_reply_integer(call->reply, counts.libraries);
+    bzs_reply_text(call->reply, "functions_count");
+    bzs_reply_integer(call->reply, counts.functions);
+}
+
+void bzs_function_reply_dump(struct bzs_call *call, bool is_file) {
+    struct bzs_rdb_payload payload;
+    blitzdb_status status = bzs_function_store_dump(call->db, is_file, &payload);
+    if (status != BLITZDB_OK) {
+        bzs_reply_status(call, status);
+    } else if (is_file) {
+        bzs_reply_bulk_head(call->reply, payload.size);
+        bzs_reply_raw(call->reply, payload.data, payload.size);
+    } else {
+        bzs_reply_bulk(call->reply, payload.data, payload.size);
+    }
+    free(payload.data);
 }
 
 static void run_function_dump(struct bzs_call *call) {
-    bzs_reply_bulk(call->reply, empty_dump, EMPTY_DUMP_SIZE);
+    bzs_function_reply_dump(call, false);
 }
 
-/** What FUNCTION DUMP gave can be brought back; there is nothing in it. */
-static void run_function_restore(struct bzs_call *call) {
-    struct bzs_slice dump = call->argv[2];
-    bool is_mode = call->argc == 3 || bzs_arg_is(call->argv[3], "flush") ||
-                   bzs_arg_is(call->argv[3], "append") || bzs_arg_is(call->argv[3], "replace");
-    if (call->argc > 4)
-        bzs_reply_subcommand_error(call);
-    else if (dump.size != EMPTY_DUMP_SIZE || memcmp(dump.data, empty_dump, EMPTY_DUMP_SIZE) != 0)
-        refuse_script(call);
-    else if (!is_mode)
-        bzs_reply_error(call->reply,
-                        "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
-    else
-        bzs_reply_simple(call->reply, "OK");
-}
-
-static void run_function_delete(struct bzs_call *call) {
-    bzs_reply_error(call->reply, "ERR Library not found");
+static void run_kill(struct bzs_call *call) {
+    bzs_attempt_kill(call, true);
 }
 
 static void run_function_help(struct bzs_call *call) {
     static const char *const lines[] = {"DELETE <library-name>",
-                                        "    There is no library.",
+                                        "    Removes a library with its functions.",
                                         "DUMP",
-                                        "    A dump without functions.",
+                                        "    All libraries as one payload.",
                                         "FLUSH [ASYNC|SYNC]",
-                                        "    Accepted, as there is nothing to remove.",
+                                        "    Removes all libraries.",
                                         "KILL",
-                                        "    No function is ever running.",
+                                        "    Stops running functions that have not written.",
                                         "LIST [LIBRARYNAME <pattern>] [WITHCODE]",
-                                        "    An empty list.",
+                                        "    The libraries and their functions.",
                                         "LOAD [REPLACE] <code>",
-                                        "    Refused.",
+                                        "    Adds a library, whose first line is #!lua name=<name>.",
                                         "RESTORE <dump> [FLUSH|APPEND|REPLACE]",
-                                        "    Accepts what DUMP returned.",
+                                        "    Adds the libraries of a payload, all or none.",
                                         "STATS",
-                                        "    Nothing is running, and there is no engine.",
+                                        "    Which function runs, and how many there are.",
                                         NULL};
     bzs_reply_help(call, lines);
 }
@@ -109,7 +173,6 @@ enum {
     RUNS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
     TELLS = BZS_LOADING | BZS_STALE,
     CHANGES = BZS_NOSCRIPT | BZS_WRITE,
-    BRINGS_IN = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING,
 };
 
 static const struct bzs_command function_commands[] = {
@@ -118,7 +181,8 @@ static const struct bzs_command function_commands[] = {
      .arity = 3,
      .flags = CHANGES,
      .since = "7.0.0",
-     .summary = "Would remove a library of functions.",
+     .summary = "Removes a library of functions.",
+     .complexity = "O(N) for N bytes of code in all libraries",
      .arguments = "library-name",
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "function|dump",
@@ -126,13 +190,14 @@ static const struct bzs_command function_commands[] = {
      .arity = 2,
      .flags = BZS_NOSCRIPT,
      .since = "7.0.0",
-     .summary = "Returns a dump without functions."},
+     .summary = "Packs all libraries into a payload.",
+     .complexity = "O(N) for N bytes of code in all libraries"},
     {.name = "function|flush",
      .handler = run_function_flush,
      .arity = -2,
      .flags = CHANGES,
      .since = "7.0.0",
-     .summary = "Removes all functions; there are none.",
+     .summary = "Removes all libraries of functions.",
      .arguments = "?async(async=ASYNC sync=SYNC)",
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "function|help",
@@ -146,30 +211,35 @@ static const struct bzs_command function_commands[] = {
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
      .since = "7.0.0",
-     .summary = "Would stop a running function.",
+     .summary = "Stops a running function.",
      .tips = "request_policy:all_shards response_policy:one_succeeded"},
     {.name = "function|list",
      .handler = run_function_list,
      .arity = -2,
      .flags = BZS_NOSCRIPT,
      .since = "7.0.0",
-     .summary = "Lists the libraries of functions: none.",
+     .summary = "Lists the libraries of functions.",
+     .complexity = "O(N) for N bytes of code in all libraries",
      .arguments = "?library-name-pattern:string=LIBRARYNAME ?withcode=WITHCODE",
      .tips = "nondeterministic_output_order"},
     {.name = "function|load",
-     .handler = refuse_script,
+     .handler = run_function_load,
+     .is_long = is_always_long,
      .arity = -3,
      .flags = CHANGES | BZS_DENYOOM,
      .since = "7.0.0",
-     .summary = "Refused: this server runs no functions.",
+     .summary = "Adds or replaces a library of functions.",
+     .complexity = "O(N) for N bytes of code in all libraries",
      .arguments = "?replace=REPLACE function-code",
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "function|restore",
      .handler = run_function_restore,
+     .is_long = is_always_long,
      .arity = -3,
      .flags = CHANGES | BZS_DENYOOM,
      .since = "7.0.0",
-     .summary = "Accepts a dump without functions.",
+     .summary = "Adds the libraries of a payload.",
+     .complexity = "O(N) for N bytes of code in all libraries",
      .arguments = "serialized-value ?policy(flush=FLUSH append=APPEND replace=REPLACE)",
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "function|stats",
@@ -177,31 +247,33 @@ static const struct bzs_command function_commands[] = {
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
      .since = "7.0.0",
-     .summary = "Tells which function is running: none.",
+     .summary = "Tells which function is running, and how many there are.",
      .tips = "nondeterministic_output request_policy:all_shards response_policy:special"},
     {.name = NULL},
 };
 
-#define NO_SCRIPTS "Refused: this server runs no scripts."
-
 const struct bzs_command bzs_commands_function[] = {
     {.name = "fcall",
-     .handler = refuse_script,
+     .handler = bzs_functions_call,
      .arity = -3,
      .flags = RUNS,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "7.0.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a function.",
+     .complexity = "that of the function",
      .arguments = "function numkeys:integer ?*key:key ?*arg"},
     {.name = "fcall_ro",
-     .handler = refuse_script,
+     .handler = bzs_functions_call,
      .arity = -3,
      .flags = RUNS | BZS_READONLY,
+     .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .group = BZS_GROUP_SCRIPTING,
      .since = "7.0.0",
-     .summary = NO_SCRIPTS,
+     .summary = "Runs a function that only reads.",
+     .complexity = "that of the function",
      .arguments = "function numkeys:integer ?*key:key ?*arg"},
     {.name = "function",
      .arity = -2,

@@ -3,6 +3,7 @@
  * @brief Cluster and replication: answers of a server that stands alone.
  */
 #include "commands/command.h"
+#include "commands/scripts/function.h"
 
 static void refuse_cluster(struct bzs_call *call) {
     bzs_reply_error(call->reply, "ERR This instance has cluster support disabled");
@@ -11,6 +12,26 @@ static void refuse_cluster(struct bzs_call *call) {
 static void refuse_replication(struct bzs_call *call) {
     bzs_reply_error(call->reply, "ERR '%s' is not available: this server has no replication.",
                     call->command->name);
+}
+
+/** Takes only what `redis-cli --functions-rdb` says before its SYNC. */
+static void run_replconf(struct bzs_call *call) {
+    struct bzs_slice option = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"", 0};
+    bool wants_functions = bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(call->argv[2], "functions");
+    call->session->syncs_functions |= wants_functions;
+    if (wants_functions || bzs_arg_is(option, "capa") || bzs_arg_is(option, "rdb-only"))
+        bzs_reply_simple(call->reply, "OK");
+    else
+        refuse_replication(call);
+}
+
+static void run_sync(struct bzs_call *call) {
+    if (!call->session->syncs_functions) {
+        refuse_replication(call);
+        return;
+    }
+    bzs_function_reply_dump(call, true);
+    call->session->close_when_sent = true;
 }
 
 static void run_cluster_help(struct bzs_call *call) {
@@ -156,12 +177,12 @@ const struct bzs_command bzs_commands_cluster[] = {
      .since = "3.0.0",
      .summary = "Refused: no cluster."},
     {.name = "replconf",
-     .handler = refuse_replication,
+     .handler = run_replconf,
      .arity = -1,
      .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE | BZS_ALLOW_BUSY,
      .group = BZS_GROUP_SERVER,
      .since = "3.0.0",
-     .summary = "Refused: no replication."},
+     .summary = "Lets SYNC send the functions; there is no replication."},
     {.name = "replicaof",
      .handler = run_replicaof,
      .arity = 3,
@@ -188,11 +209,11 @@ const struct bzs_command bzs_commands_cluster[] = {
      .arguments = "args(host-port{host port:integer} no-one{no=NO one=ONE})",
      .replaced = "5.0.0 REPLICAOF"},
     {.name = "sync",
-     .handler = refuse_replication,
+     .handler = run_sync,
      .arity = 1,
      .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
      .group = BZS_GROUP_SERVER,
      .since = "1.0.0",
-     .summary = "Refused: no replication."},
+     .summary = "Sends the functions as an RDB file; there is no replication."},
     {.name = NULL},
 };

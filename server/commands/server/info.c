@@ -5,6 +5,7 @@
 #include <sys/utsname.h>
 
 #include "commands/command.h"
+#include "commands/scripts/function.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "engine/shared.h"
@@ -73,7 +74,10 @@ static void put_clients(struct report *report) {
 }
 
 static void put_memory(struct report *report) {
+    struct bzs_function_counts counts = bzs_function_count(report->call);
     bzs_info_put_memory(report->server, &report->stats, &report->text);
+    bzs_info_put_number(&report->text, "number_of_functions", counts.functions);
+    bzs_info_put_number(&report->text, "number_of_libraries", counts.libraries);
 }
 
 /** Of an estimated total, which may turn out too low. */

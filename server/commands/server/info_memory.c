@@ -30,11 +30,11 @@ static void put_growth(struct bzs_reply *text, const char *name, uint64_t larger
 static void put_absent(struct bzs_reply *text) {
     static const char *const sizes[] = {"used_memory_lua", "used_memory_vm_total", "used_memory_scripts"};
     static const char *const numbers[] = {
-        "used_memory_vm_eval",   "used_memory_scripts_eval",      "number_of_cached_scripts",
-        "number_of_functions",   "number_of_libraries",           "used_memory_vm_functions",
-        "used_memory_functions", "mem_not_counted_for_evict",     "mem_replication_backlog",
-        "mem_clients_slaves",    "mem_total_replication_buffers", "mem_cluster_links",
-        "active_defrag_running", "lazyfree_pending_objects",      "lazyfreed_objects",
+        "used_memory_vm_eval",      "used_memory_scripts_eval", "number_of_cached_scripts",
+        "used_memory_vm_functions", "used_memory_functions",    "mem_not_counted_for_evict",
+        "mem_replication_backlog",  "mem_clients_slaves",       "mem_total_replication_buffers",
+        "mem_cluster_links",        "active_defrag_running",    "lazyfree_pending_objects",
+        "lazyfreed_objects",
     };
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++)
         put_size(text, sizes[i], 0);

@@ -143,6 +143,8 @@ static bool count_entries(struct bzx_work *work, const char *dir) {
             return false;
         if (step == BZX_STEP_END)
             break;
+        if (entry.type == BZX_TYPE_LIBRARY)
+            continue;
         struct contents *contents = &all[entry.keyspace];
         contents->keys++;
         contents->expiring += entry.expire_at_ms != 0;

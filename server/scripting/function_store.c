@@ -1,0 +1,73 @@
+#include "scripting/function_store.h"
+
+#include "engine/shared.h"
+
+/** Never 0, which is "not known". */
+static uint64_t packed(struct bzs_function_counts counts) {
+    return ~((uint64_t)counts.libraries << 32 | counts.functions);
+}
+
+static bool has_none(blitzdb *db) {
+    struct bzs_rdb_libraries stored;
+    bzs_rdb_libraries_open_stored(&stored, db);
+    bool is_absent = stored.attachment == NULL;
+    return bzs_rdb_libraries_close(&stored) == BLITZDB_OK && is_absent;
+}
+
+/** The handle is of a section that has all locks. */
+static blitzdb_status put(struct bzs_server *server, blitzdb *db, const struct bzs_function_update *update) {
+    size_t size = update->counts.libraries > 0 ? update->payload.size : 0;
+    if (update->version != NULL && *update->version != server->functions_version)
+        return BLITZDB_CONDITION_FAILED;
+    blitzdb_status status = blitzdb_attachment_set(db, BZS_LIBRARIES_ATTACHMENT, update->payload.data, size);
+    if (status == BLITZDB_OK) {
+        server->functions_version++;
+        server->functions_counted = packed(update->counts);
+    }
+    return status;
+}
+
+blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update) {
+    if (call->session->in_exec)
+        return put(call->server, call->db, update);
+    blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    blitzdb *db;
+    options.whole = 1;
+    options.kind = update->grows ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
+    blitzdb_status status = blitzdb_section_begin(call->db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, 0, &db);
+    if (status == BLITZDB_OK)
+        status = put(call->server, db, update);
+    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status == BLITZDB_OK ? ended : status;
+}
+
+blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb_payload *payload_out) {
+    struct bzs_rdb_libraries stored;
+    bzs_rdb_libraries_open_stored(&stored, db);
+    bzs_rdb_libraries_begin(payload_out, is_file);
+    for (struct bzs_slice code; bzs_rdb_libraries_next(&stored, &code);)
+        bzs_rdb_libraries_add(payload_out, code);
+    blitzdb_status status = bzs_rdb_libraries_close(&stored);
+    return bzs_rdb_libraries_end(payload_out, is_file) ? status : BLITZDB_NO_MEMORY;
+}
+
+void bzs_function_store_note(struct bzs_server *server, struct bzs_function_counts counts) {
+    uint64_t unknown = 0;
+    (void)atomic_compare_exchange_strong(&server->functions_counted, &unknown, packed(counts));
+}
+
+bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out) {
+    *counts_out = (struct bzs_function_counts){0, 0};
+    if (call->session->worker->loading)
+        return true;
+    if (call->server->functions_counted == 0 && has_none(call->db))
+        bzs_function_store_note(call->server, *counts_out);
+    uint64_t counted = call->server->functions_counted;
+    if (counted != 0)
+        *counts_out = (struct bzs_function_counts){(uint32_t)(~counted >> 32), (uint32_t)~counted};
+    return counted != 0;
+}

@@ -1,0 +1,384 @@
+#include "scripting/functions.h"
+
+#include <stdlib.h>
+
+#include "engine/shared.h"
+#include "scripting/function_library.h"
+#include "scripting/invoke.h"
+
+/** A library that was taken once must not fail later because it came close to the limit. */
+enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
+
+/** A set of libraries is a table with these slots; that of an interpreter is in its registry. */
+enum { LIBRARIES = 1, FUNCTIONS, VERSION };
+#define CURRENT "functions"
+
+/* ---- Sets ---- */
+
+static int push_new_set(lua_State *lua) {
+    lua_createtable(lua, VERSION, 0);
+    for (int slot = LIBRARIES; slot <= FUNCTIONS; slot++) {
+        lua_newtable(lua);
+        lua_rawseti(lua, -2, slot);
+    }
+    return lua_gettop(lua);
+}
+
+/** Begins a walk with lua_next(lua, -2) over the table in a slot, which stays on the stack. */
+static void walk(lua_State *lua, int index, int slot) {
+    lua_rawgeti(lua, index, slot);
+    lua_pushnil(lua);
+}
+
+static uint32_t count(lua_State *lua, int index, int slot) {
+    uint32_t found = 0;
+    for (walk(lua, index, slot); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        found++;
+    lua_pop(lua, 1);
+    return found;
+}
+
+static struct bzs_function_counts counts_of(lua_State *lua, int set) {
+    return (struct bzs_function_counts){count(lua, set, LIBRARIES), count(lua, set, FUNCTIONS)};
+}
+
+/** Pushes the library of a set that is called like the one at the top, or nil. */
+static void push_namesake(lua_State *lua, int set) {
+    lua_rawgeti(lua, set, LIBRARIES);
+    lua_rawgeti(lua, -2, BZS_LIBRARY_NAME);
+    lua_rawget(lua, -2);
+    lua_remove(lua, -2);
+}
+
+static bool has_namesake(lua_State *lua, int set) {
+    push_namesake(lua, set);
+    bool is_there = !lua_isnil(lua, -1);
+    lua_pop(lua, 1);
+    return is_there;
+}
+
+/** Moves the library at the top into a set. Answers a function of it whose name was taken, or NULL. */
+static const char *add(lua_State *lua, int set) {
+    int library = lua_gettop(lua);
+    const char *taken = NULL;
+    lua_rawgeti(lua, set, FUNCTIONS);
+    for (walk(lua, library, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0;) {
+        const char *key = lua_tostring(lua, -2);
+        lua_getfield(lua, library + 1, key);
+        if (!lua_isnil(lua, -1))
+            taken = bzs_library_text(lua, -2, BZS_FUNCTION_NAME).data;
+        lua_pop(lua, 1);
+        lua_setfield(lua, library + 1, key);
+    }
+    lua_rawgeti(lua, set, LIBRARIES);
+    lua_rawgeti(lua, library, BZS_LIBRARY_NAME);
+    lua_pushvalue(lua, library);
+    lua_rawset(lua, -3);
+    lua_settop(lua, library - 1);
+    return taken;
+}
+
+/* ---- Following the store ---- */
+
+static bool refuse(struct bzs_call *call, const char *reason) {
+    bzs_reply_error(call->reply, "ERR %s", reason);
+    return false;
+}
+
+static int collect_codes(lua_State *lua) {
+    struct bzs_slice code;
+    lua_newtable(lua);
+    for (int i = 1; bzs_rdb_libraries_next(lua_touserdata(lua, 1), &code); i++) {
+        lua_pushlstring(lua, code.data, code.size);
+        lua_rawseti(lua, -2, i);
+    }
+    return 1;
+}
+
+/** Pushes a list of the codes in a payload, or for NULL in the store. */
+static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_slice *payload) {
+    static const char *const reasons[] = {
+        [BZS_RDB_BAD_CHECKSUM] = "DUMP payload version or checksum are wrong",
+        [BZS_RDB_BAD_DATA] = "Failed loading library payload",
+        [BZS_RDB_CUT_OFF] = "Failed loading library payload",
+        [BZS_RDB_UNKNOWN] = "given type is not a function",
+        [BZS_RDB_NO_MEMORY] = "not enough memory",
+    };
+    lua_pushcfunction(lua, collect_codes);
+    struct bzs_rdb_libraries libraries;
+    lua_pushlightuserdata(lua, &libraries);
+    if (payload != NULL)
+        bzs_rdb_libraries_open(&libraries, *payload);
+    else
+        bzs_rdb_libraries_open_stored(&libraries, call->db);
+    if (lua_pcall(lua, 1, 1, 0) != 0)
+        bzs_rdb_fail(&libraries.cursor, BZS_RDB_NO_MEMORY);
+    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK ||
+           refuse(call, reasons[libraries.cursor.result]);
+}
+
+/** Replaces the library at the top by the one of a set that has the same code, if there is one. */
+static bool reuse(lua_State *lua, int set) {
+    push_namesake(lua, set);
+    bool is_same = !lua_isnil(lua, -1) && bzs_library_text(lua, -1, BZS_LIBRARY_CODE).data ==
+                                              bzs_library_text(lua, -2, BZS_LIBRARY_CODE).data; /* interned */
+    lua_remove(lua, is_same ? -2 : -1);
+    return is_same;
+}
+
+/** Moves the code at the top into a set. An import into a directory may have stored what does not load: that
+ * stays a library without functions, which can be listed, replaced and deleted. */
+static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old) {
+    int library = lua_gettop(lua);
+    if (bzs_library_create(lua)) {
+        if (!reuse(lua, old) && !bzs_library_run(lua, RELOAD_LIMIT_MS))
+            bzs_say(call->server->messages, BZS_WARNING, "library %s has no functions: %s",
+                    bzs_library_text(lua, library, BZS_LIBRARY_NAME).data, lua_tostring(lua, -1));
+        lua_settop(lua, library);
+        (void)add(lua, set);
+    }
+    lua_settop(lua, library - 1);
+}
+
+/** Replaces the set at the top, and in the registry, by what is stored. */
+static bool catch_up(lua_State *lua, struct bzs_call *call, uint64_t version) {
+    int old = lua_gettop(lua), set = push_new_set(lua);
+    if (!push_codes(lua, call, NULL))
+        return false;
+    for (int i = 1; lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1); i++)
+        add_stored(lua, call, set, old);
+    lua_settop(lua, set);
+    bzs_function_store_note(call->server, counts_of(lua, set));
+    lua_pushnumber(lua, (lua_Number)version);
+    lua_rawseti(lua, set, VERSION);
+    lua_pushvalue(lua, set);
+    lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);
+    lua_replace(lua, old);
+    return true;
+}
+
+/** Pushes the set of all libraries; a ::bzs_lua_work that needs no context. */
+static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
+    (void)unused;
+    uint64_t version = call->server->functions_version;
+    lua_getfield(lua, LUA_REGISTRYINDEX, CURRENT);
+    if (lua_isnil(lua, -1))
+        lua_replace(lua, push_new_set(lua) - 1);
+    lua_rawgeti(lua, -1, VERSION);
+    bool is_current = !lua_isnil(lua, -1) && (uint64_t)lua_tonumber(lua, -1) == version;
+    lua_pop(lua, 1);
+    return is_current || catch_up(lua, call, version);
+}
+
+void bzs_functions_compile(struct bzs_call *call) {
+    (void)bzs_lua_borrow(call, push_current, NULL);
+}
+
+/* ---- Changing it ---- */
+
+/** The sets at the bottom of the stack during a change. */
+enum { OLD = 1, INCOMING, NEW };
+
+static bool add_or_refuse(lua_State *lua, struct bzs_call *call, int set) {
+    const char *taken = add(lua, set);
+    return taken == NULL || refuse(call, lua_pushfstring(lua, "Function %s already exists", taken));
+}
+
+/** Moves the code at the top into INCOMING. */
+static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
+    if (!bzs_library_create(lua))
+        return refuse(call, lua_tostring(lua, -1));
+    const char *name = bzs_library_text(lua, -1, BZS_LIBRARY_NAME).data;
+    bool is_twice = has_namesake(lua, INCOMING);
+    const char *quote = is_twice || change->kind == BZS_FUNCTIONS_LOAD ? "'" : "";
+    if (is_twice || (!change->replaces && has_namesake(lua, OLD)))
+        return refuse(call, lua_pushfstring(lua, "Library %s%s%s already exists", quote, name, quote));
+    if (!bzs_library_run(lua, LOAD_LIMIT_MS))
+        return refuse(call, lua_tostring(lua, -1));
+    return add_or_refuse(lua, call, INCOMING);
+}
+
+/** Fills INCOMING, where false stands for a library that is deleted. */
+static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
+    if (change->kind == BZS_FUNCTIONS_RESTORE) {
+        bool is_good = push_codes(lua, call, &change->argument);
+        for (int i = 1; is_good && (lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1)); i++)
+            is_good = load(lua, call, change);
+        return is_good;
+    }
+    lua_rawgeti(lua, OLD, LIBRARIES);
+    lua_rawgeti(lua, INCOMING, LIBRARIES);
+    lua_pushlstring(lua, change->argument.data, change->argument.size);
+    if (change->kind == BZS_FUNCTIONS_LOAD)
+        return load(lua, call, change);
+    lua_pushvalue(lua, -1);
+    lua_pushboolean(lua, 0);
+    lua_rawset(lua, -4);
+    lua_rawget(lua, -3);
+    return !lua_isnil(lua, -1) || refuse(call, "Library not found");
+}
+
+static bool merge(lua_State *lua, struct bzs_call *call) {
+    for (walk(lua, OLD, LIBRARIES); lua_next(lua, -2) != 0;)
+        if (has_namesake(lua, INCOMING))
+            lua_pop(lua, 1);
+        else
+            (void)add(lua, NEW);
+    for (walk(lua, INCOMING, LIBRARIES); lua_next(lua, -2) != 0 && lua_istable(lua, -1);)
+        if (!add_or_refuse(lua, call, NEW))
+            return false;
+    return true;
+}
+
+/** Nothing in here raises. */
+static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_function_update update) {
+    struct bzs_rdb_payload payload;
+    update.counts = counts_of(lua, NEW);
+    bzs_rdb_libraries_begin(&payload, false);
+    for (walk(lua, NEW, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        bzs_rdb_libraries_add(&payload, bzs_library_text(lua, -1, BZS_LIBRARY_CODE));
+    if (!bzs_rdb_libraries_end(&payload, false))
+        return BLITZDB_NO_MEMORY;
+    update.payload = (struct bzs_slice){payload.data, payload.size};
+    blitzdb_status status = bzs_function_store_put(call, &update);
+    free(payload.data);
+    return status;
+}
+
+static void reply_changed(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
+    walk(lua, INCOMING, LIBRARIES);
+    if (change->kind == BZS_FUNCTIONS_LOAD && lua_next(lua, -2) != 0)
+        bzs_reply_text(call->reply, lua_tostring(lua, -2));
+    else
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
+    struct bzs_functions_change *change = context;
+    uint64_t version = call->server->functions_version;
+    if (!change->flushes && !push_current(lua, call, NULL))
+        return false;
+    while (lua_gettop(lua) < NEW)
+        push_new_set(lua);
+    if (!take_argument(lua, call, change) || !merge(lua, call))
+        return false;
+    /* It has no version, and so only spares this interpreter the compiling when it catches up. */
+    lua_settop(lua, NEW);
+    lua_pushvalue(lua, NEW);
+    lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);
+    change->status = store(
+        lua, call,
+        (struct bzs_function_update){.version = &version, .grows = change->kind != BZS_FUNCTIONS_DELETE});
+    if (change->status == BLITZDB_OK)
+        reply_changed(lua, call, change);
+    return true;
+}
+
+void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change) {
+    do
+        change->status = BLITZDB_OK;
+    while (bzs_lua_borrow(call, try_change, change) && change->status == BLITZDB_CONDITION_FAILED);
+}
+
+/* ---- Listing and calling ---- */
+
+static unsigned flags_of_top(lua_State *lua) {
+    lua_rawgeti(lua, -1, BZS_FUNCTION_FLAGS);
+    unsigned flags = (unsigned)lua_tointeger(lua, -1);
+    lua_pop(lua, 1);
+    return flags;
+}
+
+static void reply_field(lua_State *lua, struct bzs_reply *reply, const char *name, int slot) {
+    struct bzs_slice text = bzs_library_text(lua, -1, slot);
+    bzs_reply_text(reply, name);
+    if (text.data != NULL)
+        bzs_reply_bulk(reply, text.data, text.size);
+    else
+        bzs_reply_null(reply);
+}
+
+static void reply_function(lua_State *lua, struct bzs_reply *reply) {
+    unsigned flags = flags_of_top(lua);
+    bzs_reply_map(reply, 3);
+    reply_field(lua, reply, "name", BZS_FUNCTION_NAME);
+    reply_field(lua, reply, "description", BZS_FUNCTION_DESCRIPTION);
+    bzs_reply_text(reply, "flags");
+    bzs_reply_set(reply, (size_t)__builtin_popcount(flags));
+    for (; flags != 0; flags &= flags - 1)
+        bzs_reply_simple(reply, bzs_script_flag_names[__builtin_ctz(flags)]);
+}
+
+static void reply_library(lua_State *lua, struct bzs_reply *reply, bool with_code) {
+    bzs_reply_map(reply, with_code ? 4 : 3);
+    reply_field(lua, reply, "library_name", BZS_LIBRARY_NAME);
+    bzs_reply_text(reply, "engine");
+    bzs_reply_text(reply, "LUA");
+    bzs_reply_text(reply, "functions");
+    bzs_reply_array(reply, count(lua, -1, BZS_LIBRARY_FUNCTIONS));
+    for (walk(lua, -1, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        reply_function(lua, reply);
+    lua_pop(lua, 1);
+    if (with_code)
+        reply_field(lua, reply, "library_code", BZS_LIBRARY_CODE);
+}
+
+struct listing {
+    struct bzs_slice pattern;
+    bool with_code;
+};
+
+static bool is_listed(lua_State *lua, struct bzs_slice pattern) {
+    struct bzs_slice name = bzs_library_text(lua, -1, BZS_LIBRARY_NAME);
+    return blitzdb_glob_match(pattern.data, pattern.size, name.data, name.size, BLITZDB_GLOB_IGNORE_CASE) ==
+           BLITZDB_OK;
+}
+
+static bool list(lua_State *lua, struct bzs_call *call, void *context) {
+    const struct listing *listing = context;
+    size_t found = 0;
+    if (!push_current(lua, call, NULL))
+        return false;
+    for (walk(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        found += is_listed(lua, listing->pattern);
+    bzs_reply_array(call->reply, found);
+    for (walk(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        if (is_listed(lua, listing->pattern))
+            reply_library(lua, call->reply, listing->with_code);
+    return true;
+}
+
+void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool with_code) {
+    (void)bzs_lua_borrow(call, list, &(struct listing){pattern, with_code});
+}
+
+static bool check_key_count(struct bzs_call *call) {
+    int64_t keys;
+    if (!bzs_parse_integer(call->argv[2], &keys))
+        return refuse(call, "Bad number of keys provided");
+    if (keys < 0)
+        return refuse(call, "Number of keys can't be negative");
+    return (uint64_t)keys <= call->argc - 3 ||
+           refuse(call, "Number of keys can't be greater than number of args");
+}
+
+static bool find(lua_State *lua, struct bzs_call *call, void *context) {
+    struct bzs_lua_target *target = context;
+    if (!push_current(lua, call, NULL))
+        return false;
+    lua_rawgeti(lua, -1, FUNCTIONS);
+    bzs_library_push_key(lua, call->argv[1]);
+    lua_rawget(lua, -2);
+    if (lua_isnil(lua, -1))
+        return refuse(call, "Function not found");
+    target->flags = flags_of_top(lua);
+    target->name = bzs_library_text(lua, -1, BZS_FUNCTION_NAME).data;
+    lua_rawgeti(lua, -1, BZS_FUNCTION_CALLBACK);
+    lua_replace(lua, -4);
+    lua_pop(lua, 2);
+    return check_key_count(call);
+}
+
+void bzs_functions_call(struct bzs_call *call) {
+    bzs_lua_invoke(call, find, true);
+}

@@ -1,0 +1,31 @@
+/* FUNCTION and FCALL while the system refuses memory. */
+#include "refuse_allocations.h"
+#include "session_fixture.h"
+
+TestSuite(function, .init = open_worker, .fini = close_worker);
+
+#define LOAD(result)                                                                                         \
+    "FUNCTION LOAD REPLACE #!lua\tname=a\nredis.register_function('f',function()return(" result ")end)"
+
+/* Until a command has all its memory it answers an error, and the library stays as it was. */
+Test(function, refused_allocations) {
+    static const char *const steps[][2] = {
+        {LOAD("2"), ":2\r\n"},
+        {"FUNCTION LIST", ":1\r\n"},
+        {"FUNCTION DUMP", ":1\r\n"},
+        {"FUNCTION DELETE a", "-ERR Function not found\r\n"},
+        {"FUNCTION FLUSH", "-ERR Function not found\r\n"},
+    };
+    struct talk talk;
+    begin_talk(&talk);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++)
+        for (int allowed = 0, has_failed = 1; has_failed; allowed++) {
+            cr_assert_str_eq(ask(&talk, LOAD("1")), "$1\r\na\r\n");
+            allocations_left = allowed;
+            has_failed = *ask(&talk, steps[i][0]) == '-';
+            allocations_left = -1;
+            cr_assert(has_failed || allowed > 0, "%s", steps[i][0]);
+            cr_assert_str_eq(ask(&talk, "FCALL f 0"), has_failed ? ":1\r\n" : steps[i][1]);
+        }
+    end_talk(&talk);
+}
