@@ -491,6 +491,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 900 differential_8 ${BLITZDB_PYTHON} ${scripts}/differential.py ${newer} --commands 30000)
         blitzdb_add_script(integration 600 introspection_8 ${BLITZDB_PYTHON} ${scripts}/introspection.py ${newer})
+        blitzdb_add_script(integration 600 newer_strings ${BLITZDB_PYTHON} ${scripts}/newer_strings.py ${newer})
         blitzdb_add_script(integration 600 redis-cli ${client} redis-cli ${server})
         blitzdb_add_script(integration 600 python3-redis ${client} python3-redis ${server})
         foreach(language php ruby perl lua)

@@ -28,6 +28,7 @@ libluajit-5.1-dev pkg-config --exists luajit
 libmd-dev pkg-config --exists libmd
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
 liburing-dev pkg-config --exists liburing
+libxxhash-dev pkg-config --exists libxxhash
 libedit-dev pkg-config --exists libedit
 prometheus command -v promtool
 prometheus-redis-exporter command -v prometheus-redis-exporter

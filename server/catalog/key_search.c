@@ -7,10 +7,11 @@ static void count_keys(const struct bzs_slice *argv, size_t argc, struct bzs_key
     int64_t count;
     size_t number = range->first;
     range->first = 0;
-    if (!bzs_parse_integer(argv[number], &count) || count < 1 || (uint64_t)count > argc - number - 1)
+    if (!bzs_parse_integer(argv[number], &count) || count < 1 ||
+        (uint64_t)count > (argc - number - 2 + range->step) / range->step)
         return;
     range->first = number + 1;
-    range->last = number + (size_t)count;
+    range->last = range->first + (size_t)(count - 1) * range->step;
 }
 
 static bool is_keyword(const struct bzs_command *command, struct bzs_slice word) {

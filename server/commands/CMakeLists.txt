@@ -10,7 +10,10 @@ target_sources(
 # What the commands do: a folder a subject, a file a family.
 target_sources(
     blitzdb_server_core
-    PRIVATE strings/string.c
+    PRIVATE strings/string_options.c
+            strings/compare.c
+            strings/pairs.c
+            strings/string.c
             strings/range.c
             strings/number.c
             strings/lcs.c
@@ -70,3 +73,12 @@ target_sources(
             server/document.c
             server/debug.c
             server/lightning.c)
+
+# xxHash makes the digests of DIGEST, IFDEQ and IFDNE. Without it the server refuses these, and says why.
+pkg_check_modules(xxhash QUIET IMPORTED_TARGET GLOBAL libxxhash>=0.8)
+target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_XXHASH=$<BOOL:${xxhash_FOUND}>)
+if(xxhash_FOUND)
+    target_link_libraries(blitzdb_server_core PRIVATE PkgConfig::xxhash)
+else()
+    message(STATUS "BlitzDB: xxHash (libxxhash-dev) not found, digests of blitzdb-server are off")
+endif()

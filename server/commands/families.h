@@ -12,6 +12,8 @@
 
 #define BZS_FAMILIES(FAMILY)                                                                                 \
     FAMILY(string)                                                                                           \
+    FAMILY(pairs)                                                                                            \
+    FAMILY(compare)                                                                                          \
     FAMILY(range)                                                                                            \
     FAMILY(number)                                                                                           \
     FAMILY(key)                                                                                              \

@@ -140,13 +140,15 @@ def case_command_catalog(server):
     for protocol in (2, 3):
         client = Client(server, protocol)
         entries = client.ask("COMMAND")
-        names = client.ask("COMMAND", "LIST")
+        listed = client.ask("COMMAND", "LIST")
+        names = [name for name in listed if b"|" not in name]
         expect(client.ask("COMMAND", "COUNT") == len(names) == len(set(names)), "COUNT is the length of LIST")
         expect(sorted(entry[0] for entry in entries) == sorted(names), "COMMAND describes what LIST names")
         expect(client.ask("COMMAND", "INFO") == entries, "INFO without names is COMMAND")
         documented = client.ask_map("COMMAND", "DOCS")
         expect(sorted(documented) == sorted(names), "DOCS without names has all")
         children = [child for entry in entries for child in entry[9]]
+        expect(sorted(listed) == sorted(entry[0] for entry in entries + children), "LIST has the subcommands")
         for entry in entries + children:
             expect(len(entry) == 10 and isinstance(entry[1], int), "the shape of %r" % entry)
             expect(client.ask("COMMAND", "INFO", entry[0]) == [entry], "INFO of %r" % entry[0])

@@ -7,7 +7,7 @@ Every command that both have must look the same to a client's library: arity, fl
 specifications, categories, tips, group, version, arguments. Summaries, complexities and histories are our own words;
 they must be there. Fields of INFO that Redis has and we do not are written down here.
 
-Beside Redis 8 only the commands on collections that are new or have changed since 7.0 are compared.
+Beside Redis 8 only the commands on data that are new or have changed since 7.0 are compared.
 """
 
 import argparse
@@ -33,7 +33,7 @@ DELIBERATE = {
 }
 
 # Commands with more arguments than in Redis 7.0, and those that it lacks.
-NEWER = {b"zrank", b"zrevrank", b"hscan"} | set(
+NEWER = {b"zrank", b"zrevrank", b"hscan", b"set", b"bitop", b"delex", b"digest", b"msetex"} | set(
     b"hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist hgetdel hgetex hsetex".split()
 )
 # Of these groups all commands must be there.
@@ -52,6 +52,7 @@ GETKEYS = """
 set a b|nosuch a|set a|ping a|mset a 1 b 2|mset a 1 b|eval x 2 a b|eval x 5 a b|eval x 0|eval x abc a|eval x -1 a|copy a b
 del a b|object encoding a|memory usage a|object foo a|rename a b|watch a b|eval_ro x 1 a|fcall f 1 k a|subscribe a|getex a
 touch a|get a|set a b get|set a b keepttl|msetnx a 1 b 2|lcs a b|bitop and a b c|bitfield a get u8 0|bitfield a set u8 0 1
+set a b ifeq c|delex a|delex a ifne b|msetex 2 a 1 b 2 nx|msetex 3 a 1 b 2|msetex 2 a 1 b|msetex 0 a 1
 publish a b|config get a|client id a|sort a|sort a store b|sort a by store get limit limit 0 1 store b store c|sort a limit store
 """.replace("\n", "|").strip("|").split("|")
 

@@ -129,7 +129,7 @@ def case_rename_command(program):
             expect(client.ask("DISCARD").startswith("ERR DISCARD without MULTI"), "which ends it")
             expect(client.ask("COMMAND", "INFO", "flushall") == [None], "COMMAND does not know it")
             expect(b"flushall" not in client.ask("COMMAND", "LIST"), "nor lists it")
-            expect(client.ask("COMMAND", "COUNT") == len(client.ask("COMMAND", "LIST")), "nor counts it")
+            expect(client.ask("COMMAND", "COUNT") == len(client.ask("COMMAND")), "nor counts it")
         finally:
             server.stop()
         for text, why in (("NOSUCH x", "there is no such command"), ("GET set", "there is a command of the new name")):

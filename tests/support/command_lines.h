@@ -17,6 +17,8 @@ static const char *const command_lines[] = {
     "INCRBYFLOAT n 0.5", "LCS a b", "LCS large a IDX WITHMATCHLEN", "MGET a b none large", "MSET a 1 new @",
     "MSETNX new 1 new2 @", "PSETEX a 100000 x", "SET a x", "SET new @", "SET a @ EX 100 GET", "SET a x NX",
     "SETEX a 100 x", "SETNX new x", "SETRANGE a 2 xyz", "SETRANGE large 5 xyz", "STRLEN a", "SUBSTR a 0 1",
+    "SET a @ IFNE x GET", "SET a x IFDNE 0123456789abcdef", "DELEX a", "DELEX a IFNE x", "DIGEST large",
+    "MSETEX 2 a 1 new @ EX 100", "MSETEX 1 a 1 XX KEEPTTL", "BITOP ONE new a b", "BITOP DIFF a large b",
     "BITCOUNT large", "BITFIELD a GET u8 0", "BITFIELD a SET u8 0 1 INCRBY i5 9 1",
     "BITFIELD new SET u8 #3 1", "BITFIELD_RO a GET u8 0", "BITOP AND new a b", "BITOP NOT new large",
     "BITOP XOR a a large none", "BITPOS large 1", "GETBIT a 3", "SETBIT a 7 1", "SETBIT new 100000 1",

@@ -46,7 +46,7 @@ static void reply_key_specification(struct bzs_call *call, const struct bzs_key_
         begin_key_step(call, "find_keys", "keynum", 3);
         reply_field(call, "keynumidx", 0);
         reply_field(call, "firstkey", 1);
-        reply_field(call, "keystep", 1);
+        reply_field(call, "keystep", keys->step > 0 ? keys->step : 1);
         return;
     }
     begin_key_step(call, "find_keys", "range", 3);
@@ -232,8 +232,8 @@ static bool is_listed(const struct bzs_command *command, const struct list_filte
         return bzs_glob_matches(filter->pattern, (struct bzs_slice){command->name, strlen(command->name)});
     case BY_MODULE: /* there are no modules */
         return false;
-    default: /* without a filter there are no subcommands among them */
-        return strchr(command->name, '|') == NULL;
+    default:
+        return true;
     }
 }
 
@@ -270,11 +270,7 @@ static void run_list(struct bzs_call *call) {
     }
     struct bzs_reply names;
     bzs_reply_init(&names);
-    size_t count = list_names(&filter, &names);
-    if (filter.kind == ALL)
-        bzs_reply_set(call->reply, count);
-    else /* as in Redis: a choice is a list, all of them are a set */
-        bzs_reply_array(call->reply, count);
+    bzs_reply_array(call->reply, list_names(&filter, &names));
     bzs_reply_take(call->reply, &names);
 }
 

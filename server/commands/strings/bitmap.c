@@ -225,50 +225,80 @@ static void run_bitpos(struct bzs_call *call) {
     bzs_data_view_string(call, reply_position, &question);
 }
 
-/** The operators of BITOP. */
-enum combination { COMBINE_AND, COMBINE_OR, COMBINE_XOR, COMBINE_NOT, COMBINATIONS };
+/** The operators of BITOP. Those from DIFF on hold the first source against the union of the others. */
+enum combination {
+    COMBINE_AND,
+    COMBINE_OR,
+    COMBINE_XOR,
+    COMBINE_NOT,
+    COMBINE_ONE,
+    COMBINE_DIFF,
+    COMBINE_DIFF1,
+    COMBINE_ANDOR,
+    COMBINATIONS
+};
 
 static bool parse_combination(struct bzs_call *call, enum combination *combination_out) {
-    static const char *const words[COMBINATIONS] = {"and", "or", "xor", "not"};
-    for (unsigned i = 0; i < COMBINATIONS; i++)
-        if (bzs_arg_is(call->argv[1], words[i])) {
-            *combination_out = (enum combination)i;
-            if (i == COMBINE_NOT && call->argc != 4)
-                bzs_reply_error(call->reply, "ERR BITOP NOT must be called with a single source key.");
-            return i != COMBINE_NOT || call->argc == 4;
-        }
-    bzs_reply_syntax_error(call);
-    return false;
+    static const char *const words[COMBINATIONS] = {"AND", "OR",   "XOR",   "NOT",
+                                                    "ONE", "DIFF", "DIFF1", "ANDOR"};
+    unsigned how = 0;
+    while (how < COMBINATIONS && !bzs_arg_is(call->argv[1], words[how]))
+        how++;
+    if (how == COMBINATIONS)
+        return bzs_refuse(call, "ERR syntax error");
+    if (how == COMBINE_NOT && call->argc != 4)
+        return bzs_refuse(call, "ERR BITOP NOT must be called with a single source key.");
+    if (how >= COMBINE_DIFF && call->argc == 4) {
+        bzs_reply_error(call->reply, "ERR BITOP %s must be called with at least two source keys.",
+                        words[how]);
+        return false;
+    }
+    *combination_out = (enum combination)how;
+    return true;
 }
 
 /** What BITOP makes of its sources. */
 struct result {
     enum combination how;
-    uint8_t *bytes;
-    size_t size;  /* of the largest source */
-    bool changes; /* the key is another one */
+    uint8_t *bytes; /* for ONE as many again behind them: the bits that were seen twice */
+    size_t size;    /* of the largest source */
+    bool changes;   /* the key is another one */
 };
 
-/** The first source is copied. */
-static void begin_result(struct result *result, struct bzs_slice source) {
-    memcpy(result->bytes, source.data, source.size);
-    for (size_t i = 0; result->how == COMBINE_NOT && i < result->size; i++)
-        result->bytes[i] = (uint8_t)~result->bytes[i];
-}
-
-/** Takes another source into the result. Missing bytes of it are zeros. */
-static void combine(struct result *result, struct bzs_slice source) {
+/** Takes a source into the result. Missing bytes of it are zeros. */
+static void combine(struct result *result, enum combination how, struct bzs_slice source) {
     const uint8_t *from = (const uint8_t *)source.data;
     uint8_t *bytes = result->bytes;
-    for (size_t i = 0; i < source.size; i++)
-        if (result->how == COMBINE_AND)
-            bytes[i] &= from[i];
-        else if (result->how == COMBINE_OR)
+    uint8_t *twice = bytes + result->size;
+    switch (how) {
+    case COMBINE_OR:
+        for (size_t i = 0; i < source.size; i++)
             bytes[i] |= from[i];
-        else
+        break;
+    case COMBINE_XOR:
+        for (size_t i = 0; i < source.size; i++)
             bytes[i] ^= from[i];
-    if (result->how == COMBINE_AND)
+        break;
+    case COMBINE_ONE:
+        for (size_t i = 0; i < source.size; i++) {
+            twice[i] |= bytes[i] & from[i];
+            bytes[i] = (bytes[i] | from[i]) & (uint8_t)~twice[i];
+        }
+        break;
+    case COMBINE_DIFF1:
+        for (size_t i = 0; i < source.size; i++)
+            bytes[i] &= (uint8_t)~from[i];
+        break;
+    default: /* AND, ANDOR, and DIFF of a result that was inverted */
+        for (size_t i = 0; i < source.size; i++)
+            bytes[i] &= from[i];
         memset(bytes + source.size, 0, result->size - source.size);
+    }
+}
+
+static void invert(uint8_t *bytes, size_t size) {
+    for (size_t i = 0; i < size; i++)
+        bytes[i] = (uint8_t)~bytes[i];
 }
 
 /** The value of a source; an absent one is empty. */
@@ -295,6 +325,20 @@ static bool measure_sources(struct bzs_call *call, blitzdb_txn *txn, size_t *lar
     return true;
 }
 
+/** Goes from the last source to the first one, which so meets the union of the others. */
+static void combine_sources(struct result *result, blitzdb_txn *txn, size_t count) {
+    for (size_t index = count; index > 0; index--) {
+        struct bzs_slice source;
+        (void)get_source(txn, index, &source);
+        if (index == count)
+            memcpy(result->bytes, source.data, source.size);
+        else
+            combine(result, index > 1 && result->how >= COMBINE_DIFF ? COMBINE_OR : result->how, source);
+        if (result->how == COMBINE_NOT || (result->how == COMBINE_DIFF && index == 2))
+            invert(result->bytes, result->size);
+    }
+}
+
 /** Stages the result under the first key of the transaction; an empty one deletes it. */
 static blitzdb_status stage_result(struct bzs_call *call, blitzdb_txn *txn, struct result *result) {
     if (!measure_sources(call, txn, &result->size))
@@ -304,17 +348,10 @@ static blitzdb_status stage_result(struct bzs_call *call, blitzdb_txn *txn, stru
         result->changes = deleted == BLITZDB_OK;
         return deleted == BLITZDB_NOT_FOUND ? BLITZDB_OK : deleted;
     }
-    result->bytes = calloc(1, result->size);
+    result->bytes = calloc(result->how == COMBINE_ONE ? 2 : 1, result->size);
     if (result->bytes == NULL)
         return BLITZDB_NO_MEMORY;
-    for (size_t i = 3; i < call->argc; i++) {
-        struct bzs_slice source;
-        (void)get_source(txn, i - 2, &source);
-        if (i == 3)
-            begin_result(result, source);
-        else
-            combine(result, source);
-    }
+    combine_sources(result, txn, call->argc - 3);
     blitzdb_status status = blitzdb_txn_set(txn, 0, result->bytes, result->size, 0);
     free(result->bytes);
     return status;
@@ -386,6 +423,7 @@ const struct bzs_command bzs_commands_bitmap[] = {
      .since = "2.6.0",
      .summary = "Combines values bit by bit and keeps the result under another key.",
      .complexity = "O(N) for N bytes of the longest value",
-     .arguments = "operation destkey:key *key:key#1"},
+     .arguments = "operation(and=AND or=OR xor=XOR not=NOT diff=DIFF diff1=DIFF1 andor=ANDOR one=ONE) "
+                  "destkey:key *key:key#1"},
     {.name = NULL},
 };

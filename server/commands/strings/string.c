@@ -1,93 +1,9 @@
 /**
  * @file
- * @brief SET, GET and their relatives: whole values, one key or many.
+ * @brief SET, GET and their relatives: whole values.
  */
-#include "commands/data.h"
+#include "commands/strings/compare.h"
 #include "session/changes.h"
-
-/** The words that SET and GETEX understand. */
-enum option {
-    OPTION_NX = 1,
-    OPTION_XX = 2,
-    OPTION_GET = 4,
-    OPTION_KEEPTTL = 8,
-    OPTION_PERSIST = 16,
-    OPTION_EX = 32,
-    OPTION_PX = 64,
-    OPTION_EXAT = 128,
-    OPTION_PXAT = 256,
-
-    OPTIONS_TIME = OPTION_EX | OPTION_PX | OPTION_EXAT | OPTION_PXAT,
-    OPTIONS_EXPIRY = OPTIONS_TIME | OPTION_KEEPTTL | OPTION_PERSIST,
-    OPTIONS_CONDITION = OPTION_NX | OPTION_XX,
-    OPTIONS_SET = OPTIONS_CONDITION | OPTION_GET | OPTIONS_TIME | OPTION_KEEPTTL,
-    OPTIONS_GETEX = OPTIONS_TIME | OPTION_PERSIST,
-};
-
-/** Of each group at most one member may be given, but that one several times: the last one counts. */
-static const struct option_word {
-    const char *word;
-    unsigned option;
-    unsigned group;
-    unsigned time; /**< ::bzs_data_time_flags of the time that follows the word */
-} option_words[] = {
-    {"nx", OPTION_NX, OPTIONS_CONDITION, 0},
-    {"xx", OPTION_XX, OPTIONS_CONDITION, 0},
-    {"get", OPTION_GET, OPTION_GET, 0},
-    {"keepttl", OPTION_KEEPTTL, OPTIONS_EXPIRY, 0},
-    {"persist", OPTION_PERSIST, OPTIONS_EXPIRY, 0},
-    {"ex", OPTION_EX, OPTIONS_EXPIRY, BZS_TIME_POSITIVE | BZS_TIME_SECONDS | BZS_TIME_RELATIVE},
-    {"px", OPTION_PX, OPTIONS_EXPIRY, BZS_TIME_POSITIVE | BZS_TIME_RELATIVE},
-    {"exat", OPTION_EXAT, OPTIONS_EXPIRY, BZS_TIME_POSITIVE | BZS_TIME_SECONDS},
-    {"pxat", OPTION_PXAT, OPTIONS_EXPIRY, BZS_TIME_POSITIVE},
-};
-
-/** Options of one command. The time is not looked at before the rest is known to be good. */
-struct options {
-    unsigned given;    /**< ::option */
-    unsigned time;     /**< ::bzs_data_time_flags of the time, if one was given */
-    size_t time_index; /**< its argument, 0: none was given */
-};
-
-static const struct option_word *find_option(struct bzs_slice argument) {
-    for (size_t i = 0; i < sizeof(option_words) / sizeof(option_words[0]); i++)
-        if (bzs_arg_is(argument, option_words[i].word))
-            return &option_words[i];
-    return NULL;
-}
-
-/** Reads the options from the argument `index` on; false: the error reply has been written. */
-static bool parse_options(struct bzs_call *call, size_t index, unsigned allowed,
-                          struct options *options_out) {
-    struct options options = {0, 0, 0};
-
-    for (; index < call->argc; index++) {
-        const struct option_word *found = find_option(call->argv[index]);
-
-        if (found == NULL || (found->option & allowed) == 0 ||
-            (options.given & found->group & ~found->option) != 0 ||
-            (found->time != 0 && index + 1 == call->argc)) {
-            bzs_reply_syntax_error(call);
-            return false;
-        }
-        options.given |= found->option;
-        if (found->time != 0) {
-            options.time = found->time;
-            options.time_index = ++index;
-        }
-    }
-    *options_out = options;
-    return true;
-}
-
-/** Tells what a SET with options has done; a deadline that has passed has removed the key. */
-static void note_set(const struct bzs_call *call, const blitzdb_set_options *how) {
-    bzs_call_changed(call, BZS_EVENTS_STRING, "set", call->argv[1]);
-    if (how->ttl_ms != 0 || how->expire_at_ms != 0)
-        bzs_call_event(call, BZS_EVENTS_GENERIC, "expire", call->argv[1]);
-    if (how->expire_at_ms != 0 && how->expire_at_ms <= bzs_call_now_ms(call))
-        bzs_call_event(call, BZS_EVENTS_EXPIRED, "expired", call->argv[1]);
-}
 
 /** Answers a read that has failed; one that found another type is a hit all the same. */
 static void refuse_read(struct bzs_call *call, blitzdb_status status) {
@@ -117,7 +33,7 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
         bzs_reply_bulk(call->reply, old, old_size);
     }
     if (status == BLITZDB_OK)
-        note_set(call, how);
+        bzs_string_options_note(call, *key, how);
     blitzdb_free(call->db, old);
 }
 
@@ -126,18 +42,20 @@ static void set_with_options(struct bzs_call *call) {
     const struct bzs_slice *key = &call->argv[1];
     const struct bzs_slice *value = &call->argv[2];
     blitzdb_set_options how = {.struct_size = sizeof(how)};
-    struct options options;
+    struct bzs_string_options options;
 
-    if (!parse_options(call, 3, OPTIONS_SET, &options))
+    if (!bzs_string_options_parse(call, 3, BZS_OPTIONS_SET, &options) ||
+        !bzs_string_options_expiry(call, &options, &how))
         return;
-    if (options.time_index != 0 && !bzs_data_set_expiry(call, options.time_index, options.time, &how))
+    if ((options.given & BZS_OPTIONS_COMPARISON) != 0) {
+        bzs_compare_and_set(call, &options, &how);
         return;
-    how.keep_ttl = (options.given & OPTION_KEEPTTL) != 0;
-    if ((options.given & OPTION_NX) != 0)
+    }
+    if ((options.given & BZS_OPTION_NX) != 0)
         how.condition = BLITZDB_IF_ABSENT;
-    else if ((options.given & OPTION_XX) != 0)
+    else if ((options.given & BZS_OPTION_XX) != 0)
         how.condition = BLITZDB_IF_PRESENT;
-    if ((options.given & OPTION_GET) != 0) {
+    if ((options.given & BZS_OPTION_GET) != 0) {
         set_and_get(call, *value, &how);
         return;
     }
@@ -147,7 +65,7 @@ static void set_with_options(struct bzs_call *call) {
     if (status == BLITZDB_CONDITION_FAILED) {
         bzs_reply_null(call->reply);
     } else if (bzs_data_succeeded(call, status)) {
-        note_set(call, &how);
+        bzs_string_options_note(call, *key, &how);
         bzs_reply_simple(call->reply, "OK");
     }
 }
@@ -165,12 +83,14 @@ static void run_set(struct bzs_call *call) {
     }
 }
 
-/** Without GET the old value is not looked at. */
-static void look_for_get(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
-    range->flags = BZS_OW | BZS_UPDATE;
+/** Without GET or a comparison the old value is not looked at. */
+static void look_at_options(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
+    unsigned given = 0;
+
     for (size_t i = 3; i < argc; i++)
-        if (bzs_arg_is(argv[i], "get"))
-            range->flags = BZS_RW | BZS_ACCESS | BZS_UPDATE;
+        given |= bzs_string_options_find(argv[i]);
+    range->flags = (given & (BZS_OPTION_GET | BZS_OPTIONS_COMPARISON)) != 0 ? BZS_RW : BZS_OW;
+    range->flags |= (given & BZS_OPTION_GET) != 0 ? BZS_ACCESS | BZS_UPDATE : BZS_UPDATE;
 }
 
 static void run_setnx(struct bzs_call *call) {
@@ -195,7 +115,7 @@ static void set_with_ttl(struct bzs_call *call, unsigned unit) {
         return;
     if (bzs_data_succeeded(
             call, blitzdb_set_with(call->db, key->data, key->size, value->data, value->size, &how))) {
-        note_set(call, &how);
+        bzs_string_options_note(call, *key, &how);
         bzs_reply_simple(call->reply, "OK");
     }
 }
@@ -357,7 +277,7 @@ static void note_expiry(const struct bzs_call *call, int64_t before_ms, int64_t 
 }
 
 /** GETEX with an option. An absent key answers null before the time is looked at. */
-static void get_and_expire(struct bzs_call *call, const struct options *options) {
+static void get_and_expire(struct bzs_call *call, const struct bzs_string_options *options) {
     uint64_t reply_start = bzs_reply_stream_end(call->reply);
     int64_t expire_at_ms = 0; /* PERSIST */
     int64_t before_ms = 0;
@@ -377,69 +297,14 @@ static void get_and_expire(struct bzs_call *call, const struct options *options)
 }
 
 static void run_getex(struct bzs_call *call) {
-    struct options options;
+    struct bzs_string_options options;
 
-    if (!parse_options(call, 2, OPTIONS_GETEX, &options))
+    if (!bzs_string_options_parse(call, 2, BZS_OPTIONS_GETEX, &options))
         return;
     if (options.given == 0)
         run_get(call);
     else
         get_and_expire(call, &options);
-}
-
-/**
- * Collects the pairs of MSET or MSETNX. All checks come first: a key that is named twice must not find
- * itself.
- */
-static blitzdb_status collect_pairs(const struct bzs_call *call, blitzdb_batch *batch, bool only_absent) {
-    const struct bzs_slice *argv = call->argv;
-    blitzdb_status status = BLITZDB_OK;
-
-    for (size_t i = 1; only_absent && i < call->argc && status == BLITZDB_OK; i += 2)
-        status = blitzdb_batch_check_absent(batch, argv[i].data, argv[i].size);
-    for (size_t i = 1; i < call->argc && status == BLITZDB_OK; i += 2) {
-        status =
-            blitzdb_batch_set(batch, argv[i].data, argv[i].size, argv[i + 1].data, argv[i + 1].size, NULL);
-    }
-    return status;
-}
-
-/** Sets many keys as one batch; false: the error reply has been written. `status_out` is OK or
- * CONDITION_FAILED. */
-static bool set_pairs(struct bzs_call *call, bool only_absent, blitzdb_status *status_out) {
-    blitzdb_batch *batch = NULL;
-
-    if (call->argc % 2 == 0) {
-        bzs_reply_error(call->reply, "ERR wrong number of arguments for '%s' command", call->command->name);
-        return false;
-    }
-    if (!bzs_data_succeeded(call, blitzdb_batch_create(call->db, &batch)))
-        return false;
-
-    blitzdb_status status = collect_pairs(call, batch, only_absent);
-
-    if (status == BLITZDB_OK)
-        status = blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL);
-    blitzdb_batch_destroy(batch);
-    if (status == BLITZDB_OK)
-        for (size_t i = 1; i < call->argc; i += 2)
-            bzs_call_changed(call, BZS_EVENTS_STRING, "set", call->argv[i]);
-    *status_out = status;
-    return status == BLITZDB_CONDITION_FAILED || bzs_data_succeeded(call, status);
-}
-
-static void run_mset(struct bzs_call *call) {
-    blitzdb_status status = BLITZDB_OK;
-
-    if (set_pairs(call, false, &status))
-        bzs_reply_simple(call->reply, "OK");
-}
-
-static void run_msetnx(struct bzs_call *call) {
-    blitzdb_status status = BLITZDB_OK;
-
-    if (set_pairs(call, true, &status))
-        bzs_reply_integer(call->reply, status == BLITZDB_OK);
 }
 
 const struct bzs_command bzs_commands_string[] = {
@@ -448,16 +313,19 @@ const struct bzs_command bzs_commands_string[] = {
      .arity = -3,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .traits = BZS_QUICK,
-     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE | BZS_VARIABLE, .first = 1, .look = look_for_get}},
+     .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE | BZS_VARIABLE, .first = 1, .look = look_at_options}},
      .group = BZS_GROUP_STRING,
      .since = "1.0.0",
      .summary = "Sets a key to a value, if wanted with a condition, an expiry or the old value as the "
                 "answer.",
-     .arguments = "key:key value ?condition@2.6.12(nx=NX xx=XX) ?get=GET@6.2.0 "
+     .arguments = "key:key value ?condition@2.6.12(nx=NX xx=XX ifeq-value:string=IFEQ@8.4.0 "
+                  "ifne-value:string=IFNE@8.4.0 ifdeq-digest:integer=IFDEQ@8.4.0 "
+                  "ifdne-digest:integer=IFDNE@8.4.0) ?get=GET@6.2.0 "
                   "?expiration(seconds:integer=EX@2.6.12 milliseconds:integer=PX@2.6.12 "
                   "unix-time-seconds:unix-time=EXAT@6.2.0 unix-time-milliseconds:unix-time=PXAT@6.2.0 "
                   "keepttl=KEEPTTL@6.0.0)",
-     .history = "2.6.12 EX, PX, NX and XX|6.0.0 KEEPTTL|6.2.0 GET, EXAT and PXAT|7.0.0 NX and GET together"},
+     .history = "2.6.12 EX, PX, NX and XX|6.0.0 KEEPTTL|6.2.0 GET, EXAT and PXAT|7.0.0 NX and GET together|"
+                "8.4.0 IFEQ, IFNE, IFDEQ and IFDNE"},
     {.name = "get",
      .handler = run_get,
      .arity = 2,
@@ -537,27 +405,5 @@ const struct bzs_command bzs_commands_string[] = {
      .complexity = "O(N) for N keys",
      .arguments = "*key:key",
      .tips = "request_policy:multi_shard"},
-    {.name = "mset",
-     .handler = run_mset,
-     .arity = -3,
-     .flags = BZS_WRITE | BZS_DENYOOM,
-     .keys = {{BZS_OW | BZS_UPDATE, .first = 1, .last = -1, .step = 2}},
-     .group = BZS_GROUP_STRING,
-     .since = "1.0.1",
-     .summary = "Sets many keys in one step.",
-     .complexity = "O(N) for N keys",
-     .arguments = "*key_value{key:key value}",
-     .tips = "request_policy:multi_shard response_policy:all_succeeded"},
-    {.name = "msetnx",
-     .handler = run_msetnx,
-     .arity = -3,
-     .flags = BZS_WRITE | BZS_DENYOOM,
-     .keys = {{BZS_OW | BZS_INSERT, .first = 1, .last = -1, .step = 2}},
-     .group = BZS_GROUP_STRING,
-     .since = "1.0.1",
-     .summary = "Sets many keys in one step unless one of them exists.",
-     .complexity = "O(N) for N keys",
-     .arguments = "*key_value{key:key value}",
-     .tips = "request_policy:multi_shard response_policy:agg_min"},
     {.name = NULL},
 };

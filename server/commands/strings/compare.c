@@ -1,0 +1,199 @@
+/**
+ * @file
+ * @brief DIGEST, DELEX, and SET with a comparison; see compare.h.
+ */
+#include "commands/strings/compare.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#if BZS_HAS_XXHASH
+#include <xxhash.h>
+#endif
+
+#include "session/changes.h"
+
+enum { DIGEST_SIZE = 16 };
+
+/** XXH3 in hexadecimal, which clients compute as well; false: the error reply has been written. */
+static bool make_digest(struct bzs_call *call, struct bzs_slice value, char digest_out[DIGEST_SIZE + 1]) {
+#if BZS_HAS_XXHASH
+    (void)call;
+    snprintf(digest_out, DIGEST_SIZE + 1, "%016" PRIx64, XXH3_64bits(value.data, value.size));
+    return true;
+#else
+    (void)value;
+    digest_out[0] = '\0';
+    return bzs_refuse(call, "ERR digests are not available: this server was built without libxxhash.");
+#endif
+}
+
+static void reply_digest(void *user, const blitzdb_view_entry *entry) {
+    struct bzs_call *call = user;
+    char digest[DIGEST_SIZE + 1];
+
+    if (entry->value == NULL)
+        bzs_reply_null(call->reply);
+    else if (make_digest(call, (struct bzs_slice){entry->value, entry->value_size}, digest))
+        bzs_reply_text(call->reply, digest);
+}
+
+static void run_digest(struct bzs_call *call) {
+    bzs_data_view_string(call, reply_digest, call);
+}
+
+/** The key in argument 1, locked. */
+struct held {
+    blitzdb_txn *txn;
+    blitzdb_status status; /**< of reading it */
+    struct bzs_slice value;
+    int64_t expire_at_ms;
+};
+
+/** False: the error reply has been written, and nothing is open. */
+static bool hold(struct bzs_call *call, struct held *held) {
+    const void *value = NULL;
+
+    *held = (struct held){0};
+    if (!bzs_data_begin(call, 1, &held->txn))
+        return false;
+    held->status = blitzdb_txn_get(held->txn, 0, &value, &held->value.size, &held->expire_at_ms);
+    held->value.data = value;
+    return true;
+}
+
+/** An absent key is equal to nothing. False: the error reply has been written. */
+static bool compare(struct bzs_call *call, const struct bzs_string_options *options, const struct held *held,
+                    bool *holds_out) {
+    char digest[DIGEST_SIZE + 1];
+    bool is_equal = false;
+
+    if (held->status != BLITZDB_OK) {
+        if (held->status != BLITZDB_NOT_FOUND)
+            return bzs_data_succeeded(call, held->status);
+    } else if ((options->given & (BZS_OPTION_IFEQ | BZS_OPTION_IFNE)) != 0) {
+        is_equal = options->compared.size == held->value.size &&
+                   memcmp(options->compared.data, held->value.data, held->value.size) == 0;
+    } else {
+        if (options->compared.size != DIGEST_SIZE)
+            return bzs_refuse(call, "ERR must be exactly 16 hexadecimal characters");
+        if (!make_digest(call, held->value, digest))
+            return false;
+        is_equal = bzs_arg_is(options->compared, digest);
+    }
+    *holds_out = is_equal == ((options->given & (BZS_OPTION_IFEQ | BZS_OPTION_IFDEQ)) != 0);
+    return true;
+}
+
+/** Answers a SET before it is done, while the old value is still there; true: it is to be done. */
+static bool answer_set(struct bzs_call *call, const struct bzs_string_options *options,
+                       const struct held *held) {
+    bool wants_old = (options->given & BZS_OPTION_GET) != 0;
+    bool holds = false;
+
+    if (wants_old)
+        bzs_data_looked_up(call, call->argv[1], held->status != BLITZDB_NOT_FOUND);
+    if (!compare(call, options, held, &holds))
+        return false;
+    if (wants_old && held->status == BLITZDB_OK)
+        bzs_reply_bulk(call->reply, held->value.data, held->value.size);
+    else if (wants_old || !holds)
+        bzs_reply_null(call->reply);
+    else
+        bzs_reply_simple(call->reply, "OK");
+    return holds;
+}
+
+void bzs_compare_and_set(struct bzs_call *call, const struct bzs_string_options *options,
+                         const blitzdb_set_options *how) {
+    uint64_t reply_start = bzs_reply_stream_end(call->reply);
+    struct bzs_slice value = call->argv[2];
+    struct held held;
+
+    if (!hold(call, &held))
+        return;
+    if (!answer_set(call, options, &held)) {
+        blitzdb_txn_abort(held.txn);
+        return;
+    }
+    if (!how->keep_ttl)
+        held.expire_at_ms = how->ttl_ms != 0 ? bzs_call_now_ms(call) + how->ttl_ms : how->expire_at_ms;
+
+    blitzdb_status status =
+        bzs_data_end(held.txn, blitzdb_txn_set(held.txn, 0, value.data, value.size, held.expire_at_ms));
+
+    if (status == BLITZDB_OK) {
+        bzs_string_options_note(call, call->argv[1], how);
+    } else {
+        bzs_reply_truncate(call->reply, reply_start);
+        bzs_reply_status(call, status);
+    }
+}
+
+/** An absent key is answered before the condition is read. False: the error reply has been written. */
+static bool judge_delex(struct bzs_call *call, const struct held *held, bool *goes_out) {
+    *goes_out = held->status != BLITZDB_NOT_FOUND;
+    if (!*goes_out || call->argc == 2)
+        return true;
+    if (held->status == BLITZDB_WRONG_TYPE)
+        return bzs_refuse(call, "ERR Key should be of string type if conditions are specified");
+
+    struct bzs_string_options options = {.given = bzs_string_options_find(call->argv[2]),
+                                         .compared = call->argv[3]};
+
+    if ((options.given & BZS_OPTIONS_COMPARISON) == 0)
+        return bzs_refuse(call, "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    return compare(call, &options, held, goes_out);
+}
+
+static void run_delex(struct bzs_call *call) {
+    struct held held;
+    bool goes = false;
+
+    if (call->argc != 2 && call->argc != 4) {
+        bzs_reply_arity_error(call);
+        return;
+    }
+    if (!hold(call, &held))
+        return;
+    if (!judge_delex(call, &held, &goes)) {
+        blitzdb_txn_abort(held.txn);
+    } else if (bzs_data_succeeded(call,
+                                  bzs_data_end(held.txn, goes ? blitzdb_txn_del(held.txn, 0) : BLITZDB_OK))) {
+        if (goes)
+            bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", call->argv[1]);
+        bzs_reply_integer(call->reply, goes);
+    }
+}
+
+/** Without a comparison the value is not looked at. */
+static void look_for_comparison(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
+    bool compares = argc > 2 && (bzs_string_options_find(argv[2]) & BZS_OPTIONS_COMPARISON) != 0;
+
+    range->flags = compares ? BZS_RW | BZS_DELETE : BZS_RM | BZS_DELETE;
+}
+
+const struct bzs_command bzs_commands_compare[] = {
+    {.name = "digest",
+     .handler = run_digest,
+     .arity = 2,
+     .flags = BZS_READONLY | BZS_FAST,
+     .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
+     .group = BZS_GROUP_STRING,
+     .since = "8.4.0",
+     .summary = "Gets 16 characters that stand for a value in IFDEQ and IFDNE.",
+     .complexity = "O(N) for N bytes",
+     .arguments = "key:key"},
+    {.name = "delex",
+     .handler = run_delex,
+     .arity = -2,
+     .flags = BZS_WRITE | BZS_FAST,
+     .keys = {{BZS_RW | BZS_DELETE | BZS_VARIABLE, .first = 1, .look = look_for_comparison}},
+     .group = BZS_GROUP_STRING,
+     .since = "8.4.0",
+     .summary = "Deletes a key if it has a certain value, or if it has another one.",
+     .complexity = "O(N) for N bytes compared",
+     .arguments = "key:key ?condition(ifeq-value:string=IFEQ ifne-value:string=IFNE "
+                  "ifdeq-digest:integer=IFDEQ ifdne-digest:integer=IFDNE)"},
+    {.name = NULL},
+};

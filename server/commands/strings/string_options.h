@@ -1,0 +1,58 @@
+/**
+ * @file
+ * @brief The conditions and times behind SET, MSETEX, GETEX and DELEX.
+ */
+#ifndef BLITZDB_SERVER_STRING_OPTIONS_H
+#define BLITZDB_SERVER_STRING_OPTIONS_H
+
+#include "commands/data.h"
+
+/** The words that may follow. */
+enum bzs_string_option {
+    BZS_OPTION_NX = 1,
+    BZS_OPTION_XX = 2,
+    BZS_OPTION_GET = 4,
+    BZS_OPTION_KEEPTTL = 8,
+    BZS_OPTION_PERSIST = 16,
+    BZS_OPTION_EX = 32,
+    BZS_OPTION_PX = 64,
+    BZS_OPTION_EXAT = 128,
+    BZS_OPTION_PXAT = 256,
+    BZS_OPTION_IFEQ = 512,
+    BZS_OPTION_IFNE = 1024,
+    BZS_OPTION_IFDEQ = 2048,
+    BZS_OPTION_IFDNE = 4096,
+
+    BZS_OPTIONS_TIME = BZS_OPTION_EX | BZS_OPTION_PX | BZS_OPTION_EXAT | BZS_OPTION_PXAT,
+    BZS_OPTIONS_EXPIRY = BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL | BZS_OPTION_PERSIST,
+    BZS_OPTIONS_COMPARISON = BZS_OPTION_IFEQ | BZS_OPTION_IFNE | BZS_OPTION_IFDEQ | BZS_OPTION_IFDNE,
+    BZS_OPTIONS_CONDITION = BZS_OPTION_NX | BZS_OPTION_XX | BZS_OPTIONS_COMPARISON,
+    BZS_OPTIONS_MSETEX = BZS_OPTION_NX | BZS_OPTION_XX | BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL,
+    BZS_OPTIONS_SET = BZS_OPTIONS_CONDITION | BZS_OPTION_GET | BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL,
+    BZS_OPTIONS_GETEX = BZS_OPTIONS_TIME | BZS_OPTION_PERSIST,
+};
+
+/** Options of one command. The time is not looked at before the rest is known to be good. */
+struct bzs_string_options {
+    unsigned given;            /**< ::bzs_string_option */
+    unsigned time;             /**< ::bzs_data_time_flags of the time, if one was given */
+    size_t time_index;         /**< its argument, 0: none was given */
+    struct bzs_slice compared; /**< the value or digest behind a comparison */
+};
+
+/** The ::bzs_string_option that an argument names; 0: none. */
+unsigned bzs_string_options_find(struct bzs_slice argument);
+
+/** Reads the options from the argument `index` on; false: the error reply has been written. */
+bool bzs_string_options_parse(struct bzs_call *call, size_t index, unsigned allowed,
+                              struct bzs_string_options *options_out);
+
+/** Gives `how` the expiry that they ask for; false: the error reply has been written. */
+bool bzs_string_options_expiry(struct bzs_call *call, const struct bzs_string_options *options,
+                               blitzdb_set_options *how);
+
+/** Tells that a key was set in this way; a deadline that has passed has removed it. */
+void bzs_string_options_note(const struct bzs_call *call, struct bzs_slice key,
+                             const blitzdb_set_options *how);
+
+#endif
