@@ -2,11 +2,11 @@
 # What a case study costs in process and on a server: sh examples/studies/compare.sh STUDY [OPTION...]
 #
 # STUDY is sessions, dashboard, readings or simulation; the options are the program's. The programs run in turn:
-# the study in process, on redis-server, and on blitzdb-server (but for the simulation, which needs scripts in
-# Lua). The output of the first round is shown, then the medians of all rounds and the median of the ratios
-# within a round.
+# the study in process, on redis-server, and on blitzdb-server. The output of the first round is shown, then the
+# medians of all rounds and the median of the ratios within a round.
 #
 #   BIN=build/release/bin   where the programs are
+#   REDIS=redis-server      which Redis
 #   ROUNDS=3                how often
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -19,7 +19,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/compare-XXXXXX") || exit 1
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 stores="process redis"
-[ "$study" = simulation ] || [ ! -x "$bin/blitzdb-server" ] || stores="$stores blitzdb-server"
+[ ! -x "$bin/blitzdb-server" ] || stores="$stores blitzdb-server"
 
 # run STORE OPTION...: the study with one of the stores.
 run() {
@@ -27,7 +27,7 @@ run() {
     shift
     case $store in
     process) "$bin/$study" "$@" ;;
-    redis) "$bin/${study}_redis" "$@" ;;
+    redis) "$bin/${study}_redis" --server "${REDIS:-redis-server}" "$@" ;;
     *) "$bin/${study}_redis" --server "$bin/$store" "$@" ;;
     esac
 }

@@ -1,4 +1,4 @@
-/** The counters in BlitzDB: a batch for each order, one call to read them all. See counters.h. */
+/** The counters in BlitzDB: a batch for each order, and a sorted set of products. See counters.h. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -6,6 +6,8 @@
 #include "counters.h"
 
 enum { COUNTERS = 2 * (REGIONS + 1), NAME_SIZE_MAX = 24, NUMBER_SIZE_MAX = 24 };
+
+static const char products[] = "cents:products";
 
 struct counters {
     blitzdb *db;
@@ -19,14 +21,22 @@ struct counters {
 struct counters_client {
     const struct counters *counters;
     blitzdb_batch *batch;
+    blitzdb *into_batch; /* what is written through this becomes a part of it */
 };
 
+static void credit_product(blitzdb *db, const struct order *order) {
+    check(blitzdb_sorted_set_increment(db, products, strlen(products), &order->product, sizeof order->product,
+                                       (double)order->cents, 0, NULL, NULL),
+          "crediting a product");
+}
+
 //! [add]
-/** The four counters of an order change at one moment, or none does: nobody sees, and no crash leaves, some.
- */
-static bool add_together(struct counters_client *client, const size_t counters[4], const int64_t deltas[4]) {
+/** All numbers of an order change at one moment, or none does: nobody sees, and no crash leaves, some. */
+static bool add_together(struct counters_client *client, const struct order *order, const size_t counters[4],
+                         const int64_t deltas[4]) {
     const struct counters *all = client->counters;
     blitzdb_batch_clear(client->batch);
+    credit_product(client->into_batch, order);
     for (size_t i = 0; i < 4; i++)
         check(blitzdb_batch_increment(client->batch, all->keys[counters[i]], all->key_sizes[counters[i]],
                                       deltas[i]),
@@ -55,9 +65,10 @@ size_t counters_add(struct counters_client *client, const struct order *orders, 
         const size_t counters[4] = {0, 1, region, region + 1};
         const int64_t deltas[4] = {1, orders[i].cents, 1, orders[i].cents};
         if (how == TOGETHER) {
-            counted += add_together(client, counters, deltas);
+            counted += add_together(client, &orders[i], counters, deltas);
         } else {
             add_one_by_one(client, counters, deltas);
+            credit_product(client->counters->db, &orders[i]);
             counted++;
         }
     }
@@ -110,6 +121,25 @@ void counters_read(struct counters_client *client, struct dashboard *dashboard_o
         dashboard_out->regions[i] = numbers_from(texts[2 * (i + 1)], texts[2 * (i + 1) + 1]);
 }
 
+static int take_place(void *user, const blitzdb_element *element) {
+    struct ranking *ranking = user;
+    struct place *place = &ranking->places[ranking->count++];
+    memcpy(&place->product, element->data, sizeof place->product);
+    place->cents = (int64_t)element->score;
+    return 0;
+}
+
+struct ranking counters_best(struct counters_client *client) {
+    struct ranking ranking = {0};
+    blitzdb_range top = BLITZDB_RANGE_INIT;
+    top.flags = BLITZDB_RANGE_REVERSE;
+    top.limit = BEST;
+    check(blitzdb_collection_range(client->counters->db, products, strlen(products), BLITZDB_TYPE_SORTED_SET,
+                                   &top, take_place, &ranking, NULL),
+          "reading the best products");
+    return ranking;
+}
+
 static void begin_at_zero(struct counters *counters, size_t at, const char *what, const char *where) {
     int size = snprintf(counters->names[at], NAME_SIZE_MAX, "%s:%s", what, where);
     counters->keys[at] = counters->names[at];
@@ -140,6 +170,7 @@ struct counters_client *counters_connect(struct counters *counters) {
     struct counters_client *client = study_allocate(1, sizeof *client);
     client->counters = counters;
     check(blitzdb_batch_create(counters->db, &client->batch), "creating a batch");
+    check(blitzdb_batch_handle(client->batch, &client->into_batch), "getting its handle");
     return client;
 }
 

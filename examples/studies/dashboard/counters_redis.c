@@ -1,4 +1,4 @@
-/** The counters on a server of the Redis protocol: MULTI with four INCRBY, MGET. See counters.h. */
+/** The counters on a server of the Redis protocol: MULTI with INCRBY and ZINCRBY. See counters.h. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -25,11 +25,11 @@ struct counters_client {
 
 /** Whether all commands of a transaction could be done: if one could not, the others have been done. */
 static bool could_be_done(redisContext *connection) {
-    redis_skip_replies(connection, 5); /* MULTI, and four times QUEUED */
+    redis_skip_replies(connection, 6); /* MULTI, and five times QUEUED */
     redisReply *reply = redis_next_reply(connection);
     bool is_done = true;
     for (size_t i = 0; i < reply->elements; i++)
-        is_done = is_done && reply->element[i]->type == REDIS_REPLY_INTEGER;
+        is_done = is_done && reply->element[i]->type != REDIS_REPLY_ERROR;
     freeReplyObject(reply);
     return is_done;
 }
@@ -43,6 +43,7 @@ static size_t add_together(redisContext *connection, const struct order *orders,
         redisAppendCommand(connection, "INCRBY cents:total %lld", cents);
         redisAppendCommand(connection, "INCRBY orders:region%u 1", orders[i].region);
         redisAppendCommand(connection, "INCRBY cents:region%u %lld", orders[i].region, cents);
+        redisAppendCommand(connection, "ZINCRBY cents:products %lld %u", cents, orders[i].product);
         redisAppendCommand(connection, "EXEC");
     }
     size_t counted = 0;
@@ -58,6 +59,7 @@ static void add_one_by_one(redisContext *connection, struct order order) {
     redis_do(connection, "INCRBY cents:total %lld", (long long)order.cents);
     redis_do(connection, "INCRBY orders:region%u 1", order.region);
     redis_do(connection, "INCRBY cents:region%u %lld", order.region, (long long)order.cents);
+    redis_do(connection, "ZINCRBY cents:products %lld %u", (long long)order.cents, order.product);
 }
 
 size_t counters_add(struct counters_client *client, const struct order *orders, size_t count, enum how how) {
@@ -98,6 +100,18 @@ void counters_read(struct counters_client *client, struct dashboard *dashboard_o
     dashboard_out->total = (struct numbers){values[0], values[1]};
     for (size_t i = 0; i < REGIONS; i++)
         dashboard_out->regions[i] = (struct numbers){values[2 * i + 2], values[2 * i + 3]};
+}
+
+struct ranking counters_best(struct counters_client *client) {
+    redisReply *reply = redis_ask(client->connection, "ZRANGE cents:products 0 %d REV WITHSCORES", BEST - 1);
+    struct ranking ranking = {.count = reply->elements / 2};
+    study_expect(ranking.count <= BEST, "no more products come than were asked for");
+    for (size_t i = 0; i < ranking.count; i++) {
+        ranking.places[i].product = (unsigned)strtoul(reply->element[2 * i]->str, NULL, 10);
+        ranking.places[i].cents = (int64_t)strtod(reply->element[2 * i + 1]->str, NULL);
+    }
+    freeReplyObject(reply);
+    return ranking;
 }
 
 struct counters *counters_open(const struct study *study) {

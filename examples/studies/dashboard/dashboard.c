@@ -19,6 +19,7 @@ struct shop {
     struct counters *counters;
     size_t orders; /* that are measured; those under load are fewer */
     struct numbers expected;
+    int64_t expected_cents[PRODUCTS];
     _Atomic unsigned writing; /* threads that still count orders */
     _Atomic int64_t reads;    /* that are wanted before they end */
 };
@@ -30,7 +31,7 @@ static void refuse_an_order(const struct shop *shop);
 
 int main(int argc, char **argv) {
     struct shop shop = {.study = study_begin(argc, argv, about)};
-    shop.orders = shop.study.is_quick ? 20000 : 500000;
+    shop.orders = shop.study.is_quick ? 5000 : 100000;
     shop.counters = counters_open(&shop.study);
 
     study_head();
@@ -63,6 +64,20 @@ static bool adds_up(const struct dashboard *dashboard) {
     return is_equal(sum, dashboard->total);
 }
 
+/** Each place shows what its product has earned, and only those before it have earned more. */
+static void expect_best(const struct shop *shop, struct ranking ranking) {
+    study_expect(ranking.count == BEST, "all places are taken");
+    for (size_t i = 0; i < BEST; i++) {
+        struct place place = ranking.places[i];
+        size_t better = 0;
+        for (size_t product = 0; product < PRODUCTS; product++)
+            better += shop->expected_cents[product] > place.cents;
+        study_expect(place.product < PRODUCTS && shop->expected_cents[place.product] == place.cents &&
+                         better <= i,
+                     "the best products stand in their order");
+    }
+}
+
 /** When nobody writes, the dashboard shows every order and nothing else. */
 static void expect_all_orders(const struct shop *shop) {
     struct counters_client *client = counters_connect(shop->counters);
@@ -70,6 +85,7 @@ static void expect_all_orders(const struct shop *shop) {
     counters_read(client, &dashboard, TOGETHER);
     study_expect(adds_up(&dashboard), "the dashboard adds up in the end");
     study_expect(is_equal(dashboard.total, shop->expected), "no order was lost or counted twice");
+    expect_best(shop, counters_best(client));
     counters_disconnect(client);
 }
 
@@ -82,12 +98,13 @@ struct writer {
     size_t orders; /* that it shall count, and as many more as it takes */
     enum how how;
     size_t counted;
-    int64_t cents; /* of all that it counted */
+    int64_t cents[PRODUCTS]; /* of all that it counted */
 };
 
 static struct order draw_order(struct study_random *random) {
     unsigned region = (unsigned)study_random_below(random, REGIONS);
-    return (struct order){region, 100 + (int64_t)study_random_below(random, 10000)};
+    unsigned product = (unsigned)study_random_below(random, PRODUCTS);
+    return (struct order){region, product, 100 + (int64_t)study_random_below(random, 10000)};
 }
 
 static void *count_orders(void *argument) {
@@ -98,7 +115,7 @@ static void *count_orders(void *argument) {
         size_t count = writer->shop->study.pipeline;
         for (size_t i = 0; i < count; i++) {
             orders[i] = draw_order(&writer->random);
-            writer->cents += orders[i].cents;
+            writer->cents[orders[i].product] += orders[i].cents;
         }
         study_expect(counters_add(writer->client, orders, count, writer->how) == count, "orders are counted");
         writer->counted += count;
@@ -120,7 +137,10 @@ static void run_writers(struct shop *shop, size_t orders, enum how how) {
     study_run(threads, count_orders, writers, sizeof *writers);
     for (unsigned i = 0; i < threads; i++) {
         shop->expected.orders += (int64_t)writers[i].counted;
-        shop->expected.cents += writers[i].cents;
+        for (size_t product = 0; product < PRODUCTS; product++) {
+            shop->expected.cents += writers[i].cents[product];
+            shop->expected_cents[product] += writers[i].cents[product];
+        }
         counters_disconnect(writers[i].client);
     }
     free(writers);
@@ -189,8 +209,12 @@ static void measure_reads(const struct shop *shop) {
         counters_read(client, &dashboard, TOGETHER);
         study_expect(adds_up(&dashboard), "the dashboard adds up");
     }
+    struct study_usage middle = usage_of(shop);
+    for (size_t i = 0; i < count; i++)
+        (void)counters_best(client);
     struct study_usage end = usage_of(shop);
-    study_row("reads", count, &begin, &end);
+    study_row("reads", count, &begin, &middle);
+    study_row("best", count, &middle, &end);
     counters_disconnect(client);
 }
 
@@ -205,6 +229,8 @@ static void refuse_an_order(const struct shop *shop) {
     counters_read(client, &dashboard, TOGETHER);
     bool left_no_trace = is_equal(dashboard.total, shop->expected) && adds_up(&dashboard);
     study_expect(left_no_trace == counters_roll_back(), "a refused order leaves a trace or not, as is known");
+    if (left_no_trace)
+        expect_best(shop, counters_best(client));
     printf("\nAn order that cannot be counted %s.\n",
            left_no_trace ? "leaves no trace" : "is counted in part, in spite of MULTI");
     counters_disconnect(client);
