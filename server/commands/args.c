@@ -5,42 +5,6 @@
 
 #include "commands/command.h"
 
-void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
-    switch (status) {
-    case BLITZDB_WRONG_TYPE:
-        bzs_reply_error(call->reply, "WRONGTYPE Operation against a key holding the wrong kind of value");
-        break;
-    case BLITZDB_NOT_A_NUMBER:
-        bzs_reply_error(call->reply, "ERR value is not an integer or out of range");
-        break;
-    case BLITZDB_OUT_OF_RANGE:
-        bzs_reply_error(call->reply, "ERR increment or decrement would overflow");
-        break;
-    case BLITZDB_TOO_LARGE:
-        bzs_reply_error(call->reply, "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-        break;
-    case BLITZDB_MEMORY_LIMIT:
-        bzs_reply_error(call->reply, "OOM command not allowed when used memory > 'maxmemory'.");
-        break;
-    case BLITZDB_NO_MEMORY:
-        bzs_reply_error(call->reply, "OOM the system has no memory left for this command");
-        break;
-    case BLITZDB_LOG_FAILED:
-        bzs_reply_error(call->reply, "MISCONF Errors writing to the AOF file: writes are refused until a "
-                                     "snapshot succeeds: the server tries each minute, BGSAVE tries now; see "
-                                     "its messages");
-        break;
-    case BLITZDB_IO:
-    case BLITZDB_NO_SPACE:
-        bzs_reply_error(call->reply, "MISCONF Errors writing to the AOF file: %s",
-                        blitzdb_status_text(status));
-        break;
-    default:
-        bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
-        break;
-    }
-}
-
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out) {
     bool parsed = bzs_parse_integer(call->argv[index], number_out);
     if (!parsed)

@@ -14,11 +14,10 @@
 #include "base/decimal.h"
 #include "catalog/lookup.h"
 #include "session/call.h"
+#include "session/status.h"
 
 /* Helpers shared by the handlers (args.c). Those that answer false have written the error reply. */
 
-/** Writes the reply for a failed status: "ERR ..." or the Redis text where Redis has one (OOM, MISCONF). */
-void bzs_reply_status(struct bzs_call *call, blitzdb_status status);
 /** True if the argument is this word, case-insensitively. */
 static inline bool bzs_arg_is(struct bzs_slice argument, const char *word) {
     return bzs_slice_is(argument, word);

@@ -1,6 +1,5 @@
 #include "dispatch/attempt.h"
 
-#include "commands/command.h"
 #include "dispatch/accounting.h"
 #include "dispatch/attempt_state.h"
 #include "dispatch/serving.h"
@@ -8,6 +7,7 @@
 #include "dispatch/transaction.h"
 #include "engine/effects.h"
 #include "engine/events.h"
+#include "session/status.h"
 
 /** Empties a buffer, and releases it if it has grown large. */
 static void empty(struct bzs_reply *buffer) {

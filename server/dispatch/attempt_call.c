@@ -2,7 +2,6 @@
 #include <sys/uio.h>
 
 #include "catalog/lookup.h"
-#include "commands/command.h"
 #include "dispatch/accounting.h"
 #include "dispatch/attempt_state.h"
 #include "dispatch/modes.h"
@@ -10,6 +9,7 @@
 #include "dispatch/serving.h"
 #include "dispatch/write_stop.h"
 #include "engine/effects.h"
+#include "session/status.h"
 
 enum { EFFECTS_SIZE_MAX = 512 * 1024 * 1024 }; /* a script that keeps more back may call nothing more */
 

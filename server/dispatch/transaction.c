@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/command.h"
 #include "engine/shared.h"
+#include "session/status.h"
 
 struct bzs_multi *bzs_transaction_of(struct bzs_session *session) {
     if (session->multi == NULL)

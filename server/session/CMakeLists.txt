@@ -3,6 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE waiting.c
             address.c
+            status.c
             errand.c
             session.c
             session_line.c
