@@ -129,12 +129,12 @@ bool bzs_attempt_make(struct bzs_attempt *attempt) {
 
 void bzs_attempt_handle(struct bzs_call *call) {
     struct bzs_session *session = call->session;
-    struct bzs_attempt attempt = {.call = call,
-                                  .queue =
-                                      (call->command->traits & BZS_RUNS_QUEUE) != 0 ? session->multi : NULL,
-                                  .borrowed = session->in_exec ? session->multi->section : NULL,
-                                  .buffers = &session->worker->script_buffers,
-                                  .may_leave = bzs_stand_in_is_possible(call)};
+    struct bzs_attempt attempt = {
+        .call = call,
+        .queue = (call->command->traits & BZS_RUNS_QUEUE) != 0 ? session->multi : NULL,
+        .borrowed = session->in_exec ? session->multi->section : NULL,
+        .buffers = &session->worker->script_buffers,
+        .may_leave = bzs_stand_in_is_possible(call) && !session->worker->time_stands};
     while (!bzs_attempt_make(&attempt)) {
         if (bzs_attempt_go_aside(&attempt))
             return;
