@@ -140,6 +140,19 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_handle(blitzdb_sect
                                                                     unsigned keyspace, blitzdb **handle_out);
 
 /**
+ * @brief Lets the further writes of a section pass the memory limit, so that it does not stop half-way.
+ *
+ * Whole values (value.h), the results of set operations among them, still have to fit.
+ *
+ * @param[in] section the section; NULL is allowed.
+ * @par Threads
+ * that of the section.
+ * @constant_time
+ * @since 0.1.1
+ */
+BLITZDB_API void blitzdb_section_lift_limit(blitzdb_section *section);
+
+/**
  * @brief Logs what the section did as one record, lets others see it and releases the section.
  *
  * @param[in] section the section; gone whatever is answered (but in a forked child, where it is the

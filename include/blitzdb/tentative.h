@@ -85,6 +85,23 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_reach(blitzdb_secti
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_section *section);
 
 /**
+ * @brief Makes a tentative section an ordinary one, which can no longer lose; it still has to be ended.
+ *
+ * If it has changed something it holds its locks then: this is the moment to tell others of the changes.
+ *
+ * @param[in] section the section. For an ordinary one nothing is done.
+ * @retval BLITZDB_OK confirmed.
+ * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NO_MEMORY it has lost, or could not go on; abort it.
+ * @common_call
+ * @par Threads
+ * as blitzdb_section_reach().
+ * @par Complexity
+ * linear in its keys.
+ * @since 0.1.1
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_confirm(blitzdb_section *section);
+
+/**
  * @brief Takes back all that a tentative section did, and releases it.
  *
  * @param[in] section the section.

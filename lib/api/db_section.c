@@ -262,8 +262,12 @@ blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspac
     return bzd_enter(*handle_out);
 }
 
+static blitzdb_status enter(const blitzdb_section *section) {
+    return section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
+}
+
 blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key *keys, size_t count) {
-    blitzdb_status status = section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
+    blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
         status = check_keys(keys, count);
     if (status != BLITZDB_OK || section->section.tentative == NULL)
@@ -273,7 +277,7 @@ blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key
 }
 
 blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
-    blitzdb_status status = section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
+    blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
         status =
             section->section.tentative != NULL ? bzd_tentative_pause(&section->section) : BLITZDB_INVALID;
@@ -282,7 +286,20 @@ blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
     return status;
 }
 
+void blitzdb_section_lift_limit(blitzdb_section *section) {
+    if (section != NULL)
+        section->section.passes_limit = true;
+}
+
 /* ---- Ending it ---- */
+
+blitzdb_status blitzdb_section_confirm(blitzdb_section *section) {
+    blitzdb_status status = enter(section);
+    if (status != BLITZDB_OK || section->section.tentative == NULL)
+        return status;
+    note_own(section->section.core, section);
+    return bzd_tentative_confirm(&section->section);
+}
 
 blitzdb_status blitzdb_section_abort(blitzdb_section *section) {
     blitzdb_status status = blitzdb_section_pause(section);

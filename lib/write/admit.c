@@ -7,7 +7,7 @@
 static blitzdb_status admit_to_section(const struct bzd_section *section, size_t growth) {
     if (section->kind == BLITZDB_SECTION_READS)
         return BLITZDB_INVALID;
-    if (growth == 0 || bzd_evict_has_room(section->core, growth))
+    if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
     bool may_grow = section->may_grow && bzd_evict_can_make_room(section->core, growth);
     return may_grow ? BLITZDB_OK : BLITZDB_MEMORY_LIMIT;

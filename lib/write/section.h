@@ -27,6 +27,7 @@ struct bzd_section {
     bool whole;          /**< every shard is locked */
     bool shares_locks;   /**< they are held for reading */
     bool may_grow;       /**< there was room at begin, or it can be made behind the end */
+    bool passes_limit;   /**< no call is refused for lack of room */
     int64_t now_ms;      /**< the moment at which all of its calls take place */
     struct bzd_shard_set shards;
     struct bzd_buffer records; /**< encoded one behind the other */

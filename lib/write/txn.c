@@ -403,7 +403,8 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
         taken += bzd_shard_memory_of(draft->shard, draft->staged);
         freed += draft->change != BZD_CHANGE_NONE ? bzd_shard_memory_of(draft->shard, draft->old_ref) : 0;
     }
-    if (taken <= freed || bzd_evict_has_room(txn->core, 0))
+    if (taken <= freed || (txn->db->section != NULL && txn->db->section->passes_limit) ||
+        bzd_evict_has_room(txn->core, 0))
         return true;
     /* Room is made behind the commit, without the locks. */
     return may_grow && bzd_evict_can_make_room(txn->core, taken);

@@ -239,6 +239,8 @@ Test(db_section, memory_limit) {
     cr_assert_eq(set_text(inside, "a", "w"), BLITZDB_OK, "over a value of the same size");
     cr_assert_str_eq(get_text(inside, "a"), "w");
     cr_assert_eq(del_text(inside, "a"), BLITZDB_OK);
+    blitzdb_section_lift_limit(section);
+    cr_assert_eq(set_text(inside, "b", "v"), BLITZDB_OK);
     end();
 }
 
