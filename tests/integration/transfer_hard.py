@@ -130,6 +130,7 @@ class StrangeServer:
             b"SCAN": b"*2\r\n" + self.bulk(b"0") + b"*1\r\n" + self.bulk(b"k"),
             b"STRLEN": b":5\r\n",
             b"PEXPIRETIME": b"-ERR unknown command\r\n",
+            b"FUNCTION": b"-ERR unknown command\r\n",
             b"PTTL": b"+QUEUED\r\n",
             b"GET": b"+QUEUED\r\n",
             b"TIME": b"+QUEUED\r\n",
