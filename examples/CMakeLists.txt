@@ -1,7 +1,7 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch tentative collections many_readers expiry packages)
+foreach(example IN ITEMS hello tour counter notes batch tentative collections streams many_readers expiry packages)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -48,6 +48,8 @@ blitzdb_add_example_test(collections collections)
 string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\nbest: bob 30 eve 20\n"
               "before: bob 30 eve 20\nnow: ann 35 bob 30\n$")
 blitzdb_expect_output(collections "${collections_output}")
+blitzdb_add_example_test(streams streams)
+blitzdb_expect_output(streams "^resize: cat.png\nresize: cat.png\nresize: cat.png\n0 pending\n$")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
 

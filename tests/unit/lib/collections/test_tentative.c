@@ -6,7 +6,7 @@
 
 TestSuite(tentative, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
-static const char *const keys[] = {"string", "number", "hash", "set", "sorted", "list"};
+static const char *const keys[] = {"string", "number", "hash", "set", "sorted", "list", "stream"};
 enum { KEYS = sizeof keys / sizeof *keys };
 
 static blitzdb_section *section;
@@ -42,6 +42,22 @@ static void assert_lost(void) {
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
 
+static const blitzdb_stream_reader reader = {"g", 1, "c", 1};
+
+static blitzdb_status write_to_stream(blitzdb *handle, uint32_t what, uint32_t number) {
+    const blitzdb_stream_options options = {
+        sizeof options, BLITZDB_STREAM_GIVEN_MS | BLITZDB_STREAM_MAX_LENGTH, .max_length = number};
+    if (what == 1)
+        return blitzdb_stream_create_group(handle, T("stream"),
+                                           &(blitzdb_stream_group){.name = "g", .name_size = 1}, 0);
+    if (what < 5)
+        return blitzdb_stream_deliver(handle, T("stream"), &reader, NULL, NULL, NULL, NULL);
+    if (what < 9)
+        return blitzdb_stream_acknowledge(handle, T("stream"), T("g"), 1, &(blitzdb_stream_id){0, number}, 0,
+                                          NULL, NULL);
+    return blitzdb_stream_add(handle, T("stream"), parse("a=1"), parsed, &options, NULL);
+}
+
 /** A write to `keys[dice % KEYS]`, the same for the same dice. */
 static blitzdb_status write_some(blitzdb *handle, uint64_t dice) {
     const uint32_t type = (uint32_t)(dice % KEYS), what = (dice >> 8) % 16,
@@ -52,6 +68,8 @@ static blitzdb_status write_some(blitzdb *handle, uint64_t dice) {
     if (what == 0)
         return number < 10 ? blitzdb_del(handle, T(key))
                            : blitzdb_expire_at(handle, T(key), 4000000000000 + number, 0);
+    if (type == BLITZDB_TYPE_STREAM)
+        return write_to_stream(handle, what, number);
     if (type < HASH)
         return type == 0 ? blitzdb_set(handle, T(key), T(text))
                          : blitzdb_increment(handle, T(key), number, NULL);
@@ -83,6 +101,16 @@ static int add_in_order(void *sum, const blitzdb_element *element) {
     return add_element(sum, element);
 }
 
+static blitzdb_status add_stream(blitzdb *handle, uint64_t *sum) {
+    blitzdb_stream_info info = {0};
+    uint64_t pending = 0;
+    blitzdb_status status = blitzdb_stream_describe(handle, T("stream"), &info);
+    if (info.groups > 0)
+        status = blitzdb_stream_list_pending(handle, T("stream"), &reader, NULL, NULL, NULL, &pending);
+    *sum = mix(*sum + pending, &info, sizeof info);
+    return status;
+}
+
 static uint64_t digest(blitzdb *handle) {
     const blitzdb_range range = {.struct_size = sizeof range};
     uint64_t sum = 0;
@@ -92,8 +120,10 @@ static uint64_t digest(blitzdb *handle) {
         if (blitzdb_expire_time(handle, T(keys[type]), &expire_at_ms) == BLITZDB_NOT_FOUND)
             continue;
         OK(type < HASH ? blitzdb_get(handle, T(keys[type]), text, sizeof text, NULL)
-                       : blitzdb_collection_range(handle, T(keys[type]), type, &range,
-                                                  type < SORTED ? add_element : add_in_order, &sum, NULL));
+           : type == BLITZDB_TYPE_STREAM
+               ? add_stream(handle, &sum)
+               : blitzdb_collection_range(handle, T(keys[type]), type, &range,
+                                          type < SORTED ? add_element : add_in_order, &sum, NULL));
         sum = mix(sum + (uint64_t)expire_at_ms, text, sizeof text);
     }
     return sum;

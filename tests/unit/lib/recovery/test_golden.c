@@ -215,6 +215,6 @@ static void expect_too_new(const char *name, size_t offset, uint8_t byte) {
 /* The version is looked at before anything else that may have changed with it, in each of the formats. */
 Test(golden, later_versions_are_refused) {
     expect_too_new("MANIFEST", strlen("blitzdb manifest "), '2');
-    expect_too_new("log-0000000000000000", 8, 3);
-    expect_too_new("snapshot-0000000000000001", 8, 3);
+    expect_too_new("log-0000000000000000", 8, 4);
+    expect_too_new("snapshot-0000000000000001", 8, 4);
 }
