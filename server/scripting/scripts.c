@@ -49,3 +49,12 @@ bool bzs_scripts_are_on(struct bzs_call *call) {
     bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     return false;
 }
+
+struct bzs_script_numbers bzs_scripts_numbers(const struct bzs_server *server) {
+    const struct bzs_scripts *scripts = server->scripts;
+    if (scripts == NULL)
+        return (struct bzs_script_numbers){0};
+    const struct bzs_cache *cache = &scripts->cache;
+    return (struct bzs_script_numbers){scripts->interpreter_bytes, cache->bytes, cache->count,
+                                       cache->evicted};
+}

@@ -15,7 +15,7 @@
 
 struct bzs_interpreter;
 
-/** Interpreters that wait for the sessions of one worker: one for its thread, and two for long scripts. */
+/** Interpreters that wait for one worker; side threads share those of the first. */
 enum { BZS_IDLE_MAX = 3 };
 
 /** What a server has from its first script on. */
@@ -46,6 +46,13 @@ unsigned bzs_script_flag(struct bzs_slice name);
 /** Sees to it that the server has its `scripts`. False, with the error reply, if the program was built
  * without Lua, scripts are turned off, or there is no memory. */
 bool bzs_scripts_are_on(struct bzs_call *call);
+
+/** What INFO and MEMORY tell. */
+struct bzs_script_numbers {
+    size_t interpreter_bytes, cache_bytes, cached, evicted;
+};
+
+struct bzs_script_numbers bzs_scripts_numbers(const struct bzs_server *server);
 
 /** Runs and answers EVAL or EVALSHA, whose `numkeys` was checked. */
 void bzs_script_run(struct bzs_call *call, bool is_digest);

@@ -38,6 +38,8 @@ make command -v make
 cmake cmake --version
 pkg-config command -v pkg-config
 libsodium-dev pkg-config --exists libsodium
+libluajit-5.1-dev pkg-config --exists luajit
+libmd-dev pkg-config --exists libmd
 util-linux command -v taskset
 python3 test -x /usr/bin/python3
 libtkrzw-dev test -e /usr/include/tkrzw_dbm_tiny.h

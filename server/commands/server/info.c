@@ -11,6 +11,7 @@
 #include "engine/shared.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
+#include "scripting/scripts.h"
 #include "session/session.h"
 
 /** What the sections are written from. */
@@ -174,6 +175,7 @@ static void put_stats(struct report *report) {
     put_number(report, "rejected_connections", atomic_load(&report->server->connections_rejected));
     put_number(report, "expired_keys", excess(report->stats.expired, report->server->baseline.expired));
     put_number(report, "evicted_keys", excess(report->stats.evicted, report->server->baseline.evicted));
+    put_number(report, "evicted_scripts", bzs_scripts_numbers(report->server).evicted);
     put_number(report, "keyspace_hits", report->totals.hits);
     put_number(report, "keyspace_misses", report->totals.misses);
     put_number(report, "total_error_replies", report->totals.errors);

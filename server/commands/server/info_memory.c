@@ -6,6 +6,7 @@
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "engine/shared.h"
+#include "scripting/scripts.h"
 
 /** Adds a size twice: in bytes and, as name_human, in a unit for people. */
 static void put_size(struct bzs_reply *text, const char *name, uint64_t size) {
@@ -26,18 +27,25 @@ static void put_growth(struct bzs_reply *text, const char *name, uint64_t larger
                  (long long)larger - (long long)smaller);
 }
 
-/** Nothing of it is here: no scripts, no replicas, no cluster, no defragmentation in the background. */
+/** Functions run in the interpreters of scripts. */
+static void put_scripts(struct bzs_reply *text, struct bzs_script_numbers scripts) {
+    put_size(text, "used_memory_lua", scripts.interpreter_bytes);
+    put_size(text, "used_memory_vm_total", scripts.interpreter_bytes);
+    bzs_info_put_number(text, "used_memory_vm_eval", scripts.interpreter_bytes);
+    bzs_info_put_number(text, "used_memory_vm_functions", 0);
+    put_size(text, "used_memory_scripts", scripts.cache_bytes);
+    bzs_info_put_number(text, "used_memory_scripts_eval", scripts.cache_bytes);
+    bzs_info_put_number(text, "number_of_cached_scripts", scripts.cached);
+}
+
+/** Nothing of it is here: no replicas, no cluster, no defragmentation in the background. */
 static void put_absent(struct bzs_reply *text) {
-    static const char *const sizes[] = {"used_memory_lua", "used_memory_vm_total", "used_memory_scripts"};
     static const char *const numbers[] = {
-        "used_memory_vm_eval",      "used_memory_scripts_eval", "number_of_cached_scripts",
-        "used_memory_vm_functions", "used_memory_functions",    "mem_not_counted_for_evict",
-        "mem_replication_backlog",  "mem_clients_slaves",       "mem_total_replication_buffers",
-        "mem_cluster_links",        "active_defrag_running",    "lazyfree_pending_objects",
-        "lazyfreed_objects",
+
+        "used_memory_functions", "mem_not_counted_for_evict",     "mem_replication_backlog",
+        "mem_clients_slaves",    "mem_total_replication_buffers", "mem_cluster_links",
+        "active_defrag_running", "lazyfree_pending_objects",      "lazyfreed_objects",
     };
-    for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++)
-        put_size(text, sizes[i], 0);
     for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
         bzs_info_put_number(text, numbers[i], 0);
 }
@@ -69,5 +77,6 @@ void bzs_info_put_memory(struct bzs_server *server, const blitzdb_stats_info *st
     bzs_info_put_number(text, "mem_clients_normal", report.clients);
     bzs_info_put_number(text, "mem_aof_buffer", report.log_buffer);
     bzs_info_put(text, "mem_allocator:blitzdb\r\n");
+    put_scripts(text, bzs_scripts_numbers(server));
     put_absent(text);
 }

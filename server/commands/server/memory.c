@@ -9,6 +9,7 @@
 #include "commands/command.h"
 #include "commands/server/memory_report.h"
 #include "engine/shared.h"
+#include "scripting/scripts.h"
 
 /** MEMORY USAGE key [SAMPLES count]: exact, so there is nothing to sample. */
 static void run_usage(struct bzs_call *call) {
@@ -80,7 +81,7 @@ static void run_stats(struct bzs_call *call) {
         {"clients.normal", false, (double)report.clients},
         {"cluster.links", false, 0},
         {"aof.buffer", false, (double)report.log_buffer},
-        {"lua.caches", false, 0},
+        {"lua.caches", false, (double)bzs_scripts_numbers(call->server).cache_bytes},
         {"functions.caches", false, 0},
         {"overhead.total", false, (double)report.overhead},
         {"keys.count", false, (double)report.keys},

@@ -1,0 +1,148 @@
+#!/usr/bin/python3
+"""The interpreter, its limits and the cache: scripts.py SERVER. Its answers beside Redis: scripts.py SERVER REDIS"""
+
+import hashlib
+import select
+import sys
+
+import script_cases
+from redis_process import RedisProcess, need_redis
+from server_process import ServerProcess, stopped_at_end
+from wire import Client, Failure, client_of, encode, expect
+
+
+def digest(script):
+    return hashlib.sha1(script.encode()).hexdigest()
+
+
+def expect_error(answer, text):
+    expect(isinstance(answer, Failure) and text in answer, "%.200r is no error with %r" % (answer, text))
+
+
+def case_reachable_names(_, client):
+    wanted = {path + name for path, names in script_cases.REACHABLE.items() for name in names.split()}
+    found = client.ask("EVAL", script_cases.WALK, 0)
+    expect(isinstance(found, list), found)
+    others = wanted ^ {name.decode() for name in found}
+    expect(not others, "missing or new: %s" % sorted(others))
+
+
+def case_nothing_is_left_behind(_, client):
+    drawn = set()
+    for _ in range(3):
+        client.ask("EVAL", "math.randomseed(1) redis.setresp(3) collectgarbage('stop')", 0)
+        number, null = client.ask("EVAL", "return {math.random(2^30), type(redis.call('get', 'none'))}", 0)
+        expect(null == b"boolean", "the protocol is 2 again")
+        drawn.add(number)
+    expect(len(drawn) > 1, "the seed is forgotten")
+
+
+def case_every_loop_can_be_killed(server, client):
+    killer = Client(server)
+    for script in script_cases.ENDLESS:
+        print(" ", script, flush=True)
+        client.connection.sendall(encode("EVAL", script, 0))
+        while killer.ask("SCRIPT", "KILL") != b"OK" and not select.select([client.connection], [], [], 0.005)[0]:
+            pass
+        expect_error(client.read(), "killed by user")
+
+
+def case_recursion_in_c_ends(_, client):
+    for script in (
+        "tostring(setmetatable({}, {__tostring = tostring}))",
+        "string.find(('a'):rep(1e5), ('a?'):rep(1e5))",
+        "local t = {} for i = 1, 7000 do t[i] = pcall end pcall(unpack(t))",
+    ):
+        expect_error(client.ask("EVAL", script, 0), "stack overflow")
+    expect_error(client.ask("EVAL", "error({})", 0), "unknown error")
+
+
+def case_memory_is_bounded(_, client):
+    client.ask("CONFIG", "SET", "script-memory-limit", "1mb")
+    for script in (
+        "local t while true do t = {t} end",
+        "local s = 'x' while true do pcall(function() s = s .. s end) end",
+        "pcall(string.rep, 'x', 2^30) redis.call('set', 'after', 1)",
+        "local t = {('x'):rep(1000)} for i = 1, 50 do t = {t, t} end return t",
+    ):
+        expect_error(client.ask("EVAL", script, 0), "script-memory-limit")
+    expect(client.ask("EXISTS", "after") == 0, "a stopped script calls nothing")
+    garbage = "local kept = {} for i = 1, 20000 do kept[i % 600] = ('x'):rep(1000) .. i end return 1"
+    expect(client.ask("EVAL", garbage, 0) == 1, "garbage does not count")
+
+
+def case_flush_reaches_every_thread(server, client):
+    clients = [Client(server) for _ in range(4)]
+    for script in ("", "return nil", "--" + "x" * 100000):
+        expect(client.ask("SCRIPT", "LOAD", script).decode() == digest(script), "the name is the digest")
+        for other in clients:
+            expect(other.ask("EVALSHA", digest(script).upper(), 0) is None, "known to all, in capitals too")
+            other.ask("EVAL", script, 0)
+        client.ask("SCRIPT", "FLUSH")
+        for other in clients:
+            expect_error(other.ask("EVALSHA", digest(script).upper(), 0), "NOSCRIPT")
+        clients[0].ask("EVAL", script, 0)
+        expect(client.ask("SCRIPT", "EXISTS", digest(script), "x") == [1, 0], "EVAL brings it back")
+
+
+def case_cache_is_bounded(_, client):
+    client.ask("CONFIG", "SET", "script-cache-size", 30000)
+    client.ask("SCRIPT", "LOAD", "return 'loaded'")
+    client.ask("EVAL", "return 'used'", 0)
+    for number in range(150):
+        client.ask("EVAL", "return %d" % number, 0)
+        expect(client.ask("EVALSHA", digest("return 'used'"), 0) == b"used", "what is used stays")
+    expect(client.ask("SCRIPT", "EXISTS", digest("return 'loaded'"), digest("return 0")) == [1, 0], "EVAL goes first")
+    for number in range(150, 250):
+        client.ask("SCRIPT", "LOAD", "return %d" % number)
+    info = client.info()
+    expect(20000 < int(info["used_memory_scripts_eval"]) <= 30000 < int(info["used_memory_lua"]), "sizes are told")
+    expect(int(info["number_of_cached_scripts"]) + int(info["evicted_scripts"]) == 252, "all are counted")
+    expect_error(client.ask("EVAL", " " * 30001, 0), "script-cache-size")
+
+
+def check_turned_off(program):
+    with stopped_at_end(ServerProcess(program, "--enable-scripts", "no")) as server:
+        client = Client(server)
+        for command in ("EVAL x 0", "EVALSHA_RO %s 0" % digest(""), "SCRIPT LOAD x", "FCALL f 0", "FUNCTION LOAD x"):
+            expect_error(client.ask(*command.split()), "enable-scripts")
+        expect_error(client.ask("CONFIG", "SET", "enable-scripts", "yes"), "immutable")
+
+
+def bytes_of(client, words):
+    client.connection.sendall(encode(*words) + encode("ECHO", "the end"))
+    return b"".join(iter(lambda: next(client.reader), b"the end\r\n"))
+
+
+def compare(ours, theirs):
+    scripts = [line.replace("\\n", "\n") if line.startswith("#!") else line for line in script_cases.AS_IN_REDIS]
+    commands = [["EVAL", script, 1, "k", "argument"] for script in scripts]
+    commands += [[name, text, count] for name in ("EVAL", "EVALSHA") for text in ("x", "a" * 40) for count in (-1, 1, "y")]
+    differences = []
+    for protocol in (2, 3):
+        for client in (ours, theirs):
+            client.ask("HELLO", protocol)
+        answers = [(words, bytes_of(ours, words), bytes_of(theirs, words)) for words in commands]
+        differences += [row for row in answers if row[1] != row[2]]
+    for seed in range(30):
+        results = [client.ask("EVAL", script_cases.PATTERNS, 0, seed) for client in (ours, theirs)]
+        expect(all(isinstance(result, list) for result in results), results)
+        differences += [(seed, left, right) for left, right in zip(*results) if left != right]
+    expect(not differences, "\n".join("%r\n  here  %r\n  Redis %r" % row for row in differences[:10]))
+
+
+def main():
+    if len(sys.argv) > 2:
+        with stopped_at_end(RedisProcess(program=need_redis(sys.argv[2]))) as redis:
+            with stopped_at_end(ServerProcess(sys.argv[1])) as server:
+                compare(Client(server), client_of(redis))
+        return
+    for case in [value for name, value in globals().items() if name.startswith("case_")]:
+        print(case.__name__, flush=True)
+        with stopped_at_end(ServerProcess(sys.argv[1], "--threads", "2")) as server:
+            case(server, Client(server))
+    check_turned_off(sys.argv[1])
+
+
+if __name__ == "__main__":
+    main()
