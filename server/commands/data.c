@@ -168,12 +168,12 @@ bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *t
 }
 
 bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_t *deadline_ms_out) {
-    bool is_replay = call->session->worker->replay_ms != 0;
+    const struct bzs_worker *worker = call->session->worker;
 
     if (!bzs_data_time(call, index, how, deadline_ms_out))
         return false;
-    if ((how & BZS_TIME_RELATIVE) != 0 && !is_replay)
-        *deadline_ms_out += bzs_clock_ms(CLOCK_REALTIME);
+    if ((how & BZS_TIME_RELATIVE) != 0 && worker->replay_ms == 0)
+        *deadline_ms_out += worker->time_stands ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
     return true;
 }
 
