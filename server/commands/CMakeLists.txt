@@ -38,6 +38,15 @@ target_sources(
             sorted/geo_query.c
             sorted/geo.c
             sorted/geo_search.c
+            streams/stream_id.c
+            streams/stream.c
+            streams/stream_add.c
+            streams/stream_remove.c
+            streams/stream_range.c
+            streams/stream_read.c
+            streams/stream_group.c
+            streams/stream_claim.c
+            streams/stream_info.c
             keys/key.c
             keys/expire.c
             keys/scan.c

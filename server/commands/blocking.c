@@ -18,23 +18,35 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
         if (block->take(call, keys[i], block->user))
             return true;
     }
-    if (may_wait && !bzs_serving_await(call, keys, block->count, block->type, block->until_ms))
+    struct bzs_wish wish = {
+        .first = block->first, .count = block->count, .type = block->type, .until_ms = block->until_ms};
+    if (may_wait && !bzs_serving_await(call, &wish))
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     return may_wait;
 }
 
 /** Both the time and the clock are rounded up: nobody is told too early that the time is over. */
-bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
-    double seconds;
-    if (!bzs_parse_double(call->argv[index], &seconds))
-        return bzs_refuse(call, "ERR timeout is not a float or out of range");
-    double timeout_ms = seconds * 1000;
+static bool to_deadline(struct bzs_call *call, double timeout_ms, int64_t *until_ms_out) {
     if (timeout_ms <= -1)
         return bzs_refuse(call, "ERR timeout is negative");
     if (timeout_ms >= (double)(INT64_MAX - bzs_call_now_ms(call)))
         return bzs_refuse(call, "ERR timeout is out of range");
     *until_ms_out = timeout_ms <= 0 ? INT64_MAX : bzs_clock_ms(CLOCK_MONOTONIC) + (int64_t)timeout_ms + 2;
     return true;
+}
+
+bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
+    double seconds;
+    if (!bzs_parse_double(call->argv[index], &seconds))
+        return bzs_refuse(call, "ERR timeout is not a float or out of range");
+    return to_deadline(call, seconds * 1000, until_ms_out);
+}
+
+bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
+    int64_t timeout_ms;
+    if (!bzs_parse_integer(call->argv[index], &timeout_ms))
+        return bzs_refuse(call, "ERR timeout is not an integer or out of range");
+    return to_deadline(call, (double)timeout_ms, until_ms_out);
 }
 
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out) {

@@ -27,6 +27,9 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block);
 /** Reads seconds to wait, with a fraction, 0 being forever; false: the error reply has been written. */
 bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out);
 
+/** The same for whole milliseconds. */
+bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out);
+
 /** Reads which of two words an argument is, 0 or 1; false: the error reply has been written. */
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out);
 

@@ -54,6 +54,13 @@
     FAMILY(sorted_range)                                                                                     \
     FAMILY(sorted_pop)                                                                                       \
     FAMILY(sorted_combine)                                                                                   \
+    FAMILY(stream_add)                                                                                       \
+    FAMILY(stream_remove)                                                                                    \
+    FAMILY(stream_range)                                                                                     \
+    FAMILY(stream_read)                                                                                      \
+    FAMILY(stream_group)                                                                                     \
+    FAMILY(stream_claim)                                                                                     \
+    FAMILY(stream_info)                                                                                      \
     FAMILY(geo)                                                                                              \
     FAMILY(geo_search)                                                                                       \
     FAMILY(hyperloglog)

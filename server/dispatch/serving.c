@@ -2,6 +2,7 @@
 
 #include "catalog/key_search.h"
 #include "dispatch/stand_in.h"
+#include "engine/news.h"
 
 /** Makes the queues of a command's keys ready. Takes the mutex for the first of them, unless it is held, and
  * tells whether it is held then. */
@@ -38,65 +39,113 @@ static bool claim(struct bzs_session *session) {
     return atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)BZS_BEING_SERVED);
 }
 
+/** Many wait for the same, so `in_vain` keeps the last one for whom there was nothing. */
+static bool has_news(blitzdb *db, const struct bzs_place *place, const struct bzs_place **in_vain) {
+    if ((*in_vain == NULL || !bzs_news_are_shared(place, *in_vain)) && bzs_news_exist(db, place))
+        return true;
+    *in_vain = place;
+    return false;
+}
+
 /** Claims the first in a queue for whom the key has something; for a newcomer that may be WRONGTYPE. */
 static struct bzs_errand *claim_next(struct bzs_queue *queue, const struct bzs_errand *newcomer) {
     uint32_t type = BLITZDB_TYPE_NONE;
+    const struct bzs_place *in_vain = NULL;
     blitzdb *db = errand_at(queue->places.next)->db;
-    if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK || type == BLITZDB_TYPE_NONE)
+    if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
+        (type == BLITZDB_TYPE_NONE && !queue->had_consumer))
         return NULL;
     for (struct bzs_link *place = queue->places.next; place != &queue->places; place = place->next) {
         struct bzs_errand *errand = errand_at(place);
-        if ((errand == newcomer || (errand->type == type && !has_gone(errand))) && claim(errand->session))
+        bool is_due = errand->type == BLITZDB_TYPE_STREAM
+                          ? has_news(db, BZS_LINK_OWNER(place, struct bzs_place, link), &in_vain)
+                          : errand->type == type || (errand == newcomer && type != BLITZDB_TYPE_NONE);
+        if (is_due && (errand == newcomer || !has_gone(errand)) && claim(errand->session))
             return errand;
     }
     return NULL;
 }
 
-/** False if the key is empty again. The queue may be gone otherwise. */
-static bool serve(struct bzs_waiters *waiters, const struct bzs_queue *queue, struct bzs_errand *errand) {
+/** It waits on if another thread has taken what was there. The queue may be gone otherwise. */
+static void serve(struct bzs_waiters *waiters, const struct bzs_queue *queue, struct bzs_errand *errand) {
     const struct bzs_queued *queued = errand->queued;
     errand->offered = (struct bzs_slice){queue->key, queue->size};
     bzs_stand_in_run(errand);
     if (errand->reply.size == 0 && !errand->reply.failed) {
         atomic_store(&errand->session->blocked, BZS_BLOCKED);
-        return false;
+        return;
     }
     (void)bzs_session_unblock(errand->session);
     bzs_waiters_leave(waiters, &errand->waiter);
     alert(waiters, queued->command, queued->argv, queued->argc, true); /* it may have moved the element on */
     bzs_errand_send_back(errand);
-    return true;
 }
 
 static void serve_ready(struct bzs_waiters *waiters, const struct bzs_errand *newcomer) {
     while (!bzs_link_is_alone(&waiters->ready)) {
         struct bzs_queue *queue = BZS_LINK_OWNER(waiters->ready.next, struct bzs_queue, ready);
         struct bzs_errand *errand = claim_next(queue, newcomer);
-        if (errand == NULL || !serve(waiters, queue, errand))
+        if (errand != NULL)
+            serve(waiters, queue, errand);
+        else
             bzs_link_remove(&queue->ready);
     }
 }
 
-bool bzs_serving_await(struct bzs_call *call, const struct bzs_slice *keys, size_t count, uint32_t type,
-                       int64_t until_ms) {
+static bool join(struct bzs_waiters *waiters, struct bzs_errand *errand, const struct bzs_wish *wish) {
+    const struct bzs_slice *argv = errand->queued->argv;
+    struct bzs_waiter *waiter = &errand->waiter;
+    if (!bzs_waiters_join(waiters, waiter, errand->keyspace, &argv[wish->first], wish->count))
+        return false;
+    errand->type = wish->type;
+    if (wish->group != 0)
+        waiter->group = argv[wish->group];
+    for (size_t i = 0; wish->after != NULL && i < wish->count; i++) {
+        waiter->places[i].after = wish->after[i];
+        waiter->places[i].queue->had_consumer |= wish->group != 0;
+    }
+    return true;
+}
+
+/** Makes those queues of a waiter ready whose keys may have something for it. */
+static void alert_for(struct bzs_waiters *waiters, const struct bzs_errand *errand) {
+    for (size_t i = 0; i < errand->waiter.place_count; i++) {
+        const struct bzs_place *place = &errand->waiter.places[i];
+        if (errand->type != BLITZDB_TYPE_STREAM || bzs_news_exist(errand->db, place))
+            bzs_waiters_make_ready(waiters, place->queue);
+    }
+}
+
+bool bzs_serving_await(struct bzs_call *call, const struct bzs_wish *wish) {
     struct bzs_waiters *waiters = &call->server->waiters;
     struct bzs_errand *errand = bzs_stand_in_prepare(call);
     if (errand == NULL)
         return false;
-    errand->type = type;
     pthread_mutex_lock(&waiters->mutex);
-    bool has_joined = bzs_waiters_join(waiters, &errand->waiter, errand->keyspace, keys, count);
+    bool has_joined = join(waiters, errand, wish);
     if (has_joined) {
         call->session->errand = errand;
         call->session->wait =
-            (struct bzs_wait){.kind = BZS_WAIT_KEYS, .needs_time = true, .until_ms = until_ms};
+            (struct bzs_wait){.kind = BZS_WAIT_KEYS, .needs_time = true, .until_ms = wish->until_ms};
         bzs_session_block(call->session, BZS_BLOCKED);
     }
+    alert_for(waiters, errand);
     serve_ready(waiters, errand);
     pthread_mutex_unlock(&waiters->mutex);
     if (!has_joined)
         bzs_errand_destroy(errand);
     return has_joined;
+}
+
+void bzs_serving_review(struct bzs_session *session) {
+    struct bzs_waiters *waiters = &session->worker->server->waiters;
+    if (session->wait.kind != BZS_WAIT_KEYS || session->errand->type != BLITZDB_TYPE_STREAM)
+        return;
+    pthread_mutex_lock(&waiters->mutex);
+    if (session->errand->waiter.group.data != NULL)
+        alert_for(waiters, session->errand);
+    serve_ready(waiters, NULL);
+    pthread_mutex_unlock(&waiters->mutex);
 }
 
 void bzs_serving_offer(struct bzs_waiters *waiters, const struct bzs_command *command,

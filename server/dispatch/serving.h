@@ -15,9 +15,21 @@
 #include "engine/shared.h"
 #include "session/call.h"
 
-/** Lets the session wait until one of these keys holds this ::blitzdb_type; false: no memory. */
-bool bzs_serving_await(struct bzs_call *call, const struct bzs_slice *keys, size_t count, uint32_t type,
-                       int64_t until_ms);
+/** What a command waits for. */
+struct bzs_wish {
+    size_t first, count; /**< the arguments that are its keys */
+    uint32_t type;       /**< the ::blitzdb_type that one of them has to hold */
+    int64_t until_ms;
+    blitzdb_stream_id *after; /**< for each stream: it has to have entries behind this one */
+    size_t group; /**< unless 0, the argument that names a group: it has to have new entries, or be gone */
+};
+
+/** Lets the session wait; false: no memory. */
+bool bzs_serving_await(struct bzs_call *call, const struct bzs_wish *wish);
+
+/** Ends the wait of a consumer whose stream went without a command: it expired, or was evicted. For the
+ * session's worker. */
+void bzs_serving_review(struct bzs_session *session);
 
 /** The part of bzs_serving_follow() for when somebody waits. */
 void bzs_serving_offer(struct bzs_waiters *waiters, const struct bzs_command *command,

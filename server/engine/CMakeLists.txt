@@ -7,6 +7,7 @@ target_sources(
             waiters.c
             long_scripts.c
             effects.c
+            news.c
             events.c
             worker.c
             totals.c

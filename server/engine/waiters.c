@@ -33,6 +33,7 @@ static struct bzs_queue *create_queue(struct bzs_waiters *waiters, unsigned keys
         return NULL;
     }
     queue->keyspace = keyspace;
+    queue->had_consumer = false;
     queue->size = key.size;
     memcpy(queue->key, key.data, key.size);
     bzs_link_init(&queue->places);
@@ -66,14 +67,14 @@ static struct bzs_queue *queue_of(struct bzs_waiters *waiters, unsigned keyspace
     return create_queue(waiters, keyspace, key, hash);
 }
 
-static void make_ready(struct bzs_waiters *waiters, struct bzs_queue *queue) {
+void bzs_waiters_make_ready(struct bzs_waiters *waiters, struct bzs_queue *queue) {
     if (bzs_link_is_alone(&queue->ready))
         bzs_link_append(&waiters->ready, &queue->ready);
 }
 
 bool bzs_waiters_join(struct bzs_waiters *waiters, struct bzs_waiter *waiter, unsigned keyspace,
                       const struct bzs_slice *keys, size_t count) {
-    *waiter = (struct bzs_waiter){calloc(count, sizeof(*waiter->places)), 0};
+    *waiter = (struct bzs_waiter){.places = calloc(count, sizeof(*waiter->places))};
     if (waiter->places == NULL)
         return false;
     for (size_t i = 0; i < count; i++) {
@@ -86,7 +87,6 @@ bool bzs_waiters_join(struct bzs_waiters *waiters, struct bzs_waiter *waiter, un
         *place = (struct bzs_place){.queue = queue, .waiter = waiter};
         bzs_link_init(&place->link);
         bzs_link_append(&queue->places, &place->link);
-        make_ready(waiters, queue);
     }
     return true;
 }
@@ -99,7 +99,7 @@ void bzs_waiters_leave(struct bzs_waiters *waiters, struct bzs_waiter *waiter) {
             destroy_queue(waiters, place->queue);
     }
     free(waiter->places);
-    *waiter = (struct bzs_waiter){NULL, 0};
+    *waiter = (struct bzs_waiter){.places = NULL};
 }
 
 bool bzs_waiters_withdraw(struct bzs_waiters *waiters, struct bzs_waiter *waiter) {
@@ -114,10 +114,10 @@ bool bzs_waiters_withdraw(struct bzs_waiters *waiters, struct bzs_waiter *waiter
 void bzs_waiters_alert(struct bzs_waiters *waiters, struct bzs_slice key) {
     struct bzs_node *node = bzs_map_first(&waiters->queues, hash_of(waiters, key));
     for (; node != NULL; node = bzs_map_next(node))
-        make_ready(waiters, BZS_NODE_OWNER(node, struct bzs_queue, node));
+        bzs_waiters_make_ready(waiters, BZS_NODE_OWNER(node, struct bzs_queue, node));
 }
 
 void bzs_waiters_alert_all(struct bzs_waiters *waiters) {
     for (struct bzs_link *link = waiters->all.next; link != &waiters->all; link = link->next)
-        make_ready(waiters, BZS_LINK_OWNER(link, struct bzs_queue, all));
+        bzs_waiters_make_ready(waiters, BZS_LINK_OWNER(link, struct bzs_queue, all));
 }

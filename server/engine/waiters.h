@@ -15,6 +15,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+#include <blitzdb/stream.h>
+
 #include "base/keyed_hash.h"
 #include "base/link.h"
 #include "base/map.h"
@@ -28,6 +30,7 @@ struct bzs_queue {
     struct bzs_link all, ready;
     struct bzs_link places;
     unsigned keyspace;
+    bool had_consumer; /**< a waiter with a group has joined it, whom an absent key answers too */
     size_t size;
     char key[];
 };
@@ -37,12 +40,14 @@ struct bzs_place {
     struct bzs_link link;
     struct bzs_queue *queue;
     struct bzs_waiter *waiter;
+    blitzdb_stream_id after; /**< in a stream it waits for entries behind this one */
 };
 
 /** One who waits. Zeroed is in no queue. */
 struct bzs_waiter {
     struct bzs_place *places;
     size_t place_count;
+    struct bzs_slice group; /**< unless NULL: it waits for entries that are new to this group instead */
 };
 
 /** The queues. */
@@ -69,7 +74,7 @@ static inline bool bzs_waiters_exist(const struct bzs_waiters *waiters) {
 /** False if nobody waits for a key of this name. Without the mutex. */
 bool bzs_waiters_may_want(const struct bzs_waiters *waiters, struct bzs_slice key);
 
-/** Joins the queues of these keys, which become ready in this order; false: no memory, it is in none. */
+/** Joins the queues of these keys, with places in this order; false: no memory, it is in none. */
 bool bzs_waiters_join(struct bzs_waiters *waiters, struct bzs_waiter *waiter, unsigned keyspace,
                       const struct bzs_slice *keys, size_t count);
 
@@ -78,6 +83,9 @@ void bzs_waiters_leave(struct bzs_waiters *waiters, struct bzs_waiter *waiter);
 
 /** The same, taking the mutex itself; false: it was in none, so it has been served. */
 bool bzs_waiters_withdraw(struct bzs_waiters *waiters, struct bzs_waiter *waiter);
+
+/** Makes a queue ready, behind those that are. */
+void bzs_waiters_make_ready(struct bzs_waiters *waiters, struct bzs_queue *queue);
 
 /** Makes the queues of this name ready, in every keyspace. */
 void bzs_waiters_alert(struct bzs_waiters *waiters, struct bzs_slice key);

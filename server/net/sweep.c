@@ -1,11 +1,13 @@
 #include "net/sweep.h"
 
+#include "dispatch/serving.h"
 #include "engine/shared.h"
 #include "net/delivery.h"
 
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
-    return loop->watches_soft_limits || server->config->timeout_s > 0 || server->unauthenticated > 0;
+    return loop->watches_soft_limits || server->config->timeout_s > 0 || server->unauthenticated > 0 ||
+           !bzs_link_is_alone(&loop->worker.waiting);
 }
 
 /** True if a client has not logged in for longer than that may take. */
@@ -38,5 +40,7 @@ void bzs_sweep(struct bzs_loop *loop) {
     loop->swept_ms = loop->turn_ms;
     if (server->config->timeout_s > 0 || server->unauthenticated > 0)
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
+    for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
+        bzs_serving_review(BZS_LINK_OWNER(link, struct bzs_session, waiting));
     bzs_delivery_sweep(loop);
 }

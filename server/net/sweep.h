@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief Looks once a second for clients that time alone brings down: idle ones, ones that do not log in,
- * ones that leave too much unread for too long.
+ * ones that leave too much unread for too long, ones that wait for a stream that has expired.
  *
  * Only for the loop's own thread.
  */

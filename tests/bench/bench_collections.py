@@ -1,12 +1,13 @@
 #!/usr/bin/python3
-"""Hashes, sets, sorted sets and lists beside Redis and Valkey: memory, processor time, and how long others wait.
+"""Collections and streams beside Redis and Valkey: memory, processor time, and how long others wait.
 
-    bench_collections.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts memory,cpu,waits]
+    bench_collections.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts memory,cpu,waits,streams]
 
 memory  growth of used_memory and of the process for a million elements, in values of each size; payload included
 cpu     processor time of the server for a command at pipeline 16; the servers take turns, medians of the rounds
 waits   the longest that a SET of another client takes, which sends one every 0.2 ms, with the log on; the lesser of
         two rounds. BlitzDB a second time while it writes one snapshot after the other.
+streams memory and cpu for a stream of a million entries
 
 Needs redis-cli, redis-benchmark and the module redis. The last column is BlitzDB to the best peer.
 """
@@ -54,6 +55,14 @@ COMMANDS = {
     "HGETALL, 100 fields": (f"HGETALL h{ANY}", 10000, 10000),
     "LRANGE, 100": (f"LRANGE l{FIRST} 0 99", 1, 10000),
     "SINTER, 2 x 1,000, 100 shared": (f"SINTER a{FIRST} b{FIRST}", 1, 4000),
+}
+XADD = f"XADD x * name {'v' * 32}"
+XREADGROUP = "XREADGROUP GROUP g c COUNT {} STREAMS x >"
+STREAM_COMMANDS = {
+    "XADD": (XADD, 1, 100000),
+    "XADD, MAXLEN ~ 1000": (XADD.replace("x *", "y MAXLEN ~ 1000 *"), 1, 100000),
+    "XRANGE, 100": ("XRANGE x - + COUNT 100", 1, 4000),
+    "XREADGROUP, 1": (XREADGROUP.format(1), 1, 50000),
 }
 # What comes before, unseen, and what others wait for.
 WAITS = {
@@ -110,21 +119,29 @@ def print_head(title, names):
     print(f"\n| {title} | {' | '.join(names)} | ratio |\n|{'---|' * (len(names) + 2)}")
 
 
+def growth(server, work, *arguments):
+    """Bytes that some work adds for each of a million: counted, and resident."""
+    with redis.Redis(port=server.port) as client:
+        used, resident = client.info("memory")["used_memory"], server.resident_mib()
+        work(server, *arguments)
+        Event().wait(1.5)  # for what a server tidies up by itself
+        return (client.info("memory")["used_memory"] - used) / MILLION, (server.resident_mib() - resident) * 2**20 / MILLION
+
+
 def bytes_each(options, name, size, *kinds):
     """What the last of some fillings adds."""
-    with running(options, name, 0) as server, redis.Redis(port=server.port) as client:
-        for kind in kinds:
-            used, resident = client.info("memory")["used_memory"], server.resident_mib()
-            fill(server, "", kind, size)
-            Event().wait(1.5)  # for what a server tidies up by itself
-        return (client.info("memory")["used_memory"] - used) / MILLION, (server.resident_mib() - resident) * 2**20 / MILLION
+    with running(options, name, 0) as server:
+        return [growth(server, fill, "", kind, size) for kind in kinds][-1]
 
 
 def measure_memory(options, names):
     cases = {f"{title}, {size:,}": (size, kind) for title, kind in KINDS.items()
              for size in ((10, 100, 10000, MILLION) if kind[0] == "HSET" else (10000, MILLION))}
     cases["a field expires: more"] = 10000, KINDS["hash of 10 + 20"], ("HEXPIRE", "f{0:09}", "100000 FIELDS 100 ")
-    rows = {title: [bytes_each(options, name, *case) for name in names] for title, case in cases.items()}
+    print_memory(names, {title: [bytes_each(options, name, *case) for name in names] for title, case in cases.items()})
+
+
+def print_memory(names, rows):
     for column, head in enumerate(("bytes for an element, used_memory", "resident")):
         print_head(head, names)
         for title, figures in rows.items():
@@ -148,17 +165,31 @@ def measure_cpu(options, names):
               ("S", member, MILLION), ("Z", ("ZADD", "{3} mem:{1:012}"), MILLION),
               ("l", KINDS["list of 32"], MILLION, range(100000)),
               ("a", member, 1000, range(1000)), ("b", member, 1000, range(900, 1900))]
-    print_head("us for a command", names)
     with contextlib.ExitStack() as stack:
         servers = [stack.enter_context(running(options, name, 0)) for name in names]
         for value in values:
             for server in servers:
                 fill(server, *value)
-        for title, case in COMMANDS.items():
-            rounds = [[cpu_us(server, *case) for server in servers] for _ in range(options.rounds)]
-            medians = [statistics.median(column) for column in zip(*rounds)]
-            best = medians.index(min(medians[1:]), 1)
-            print_row(title, medians, statistics.median(figures[0] / figures[best] for figures in rounds))
+        compare_cpu(options, servers, COMMANDS)
+
+
+def compare_cpu(options, servers, commands):
+    print_head("us for a command", [server.name for server in servers])
+    for title, case in commands.items():
+        rounds = [[cpu_us(server, *case) for server in servers] for _ in range(options.rounds)]
+        medians = [statistics.median(column) for column in zip(*rounds)]
+        best = medians.index(min(medians[1:]), 1)
+        print_row(title, medians, statistics.median(figures[0] / figures[best] for figures in rounds))
+
+
+def measure_streams(options, names):
+    loads = {"stream entry of 4 + 32": (XADD, 1, MILLION), "pending entry": (XREADGROUP.format(10), 1, MILLION // 10)}
+    with contextlib.ExitStack() as stack:
+        servers = [stack.enter_context(running(options, name, 0)) for name in names]
+        for server in servers:
+            ask(server, "XGROUP CREATE x g 0 MKSTREAM")
+        print_memory(names, {title: [growth(each, cpu_us, *load) for each in servers] for title, load in loads.items()})
+        compare_cpu(options, servers, STREAM_COMMANDS)
 
 
 def watch(port, has_begun, is_over, longest):
@@ -229,12 +260,12 @@ def main():
     for name in "server", "redis", "valkey":
         parser.add_argument(f"--{name}", required=name == "server", type=lambda path: str(Path(path).absolute()))
     parser.add_argument("--dir", type=lambda path: Path(path).absolute(), help="where the servers' files go")
-    parser.add_argument("--parts", default="memory,cpu,waits")
+    parser.add_argument("--parts", default="memory,cpu,waits,streams")
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--wait-rounds", type=int, default=2)
     parser.set_defaults(memcached=None, floor=None)
     options = parser.parse_args()
-    parts = {"memory": measure_memory, "cpu": measure_cpu, "waits": measure_waits}
+    parts = {"memory": measure_memory, "cpu": measure_cpu, "waits": measure_waits, "streams": measure_streams}
     for part in options.parts.split(","):
         parts[part](options, list(known_commands(options)))
 

@@ -3,7 +3,7 @@
 import re
 import time
 
-from collection_stream import ALL_KEYS, ARRIVING, DOUBTFUL, DRAWING, PROBED, RESERVED, WAITING
+from collection_stream import ALL_KEYS, ARRIVING, DOUBTFUL, DRAWING, PROBED, RESERVED, UNWATCHED, WAITING
 from command_stream import encode
 from replies import COMPARE, elements, has_word, kind_of, pairs, parse, same_members, text_of
 from side_by_side import TIMEOUT_S, Difference, Run
@@ -259,6 +259,8 @@ class CollectionRun(Run):
             self.batch(observer, [[b"unwatch"]])
             for connection in observer:  # nor was a key made that is gone at once
                 connection.pushes = [push for push in connection.pushes if b":new\r\n" not in push]
+        if any(command[0].lower() in UNWATCHED for command in commands):
+            self.batch(observer, [[b"unwatch"]])
         seen = []
         for acting, observing in zip(actor, observer):
             acting.ask("ping")

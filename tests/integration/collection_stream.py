@@ -183,6 +183,7 @@ BLOCKING = set(b"blpop brpop blmove brpoplpush blmpop bzpopmin bzpopmax bzmpop".
 DRAWING = set(b"spop srandmember hrandfield zrandmember".split())
 PROBED = DRAWING | set(b"scan hscan sscan zscan dump".split())
 DOUBTFUL = {b"ltrim", b"hsetex"}  # may change nothing, and Redis tells WATCH all the same
+UNWATCHED = set(b"xgroup xreadgroup xack xclaim xautoclaim xsetid xackdel xdelex".split())  # may change, untold in Redis
 TIMED = set(b"hexpire hpexpire hexpireat hpexpireat hgetex hsetex".split())
 
 MEMBERS = b"a b c ab 1 2 3 -7".split()
@@ -314,11 +315,14 @@ class CollectionGenerator(Generator):
 
     # Forms
 
+    def forms(self):
+        text = HASHES + SETS + SORTED_SETS + LISTS + PLACES + COUNTERS + SORTING + KEYS
+        return text + SINCE_7_2 * (self.version >= (7, 2)) + (SINCE_8_0 if self.version >= (8, 0) else BEFORE_8_0)
+
     def table(self):
         self.names = self.arguments()
-        text = HASHES + SETS + SORTED_SETS + LISTS + PLACES + COUNTERS + SORTING + KEYS
-        text += SINCE_7_2 * (self.version >= (7, 2)) + (SINCE_8_0 if self.version >= (8, 0) else BEFORE_8_0)
-        return [(int(weight), (form, not mark)) for weight, mark, form in re.findall(r"(?m)^(\d+)(!?) (.*)", text)]
+        rows = re.findall(r"(?m)^(\d+)(!?) (.*)", self.forms())
+        return [(int(weight), (form, not mark)) for weight, mark, form in rows]
 
     def make(self, form):
         self.made = [[]]
@@ -393,10 +397,12 @@ class CollectionGenerator(Generator):
                 return commands
 
     def transaction(self):
-        commands = [[b"watch", self.key(), self.key()], *self.plain(self.step, DOUBTFUL)] if self.chance(30) else []
+        commands = []
+        if self.chance(30):
+            commands = [[b"watch", self.key(), self.key()], *self.plain(self.step, DOUBTFUL | UNWATCHED)]
         commands.append([b"multi"])
         for _ in range(self.between(1, 60 if self.chance(5) else 8)):
-            commands += self.plain(self.form)
+            commands += self.plain(self.form, {b"multi"})
         return commands + [[b"discard"] if self.chance(5) else [b"exec"]]
 
     def next(self):

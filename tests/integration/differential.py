@@ -9,8 +9,8 @@ database are too.
 
     differential.py --server build/release/bin/blitzdb-server [--redis redis-server] [--commands N] [--seed N]
 
-Beside Redis 7.0 half of the commands are about strings and half about collections (collection_run.py). Beside a later
-one all are about collections, with the commands that 7.0 lacks.
+Equal parts of the commands are about collections (collection_run.py), about streams (stream_run.py) and, beside
+Redis 7.0 only, about strings. Beside a later one they include the commands that 7.0 lacks.
 
 What no order or value is defined for is compared by the rules of replies.py; what differs on purpose stands in
 DELIBERATE, which is checked too. The first difference is printed with the seed, and the exit status is 1.
@@ -29,6 +29,7 @@ from collection_stream import CollectionGenerator  # noqa: E402
 from command_stream import Generator, encode, fixed_commands  # noqa: E402
 from redis_process import need_redis, redis_release  # noqa: E402
 from side_by_side import Difference, Run, start_servers  # noqa: E402
+from stream_run import StreamGenerator, StreamRun  # noqa: E402
 
 # Deliberate differences: why, the commands, the last reply of Redis, the last reply of BlitzDB. The random
 # stream stays away from them. docs/compatibility.md repeats this list.
@@ -239,8 +240,10 @@ def compare(ours, theirs, options):
     """Everything in its order; true if no difference was found."""
     version = redis_release(options.redis)
     runs = [CollectionRun(ours, theirs, CollectionGenerator(options.seed, version))]
+    runs.append(StreamRun(ours, theirs, StreamGenerator(options.seed, version)))
     if version == (7, 0):
         runs.insert(0, StringRun(ours, theirs, Generator(options.seed)))
+    runs = [run for run in runs if options.only in (None, type(run).__name__)]
     try:
         for run in runs:
             run.everything(options.commands // len(runs))
@@ -257,6 +260,7 @@ def main():
     parser.add_argument("--redis", default="redis-server", type=need_redis, help="the reference, Redis 7.0 or 8.8")
     parser.add_argument("--commands", type=int, default=100_000)
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
+    parser.add_argument("--only", choices=("StringRun", "CollectionRun", "StreamRun"))
     options = parser.parse_args()
 
     directory = tempfile.mkdtemp(prefix="blitzdb-differential-")

@@ -90,6 +90,8 @@ static const char *encoding_of(struct bzs_call *call, int64_t length) {
         return is_packed(call, length, &config->sorted_set_packed, &survey) ? "listpack" : "skiplist";
     case BLITZDB_TYPE_LIST:
         return is_packed_list(call, length) ? "listpack" : "quicklist";
+    case BLITZDB_TYPE_STREAM:
+        return "stream";
     default:
         if (length <= INTEGER_SIZE_MAX && is_integer(call))
             return "int";
