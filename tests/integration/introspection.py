@@ -26,18 +26,23 @@ DELIBERATE = {
     ("client|kill", "arguments"): "MAXAGE is of Redis 7.4",
     ("client|kill", "versions"): "the same",
     ("client|list", "versions"): "fields of Redis 7.2 and 7.4",
+    ("xadd", "arguments"): "no IDMP and IDMPAUTO",
+    ("xreadgroup", "arguments"): "no CLAIM",
+    ("xinfo|stream", "versions"): "the fields of Redis 7.2",
     **{
         (name, "flags"): "without noscript, as in Redis 7.2"
         for name in "blpop brpop blmove brpoplpush bzpopmin bzpopmax".split()
     },
 }
 
-# Commands with more arguments than in Redis 7.0, and those that it lacks.
+# Commands with other arguments than in Redis 7.0, and those that it lacks.
 NEWER = {b"zrank", b"zrevrank", b"hscan", b"set", b"bitop", b"delex", b"digest", b"msetex"} | set(
     b"hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist hgetdel hgetex hsetex".split()
 )
+NEWER |= set(b"xadd xtrim xclaim xsetid xreadgroup xdelex xackdel xinfo|consumers xinfo|stream".split())
+NEWER |= {b"xgroup|" + name for name in b"create createconsumer delconsumer destroy setid".split()}
 # Of these groups all commands must be there.
-GROUPS = {b"hash", b"set", b"sorted-set", b"list", b"geo", b"hyperloglog"}
+GROUPS = {b"hash", b"set", b"sorted-set", b"list", b"geo", b"hyperloglog", b"stream"}
 
 SECTIONS = "server clients memory persistence stats replication cpu modules cluster keyspace".split()
 
@@ -53,6 +58,7 @@ set a b|nosuch a|set a|ping a|mset a 1 b 2|mset a 1 b|eval x 2 a b|eval x 5 a b|
 del a b|object encoding a|memory usage a|object foo a|rename a b|watch a b|eval_ro x 1 a|fcall f 1 k a|subscribe a|getex a
 touch a|get a|set a b get|set a b keepttl|msetnx a 1 b 2|lcs a b|bitop and a b c|bitfield a get u8 0|bitfield a set u8 0 1
 set a b ifeq c|delex a|delex a ifne b|msetex 2 a 1 b 2 nx|msetex 3 a 1 b 2|msetex 2 a 1 b|msetex 0 a 1
+xread count 1 streams a streams 0 0|xread streams a b c|xreadgroup group streams streams streams a >|xinfo groups a
 publish a b|config get a|client id a|sort a|sort a store b|sort a by store get limit limit 0 1 store b store c|sort a limit store
 """.replace("\n", "|").strip("|").split("|")
 

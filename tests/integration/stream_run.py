@@ -31,7 +31,7 @@ STREAMS = """
 8 xinfo (stream STREAM [full [count COUNT]] | groups STREAM | consumers STREAM GROUP)
 2! (type | exists | dump | object encoding | llen | get | sort | sunion | zunion 1 | hlen) STREAM
 1! (copy STREAM STREAM replace | rename STREAM STREAM | pexpireat STREAM LATER | scan 0 type stream)
-1! (set h1 v | del h1 ; rpush h1 v)
+1! (set h1 v | del h1 ; sadd h1 1)
 """
 SINCE_7_2 = """
 2 xsetid STREAM (ID | ID | 18446744073709551615) [entriesadded (1000 | 0 | x)] [maxdeletedid ID]
@@ -47,6 +47,12 @@ ODD_IDS += [b"18446744073709551616"]
 
 FILL = ["XADD k %d f v" % ms for ms in (1, 2, 3, 4, 5)]
 DELIBERATE = [
+    (
+        "An id does not end at a zero byte.",
+        [*FILL, "XDEL k 1\x00"],
+        b":1\r\n",
+        b"-ERR Invalid stream ID specified as stream command argument\r\n",
+    ),
     (
         "A change of groups or of the last id is a change for who watches the key.",
         [*FILL, "WATCH k", "XGROUP CREATE k g 0", "MULTI", "EXEC"],
@@ -66,6 +72,7 @@ class StreamGenerator(CollectionGenerator):
     """Ids are given, and grow slowly: most of the recent ones are in some stream."""
 
     clock = 0
+    spoilt = None
 
     def forms(self):
         return STREAMS + SINCE_7_2 * (self.version >= (7, 2)) + SINCE_8_2 * (self.version >= (8, 2))
@@ -104,6 +111,11 @@ class StreamGenerator(CollectionGenerator):
             return self.pick(ODD_IDS)
         return b"%d" % max(0, self.clock - self.between(0, 5)) + self.pick((b"", b"-0", b"-1", b"-1", b"-2"))
 
+    def spoil(self, command):
+        self.spoilt = command
+        super().spoil(command)
+        command[:] = [b"x" if word == b"1\x00" else word for word in command]
+
     def form(self):
         """Redis 7.0 makes a consumer only when it gets an entry, so there it is made beforehand."""
         commands = super().form()
@@ -128,8 +140,10 @@ def same_pending(_, ours, theirs):
 
 
 def same_info(version):
-    """XINFO: the fields of Redis 7.2, as far as the other server has them."""
-    unshared = rb"radix-|idmp-|[pi]ids-|nacked-" + rb"|inactive|active-time|idle|seen-time" * (version < (7, 2))
+    """XINFO: the fields of Redis 7.2, as far as the other server has them. Redis 7.0 has another meaning of
+    idle, and miscounts what a group has read once that is trimmed."""
+    unshared = rb"radix-|idmp-|[pi]ids-|nacked-"
+    unshared += rb"|inactive|active-time|idle|seen-time|lag|entries-read" * (version < (7, 2))
     fields = lambda raw: [pair for pair in pairs(elements(raw)) if not re.match(unshared, text_of(pair[0]))]
 
     def compare(name, ours, theirs):
@@ -164,6 +178,11 @@ class StreamRun(CollectionRun):
         """Each version has its own words for a missing id."""
         is_reworded = self.generator.version != (7, 2) and ours[:15] == theirs[:15] == b"-ERR Unbalanced"
         super().check(command, ours, ours if is_reworded else theirs)
+
+    def effects_of(self, commands, actor, observer):
+        """The keys of a malformed XREAD count as read here, and not in Redis."""
+        if commands[0] is not self.generator.spoilt or commands[0][0].lower() != b"xread":
+            super().effects_of(commands, actor, observer)
 
     def whole(self, session, key):
         self.batch(session, [[b"type", key], [b"pexpiretime", key], [b"xinfo", b"stream", key, b"full", b"count", b"0"]])

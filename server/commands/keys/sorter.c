@@ -223,7 +223,8 @@ blitzdb_status bzs_sorter_run(const struct bzs_sort *sort, blitzdb *source, blit
     uint64_t length = 0;
 
     if (blitzdb_collection_length(source, NULL, 0, type, &length) != BLITZDB_OK ||
-        blitzdb_type_of(source, NULL, 0, &type) != BLITZDB_OK || type == BLITZDB_TYPE_HASH)
+        blitzdb_type_of(source, NULL, 0, &type) != BLITZDB_OK || type == BLITZDB_TYPE_HASH ||
+        type == BLITZDB_TYPE_STREAM)
         return BLITZDB_WRONG_TYPE;
 
     uint64_t left = sort->offset < length ? length - sort->offset : 0;
