@@ -235,8 +235,8 @@ BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_e
  * @retval BLITZDB_OK done, even if the key is absent.
  * @collection_write
  * @par Complexity
- * logarithmic in the length; with DROP_PENDING or ONLY_ACKED also linear in the groups and what they have
- * pending there.
+ * logarithmic in the length; with DROP_PENDING or ONLY_ACKED that for each group and each entry that goes or
+ * is passed over.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key,

@@ -1,11 +1,13 @@
 #include "collections/editing.h"
 
+#include "write/tentative.h"
+
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type) {
     struct bzd_value *value = &editing->value;
     editing->subject = subject;
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->is_frozen = false;
-    editing->ways = 0;
+    editing->ways = editing->rider_count = 0;
     editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
     if (subject.txn != NULL)
@@ -63,6 +65,40 @@ static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *ed
     return subject->txn == NULL || subject->is_all || subject->draft->staged != 0;
 }
 
+bool bzd_editing_ride(struct bzd_editing *editing, const struct bzd_edit *edit) {
+    const struct bzd_txn *txn = editing->subject.txn;
+    struct bzd_place place;
+    /* A tentative section takes back one edit at a time. */
+    if (editing->is_frozen || txn == NULL || bzd_is_tentative(txn->db))
+        return false;
+    bzd_place_at_rank(&place, editing->value.trees, edit->rank);
+    if (bzd_place_is_shared(&place))
+        return false;
+    editing->riders[editing->rider_count++] = *edit;
+    return true;
+}
+
+/** Fails only in a frozen view. */
+static blitzdb_status apply_riders(struct bzd_editing *editing) {
+    blitzdb_status status = BLITZDB_OK;
+    for (unsigned i = 0; i < editing->rider_count && status == BLITZDB_OK; i++) {
+        struct bzd_found found;
+        found.is_there = true;
+        if (editing->riders[i].kind == BZD_EDIT_PUT)
+            bzd_place_at_rank(found.places, editing->value.trees, editing->riders[i].rank);
+        status = editing->value.type->apply(editing->value.trees, &editing->riders[i], &found);
+    }
+    editing->rider_count = 0;
+    return status;
+}
+
+static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_edit *edit) {
+    blitzdb_status status = bzd_edit_append(&editing->edits, edit);
+    for (unsigned i = 0; i < editing->rider_count && status == BLITZDB_OK; i++)
+        status = bzd_edit_append(&editing->edits, &editing->riders[i]);
+    return status;
+}
+
 static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct bzd_edit *edit,
                                      struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
@@ -79,6 +115,8 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
         return status;
     status = bzd_txn_edit(subject->txn, draft, value, edit, found);
     if (status == BLITZDB_OK) {
+        if (editing->rider_count > 0)
+            (void)apply_riders(editing);
         value->version += editing->core->logging;
         bzd_txn_record(subject->txn, draft, &record);
     }
@@ -88,8 +126,7 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last) {
-    if (editing->subject.txn != NULL && editing->core->logging &&
-        bzd_edit_append(&editing->edits, edit) != BLITZDB_OK)
+    if (editing->subject.txn != NULL && editing->core->logging && log_edits(editing, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
     if (!editing->is_frozen && is_last && fits_in_place(editing, edit))
@@ -97,7 +134,8 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     if (!editing->is_frozen)
         bzd_value_retain(&editing->value);
     editing->is_frozen = true;
-    return editing->value.type->apply(editing->value.trees, edit, found);
+    blitzdb_status status = editing->value.type->apply(editing->value.trees, edit, found);
+    return status == BLITZDB_OK && editing->rider_count > 0 ? apply_riders(editing) : status;
 }
 
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
@@ -142,9 +180,7 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
         status = status == BLITZDB_OK ? stage(editing) : status;
         bzd_value_release(&editing->value);
     }
-    if (editing->edits.data != NULL) {
-        bzd_log_need_format(&editing->core->log, bzd_format_of_edits(editing->value.type->number));
+    if (editing->edits.data != NULL)
         bzd_buffer_deinit(&editing->edits);
-    }
     return status;
 }

@@ -3,7 +3,8 @@
  * @brief The edits that one call makes to one collection: all of them take place, as one record, or none.
  *
  * They are made to a frozen view, which copies the pages that it changes, and that is staged in the end. Most
- * calls make a single edit, which is atomic by itself: it is made *in place*, when its record has room.
+ * calls make a single edit, which is atomic by itself: it is made *in place*, when its record has room. So
+ * is a PUT with *riders*: edits that follow it and need no memory, and so cannot fail.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -18,6 +19,8 @@ struct bzd_subject {
     struct blitzdb_value *keyless;
 };
 
+enum { BZD_RIDERS_MAX = 2 };
+
 struct bzd_editing {
     struct bzd_subject subject;
     struct bzd_core *core;
@@ -26,6 +29,8 @@ struct bzd_editing {
     struct bzd_buffer edits; /**< so far, if they are logged */
     struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
     uint64_t ways;           /**< from a root to a page, that the edits may have copied */
+    unsigned rider_count;
+    struct bzd_edit riders[BZD_RIDERS_MAX];
     blitzdb_outcome outcome;
     union {
         int64_t integer;
@@ -46,7 +51,11 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
 /** Makes an edit, as `apply` of type.h does. `is_last`: nothing follows that edits or can fail. */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
-/** The same for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may
+/** Keeps an edit, whose bytes stay, as a rider of the next, which leaves its `rank` as it is and, if it is
+ * the last, is a PUT. It is a PUT of an item of the same size that is no blob or, as the last, a CUT of one;
+ * the second tree has nothing of it. False: that is of no use here, and the caller makes the edit. */
+bool bzd_editing_ride(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** As bzd_editing_apply() for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may
  * find nothing. */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);

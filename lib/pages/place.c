@@ -201,6 +201,14 @@ uint64_t bzd_place_rank(const struct bzd_place *place) {
     return rank;
 }
 
+bool bzd_place_is_shared(const struct bzd_place *place) {
+    /* From the root down: whoever copies a node owns its children before letting go of it. */
+    for (unsigned level = 0; level < place->depth; level++)
+        if (bzd_head_is_shared(&place->nodes[level]->head))
+            return true;
+    return bzd_head_is_shared(&place->page->head);
+}
+
 bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
     unsigned depth = depth_of_fork(place, backwards);
     if (depth == 0)

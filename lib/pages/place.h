@@ -81,6 +81,8 @@ bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
 /** The least hash of the next page; 0: this is the last one. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);
 uint64_t bzd_place_rank(const struct bzd_place *place);
+/** Whether a block on the way to an item has other owners. */
+bool bzd_place_is_shared(const struct bzd_place *place);
 
 /** Goes to the nearest item of the next page, or of the one before; false: there is none. */
 bool bzd_place_turn_page(struct bzd_place *place, bool backwards);

@@ -41,14 +41,13 @@ static uint8_t share_list(struct bzd_revision *revision) {
     return number;
 }
 
-static void put_entry(struct bzd_revision *revision, blitzdb_stream_id id, bool is_last) {
-    uint8_t front[1 + BZD_VARINT_MAX] = {share_list(revision)};
+static void put_entry(struct bzd_revision *revision, blitzdb_stream_id id, uint8_t list) {
+    uint8_t front[1 + BZD_VARINT_MAX] = {list};
     struct bzd_slice parts[] = {{front, 1}, {NULL, 0}, revision->call.values};
-    if (front[0] == 0) {
+    if (list == 0) {
         parts[1] = revision->call.list;
         parts[0].size = (size_t)(bzd_put_varint(front + 1, parts[1].size) - front);
     }
-    revision->is_last = is_last;
     bzd_revision_put(revision, bzd_name_of_entry(id), parts, 3);
 }
 
@@ -62,9 +61,13 @@ static blitzdb_status run_add(struct bzd_revision *revision) {
     if (revision->before.trees->root == 0)
         bzd_revision_put_head(revision, &head);
     head.last_id = revision->outcome.id;
-    const uint64_t excess = bzd_stream_excess(revision, &head.last_id);
-    put_entry(revision, head.last_id, excess == 0);
-    bzd_stream_trim(revision, &head, excess);
+    const uint8_t list = share_list(revision);
+    const struct bzd_ranks excess = bzd_stream_excess(revision, &head.last_id);
+    const bool is_trimmed = bzd_stream_trim_ahead(revision, head, excess);
+    revision->sequel = is_trimmed ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
+    put_entry(revision, head.last_id, list);
+    if (!is_trimmed)
+        bzd_stream_trim(revision, &head, excess);
     return BLITZDB_OK;
 }
 

@@ -10,6 +10,8 @@ struct turn {
     struct bzd_stream_entry entry; /**< the latest */
     uint64_t left;                 /**< of the limit */
     int64_t now_ms;
+    bool has_moved;                 /**< the group is yet to be put */
+    struct bzd_stream_pending held; /**< so is this, if it has deliveries */
 };
 
 /* -- What is shown afterwards ------------------------------------------------------------------------ */
@@ -73,11 +75,12 @@ static void deliver_new(struct turn *turn) {
         hand_out(turn, id, &row);
         if (bzd_revision_has(revision, BLITZDB_STREAM_NO_ACK))
             continue;
-        bzd_revision_put_pending(revision,
-                                 &(struct bzd_stream_pending){id, turn->consumer.number, turn->now_ms, 1});
+        if (turn->held.deliveries > 0)
+            bzd_revision_put_pending(revision, &turn->held);
+        turn->held = (struct bzd_stream_pending){id, turn->consumer.number, turn->now_ms, 1};
         turn->consumer.active_ms = turn->now_ms;
     }
-    bzd_revision_put_group(revision);
+    turn->has_moved = true;
 }
 
 static void deliver_again(struct turn *turn) {
@@ -152,7 +155,7 @@ static void claim(struct turn *turn) {
     struct bzd_revision *revision = turn->revision;
     if (bzd_id_is_less(revision->group.last_id, turn->asked->last_id)) {
         revision->group.last_id = turn->asked->last_id;
-        bzd_revision_put_group(revision);
+        turn->has_moved = true;
     }
     if (revision->call.ids == NULL)
         search_and_claim(turn);
@@ -162,6 +165,21 @@ static void claim(struct turn *turn) {
 }
 
 /* -- The calls --------------------------------------------------------------------------------------- */
+
+/** Puts what is left, so that the delivery of a single entry is made in place. */
+static void end_turn(struct turn *turn, bool puts_consumer) {
+    struct bzd_revision *revision = turn->revision;
+    const bool puts_pending = turn->held.deliveries > 0;
+    revision->sequel = puts_consumer || puts_pending ? BZD_THEN_A_PUT : BZD_THEN_NOTHING;
+    if (turn->has_moved)
+        bzd_revision_put_group(revision);
+    revision->sequel = puts_pending ? BZD_THEN_A_PUT : BZD_THEN_NOTHING;
+    if (puts_consumer)
+        bzd_revision_put_consumer(revision, &turn->consumer);
+    revision->sequel = BZD_THEN_NOTHING;
+    if (puts_pending)
+        bzd_revision_put_pending(revision, &turn->held);
+}
 
 static blitzdb_status take_turn(struct bzd_revision *revision, void (*give)(struct turn *turn)) {
     const blitzdb_stream_delivery *asked = &revision->call.order->delivery;
@@ -173,10 +191,8 @@ static blitzdb_status take_turn(struct bzd_revision *revision, void (*give)(stru
                         .now_ms = bzd_editing_now_ms(revision->editing)};
     give(&turn);
     turn.consumer.seen_ms = turn.now_ms;
-    revision->is_last = true;
-    if (revision->outcome.new_consumers > 0 || before.seen_ms != turn.now_ms ||
-        before.active_ms != turn.consumer.active_ms)
-        bzd_revision_put_consumer(revision, &turn.consumer);
+    end_turn(&turn, revision->outcome.new_consumers > 0 || before.seen_ms != turn.now_ms ||
+                        before.active_ms != turn.consumer.active_ms);
     return BLITZDB_OK;
 }
 

@@ -125,7 +125,7 @@ static blitzdb_status run_set_pending(struct bzd_revision *revision) {
     if (name.data != NULL && !bzd_rows_consumer(revision->now, revision->group.number, name, &consumer))
         return BLITZDB_CONDITION_FAILED;
     pending.consumer = consumer.number;
-    revision->is_last = true;
+    revision->sequel = BZD_THEN_NOTHING;
     bzd_revision_put_pending(revision, &pending);
     return BLITZDB_OK;
 }

@@ -51,11 +51,12 @@ bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_str
            !has_both(flags, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_GIVEN_MS);
 }
 
-uint64_t bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming) {
+struct bzd_ranks bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming) {
     const blitzdb_stream_options *options = &revision->call.order->options;
     if (!bzd_revision_has(revision, HOW_MANY))
-        return 0;
-    const uint64_t length = bzd_value_shown_count(revision->now) + (coming != NULL);
+        return (struct bzd_ranks){0};
+    const uint64_t there = bzd_value_shown_count(revision->now), length = there + (coming != NULL);
+    const uint64_t first = bzd_value_count(revision->now) - there;
     uint64_t kept = options->max_length;
     if (bzd_revision_has(revision, BLITZDB_STREAM_MIN_ID)) {
         struct bzd_rows rows;
@@ -65,7 +66,9 @@ uint64_t bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_st
     uint64_t excess = length > kept ? length - kept : 0;
     if (options->limit != 0 && excess > options->limit)
         excess = options->limit;
-    return excess < length && options->step > 1 ? excess - excess % options->step : excess;
+    if (excess < length && options->step > 1)
+        excess -= excess % options->step;
+    return (struct bzd_ranks){first, first + excess};
 }
 
 /** Goes on behind entries that are pending, up to the first that a group has not read. */
@@ -87,17 +90,30 @@ static void trim_one_by_one(struct bzd_revision *revision, uint64_t excess) {
     } while (hold != HOLD_UNREAD && revision->outcome.removed < excess && bzd_id_advance(&id));
 }
 
-void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, uint64_t excess) {
-    if (excess == 0)
+void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, struct bzd_ranks excess) {
+    if (excess.begin == excess.end)
         return;
     if (bzd_revision_has(revision, MINDS_GROUPS) && head->groups_ever > 0) {
-        trim_one_by_one(revision, excess);
+        trim_one_by_one(revision, excess.end - excess.begin);
     } else {
-        const uint64_t first = bzd_value_count(revision->now) - bzd_value_shown_count(revision->now);
-        bzd_revision_cut(revision, (struct bzd_ranks){first, first + excess});
-        revision->outcome.removed = excess;
+        bzd_revision_cut(revision, excess);
+        revision->outcome.removed = excess.end - excess.begin;
     }
     note_removed(revision, head);
+}
+
+bool bzd_stream_trim_ahead(struct bzd_revision *revision, struct bzd_stream_head head,
+                           struct bzd_ranks excess) {
+    if (excess.end - excess.begin != 1 || excess.end > bzd_value_count(revision->now) ||
+        bzd_revision_has(revision, MINDS_GROUPS))
+        return excess.begin == excess.end;
+
+    head.last_id = BZD_ID_MIN; /* the new entry has it, and the head keeps its size */
+    revision->sequel = BZD_THEN_A_PUT;
+    revision->outcome.removed = 1;
+    note_removed(revision, &head);
+    bzd_revision_cut(revision, excess);
+    return true;
 }
 
 static blitzdb_status run_trim(struct bzd_revision *revision) {
@@ -144,7 +160,7 @@ static blitzdb_status run_by_id(struct bzd_revision *revision) {
     const bool removes = bzd_revision_has(revision, BLITZDB_STREAM_REMOVE);
     struct bzd_stream_head head = removes ? bzd_rows_head(revision->now) : (struct bzd_stream_head){0};
     for (size_t i = 0; i < call->count; i++) {
-        revision->is_last = !removes && i + 1 == call->count;
+        revision->sequel = !removes && i + 1 == call->count ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
         int32_t result = call->order->needs_group ? acknowledge(revision, &head, call->ids[i])
                                                   : remove_entry(revision, &head, call->ids[i]);
         if (call->results != NULL)

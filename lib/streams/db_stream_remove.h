@@ -10,8 +10,11 @@
 /** Takes options, or NULL, and their flags into an order; false: they are not valid. */
 bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_order *order);
 /** The entries that the options want gone; with `coming`, once that one is there too. */
-uint64_t bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming);
+struct bzd_ranks bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming);
 /** Removes so many, as far as the flags allow it. */
-void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, uint64_t excess);
+void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, struct bzd_ranks excess);
+/** The same right before an append, if at most one entry has to go; returns whether that is so. */
+bool bzd_stream_trim_ahead(struct bzd_revision *revision, struct bzd_stream_head head,
+                           struct bzd_ranks excess);
 
 #endif

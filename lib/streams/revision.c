@@ -23,7 +23,7 @@ static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request 
     revision.before = editing->value;
     revision.now = &editing->value;
     revision.status = BLITZDB_OK;
-    revision.is_last = false;
+    revision.sequel = BZD_THEN_ANYTHING;
     revision.outcome = (blitzdb_stream_outcome){0};
     if (revision.call.order->needs_group &&
         !bzd_rows_group(revision.now, revision.call.group, &revision.group))
@@ -64,6 +64,19 @@ static uint8_t *append(uint8_t *to, struct bzd_slice bytes) {
     return to + bytes.size;
 }
 
+/** Makes a rider of a PUT whose value follows its name, if it can be one. */
+static bool ride(struct bzd_revision *revision, struct bzd_edit edit, const struct bzd_found *found) {
+    blitzdb_element *row = &edit.element;
+    uint8_t *room = revision->riders[revision->editing->rider_count];
+    if (!found->is_there || row->value_size != found->it.element.value_size ||
+        row->size + row->value_size > sizeof *revision->riders)
+        return false;
+    row->data = memcpy(room, row->data, row->size + row->value_size);
+    row->value = room + row->size;
+    edit.rank = bzd_place_rank(found->places);
+    return bzd_editing_ride(revision->editing, &edit);
+}
+
 static blitzdb_status put_row(struct bzd_revision *revision, const struct bzd_row_name *name,
                               const struct bzd_edit *edit) {
     struct bzd_found found;
@@ -72,9 +85,9 @@ static blitzdb_status put_row(struct bzd_revision *revision, const struct bzd_ro
         bzd_place_at_rank(found.places, revision->now->trees, bzd_value_count(revision->now));
     else
         bzd_row_find(revision->now->trees, name, &found);
-    if (found.is_there && bzd_slice_equal(bzd_row_value(&found.it.element), bzd_row_value(&edit->element)))
+    if (revision->sequel == BZD_THEN_A_PUT && ride(revision, *edit, &found))
         return BLITZDB_OK;
-    return bzd_editing_apply(revision->editing, edit, &found, revision->is_last);
+    return bzd_editing_apply(revision->editing, edit, &found, revision->sequel == BZD_THEN_NOTHING);
 }
 
 void bzd_revision_put(struct bzd_revision *revision, struct bzd_row_name name, const struct bzd_slice *parts,
@@ -111,13 +124,17 @@ bool bzd_revision_remove(struct bzd_revision *revision, struct bzd_row_name name
     const struct bzd_edit edit = {
         .kind = BZD_EDIT_REMOVE,
         .element = {.data = name.rest.size > 0 ? row->data : name.bytes, .size = row->size}};
-    revision->status = bzd_editing_apply(revision->editing, &edit, &found, revision->is_last);
+    revision->status =
+        bzd_editing_apply(revision->editing, &edit, &found, revision->sequel == BZD_THEN_NOTHING);
     return true;
 }
 
 void bzd_revision_cut(struct bzd_revision *revision, struct bzd_ranks ranks) {
-    if (revision->status == BLITZDB_OK)
-        revision->status = bzd_editing_cut(revision->editing, ranks.begin, ranks.end - ranks.begin, false);
+    const struct bzd_edit cut = {.kind = BZD_EDIT_CUT, .rank = ranks.begin, .count = ranks.end - ranks.begin};
+    if (revision->status != BLITZDB_OK || cut.count == 0 ||
+        (revision->sequel == BZD_THEN_A_PUT && bzd_editing_ride(revision->editing, &cut)))
+        return;
+    revision->status = bzd_editing_apply(revision->editing, &cut, NULL, false);
 }
 
 /* -- Rows -------------------------------------------------------------------------------------------- */

@@ -47,15 +47,23 @@ struct bzd_stream_call {
     struct bzd_buffer *shown; /**< for `run` to fill */
 };
 
+/** What follows an edit. */
+enum bzd_sequel {
+    BZD_THEN_ANYTHING,
+    BZD_THEN_A_PUT, /**< of a later row, on which it may ride (editing.h); nothing is read before that */
+    BZD_THEN_NOTHING,
+};
+
 struct bzd_revision {
     struct bzd_stream_call call;
     struct bzd_editing *editing;
     struct bzd_value before;
     const struct bzd_value *now;
     struct bzd_stream_group group;
-    blitzdb_status status; /**< of the edits */
-    bool is_last;          /**< set before an edit that is */
+    blitzdb_status status;  /**< of the edits */
+    enum bzd_sequel sequel; /**< of the next edit */
     blitzdb_stream_outcome outcome;
+    uint8_t riders[BZD_RIDERS_MAX][BZD_BLOB_MARK / 2]; /**< their bytes */
 };
 
 blitzdb_status bzd_revision_submit(const struct bzd_stream_call *call, blitzdb *db, const void *key,
@@ -75,6 +83,7 @@ void bzd_revision_put(struct bzd_revision *revision, struct bzd_row_name name, c
                       size_t count);
 /** Returns whether it was there. */
 bool bzd_revision_remove(struct bzd_revision *revision, struct bzd_row_name name);
+/** With ::BZD_THEN_A_PUT it is one entry. */
 void bzd_revision_cut(struct bzd_revision *revision, struct bzd_ranks ranks);
 
 /* The group and the consumer are those of the call. */

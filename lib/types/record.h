@@ -82,14 +82,9 @@ static inline uint32_t bzd_record_format(enum bzd_record_type type) {
     return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 3;
 }
 
-/** The same for the edits of a ::blitzdb_type. */
-static inline uint32_t bzd_format_of_edits(unsigned collection) {
-    return collection < BLITZDB_TYPE_STREAM ? 2 : 3;
-}
-
+/** The same for a record, whose edits may be for a later type of collection. */
 static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
-    return record->collection != 0 ? bzd_format_of_edits(record->collection)
-                                   : bzd_record_format(record->type);
+    return record->collection == BLITZDB_TYPE_STREAM ? 3 : bzd_record_format(record->type);
 }
 
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */

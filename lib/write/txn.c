@@ -133,7 +133,7 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->published = false;
     txn->now_ms = 0;
     txn->records = (struct bzd_buffer){.env = &core->env};
-    txn->record_count = 0;
+    txn->record_count = txn->format = 0;
     txn->promised = 0;
     status = lock_drafts(txn);
     if (status != BLITZDB_OK)
@@ -223,6 +223,8 @@ void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct b
         txn->db->section->tentative->needs_window = true;
     records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
     txn->record_count++;
+    if (bzd_record_format_of(record) > txn->format)
+        txn->format = bzd_record_format_of(record);
 }
 
 blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
@@ -331,7 +333,7 @@ static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
 
 static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
     if (txn->record_count > 0) {
-        bzd_log_need_format(&txn->core->log, bzd_record_format(BZD_RECORD_EDIT));
+        bzd_log_need_format(&txn->core->log, txn->format);
         memcpy(to, txn->records.data, txn->records.size);
         to += txn->records.size;
     }

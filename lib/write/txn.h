@@ -64,6 +64,7 @@ struct bzd_txn {
     bool published; /**< the changes are visible, whatever commit answered */
     struct bzd_buffer records; /**< of collections, encoded */
     uint32_t record_count;
+    uint32_t format;             /**< that they need */
     size_t promised;             /**< by the journal */
     struct bzd_shard_set shards; /**< not used for a single draft, which knows its shard */
 };

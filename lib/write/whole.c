@@ -80,7 +80,6 @@ void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
 static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *whole, struct bzd_buffer *edits,
                                     struct bzd_record *record) {
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    bzd_log_need_format(&core->log, bzd_format_of_edits(whole->value.type->number));
     if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_whole(&whole->value, edits, record);
     if (whole->source != NULL && checkpoint->window == BZD_WINDOW_CLOSED) {

@@ -362,6 +362,8 @@ static void take_step(void) {
     const unsigned way = below(8);
     blitzdb_status status = BLITZDB_NO_MEMORY;
     choose_step();
+    if (has(BLITZDB_STREAM_MAX_LENGTH) && below(3) == 0)
+        step.number = length_of_model();
     mem_env_advance_ms(disk, below(2));
     if (way == 0)
         rehearse();
