@@ -477,6 +477,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         set(scripting ${BLITZDB_PYTHON} ${scripts}/scripts.py $<TARGET_FILE:blitzdb-server>)
         blitzdb_add_script(integration 600 scripts ${scripting})
         blitzdb_add_script(integration 600 scripts_8 ${scripting} ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
+        blitzdb_add_script(integration 600 script_guards ${BLITZDB_PYTHON} ${scripts}/script_guards.py ${server})
+        blitzdb_add_script(
+            integration 600 script_differential ${BLITZDB_PYTHON} ${scripts}/script_differential.py ${server}
+            --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server --count 1000)
     endif()
     if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
         blitzdb_add_script(
@@ -581,6 +585,7 @@ if(thread_sanitizer_at EQUAL -1)
         blitzdb_add_fuzz_target(cmsgpack blitzdb_server_core)
         blitzdb_add_fuzz_target(struct blitzdb_server_core)
         blitzdb_add_fuzz_target(bit blitzdb_server_core)
+        blitzdb_add_fuzz_target(script blitzdb_server_core)
     endif()
     if(TARGET blitzdb_top_core)
         blitzdb_add_fuzz_target(top blitzdb_top_core)

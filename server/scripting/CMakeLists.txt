@@ -33,4 +33,3 @@ target_sources(blitzdb_server_core PRIVATE ${sources})
 target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::lua)
 # An error of Lua unwinds through these files as an exception does.
 set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_OPTIONS -fexceptions)
-set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_DEFINITIONS bzs_bits_read=bzs_lua_bits_read)

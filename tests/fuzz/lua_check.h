@@ -1,7 +1,6 @@
 /*
  * Runs a check written in Lua on an input, its `...`, in a bare interpreter with the libraries of scripts.
- * Then once more, with one allocation refused: the check may fail, but the interpreter has to serve the next
- * input.
+ * Then with one allocation refused: the check may fail, but has to hold again afterwards.
  */
 #ifndef BLITZDB_TESTS_LUA_CHECK_H
 #define BLITZDB_TESTS_LUA_CHECK_H
@@ -44,27 +43,21 @@ static void require_ok(lua_State *lua, int status) {
     }
 }
 
-static lua_State *lua;
-
-static void close_interpreter(void) {
-    lua_close(lua);
-}
-
-static void open_interpreter(const char *check) {
+static lua_State *open_interpreter(const char *check) {
     static const luaL_Reg libraries[] = {
         {"_G", luaopen_base},          {"string", luaopen_string},          {"bit", bzs_lua_open_bit},
         {"cjson", bzs_lua_open_cjson}, {"cmsgpack", bzs_lua_open_cmsgpack}, {"struct", bzs_lua_open_struct}};
-    lua = lua_newstate(allocate, NULL);
-    (void)atexit(close_interpreter);
+    lua_State *lua = lua_newstate(allocate, NULL);
     for (size_t i = 0; i < sizeof libraries / sizeof libraries[0]; i++) {
         lua_pushcfunction(lua, libraries[i].func);
         lua_call(lua, 0, 1);
         lua_setglobal(lua, libraries[i].name);
     }
     require_ok(lua, luaL_loadstring(lua, check));
+    return lua;
 }
 
-static int run_once(const uint8_t *data, size_t size, uint64_t refused) {
+static int run_once(lua_State *lua, const uint8_t *data, size_t size, uint64_t refused) {
     lua_settop(lua, 1);
     lua_pushvalue(lua, 1);
     lua_pushlstring(lua, (const char *)data, size);
@@ -77,10 +70,11 @@ static int run_once(const uint8_t *data, size_t size, uint64_t refused) {
 }
 
 static int check_input(const char *check, const uint8_t *data, size_t size) {
-    if (lua == NULL)
-        open_interpreter(check);
-    require_ok(lua, run_once(data, size, 0));
-    (void)run_once(data, size, 1 + size % (allocations + 1));
+    lua_State *lua = open_interpreter(check);
+    require_ok(lua, run_once(lua, data, size, 0));
+    (void)run_once(lua, data, size, 1 + size % (allocations + 1));
+    require_ok(lua, run_once(lua, data, size, 0));
+    lua_close(lua);
     return 0;
 }
 

@@ -143,7 +143,7 @@ static const char *take(struct reader *reader, size_t size) {
 }
 
 static uint64_t take_bits(struct reader *reader, size_t size) {
-    return bzs_bits_read(take(reader, size), size, true);
+    return bzs_bits_of_bytes(take(reader, size), size, true);
 }
 
 static void push_string(struct reader *reader, uint64_t size) {

@@ -32,7 +32,7 @@ int bzs_coded_push(const struct bzs_coded *out) {
     return 1;
 }
 
-uint64_t bzs_bits_read(const char *data, size_t size, bool is_big_endian) {
+uint64_t bzs_bits_of_bytes(const char *data, size_t size, bool is_big_endian) {
     uint64_t bits = 0;
     for (size_t i = 0; i < size; i++)
         bits = bits << 8 | (uint8_t)data[is_big_endian ? i : size - 1 - i];

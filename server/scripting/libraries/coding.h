@@ -61,7 +61,7 @@ void bzs_coded_bits(struct bzs_coded *out, uint64_t bits, size_t size, bool is_b
 int bzs_coded_push(const struct bzs_coded *out);
 
 /** The lowest 64 bits of a number of `size` bytes. */
-uint64_t bzs_bits_read(const char *data, size_t size, bool is_big_endian);
+uint64_t bzs_bits_of_bytes(const char *data, size_t size, bool is_big_endian);
 
 /** What `size` bytes mean in two's complement. */
 int64_t bzs_bits_signed(uint64_t bits, size_t size);

@@ -137,7 +137,7 @@ static size_t pop_size(lua_State *lua, size_t left) {
 }
 
 static double read_number(const struct format *format, const char *data) {
-    uint64_t bits = bzs_bits_read(data, format->size, format->is_big_endian);
+    uint64_t bits = bzs_bits_of_bytes(data, format->size, format->is_big_endian);
     if (format->kind == FLOATING)
         return bzs_bits_floating(bits, format->size);
     return format->kind == SIGNED ? (double)bzs_bits_signed(bits, format->size) : (double)bits;
