@@ -5,9 +5,13 @@
 #include <string.h>
 #include <time.h>
 
+#include <blitzdb/stream.h>
+
 #include "base/clock.h"
+#include "base/decimal.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
+#include "commands/streams/stream_id.h"
 #include "dispatch/accounting.h"
 #include "dispatch/run.h"
 #include "engine/server.h"
@@ -105,6 +109,31 @@ static void copy_error(const char *answer, size_t size, char error_out[BZS_REPLA
     error_out[strcspn(error_out, "\r\n")] = '\0';
 }
 
+/**
+ * Redis logs a delivery as `XCLAIM key group consumer 0 id TIME ms RETRYCOUNT n FORCE ...`. The command takes
+ * no time that is yet to come, as all are here; so that is set afterwards. False: no memory.
+ */
+static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc) {
+    blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
+    int64_t time_ms = 0, deliveries = 0;
+    uint64_t count = 0;
+    if (argc < 11 || !bzs_slice_is(argv[0], "xclaim") || !bzs_stream_id_parse(argv[5], 0, &span.min) ||
+        !bzs_slice_is(argv[6], "time") || !bzs_parse_integer(argv[7], &time_ms) ||
+        !bzs_slice_is(argv[8], "retrycount") || !bzs_parse_integer(argv[9], &deliveries) || time_ms < 0 ||
+        deliveries < 0)
+        return true;
+    const blitzdb_stream_reader reader = {argv[2].data, argv[2].size, argv[3].data, argv[3].size};
+    const blitzdb_stream_pending pending = {span.min, argv[3].data, argv[3].size, time_ms,
+                                            (uint64_t)deliveries};
+    span.max = span.min;
+    blitzdb_status status =
+        blitzdb_stream_list_pending(db, argv[1].data, argv[1].size, &reader, &span, NULL, NULL, &count);
+    if (status == BLITZDB_OK && count == 1)
+        status = blitzdb_stream_set_pending(db, argv[1].data, argv[1].size, reader.group, reader.group_size,
+                                            &pending);
+    return status != BLITZDB_NO_MEMORY;
+}
+
 enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, char *command, size_t size,
                                           char error_out[BZS_REPLAY_ERROR_SIZE]) {
     struct bzs_reply *reply = &replay->reply;
@@ -117,7 +146,7 @@ enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, char *com
     bzs_session_run(&replay->session, parser->argv, parser->argc);
     bzs_account_close(&replay->session); /* the parser holds the arguments */
     size_t answered = bzs_reply_pending(reply);
-    if (answered == 0 || reply->failed) {
+    if (answered == 0 || reply->failed || !date_delivery(replay->session.db, parser->argv, parser->argc)) {
         result = BZS_REPLAY_NO_MEMORY;
     } else if (reply->data[reply->sent] == '-') {
         copy_error(reply->data + reply->sent, answered, error_out);

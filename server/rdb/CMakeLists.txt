@@ -6,4 +6,6 @@ target_sources(
             libraries.c packed.c
             unpack.c
             payload.c
+            stream_read.c
+            stream_write.c
             rdb_file.c)

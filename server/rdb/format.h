@@ -53,6 +53,8 @@ enum bzs_rdb_encoding {
 
 enum bzs_rdb_version {
     BZS_RDB_REDIS_5 = 9,
+    BZS_RDB_REDIS_7 = 10,
+    BZS_RDB_REDIS_7_2 = 11,
     BZS_RDB_REDIS_7_4 = 12, /**< the first with fields that expire */
     BZS_RDB_REDIS_8_8 = 14,
     BZS_RDB_VALKEY_9 = 80,
@@ -68,6 +70,9 @@ enum {
     BZS_RDB_INT32 = 0xC2,
     BZS_RDB_LZF = 0xC3,
 };
+
+/** In LZF three bytes stand for a run of at most 264. */
+enum { BZS_RDB_LZF_GAIN_MAX = 88 };
 
 /** CRC-64 (Jones, reflected) of these bytes, going on from another one (0 to begin). */
 uint64_t bzs_rdb_crc(uint64_t crc, const void *data, size_t size);

@@ -52,7 +52,7 @@ void bzs_rdb_put_number(struct bzs_rdb_payload *payload, uint64_t number, unsign
     bzs_rdb_put_bytes(payload, bytes, size);
 }
 
-static void put_length(struct bzs_rdb_payload *payload, uint64_t length) {
+void bzs_rdb_put_length(struct bzs_rdb_payload *payload, uint64_t length) {
     if (length < 1 << 6) {
         bzs_rdb_put_number(payload, length, 1);
     } else if (length < 1 << 14) {
@@ -76,9 +76,16 @@ void bzs_rdb_put_string(struct bzs_rdb_payload *payload, const void *data, size_
         bzs_rdb_put_number(payload, kind, 1);
         bzs_rdb_put_number(payload, (uint64_t)number, 1U << (kind - BZS_RDB_INT8));
     } else {
-        put_length(payload, size);
+        bzs_rdb_put_length(payload, size);
         bzs_rdb_put_bytes(payload, data, size);
     }
+}
+
+void bzs_rdb_payload_begin_as(struct bzs_rdb_payload *payload, enum bzs_rdb_encoding encoding,
+                              unsigned version) {
+    *payload =
+        (struct bzs_rdb_payload){malloc(CAPACITY_FIRST), 0, CAPACITY_FIRST, encoding, .version = version};
+    bzs_rdb_put_number(payload, encoding, 1);
 }
 
 void bzs_rdb_payload_begin(struct bzs_rdb_payload *payload, const struct bzs_rdb_outline *outline) {
@@ -90,12 +97,15 @@ void bzs_rdb_payload_begin(struct bzs_rdb_payload *payload, const struct bzs_rdb
     enum bzs_rdb_encoding encoding = outline->earliest_ms == 0 ? plain[outline->type]
                                      : outline->is_for_valkey  ? BZS_RDB_HASH_VALKEY
                                                                : BZS_RDB_HASH_EXPIRING;
-    *payload = (struct bzs_rdb_payload){malloc(CAPACITY_FIRST), 0, CAPACITY_FIRST, encoding, *outline};
-    bzs_rdb_put_number(payload, encoding, 1);
+    enum bzs_rdb_version version = encoding == BZS_RDB_HASH_VALKEY     ? BZS_RDB_VALKEY_9
+                                   : encoding == BZS_RDB_HASH_EXPIRING ? BZS_RDB_REDIS_7_4
+                                                                       : BZS_RDB_REDIS_5;
+    bzs_rdb_payload_begin_as(payload, encoding, version);
+    payload->outline = *outline;
     if (encoding == BZS_RDB_HASH_EXPIRING)
         bzs_rdb_put_number(payload, (uint64_t)outline->earliest_ms, 8);
     if (encoding != BZS_RDB_STRING)
-        put_length(payload, outline->count);
+        bzs_rdb_put_length(payload, outline->count);
 }
 
 int bzs_rdb_payload_add(void *payload, const blitzdb_element *element) {
@@ -103,7 +113,7 @@ int bzs_rdb_payload_add(void *payload, const blitzdb_element *element) {
     uint64_t expiry = (uint64_t)element->expire_at_ms, score;
     memcpy(&score, &element->score, sizeof score);
     if (self->encoding == BZS_RDB_HASH_EXPIRING)
-        put_length(self, expiry != 0 ? expiry - (uint64_t)self->outline.earliest_ms + 1 : 0);
+        bzs_rdb_put_length(self, expiry != 0 ? expiry - (uint64_t)self->outline.earliest_ms + 1 : 0);
     bzs_rdb_put_string(self, element->data, element->size);
     if (self->outline.type == BLITZDB_TYPE_HASH)
         bzs_rdb_put_string(self, element->value, element->value_size);
@@ -115,10 +125,7 @@ int bzs_rdb_payload_add(void *payload, const blitzdb_element *element) {
 }
 
 bool bzs_rdb_payload_end(struct bzs_rdb_payload *payload) {
-    enum bzs_rdb_version version = payload->encoding == BZS_RDB_HASH_VALKEY     ? BZS_RDB_VALKEY_9
-                                   : payload->encoding == BZS_RDB_HASH_EXPIRING ? BZS_RDB_REDIS_7_4
-                                                                                : BZS_RDB_REDIS_5;
-    bzs_rdb_put_number(payload, version, 2);
+    bzs_rdb_put_number(payload, payload->version, 2);
     return bzs_rdb_put_checksum(payload);
 }
 

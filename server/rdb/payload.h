@@ -9,7 +9,8 @@
  *     end-8    8     CRC-64 of everything before it
  *
  * Any version is read, for an encoding never changes its meaning. What is written has the plain encodings, no
- * LZF, and version 9, which every server since Redis 5 takes. Only fields that expire need a later one.
+ * LZF, and version 9, which every server since Redis 5 takes. Fields that expire need a later one, and so may
+ * streams (stream.h).
  */
 #ifndef BLITZDB_SERVER_RDB_PAYLOAD_H
 #define BLITZDB_SERVER_RDB_PAYLOAD_H
@@ -41,9 +42,14 @@ struct bzs_rdb_payload {
     size_t size, capacity;
     enum bzs_rdb_encoding encoding;
     struct bzs_rdb_outline outline;
+    unsigned version;
 };
 
 void bzs_rdb_payload_begin(struct bzs_rdb_payload *payload, const struct bzs_rdb_outline *outline);
+
+/** Writes the encoding alone; the pieces below may follow. */
+void bzs_rdb_payload_begin_as(struct bzs_rdb_payload *payload, enum bzs_rdb_encoding encoding,
+                              unsigned version);
 
 /** Writes the next element, or the string; a ::blitzdb_element_fn. */
 int bzs_rdb_payload_add(void *payload, const blitzdb_element *element);
@@ -51,9 +57,10 @@ int bzs_rdb_payload_add(void *payload, const blitzdb_element *element);
 /** Writes the footer; then `data` is to be released with free(). False: no memory. */
 bool bzs_rdb_payload_end(struct bzs_rdb_payload *payload);
 
-/* The pieces, for what is no value. The last one answers false if memory was refused to any. */
+/* The pieces. The last one answers false if memory was refused to any. */
 void bzs_rdb_put_bytes(struct bzs_rdb_payload *payload, const void *data, size_t size);
 void bzs_rdb_put_number(struct bzs_rdb_payload *payload, uint64_t number, unsigned size);
+void bzs_rdb_put_length(struct bzs_rdb_payload *payload, uint64_t length);
 void bzs_rdb_put_string(struct bzs_rdb_payload *payload, const void *data, size_t size);
 bool bzs_rdb_put_checksum(struct bzs_rdb_payload *payload);
 

@@ -21,9 +21,8 @@ enum mark {
 enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
 
 /*
- * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; brackets:
- * a length, and so many times what is in them; M: what a module wrote; A: an array. A stream is its nodes,
- * some counters, its groups with pending entries and consumers, and in the last two its producers.
+ * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; M: what a
+ * module wrote; A: an array.
  */
 static const struct passed {
     unsigned kind;
@@ -31,11 +30,6 @@ static const struct passed {
     const char *name; /* NULL: nobody misses it */
 } passed[] = {
     {BZS_RDB_MODULE, "LM", "key of a module"},
-    {BZS_RDB_STREAM, "(SS)LLL(SLL(888L)(S8(88)))", "key of type stream"},
-    {BZS_RDB_STREAM_2, "(SS)LLLLLLLL(SLLL(888L)(S8(88)))", "key of type stream"},
-    {BZS_RDB_STREAM_3, "(SS)LLLLLLLL(SLLL(888L)(S88(88)))", "key of type stream"},
-    {BZS_RDB_STREAM_4, "(SS)LLLLLLLL(SLLL(888L)(S88(88)))LL(S(SLL))LL", "key of type stream"},
-    {BZS_RDB_STREAM_5, "(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL", "key of type stream"},
     {BZS_RDB_ARRAY, "A", "key of type array"},
     {MARK_MODULE, "LM", "state of a module"},
     {MARK_SLOT, "LLL", NULL},
@@ -77,28 +71,14 @@ static void pass_array(struct bzs_rdb_file *file) {
     }
 }
 
-static const char *closing_bracket(const char *shape) {
-    for (int depth = 1; depth > 0; depth += (*shape == '(') - (*shape == ')'))
-        shape++;
-    return shape;
-}
-
-/** Passes over a shape up to its end or the end of its brackets; it recurses as deep as the table's go. */
 static void pass(struct bzs_rdb_file *file, const char *shape) {
-    struct bzs_rdb_cursor *cursor = &file->cursor;
-    for (; *shape != '\0' && *shape != ')'; shape++) {
-        if (*shape == '(') {
-            for (uint64_t count = bzs_rdb_take_length(cursor); count > 0 && bzs_rdb_is_good(cursor); count--)
-                pass(file, shape + 1);
-            shape = closing_bracket(shape);
-        } else if (*shape == 'M') {
+    for (; *shape != '\0'; shape++)
+        if (*shape == 'M')
             pass_module(file);
-        } else if (*shape == 'A') {
+        else if (*shape == 'A')
             pass_array(file);
-        } else {
+        else
             pass_simple(file, *shape);
-        }
-    }
 }
 
 static void pass_record(struct bzs_rdb_file *file, unsigned kind) {

@@ -19,7 +19,7 @@ struct bzs_rdb_file {
     unsigned version;
     uint64_t crc; /**< of all bytes, once the end was reached */
 
-    const char *foreign; /**< what was passed over, as "key of type stream"; NULL: `value` is to be read */
+    const char *foreign; /**< what was passed over, as "key of type array"; NULL: `value` is to be read */
     struct bzs_slice library; /**< the code, if the record is a library of functions; else NULL */
     bool has_key;
     unsigned keyspace;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/floating.h"
+#include "rdb/stream.h"
 
 static const struct {
     uint32_t type;
@@ -30,6 +31,11 @@ static const struct {
     [BZS_RDB_HASH_VALKEY] = {BLITZDB_TYPE_HASH, BZS_RDB_PLAIN, true},
     [BZS_RDB_HASH_EXPIRING] = {BLITZDB_TYPE_HASH, BZS_RDB_PLAIN, true},
     [BZS_RDB_HASH_EXPIRING_LISTPACK] = {BLITZDB_TYPE_HASH, BZS_RDB_LISTPACK, false},
+    [BZS_RDB_STREAM] = {BLITZDB_TYPE_STREAM, BZS_RDB_PLAIN, false},
+    [BZS_RDB_STREAM_2] = {BLITZDB_TYPE_STREAM, BZS_RDB_PLAIN, false},
+    [BZS_RDB_STREAM_3] = {BLITZDB_TYPE_STREAM, BZS_RDB_PLAIN, false},
+    [BZS_RDB_STREAM_4] = {BLITZDB_TYPE_STREAM, BZS_RDB_PLAIN, false},
+    [BZS_RDB_STREAM_5] = {BLITZDB_TYPE_STREAM, BZS_RDB_PLAIN, false},
 };
 
 uint32_t bzs_rdb_type_of(unsigned encoding, unsigned version) {
@@ -139,11 +145,18 @@ static void take_rest_of_field(struct bzs_rdb_unpack *unpack, blitzdb_element *f
     }
 }
 
+static struct bzs_slice take_stream(struct bzs_rdb_unpack *unpack) {
+    const char *begin = unpack->from->at;
+    (void)bzs_rdb_stream_read(unpack->from, unpack->encoding, NULL);
+    return (struct bzs_slice){begin, (size_t)(unpack->from->at - begin)};
+}
+
 bool bzs_rdb_unpack_next(struct bzs_rdb_unpack *unpack, blitzdb_element *element_out) {
     if (!advance(unpack))
         return false;
     int64_t expire_at_ms = take_expiry_before(unpack);
-    struct bzs_slice name = take_item(unpack, &unpack->name);
+    struct bzs_slice name =
+        unpack->type == BLITZDB_TYPE_STREAM ? take_stream(unpack) : take_item(unpack, &unpack->name);
     *element_out = (blitzdb_element){.data = name.data, .size = name.size, .expire_at_ms = expire_at_ms};
     if (unpack->type == BLITZDB_TYPE_HASH)
         take_rest_of_field(unpack, element_out);

@@ -9,7 +9,7 @@
 
 #include "commands/data.h"
 #include "commands/long.h"
-#include "rdb/payload.h"
+#include "rdb/stream.h"
 #include "session/changes.h"
 
 /** A key that is being packed. */
@@ -35,6 +35,24 @@ static blitzdb_status show_all(blitzdb_value *value, blitzdb_element_fn see, voi
                                     NULL);
 }
 
+static blitzdb_status pack_elements(blitzdb_value *value, struct packing *packing) {
+    blitzdb_status status = show_all(value, bzs_rdb_outline_add, &packing->outline);
+    if (status != BLITZDB_OK)
+        return status;
+    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
+    return show_all(value, bzs_rdb_payload_add, &packing->payload);
+}
+
+static blitzdb_status pack_stream(struct bzs_call *call, blitzdb_value *value, struct packing *packing) {
+    struct bzs_rdb_stream_options options = {.version_max =
+                                                 (unsigned)call->server->config->dump_stream_version};
+    if (packing->outline.is_for_valkey && options.version_max > BZS_RDB_REDIS_7_2)
+        options.version_max = BZS_RDB_REDIS_7_2;
+    blitzdb_status status = bzs_rdb_stream_write(&packing->payload, blitzdb_value_handle(value), options);
+    packing->outline.count = status != BLITZDB_NOT_FOUND; /* it may have gone since the look at it */
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+}
+
 /** ::BLITZDB_WRONG_TYPE: the key was replaced between the look at it and its freezing. */
 static blitzdb_status pack(struct bzs_call *call, struct packing *packing) {
     blitzdb_value *value = NULL;
@@ -44,11 +62,8 @@ static blitzdb_status pack(struct bzs_call *call, struct packing *packing) {
         return status;
     status = blitzdb_value_freeze(call->db, call->argv[1].data, call->argv[1].size, type, &value);
     if (status == BLITZDB_OK)
-        status = show_all(value, bzs_rdb_outline_add, &packing->outline);
-    if (status == BLITZDB_OK) {
-        bzs_rdb_payload_begin(&packing->payload, &packing->outline);
-        status = show_all(value, bzs_rdb_payload_add, &packing->payload);
-    }
+        status =
+            type == BLITZDB_TYPE_STREAM ? pack_stream(call, value, packing) : pack_elements(value, packing);
     blitzdb_value_destroy(value);
     return status;
 }
@@ -170,10 +185,22 @@ struct unpacked {
     uint64_t length;           /**< of the collection, without fields that have expired */
 };
 
+static bool unpack_stream(struct bzs_call *call, struct bzs_rdb_unpack *unpack, struct unpacked *value) {
+    struct bzs_rdb_cursor *from = unpack->from;
+    blitzdb_status status = blitzdb_value_create(call->db, &value->collection);
+    if (status == BLITZDB_OK)
+        status = bzs_rdb_stream_read(from, unpack->encoding, blitzdb_value_handle(value->collection));
+    bzs_rdb_require(from, from->at == from->end);
+    value->length = 1; /* it is kept without entries, too */
+    return bzs_data_succeeded(call, status) && is_good(call, from->result);
+}
+
 /** False: the error reply has been written. */
 static bool unpack_all(struct bzs_call *call, struct bzs_rdb_unpack *unpack, struct unpacked *value) {
     struct bzs_rdb_cursor *from = unpack->from;
     blitzdb_element *element = &value->string;
+    if (unpack->type == BLITZDB_TYPE_STREAM)
+        return unpack_stream(call, unpack, value);
     if (!bzs_rdb_require(from, bzs_rdb_unpack_next(unpack, element)) || unpack->type == BLITZDB_TYPE_STRING)
         return is_good(call, from->result);
     blitzdb_status status = blitzdb_value_create(call->db, &value->collection);

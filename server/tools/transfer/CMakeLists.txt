@@ -15,6 +15,8 @@ add_library(
     entry.c
     entry_commands.c
     library_entry.c
+    stream_entry.c
+    stream_json.c
     dump_writer.c
     dump_reader.c
     export_sink.c

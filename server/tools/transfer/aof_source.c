@@ -132,7 +132,7 @@ static bool run_added(struct replay *replay, bool is_added, struct bzx_failure *
 }
 
 /* What stands in a log took effect: the key that it replaced is gone, although the command finds nothing
- * where Redis had a stream. */
+ * where Redis had a type of a module. */
 static bool delete_replaced(struct replay *replay, struct bzx_failure *failure) {
     struct bzx_aof_replaced found = bzx_aof_find_replaced(&replay->reader, replay->keyspace);
     if (found.index == 0 || found.keyspace >= BLITZDB_KEYSPACES)

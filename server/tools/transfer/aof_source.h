@@ -20,7 +20,7 @@ struct bzx_aof_outcome {
 
 /**
  * Replays the log that a path stands for (aof_files.h). Commands that the server does not have, such as those
- * on streams, and commands that it refuses are left out and counted.
+ * of modules, and commands that it refuses are left out and counted.
  */
 struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally,
                                        struct bzx_progress *progress, struct bzx_aof_outcome *outcome_out,

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "library_entry.h"
+#include "stream_entry.h"
 
 blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bzx_failure *failure) {
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
@@ -57,6 +59,20 @@ static bool next_keyspace(struct database_source *self, struct bzx_failure *fail
     return status == BLITZDB_OK || fail_status("cannot walk over the keys", status, failure);
 }
 
+static blitzdb_status take_stream(struct database_source *self, struct bzx_entry *entry) {
+    blitzdb_value *value = NULL;
+    blitzdb_status status =
+        blitzdb_value_freeze(self->handle, entry->key, entry->key_size, entry->type, &value);
+    if (status == BLITZDB_OK)
+        status = blitzdb_type_of(blitzdb_value_handle(value), NULL, 0, &entry->type);
+    if (status == BLITZDB_OK && entry->type == BLITZDB_TYPE_STREAM) {
+        bzx_packing_of_stream(&self->elements, value, bzs_clock_ms(CLOCK_REALTIME));
+        status = bzx_packing_end(&self->elements, entry) ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+    }
+    blitzdb_value_destroy(value);
+    return status;
+}
+
 /* The next key of the keyspace; one that expires just now is empty. */
 static blitzdb_status take_entry(struct database_source *self, struct bzx_entry *entry) {
     blitzdb_scan_entry found;
@@ -69,6 +85,8 @@ static blitzdb_status take_entry(struct database_source *self, struct bzx_entry 
         status = blitzdb_type_of(self->handle, found.key, found.key_size, &entry->type);
     if (status != BLITZDB_OK || entry->type == BLITZDB_TYPE_STRING)
         return status;
+    if (entry->type == BLITZDB_TYPE_STREAM)
+        return take_stream(self, entry);
     bzx_packing_begin(&self->elements, entry->type);
     status = blitzdb_collection_range(self->handle, found.key, found.key_size, entry->type, NULL,
                                       bzx_packing_add, &self->elements, NULL);
@@ -153,8 +171,11 @@ static blitzdb_status store_collection(blitzdb *handle, const struct bzx_entry *
     blitzdb_value *value = NULL;
     blitzdb_element element;
     blitzdb_status status = blitzdb_value_create(handle, &value);
-    for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);)
-        status = bzs_rdb_collect(value, entry->type, &element);
+    if (status == BLITZDB_OK && entry->type == BLITZDB_TYPE_STREAM)
+        status = bzx_stream_read(entry, blitzdb_value_handle(value));
+    else
+        for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);)
+            status = bzs_rdb_collect(value, entry->type, &element);
     if (status == BLITZDB_OK)
         status = blitzdb_value_store(handle, entry->key, entry->key_size, value, entry->expire_at_ms,
                                      keeps_existing ? 0 : BLITZDB_COPY_REPLACE);
@@ -185,7 +206,7 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
     else if (status == BLITZDB_INVALID && is_library)
         bzx_tally_skip(store->tally, "library without a name", 1);
     else if (status == BLITZDB_CORRUPT && !is_library)
-        (void)bzx_fail_duplicate(failure);
+        (void)(entry->type == BLITZDB_TYPE_STREAM ? bzx_fail_stream(failure) : bzx_fail_duplicate(failure));
     else
         (void)fail_status(store->name, status, failure);
     return failure->exit == BZX_EXIT_OK ? BZX_STORED_NOT : BZX_STORED_FAILED;

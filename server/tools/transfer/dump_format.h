@@ -29,7 +29,7 @@
  *
  * Entry:
  *
- *     varint   keyspace, 0 to 65535, + 65536 * type: 0 string, 1 hash, 2 set, 3 sorted set, 4 list
+ *     varint   keyspace, 0 to 65535, + 65536 * type: 0 string, 1 hash, 2 set, 3 sorted set, 4 list, 5 stream
  *     varint   expiry, Unix time in milliseconds, at most 2^63 - 1; 0: never
  *     varint   key size, at most 2^29
  *     varint   value size; of a string at most 2^29
@@ -42,6 +42,8 @@
  *     varint   hash only: size, at most 2^29, and so many bytes: the field's value
  *     varint   hash only: the field's expiry
  *     8        sorted set only: the score, IEEE 754, no NaN
+ *
+ * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27.
  *
  * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
  * block's payload is 8 bytes: the number of all entries. The stream ends with it.

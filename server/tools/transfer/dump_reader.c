@@ -60,7 +60,8 @@ static bool parse_entry(struct bzd_cursor *from, struct bzx_entry *entry_out) {
     uint64_t value_size = bzd_cursor_varint(from);
     bool is_library =
         type == BZX_TYPE_LIBRARY && ((first & BZX_DUMP_KEYSPACE_MAX) | expire_at_ms | key_size) == 0;
-    if ((type > BLITZDB_TYPE_LIST && !is_library) || expire_at_ms > INT64_MAX || key_size > BZX_DUMP_TEXT_MAX)
+    if ((type > BLITZDB_TYPE_STREAM && !is_library) || expire_at_ms > INT64_MAX ||
+        key_size > BZX_DUMP_TEXT_MAX)
         return false;
     struct bzd_slice key = bzd_cursor_bytes(from, key_size);
     struct bzd_slice value = bzd_cursor_bytes(from, value_size);

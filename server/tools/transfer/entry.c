@@ -6,6 +6,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "base/codec.h"
+#include "stream_entry.h"
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry) {
     if (entry->type == BZX_TYPE_LIBRARY)
@@ -38,6 +39,11 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     if (entry->type == BLITZDB_TYPE_STRING || entry->type == BZX_TYPE_LIBRARY) {
         measure.bytes += entry->value_size;
         measure.is_valid = entry->value_size <= BLITZDB_SIZE_MAX;
+        return measure;
+    }
+    if (entry->type == BLITZDB_TYPE_STREAM) {
+        measure.bytes += entry->value_size;
+        measure.is_valid = bzx_stream_read(entry, NULL) != BLITZDB_CORRUPT;
         return measure;
     }
     size_t offset = 0;
@@ -73,7 +79,7 @@ static void add_varint(struct bzx_packing *packing, uint64_t number) {
 
 int bzx_packing_add(void *packing, const blitzdb_element *element) {
     struct bzx_packing *self = packing;
-    if (self->type != BLITZDB_TYPE_STRING)
+    if (self->type != BLITZDB_TYPE_STRING && self->type != BLITZDB_TYPE_STREAM)
         add_varint(self, element->size);
     add_bytes(self, element->data, element->size);
     if (self->type == BLITZDB_TYPE_HASH) {
@@ -99,6 +105,8 @@ bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry)
 
 bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry) {
     bzx_packing_begin(packing, value->type);
+    if (value->type == BLITZDB_TYPE_STREAM)
+        add_varint(packing, value->encoding);
     for (blitzdb_element element; !packing->has_failed && bzs_rdb_unpack_next(value, &element);)
         (void)bzx_packing_add(packing, &element);
     if (!bzx_packing_end(packing, entry))

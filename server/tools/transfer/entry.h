@@ -2,7 +2,8 @@
  * @file
  * @brief One key on its way, with its whole value.
  *
- * The value of a collection is its elements, at least one, packed as in a dump (dump_format.h).
+ * The value of a collection is its elements, at least one, packed as in a dump (dump_format.h). For streams
+ * see stream_entry.h.
  */
 #ifndef BLITZDB_TRANSFER_ENTRY_H
 #define BLITZDB_TRANSFER_ENTRY_H

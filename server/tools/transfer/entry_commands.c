@@ -1,8 +1,10 @@
 #include "entry_commands.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/floating.h"
+#include "stream_entry.h"
 
 enum { ELEMENTS_MAX = BZX_COMMAND_WORDS_MAX / 2 - 1, BYTES_MAX = 1 << 20 };
 
@@ -44,14 +46,72 @@ static bool expire_fields(const struct bzx_entry *entry, bzx_command_fn take, vo
     return true;
 }
 
-bool bzx_entry_commands(const struct bzx_entry *entry, bzx_command_fn take, void *user) {
+struct appending {
+    struct bzs_slice key;
+    bzx_command_fn take;
+    void *user;
+    bool is_taken;
+};
+
+static int append_entry(void *user, blitzdb_stream_entry *entry) {
+    struct appending *to = user;
+    char id[BZX_STREAM_ID_SIZE];
+    struct bzs_slice *words = calloc(3 + 2 * entry->field_count, sizeof *words);
+    size_t count = 0;
+    to->is_taken = false;
+    if (words == NULL)
+        return 1;
+    words[count++] = (struct bzs_slice){"XADD", 4};
+    words[count++] = to->key;
+    words[count++] = bzx_stream_id_text(entry->id, id);
+    for (blitzdb_element field; blitzdb_stream_next_field(entry, &field);) {
+        words[count++] = (struct bzs_slice){field.data, field.size};
+        words[count++] = (struct bzs_slice){field.value, field.value_size};
+    }
+    to->is_taken = to->take(to->user, words, count);
+    free(words);
+    return !to->is_taken;
+}
+
+static bool set_ids(const struct appending *to, blitzdb *stream, unsigned version) {
+    char last[BZX_STREAM_ID_SIZE], removed[BZX_STREAM_ID_SIZE], added[BZS_DECIMAL_SIZE];
+    blitzdb_stream_info info;
+    if (blitzdb_stream_describe(stream, NULL, 0, &info) != BLITZDB_OK)
+        return false;
+    const struct bzs_slice words[] = {{"XSETID", 6},
+                                      to->key,
+                                      bzx_stream_id_text(info.last_id, last),
+                                      {"ENTRIESADDED", 12},
+                                      {added, bzs_format_integer((int64_t)info.added, added)},
+                                      {"MAXDELETEDID", 12},
+                                      bzx_stream_id_text(info.max_removed_id, removed)};
+    return to->take(to->user, words, version >= BZS_RDB_REDIS_7 ? 7 : 3);
+}
+
+static bool build_stream(struct appending to, blitzdb *stream, unsigned version) {
+    const struct bzs_rdb_stream_options options = {.version_max = version, .is_bare = true};
+    struct bzs_rdb_payload bare;
+    bool is_packed = bzs_rdb_stream_write(&bare, stream, options) == BLITZDB_OK && bzs_rdb_payload_end(&bare);
+    const struct bzs_slice words[] = {{"RESTORE", 7}, to.key, {"0", 1}, {bare.data, bare.size}};
+    to.is_taken = is_packed && to.take(to.user, words, 4);
+    free(bare.data);
+    if (!to.is_taken || blitzdb_stream_range(stream, NULL, 0, NULL, append_entry, &to, NULL) != BLITZDB_OK)
+        return false;
+    return to.is_taken && set_ids(&to, stream, version);
+}
+
+bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version, bzx_command_fn take,
+                        void *user) {
     char time[BZS_DECIMAL_SIZE];
     const struct bzs_slice key = {entry->key, entry->key_size};
     const struct bzs_slice expire[] = {
         {"PEXPIREAT", 9}, key, {time, bzs_format_integer(entry->expire_at_ms, time)}};
     bool is_taken = take(user, (struct bzs_slice[]){{"DEL", 3}, key}, 2);
-    for (size_t offset = 0; is_taken && offset < entry->value_size;)
-        is_taken = add_some(entry, &offset, take, user);
+    if (stream != NULL)
+        is_taken = is_taken && build_stream((struct appending){key, take, user, true}, stream, version);
+    else
+        for (size_t offset = 0; is_taken && offset < entry->value_size;)
+            is_taken = add_some(entry, &offset, take, user);
     return is_taken && expire_fields(entry, take, user) &&
            (entry->expire_at_ms == 0 || take(user, expire, 3));
 }

@@ -2,8 +2,6 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +10,7 @@
 #include "entry_commands.h"
 #include "file_out.h"
 #include "json_source.h"
+#include "stream_json.h"
 #include "text_encoding.h"
 
 struct export_sink {
@@ -19,69 +18,56 @@ struct export_sink {
     struct bzx_file_out out;
     enum bzx_export_format format;
     struct bzx_byte_buffer line; /**< one entry as it will stand in the file */
+    blitzdb *stream;             /**< the entry, loaded, if it is one */
     bool has_keyspace;
     unsigned keyspace; /**< of the commands */
 };
 
-/* Appends formatted text of up to 127 bytes. */
-static bool print(struct bzx_byte_buffer *line, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static bool print(struct bzx_byte_buffer *line, const char *format, ...) {
-    char text[128];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    return bzx_byte_buffer_append_text(line, text);
-}
-
-/* A member of a JSON object: under its name if it is UTF-8, else in base64. */
-static bool add_json_member(struct bzx_byte_buffer *line, const char *name, const void *data, size_t size) {
-    if (bzx_is_utf8(data, size))
-        return print(line, "\"%s\":", name) && bzx_json_string_encode(line, data, size);
-    return print(line, "\"%s_base64\":\"", name) && bzx_base64_encode(line, data, size) && print(line, "\"");
-}
-
 static bool add_json_expiry(struct bzx_byte_buffer *line, int64_t expire_at_ms) {
-    return expire_at_ms == 0 || print(line, ",\"expire_at_ms\":%" PRId64, expire_at_ms);
+    return expire_at_ms == 0 || bzx_print(line, ",\"expire_at_ms\":%" PRId64, expire_at_ms);
 }
 
 /* JSON has no number for an infinity. */
 static bool add_json_score(struct bzx_byte_buffer *line, double score) {
     char text[BZS_DOUBLE_SIZE];
     const char *quote = isinf(score) ? "\"" : "";
-    return print(line, ",\"score\":%s%.*s%s", quote, (int)bzs_format_double(score, text), text, quote);
+    return bzx_print(line, ",\"score\":%s%.*s%s", quote, (int)bzs_format_double(score, text), text, quote);
 }
 
 static bool add_json_element(struct bzx_byte_buffer *line, uint32_t type, const blitzdb_element *element) {
-    if (!add_json_member(line, bzx_json_element_name(type), element->data, element->size))
+    if (!bzx_json_member_encode(line, bzx_json_element_name(type), element->data, element->size))
         return false;
     if (type == BLITZDB_TYPE_HASH)
-        return print(line, ",") && add_json_member(line, "value", element->value, element->value_size) &&
+        return bzx_print(line, ",") &&
+               bzx_json_member_encode(line, "value", element->value, element->value_size) &&
                add_json_expiry(line, element->expire_at_ms);
     return type != BLITZDB_TYPE_SORTED_SET || add_json_score(line, element->score);
 }
 
-static bool add_json_elements(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+static bool add_json_elements(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
+    if (stream != NULL)
+        return bzx_stream_json_encode(line, stream);
     blitzdb_element element;
     size_t offset = 0;
     for (const char *before = "[{"; bzx_entry_next(entry, &offset, &element); before = "},{")
         if (!bzx_byte_buffer_append_text(line, before) || !add_json_element(line, entry->type, &element))
             return false;
-    return print(line, "}]");
+    return bzx_print(line, "}]");
 }
 
-static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
     if (entry->type == BLITZDB_TYPE_STRING)
-        return add_json_member(line, "value", entry->value, entry->value_size);
-    return print(line, "\"%s\":", blitzdb_type_name(entry->type)) && add_json_elements(line, entry);
+        return bzx_json_member_encode(line, "value", entry->value, entry->value_size);
+    return bzx_print(line, "\"%s\":", blitzdb_type_name(entry->type)) &&
+           add_json_elements(line, entry, stream);
 }
 
 static bool write_json(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
-    return print(line, "{\"keyspace\":%u,", entry->keyspace) &&
-           add_json_member(line, "key", entry->key, entry->key_size) && print(line, ",") &&
-           add_json_value(line, entry) && add_json_expiry(line, entry->expire_at_ms) && print(line, "}\n");
+    return bzx_print(line, "{\"keyspace\":%u,", entry->keyspace) &&
+           bzx_json_member_encode(line, "key", entry->key, entry->key_size) && bzx_print(line, ",") &&
+           add_json_value(line, entry, self->stream) && add_json_expiry(line, entry->expire_at_ms) &&
+           bzx_print(line, "}\n");
 }
 
 /* True if programs that read CSV can be trusted with these bytes. */
@@ -108,27 +94,28 @@ static bool add_quoted(struct bzx_byte_buffer *line, const uint8_t *data, size_t
 /* ",bytes,encoding" */
 static bool add_csv_field(struct bzx_byte_buffer *line, const void *data, size_t size) {
     if (is_csv_text(data, size))
-        return print(line, ",") && add_quoted(line, data, size) && print(line, ",text");
-    return print(line, ",") && bzx_base64_encode(line, data, size) && print(line, ",base64");
+        return bzx_print(line, ",") && add_quoted(line, data, size) && bzx_print(line, ",text");
+    return bzx_print(line, ",") && bzx_base64_encode(line, data, size) && bzx_print(line, ",base64");
 }
 
 /* A collection is its elements in JSON, and its type stands for the encoding. */
-static bool add_csv_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry) {
+static bool add_csv_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
     if (entry->type == BLITZDB_TYPE_STRING)
         return add_csv_field(line, entry->value, entry->value_size);
     struct bzx_byte_buffer json = {NULL, 0, 0};
-    bool is_added = add_json_elements(&json, entry) && print(line, ",") &&
+    bool is_added = add_json_elements(&json, entry, stream) && bzx_print(line, ",") &&
                     add_quoted(line, json.data, json.size) &&
-                    print(line, ",%s", blitzdb_type_name(entry->type));
+                    bzx_print(line, ",%s", blitzdb_type_name(entry->type));
     bzx_byte_buffer_deinit(&json);
     return is_added;
 }
 
 static bool write_csv(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
-    return print(line, "%u", entry->keyspace) && add_csv_field(line, entry->key, entry->key_size) &&
-           add_csv_value(line, entry) && print(line, ",") &&
-           (entry->expire_at_ms == 0 || print(line, "%" PRId64, entry->expire_at_ms)) && print(line, "\n");
+    return bzx_print(line, "%u", entry->keyspace) && add_csv_field(line, entry->key, entry->key_size) &&
+           add_csv_value(line, entry, self->stream) && bzx_print(line, ",") &&
+           (entry->expire_at_ms == 0 || bzx_print(line, "%" PRId64, entry->expire_at_ms)) &&
+           bzx_print(line, "\n");
 }
 
 static bool add_command(void *line, const struct bzs_slice words[], size_t count) {
@@ -153,7 +140,7 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     if (is_other && !bzx_command_encode(&self->line, select, 2))
         return false;
     if (entry->type != BLITZDB_TYPE_STRING)
-        return bzx_entry_commands(entry, add_command, &self->line);
+        return bzx_entry_commands(entry, self->stream, BZS_RDB_REDIS_8_8, add_command, &self->line);
     return bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
 }
 
@@ -165,7 +152,13 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
     if (entry->type == BZX_TYPE_LIBRARY && writers[self->format] != write_command)
         return true; /* a table of keys has no place for it */
     bzx_byte_buffer_clear(&self->line, KEEP_MAX);
-    if (!writers[self->format](self, entry))
+    blitzdb_value *stream = NULL;
+    if (entry->type == BLITZDB_TYPE_STREAM && (stream = bzx_stream_load(entry, failure)) == NULL)
+        return false;
+    self->stream = stream != NULL ? blitzdb_value_handle(stream) : NULL;
+    bool is_written = writers[self->format](self, entry);
+    blitzdb_value_destroy(stream);
+    if (!is_written)
         return bzx_fail_memory(failure);
     if (!bzx_file_out_write(&self->out, self->line.data, self->line.size, failure))
         return false;

@@ -9,7 +9,9 @@
 #include "base/floating.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
+#include "commands/streams/stream_id.h"
 #include "file_in.h"
+#include "stream_entry.h"
 #include "text_encoding.h"
 
 /* Where the decoder stands. */
@@ -174,7 +176,7 @@ static struct label label_of(const struct object *object, struct bzs_slice text)
             return (struct label){text, member, is_base64, BLITZDB_TYPE_STRING};
     }
     bool is_entry = (object->allowed & KEYSPACE) != 0;
-    for (uint32_t type = BLITZDB_TYPE_HASH; is_entry && type <= BLITZDB_TYPE_LIST; type++)
+    for (uint32_t type = BLITZDB_TYPE_HASH; is_entry && type <= BLITZDB_TYPE_STREAM; type++)
         if (is_name(text, blitzdb_type_name(type), ""))
             return (struct label){text, VALUE, false, type};
     return (struct label){.text = text};
@@ -196,6 +198,124 @@ static bool read_elements(struct decoder *decoder, uint32_t type) {
     return pass(decoder, ']');
 }
 
+/* The members that the parts of a stream have: ids, bytes, numbers, and the fields of an entry. */
+enum { ID, LAST_ID, REMOVED_ID, GROUP, CONSUMER, ADDED, READ, SEEN, ACTIVE, DELIVERED, DELIVERIES, FIELDS };
+
+/* A stream that is being read. The members are those of the current part, but for GROUP, which stays. */
+struct stream {
+    blitzdb *handle;
+    unsigned seen;
+    struct {
+        blitzdb_stream_id id;
+        const void *data;
+        size_t size;
+        int64_t number;
+    } of[FIELDS];
+};
+
+/* They are kept as an array of elements where other types have theirs packed. */
+static bool read_fields(struct decoder *decoder) {
+    struct bzx_packing *fields = decoder->elements;
+    bzx_packing_begin(fields, BLITZDB_TYPE_STREAM);
+    if (!pass(decoder, '['))
+        return false;
+    do {
+        struct object field = {.name = "field", .allowed = NAME | VALUE};
+        const blitzdb_element bytes = {.data = &field.parts, .size = sizeof field.parts};
+        if (!read_object(decoder, &field) || bzx_packing_add(fields, &bytes) != 0)
+            return false;
+    } while (pass(decoder, ','));
+    return pass(decoder, ']');
+}
+
+static bool read_part_value(struct decoder *decoder, struct stream *stream, unsigned i, bool is_base64) {
+    if ((stream->seen & 1U << i) != 0)
+        return false;
+    stream->seen |= 1U << i;
+    if (i >= ADDED)
+        return i == FIELDS ? read_fields(decoder) : read_number(decoder, &stream->of[i].number);
+    return read_bytes(decoder, is_base64, &stream->of[i].data, &stream->of[i].size) &&
+           (i >= GROUP || bzs_stream_id_parse((struct bzs_slice){stream->of[i].data, stream->of[i].size}, 0,
+                                              &stream->of[i].id));
+}
+
+static bool read_part_member(struct decoder *decoder, struct stream *stream) {
+    static const char *const names[] = {"id",        "last_id",      "max_removed_id", "group",
+                                        "consumer",  "added",        "entries_read",   "seen_ms",
+                                        "active_ms", "delivered_ms", "deliveries",     "fields"};
+    uint8_t *bytes = NULL;
+    size_t size = 0;
+    if (!read_string(decoder, &bytes, &size) || !pass(decoder, ':'))
+        return false;
+    if (pass_null(decoder))
+        return true;
+    const struct bzs_slice name = {(const char *)bytes, size};
+    for (unsigned i = 0; i <= FIELDS; i++) {
+        bool is_base64 = (i == GROUP || i == CONSUMER) && is_name(name, names[i], "_base64");
+        if (is_base64 || is_name(name, names[i], ""))
+            return read_part_value(decoder, stream, i, is_base64) ||
+                   refuse(decoder, "wrong value of, or a second,", name.data, size);
+    }
+    return refuse(decoder, "unknown member", name.data, size);
+}
+
+/* What a part is shows in the members that it has. */
+static blitzdb_status add_part(const struct stream *part, const struct bzx_byte_buffer *fields) {
+    const blitzdb_stream_options entry = {sizeof entry, BLITZDB_STREAM_GIVEN_ID, .id = part->of[ID].id};
+    const blitzdb_stream_info info = {.added = (uint64_t)part->of[ADDED].number,
+                                      .last_id = part->of[LAST_ID].id,
+                                      .max_removed_id = part->of[REMOVED_ID].id};
+    const blitzdb_stream_group group = {part->of[GROUP].data, part->of[GROUP].size, info.last_id,
+                                        .entries_read = part->of[READ].number};
+    const blitzdb_stream_consumer consumer = {part->of[CONSUMER].data, part->of[CONSUMER].size,
+                                              part->of[SEEN].number, part->of[ACTIVE].number, 0};
+    const blitzdb_stream_pending pending = {entry.id, consumer.name, consumer.name_size,
+                                            part->of[DELIVERED].number,
+                                            (uint64_t)part->of[DELIVERIES].number};
+    if (part->seen == (1U << ID | 1U << FIELDS))
+        return blitzdb_stream_add(part->handle, NULL, 0, fields->size / sizeof(blitzdb_element),
+                                  (const void *)fields->data, &entry, NULL);
+    if (part->seen == (1U << LAST_ID | 1U << REMOVED_ID | 1U << ADDED))
+        return blitzdb_stream_set_ids(part->handle, NULL, 0, &info, 0);
+    if ((part->seen & ~(1U << READ)) == (1U << GROUP | 1U << LAST_ID))
+        return blitzdb_stream_create_group(part->handle, NULL, 0, &group, 0);
+    if ((part->seen & ~(1U << ACTIVE)) == (1U << CONSUMER | 1U << SEEN))
+        return blitzdb_stream_create_consumer(part->handle, NULL, 0, group.name, group.name_size, &consumer);
+    if ((part->seen & ~(1U << CONSUMER)) == (1U << ID | 1U << DELIVERED | 1U << DELIVERIES))
+        return blitzdb_stream_set_pending(part->handle, NULL, 0, group.name, group.name_size, &pending);
+    return BLITZDB_INVALID;
+}
+
+static bool read_part(struct decoder *decoder, struct stream *stream) {
+    *stream = (struct stream){
+        stream->handle, 0, {[GROUP] = stream->of[GROUP], [READ].number = -1, [ACTIVE].number = -1}};
+    if (!pass(decoder, '{'))
+        return false;
+    do
+        if (!read_part_member(decoder, stream))
+            return false;
+    while (pass(decoder, ','));
+    blitzdb_status status = add_part(stream, &decoder->elements->bytes);
+    decoder->elements->has_failed = status == BLITZDB_NO_MEMORY;
+    return status == BLITZDB_OK ? pass(decoder, '}')
+                                : refuse(decoder, "a part is incomplete or out of order in", "stream", 6);
+}
+
+static bool read_stream(struct decoder *decoder) {
+    blitzdb_value *value = bzx_stream_create();
+    decoder->elements->has_failed = value == NULL;
+    if (value == NULL)
+        return false;
+    struct stream stream = {.handle = blitzdb_value_handle(value)};
+    bool is_read = pass(decoder, '[') && read_part(decoder, &stream);
+    while (is_read && pass(decoder, ','))
+        is_read = read_part(decoder, &stream);
+    if (is_read)
+        bzx_packing_of_stream(decoder->elements, value, 0);
+    blitzdb_value_destroy(value);
+    return is_read && pass(decoder, ']');
+}
+
 static bool read_value(struct decoder *decoder, struct label label, struct object *object) {
     blitzdb_element *parts = &object->parts;
     switch (label.member) {
@@ -203,6 +323,8 @@ static bool read_value(struct decoder *decoder, struct label label, struct objec
         return read_bytes(decoder, label.is_base64, &parts->data, &parts->size);
     case VALUE:
         object->type = label.type;
+        if (label.type == BLITZDB_TYPE_STREAM)
+            return read_stream(decoder);
         return label.type == BLITZDB_TYPE_STRING
                    ? read_bytes(decoder, label.is_base64, &parts->value, &parts->value_size)
                    : read_elements(decoder, label.type);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A dump.rdb of Redis or Valkey as a source. Streams, arrays, functions and what belongs to modules
+ * @brief A dump.rdb of Redis or Valkey as a source. Arrays, functions and what belongs to modules
  * are passed over and counted.
  */
 #ifndef BLITZDB_TRANSFER_RDB_SOURCE_H

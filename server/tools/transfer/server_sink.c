@@ -5,6 +5,7 @@
 
 #include "entry_commands.h"
 #include "server_reply.h"
+#include "stream_entry.h"
 
 enum { WINDOW = 1024, BYTES_MAX = 1 << 20, SMALL_MAX = 1 << 18 };
 
@@ -22,6 +23,8 @@ struct server_sink {
     bool is_piece_late; /* an expiry in the large collection was refused */
     unsigned keyspace, highest_keyspace;
     enum dialect dialect;
+    unsigned stream_version; /* the latest of RDB in which it takes streams */
+    blitzdb *stream;         /* the current entry, loaded, if it is one */
     struct owed {
         const char *command;
         bool is_entry; /* it gives a key its value */
@@ -75,10 +78,14 @@ static bool read_until(struct server_sink *self, size_t left) {
 }
 
 static bool append(struct server_sink *self, const struct bzs_slice words[], size_t count) {
-    struct bzt_slice argv[BZX_COMMAND_WORDS_MAX];
-    for (size_t i = 0; i < count; i++)
+    struct bzt_slice few[BZX_COMMAND_WORDS_MAX];
+    struct bzt_slice *argv = count <= BZX_COMMAND_WORDS_MAX ? few : calloc(count, sizeof *argv);
+    for (size_t i = 0; argv != NULL && i < count; i++)
         argv[i] = (struct bzt_slice){words[i].data, words[i].size};
-    return bzt_client_append(self->client, count, argv) || bzx_fail_memory(self->failure);
+    bool is_appended = argv != NULL && bzt_client_append(self->client, count, argv);
+    if (argv != few)
+        free(argv);
+    return is_appended || bzx_fail_memory(self->failure);
 }
 
 static bool send_owed(struct server_sink *self, struct owed owed, const struct bzs_slice words[],
@@ -123,17 +130,27 @@ static bool put_string(struct server_sink *self, const struct bzx_entry *entry, 
     return send_owed(self, owed, words, count);
 }
 
+static bool pack(const struct server_sink *self, const struct bzx_entry *entry,
+                 struct bzs_rdb_outline outline, struct bzs_rdb_payload *payload) {
+    const struct bzs_rdb_stream_options options = {.version_max = self->stream_version};
+    blitzdb_element element;
+    if (self->stream != NULL)
+        return bzs_rdb_stream_write(payload, self->stream, options) == BLITZDB_OK;
+    outline.is_for_valkey = self->dialect == DIALECT_VALKEY;
+    bzs_rdb_payload_begin(payload, &outline);
+    for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
+        (void)bzs_rdb_payload_add(payload, &element);
+    return true;
+}
+
 static bool put_small(struct server_sink *self, const struct bzx_entry *entry, struct owed owed,
                       struct bzs_rdb_outline outline) {
     char time[BZS_DECIMAL_SIZE];
     struct bzs_rdb_payload payload;
-    blitzdb_element element;
-    outline.is_for_valkey = self->dialect == DIALECT_VALKEY;
-    bzs_rdb_payload_begin(&payload, &outline);
-    for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
-        (void)bzs_rdb_payload_add(&payload, &element);
-    if (!bzs_rdb_payload_end(&payload))
+    if (!pack(self, entry, outline, &payload) || !bzs_rdb_payload_end(&payload)) {
+        free(payload.data);
         return bzx_fail_memory(self->failure);
+    }
     const struct bzs_slice words[] = {{"RESTORE", 7},
                                       {entry->key, entry->key_size},
                                       {time, bzs_format_integer(entry->expire_at_ms, time)},
@@ -153,8 +170,9 @@ static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, s
     entry.key = aside.data;
     entry.key_size = aside.size;
     self->is_piece_late = false;
-    if (!bzx_entry_commands(&entry, send_step, self) || !read_until(self, 0))
-        return false;
+    if (!bzx_entry_commands(&entry, self->stream, self->stream_version, send_step, self) ||
+        !read_until(self, 0))
+        return bzx_fail_memory(self->failure); /* unless another failure came first */
     if (self->is_piece_late)
         count_late(self);
     else if (!send_owed(self, owed, words, 3))
@@ -173,7 +191,17 @@ static bool put_large(struct server_sink *self, const struct bzx_entry *entry, s
     return is_put;
 }
 
-/* Asks whether the server knows fields that expire, and whether it is Valkey. */
+static unsigned stream_version_of(const char *info) {
+    const char *line = strstr(info, "\nredis_version:");
+    char *rest = NULL;
+    unsigned long release = 100 * strtoul(line != NULL ? strchr(line, ':') + 1 : "", &rest, 10);
+    release += *rest == '.' ? strtoul(rest + 1, NULL, 10) : 0;
+    if (release >= 808 || strstr(info, "\nblitzdb_version:") != NULL)
+        return BZS_RDB_REDIS_8_8;
+    return release >= 702 ? BZS_RDB_REDIS_7_2 : release >= 700 ? BZS_RDB_REDIS_7 : BZS_RDB_REDIS_5;
+}
+
+/* Asks whether the server knows fields that expire, and which one it is. */
 static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry) {
     const struct bzs_slice probe[] = {
         {"HPTTL", 5}, {entry->key, entry->key_size}, {"FIELDS", 6}, {"1", 1}, {"", 0}};
@@ -184,7 +212,9 @@ static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry)
     struct bzt_reply *info = ttl != NULL ? bzx_server_read(self->client, "INFO", self->failure) : NULL;
     self->is_broken = info == NULL;
     if (info != NULL) {
-        bool is_valkey = bzt_type_has_text(info->type) && strstr(info->text, "\nvalkey_version:") != NULL;
+        const char *text = bzt_type_has_text(info->type) ? info->text : "";
+        self->stream_version = stream_version_of(text);
+        bool is_valkey = strstr(text, "\nvalkey_version:") != NULL;
         self->dialect = says(ttl, "unknown command") ? DIALECT_NONE
                         : is_valkey                  ? DIALECT_VALKEY
                                                      : DIALECT_REDIS;
@@ -215,6 +245,22 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
         distinct++;
     free(names);
     return distinct == count || bzx_fail_duplicate(failure);
+}
+
+/* It is packed anew, so it is checked and in an encoding that the server knows. */
+static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
+    if (self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
+        return false;
+    blitzdb_value *value = bzx_stream_load(entry, self->failure);
+    if (value == NULL)
+        return false;
+    self->stream = blitzdb_value_handle(value);
+    bool is_small = entry->value_size <= SMALL_MAX / BZS_RDB_LZF_GAIN_MAX;
+    bool is_put =
+        is_small ? put_small(self, entry, owed, (struct bzs_rdb_outline){0}) : put_large(self, entry, owed);
+    self->stream = NULL;
+    blitzdb_value_destroy(value);
+    return is_put;
 }
 
 static bool put_library(struct server_sink *self, const struct bzx_entry *entry) {
@@ -259,6 +305,8 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         return false;
     if (entry->type == BLITZDB_TYPE_STRING)
         return put_string(self, entry, owed);
+    if (entry->type == BLITZDB_TYPE_STREAM)
+        return put_stream(self, entry, owed);
     if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, (size_t)measure.outline.count, failure))
         return false;
     return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.outline)

@@ -127,7 +127,7 @@ static bool append_key(struct server_source *self, const char *command, const st
 }
 
 static bool is_known_type(const struct bzt_reply *name) {
-    for (uint32_t type = BLITZDB_TYPE_STRING; type <= BLITZDB_TYPE_LIST; type++)
+    for (uint32_t type = BLITZDB_TYPE_STRING; type <= BLITZDB_TYPE_STREAM; type++)
         if (bzt_reply_is(name, blitzdb_type_name(type)))
             return true;
     return false;

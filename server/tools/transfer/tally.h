@@ -35,7 +35,7 @@ struct bzx_tally {
 /** Counts an entry that was put; `bytes` are those of key and value. */
 void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires);
 
-/** Counts things that could not be moved: "key of type stream", "command XADD". */
+/** Counts things that could not be moved: "key of type array", "command VADD". */
 void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count);
 
 /** How many could not be moved. */

@@ -1,0 +1,14 @@
+/**
+ * @file
+ * @brief Writes a stream as an array of JSON: its entries, its ids, and each group with its consumers and
+ * pending entries. json_source.h reads it.
+ */
+#ifndef BLITZDB_TRANSFER_STREAM_JSON_H
+#define BLITZDB_TRANSFER_STREAM_JSON_H
+
+#include "stream_entry.h"
+
+/** Appends the stream of a value's handle; false: no memory. */
+bool bzx_stream_json_encode(struct bzx_byte_buffer *out, blitzdb *stream);
+
+#endif
