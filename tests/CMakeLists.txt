@@ -50,6 +50,7 @@ set(support_sources
     support/operation_model.c
     support/operation_random.c
     support/operation_rows.c
+    support/operation_streams.c
     support/power_directory.c
     support/power_look.c
     support/power_run.c
@@ -292,6 +293,7 @@ blitzdb_add_program(stress 600 stress/linearizability ${histories})
 blitzdb_add_program(stress 600 stress/scan_stress ${walks})
 blitzdb_add_program(stress 600 stress/section_stress)
 blitzdb_add_program(stress 600 stress/collection_stress)
+blitzdb_add_program(stress 600 stress/tentative_stress)
 blitzdb_add_program(stress 600 stress/eviction_stress)
 blitzdb_add_program(stress 600 stress/backup_stress ${copies})
 # It holds the locks of all 128 shards at once, and ThreadSanitizer's search for deadlocks follows 64 at most.

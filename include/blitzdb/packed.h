@@ -22,6 +22,7 @@
 
 #include <blitzdb/batch.h>
 #include <blitzdb/collection.h>
+#include <blitzdb/stream.h>
 #include <blitzdb/types.h>
 
 #ifdef __cplusplus
@@ -177,6 +178,23 @@ typedef struct blitzdb_packed_elements {
  * @since 0.1.1
  */
 BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element);
+
+/**
+ * @brief The same for an entry of a stream: a ::blitzdb_stream_entry_fn.
+ *
+ * It appends an element whose bytes are the ::blitzdb_stream_id and whose score is the number of fields, and
+ * then these.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in,out] entry what is appended.
+ * @return its `status`.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.1
+ */
+BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry);
 
 #ifdef __cplusplus
 }

@@ -102,3 +102,12 @@ int blitzdb_pack_element(void *user, const blitzdb_element *element) {
         packed->size = buffer.size;
     return packed->status;
 }
+
+int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry) {
+    blitzdb_element element = {&entry->id, sizeof entry->id, .score = (double)entry->field_count};
+    int status;
+    do
+        status = blitzdb_pack_element(user, &element);
+    while (status == BLITZDB_OK && blitzdb_stream_next_field(entry, &element));
+    return status;
+}

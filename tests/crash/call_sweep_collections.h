@@ -32,9 +32,12 @@ blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_
     return real_alloc(arena, size, ref_out);
 }
 
-/** One of each type with the elements 0 to 3. That of the swept operation is large if its elements are. */
+/** One of each type with the elements 0 to 3, or a stream. That of the swept operation is large if its
+ * elements are. */
 static void add_collections(struct probe *probe) {
-    struct operation small = operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 4);
+    struct operation small = swept.steps[0].type == BLITZDB_TYPE_STREAM
+                                 ? operation_queue(OPERATION_BATCH)
+                                 : operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 4);
     expect(probe, operation_run(probe->db, &small), "add");
     if (swept.steps[0].first >= OPERATION_LONG) {
         struct operation large = operation_large(STEP_ADD, swept.steps[0].type);
@@ -45,8 +48,8 @@ static void add_collections(struct probe *probe) {
 /** Closing gives whole arenas back, and would hide a page that nobody has released. */
 static void check_pages(struct probe *probe) {
     struct bzd_heap *heap = &probe->db->core->store.heap;
-    for (unsigned i = 0; i < 2 * OPERATION_TYPES; i++) {
-        blitzdb_status status = blitzdb_del(probe->db, (char[]){"hszl"[i / 2], "01"[i % 2]}, 2);
+    for (unsigned i = 0; i < 2 * OPERATION_ALL_TYPES; i++) {
+        blitzdb_status status = blitzdb_del(probe->db, (char[]){"hszlx"[i / 2], "01"[i % 2]}, 2);
         expect(probe, status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status, "del");
     }
     bzd_heap_collect_bytes(heap, UINT64_MAX);
@@ -56,6 +59,7 @@ static void check_pages(struct probe *probe) {
 }
 
 static blitzdb_status do_operation(struct probe *probe) {
+    swept.pauses = probe->manner != FOR_GOOD; /* after a pause the end may wait for memory */
     return operation_run(probe->db, &swept);
 }
 
@@ -94,10 +98,11 @@ static blitzdb_status read_elements(blitzdb *db, unsigned *seen) {
     return status == BLITZDB_OK && *seen != 7 ? BLITZDB_CORRUPT : status;
 }
 
-static blitzdb_status read_packed_elements(blitzdb *db) {
+static blitzdb_status read_packed_elements(blitzdb *db, bool is_stream) {
     blitzdb_packed_elements packed = {.db = db};
     blitzdb_status status =
-        blitzdb_collection_range(db, "h0", 2, 0, NULL, blitzdb_pack_element, &packed, NULL);
+        is_stream ? blitzdb_stream_range(db, "x0", 2, NULL, blitzdb_pack_stream_entry, &packed, NULL)
+                  : blitzdb_collection_range(db, "h0", 2, 0, NULL, blitzdb_pack_element, &packed, NULL);
     blitzdb_free(db, packed.data);
     return status == BLITZDB_OK ? packed.status : status;
 }
@@ -167,13 +172,40 @@ static blitzdb_status do_other_call(struct probe *probe) {
     case 12:
         return blitzdb_list_splice(db, "l0", 2, 1, 3, 1, &(blitzdb_element){.data = "new", .size = 3}, NULL);
     case 13:
-        return read_packed_elements(db);
+        return read_packed_elements(db, false);
     case 14:
         return move_and_combine_in_batch(db);
     case 15:
         return move_in_txn(db);
     default:
         return read_elements(db, &seen);
+    }
+}
+
+enum { STREAM_CALLS = 8 };
+
+static blitzdb_status do_stream_call(struct probe *probe) {
+    blitzdb *db = probe->db;
+    switch (other_call - OTHER_CALLS) {
+    case 0:
+        return blitzdb_stream_create_group(db, "x0", 2, &(blitzdb_stream_group){"other", .name_size = 5}, 0);
+    case 1:
+        return blitzdb_stream_set_group(db, "x0", 2, &(blitzdb_stream_group){"g", 1, .last_id = {9000, 0}},
+                                        0);
+    case 2:
+        return blitzdb_stream_remove_group(db, "x0", 2, "g", 1);
+    case 3:
+        return blitzdb_stream_create_consumer(db, "x0", 2, "g", 1,
+                                              &(blitzdb_stream_consumer){"a", .name_size = 1});
+    case 4:
+        return blitzdb_stream_remove_consumer(db, "x0", 2, &(blitzdb_stream_reader){"g", 1, "b", 1}, NULL);
+    case 5:
+        return blitzdb_stream_set_pending(db, "x0", 2, "g", 1,
+                                          &(blitzdb_stream_pending){{0, 2}, "b", 1, 5, 7});
+    case 6:
+        return blitzdb_stream_set_ids(db, "x1", 2, &(blitzdb_stream_info){.added = 5, .last_id = {0, 5}}, 0);
+    default:
+        return read_packed_elements(db, true);
     }
 }
 
@@ -194,19 +226,22 @@ static void sweep_collections(void (*sweep)(const struct world *, const struct c
     counts_blocks = true;
     for (other_call = 0; other_call < OTHER_CALLS; other_call++)
         sweep_in_turn(do_other_call, other_call, sweep);
+    for (swept = operation_queue(OPERATION_BATCH); other_call < OTHER_CALLS + STREAM_CALLS; other_call++)
+        sweep_in_turn(do_stream_call, other_call, sweep);
     for (enum operation_kind kind = OPERATION_BATCH; kind <= OPERATION_TXN; kind++) {
         swept = operation_each_type(kind, STEP_ADD, 3, 2);
         sweep_in_turn(do_operation, kind, sweep);
     }
     for (enum step_kind kind = STEP_ADD; kind < STEP_KINDS; kind++)
-        for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
-            struct rng dice = {seed + (uint64_t)kind * OPERATION_TYPES + type};
+        for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_STREAM; type++) {
+            struct rng dice = {seed + (uint64_t)kind * OPERATION_ALL_TYPES + type};
             bool is_large = kind >= STEP_STORE && rng_below(&dice, 2) == 0;
             swept = is_large ? operation_large(kind, type)
                              : operation_elements(kind, type, kind == STEP_ADD ? 3 : 1, 2);
             swept.kind = rng_below(&dice, 3) == 0 ? OPERATION_SECTION : OPERATION_SINGLE;
+            swept.is_tentative = swept.kind == OPERATION_SECTION && rng_below(&dice, 2) == 0;
             swept.steps[0].expire_at_ms = MEM_ENV_START_MS + 90000;
-            if (step_takes(kind, type))
+            if (step_takes(kind, type) && kind != STEP_GROUP) /* that one is there */
                 sweep_in_turn(do_operation, kind, sweep);
         }
 }

@@ -11,7 +11,7 @@ called=$("$nm" --undefined-only "$object") || exit 1
 missing=0
 while read -r name; do
     printf '%s\n' "$called" | grep -q "[[:space:]]$name\$" && continue
-    grep -q "$name(" "$support/operation.c" "$support/operation_elements.c" "$support/model_rows.c" && continue
+    grep -q "$name(" "$support"/operation*.c "$support/model_rows.c" && continue
     echo "$name is public and not in tests/crash/call_sweep.c"
     missing=1
 done <"$symbols"

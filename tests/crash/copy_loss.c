@@ -89,7 +89,7 @@ static blitzdb *make_database(struct run *run) {
     static unsigned turn;
     const struct operation operations[] = {
         operation_sized(operation_single(STEP_SET, 0, "a", "text"), 2000),
-        operation_large(STEP_STORE, BLITZDB_TYPE_HASH + turn++ % OPERATION_TYPES),
+        operation_large(STEP_STORE, BLITZDB_TYPE_HASH + turn++ % OPERATION_ALL_TYPES),
         operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 3),
     };
     blitzdb *db = NULL;

@@ -137,12 +137,13 @@ static void do_writes(struct sweep *sweep) {
 
 /** Small ones of each type, and a large one whose type changes from fault to fault. */
 static void do_collections(struct sweep *sweep) {
-    uint32_t type = BLITZDB_TYPE_HASH + (totals.seed + sweep->fault.nth) % OPERATION_TYPES;
+    uint32_t type = BLITZDB_TYPE_HASH + (totals.seed + sweep->fault.nth) % OPERATION_ALL_TYPES;
     const struct operation operations[] = {
         operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 3),
         operation_large(STEP_STORE, type),
         {.kind = OPERATION_SNAPSHOT},
-        operation_each_type(OPERATION_TXN, STEP_ADD, 2, 2),
+        type == BLITZDB_TYPE_STREAM ? operation_queue(OPERATION_TXN)
+                                    : operation_each_type(OPERATION_TXN, STEP_ADD, 2, 2),
         operation_large(STEP_RENAME, type),
     };
     for (size_t i = 0; i < sizeof(operations) / sizeof(operations[0]); i++)

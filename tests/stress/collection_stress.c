@@ -6,52 +6,11 @@
  *
  * Arguments: rounds (default 12), seed. */
 #include <inttypes.h>
-#include <pthread.h>
-#include <sched.h>
-#include <stdatomic.h>
 
-#include "expect.h"
-#include "operation.h"
+#include "crowd.h"
 #include "tmpdir.h"
 
-enum { WRITERS = 4, VIEWS = 12, OPERATIONS_PER_VIEW = 16 };
-
-static blitzdb *db;
-static _Atomic int64_t clock_ms = 1000000; /* relaxed: it must not put the threads in order */
-
-static int64_t now_ms(void *user) {
-    (void)user;
-    return atomic_load_explicit(&clock_ms, memory_order_relaxed);
-}
-
-static int yield_instead(void *user, blitzdb_file *file) {
-    (void)user;
-    (void)file;
-    return sched_yield();
-}
-
-static void open_database(const char *path, uint32_t flags) {
-    blitzdb_env env = *blitzdb_env_default();
-    blitzdb_options options = BLITZDB_OPTIONS_INIT;
-    env.now_ms = now_ms;
-    env.sync = yield_instead;
-    options.env = &env;
-    options.flags = flags;
-    options.shard_count = 8;
-    options.recovery_threads = 4;
-    options.log_segment_bytes = 256 * 1024;
-    check(blitzdb_open(path, &options, &db), "open");
-    check(blitzdb_set_snapshot_share(db, 100), "share of snapshots");
-}
-
-static void reopen_and_compare(const char *path, uint32_t flags) {
-    struct model shown = {0};
-    check(model_read_database(&shown, db), "read everything");
-    check(blitzdb_close(db), "close");
-    open_database(path, flags);
-    expect(model_matches(&shown, db, now_ms(NULL)), "all is there after opening again");
-    model_deinit(&shown);
-}
+enum { VIEWS = 12, OPERATIONS_PER_VIEW = 16 };
 
 static void operate(struct rng *rng) {
     struct operation operation;
@@ -61,11 +20,11 @@ static void operate(struct rng *rng) {
     blitzdb_status status = operation_run(db, &operation);
     if (!operation_is_answer(status) && status != BLITZDB_BUSY)
         check(status, "an operation");
-    atomic_fetch_add_explicit(&clock_ms, 10, memory_order_relaxed);
+    pass_time();
 }
 
 static void operate_beside_view(struct rng *rng) {
-    const char key[] = {"hszl"[rng_below(rng, 4)], "01"[rng_below(rng, 2)]};
+    const char key[] = {"hszlx"[rng_below(rng, 5)], "01"[rng_below(rng, 2)]};
     struct model_entry before = {0}, after = {0};
     blitzdb_value *view;
     blitzdb_status status = blitzdb_value_freeze(db, key, sizeof key, BLITZDB_TYPE_NONE, &view);
@@ -87,17 +46,6 @@ static void *work(void *rng) {
     return NULL;
 }
 
-static void run_writers(struct rng *seeds) {
-    pthread_t threads[WRITERS];
-    struct rng rngs[WRITERS];
-    for (unsigned i = 0; i < WRITERS; i++) {
-        rngs[i].state = rng_next(seeds);
-        expect(pthread_create(&threads[i], NULL, work, &rngs[i]) == 0, "start a thread");
-    }
-    for (unsigned i = 0; i < WRITERS; i++)
-        expect(pthread_join(threads[i], NULL) == 0, "join a thread");
-}
-
 /** Leaves gaps among the pages, so that the next pumps move them together beside the writers. */
 static void leave_gaps(void) {
     enum { LISTS = 8000 };
@@ -111,7 +59,7 @@ static void leave_gaps(void) {
 
 /** A block has 1 MiB: the list spans three at least, each of the others two. */
 static void store_huge(void) {
-    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
+    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_STREAM; type++) {
         struct operation store =
             operation_elements(STEP_STORE, type, 3000, type == BLITZDB_TYPE_LIST ? 900 : 350);
         check(operation_run(db, &store), "store");
@@ -135,7 +83,7 @@ int main(int argc, char **argv) {
     for (uint64_t round = 0; round < rounds; round++) {
         if (round % 12 == 3)
             leave_gaps();
-        run_writers(&seeds);
+        run_writers(&seeds, work);
         if (flags_of(round) == BLITZDB_OPEN_NO_LOG)
             check(blitzdb_snapshot(db, NULL), "snapshot");
         reopen_and_compare(path, flags_of(round + 1));

@@ -1,7 +1,8 @@
 /* Is every call linearizable? Eight threads call BlitzDB on a few keys in many short rounds and note when
  * each call began and ended and what it answered; then an order of the calls is looked for that explains all
  * of it (tests/support/linear.h). Every other round has calls on several keys: looks, batches, transactions.
- * The same is done with the fields of one hash, and with lists between which elements move.
+ * The same is done with the fields of one hash, lists between which elements move, streams that are appended
+ * to and read by a group, and tentative sections.
  *
  * Beside the keys that are watched, every thread fills and empties a few hundred of its own, so that the
  * tables split and merge all the time, and one more thread takes snapshots, empties and exchanges other
@@ -47,6 +48,8 @@ static const struct setting settings[] = {
     {"always, 8 shards", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_ALWAYS, LINEAR_STRINGS},
     {"fields of a hash", true, 4, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_FIELDS},
     {"lists", true, 8, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_LISTS},
+    {"streams", true, 4, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_STREAMS},
+    {"tentative", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_TENTATIVE},
 };
 
 enum { SETTINGS = sizeof settings / sizeof settings[0] };
@@ -239,6 +242,9 @@ static void run_setting(const struct setting *setting, const char *path, uint64_
     team.db = reader.db = open_database(setting, path);
     for (char digit = '1'; setting->subject == LINEAR_LISTS && digit <= '7'; digit++)
         check(blitzdb_list_push(team.db, "a", 1, BLITZDB_LIST_TAIL, &digit, 1), "push");
+    for (char key = 'b'; setting->subject == LINEAR_STREAMS && key < 'a' + LINEAR_KEYS_MAX; key += 2)
+        check(blitzdb_stream_create_group(team.db, &key, 1, &(blitzdb_stream_group){"g", .name_size = 1}, 0),
+              "group");
     (void)read_end(&reader, (struct linear_call[KEYS_ONE]){0});
     expect(pthread_barrier_init(&team.barrier, NULL, WORKERS + 2) == 0, "make a barrier");
     for (unsigned i = 0; i <= WORKERS; i++) {

@@ -344,8 +344,82 @@ static void call_lists(blitzdb *db, struct linear_call *call) {
             (struct linear_step){LINEAR_PUSH, LINEAR_DONE, target, .argument = step->result};
 }
 
+/* Streams and tentative sections */
+
+static int see_id(void *id, blitzdb_stream_entry *entry) {
+    *(blitzdb_stream_id *)id = entry->id;
+    return sched_yield();
+}
+
+/** Answers the number of a new entry; of a queue, that of the entry which it delivers next. */
+static uint64_t count_up(blitzdb *db, char key, const blitzdb_stream_reader *queue) {
+    const blitzdb_stream_options next_id = {sizeof next_id, .flags = BLITZDB_STREAM_GIVEN_MS};
+    const blitzdb_stream_delivery one = {sizeof one, .limit = 1};
+    blitzdb_stream_outcome added;
+    check(blitzdb_stream_add(db, &key, 1, 1, &(blitzdb_element){"f", .size = 1}, &next_id, &added), "add");
+    if (queue != NULL)
+        check(blitzdb_stream_deliver(db, &key, 1, queue, &one, see_id, &added.id, NULL), "deliver");
+    return added.id.sequence;
+}
+
+/** Streams of odd keys are queues, and have their group from the beginning. */
+static void call_stream(blitzdb *db, struct linear_call *call) {
+    struct linear_step *step = call->steps;
+    const blitzdb_stream_reader reader = {"g", 1, &call->thread, sizeof call->thread},
+                                all = {"g", 1, NULL, 0};
+    char key = key_name(step->key);
+    bool is_queue = step->key % 2 == 1;
+    uint64_t count = 0;
+    call->step_count = 1;
+    if (step->kind == LINEAR_REMOVE && !is_queue) {
+        count = blitzdb_del(db, &key, 1) == BLITZDB_OK;
+    } else if (step->kind == LINEAR_GET) {
+        check(is_queue ? blitzdb_stream_list_pending(db, &key, 1, &all, NULL, NULL, NULL, &count)
+                       : blitzdb_stream_range(db, &key, 1, NULL, NULL, NULL, &count),
+              "count");
+    } else {
+        *step = (struct linear_step){LINEAR_ADD, .key = step->key, .argument = 1};
+        count = count_up(db, key, is_queue ? &reader : NULL);
+    }
+    step->outcome = count > 0 ? LINEAR_DONE : LINEAR_REFUSED;
+    step->result = (int64_t)count;
+}
+
+/** Any steps, with pauses between them; what rolls back is aborted at a refusal. False: it has lost. */
+static bool try_tentative(struct linear_caller *caller, struct linear_call *call) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    struct linear_caller inside = {.rng = {rng_next(&caller->rng)}};
+    blitzdb_section *section;
+    check(blitzdb_section_begin_tentative(caller->db, &options, &section), "begin");
+    check(blitzdb_section_handle(section, 0, &inside.db), "handle");
+    for (unsigned i = 0; i < call->step_count; i++) {
+        struct linear_call one = {.step_count = 1, .steps = {call->steps[i]}};
+        char key = key_name(one.steps->key);
+        bool stands = blitzdb_section_reach(section, &(blitzdb_key){&key, 1, 0}, 1) == BLITZDB_OK;
+        if (stands)
+            call_one(&inside, &one);
+        call->steps[i] = one.steps[0];
+        if (!stands || (call->rolls_back && one.steps->outcome == LINEAR_REFUSED)) {
+            check(blitzdb_section_abort(section), "abort");
+            return stands;
+        }
+        if (chance(caller, 2))
+            check(blitzdb_section_pause(section), "pause");
+        if (chance(caller, 8))
+            sched_yield();
+    }
+    return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT) == BLITZDB_OK;
+}
+
 static void call_elements(struct linear_caller *caller, enum linear_shape shape, struct linear_call *call) {
-    if (caller->subject == LINEAR_LISTS)
+    if (caller->subject == LINEAR_TENTATIVE && shape == LINEAR_SHAPE_ONE)
+        call_one(caller, call);
+    else if (caller->subject == LINEAR_TENTATIVE)
+        while (!try_tentative(caller, call))
+            continue;
+    else if (caller->subject == LINEAR_STREAMS)
+        call_stream(caller->db, call);
+    else if (caller->subject == LINEAR_LISTS)
         call_lists(caller->db, call);
     else if (shape == LINEAR_SHAPE_ONE)
         step_on_field(caller->db, call->steps);

@@ -111,6 +111,8 @@ size_t model_rows_next(const struct model_entry *entry, size_t index, int64_t no
 bool model_rows_equal(const struct model_entry *left, const struct model_entry *right, int64_t now_ms);
 /** Gives an entry without rows the type and the rows that its key has behind a handle. */
 blitzdb_status model_rows_read(struct model_entry *entry, blitzdb *db);
+/** Its part for streams; operation_streams.c says what their rows are. */
+blitzdb_status model_stream_read(struct model_entry *rows, blitzdb *db);
 /** A line for each: type, name, value, score, expiry. */
 void model_rows_print(const struct model_entry *entry, FILE *out);
 

@@ -96,6 +96,8 @@ blitzdb_status model_rows_read(struct model_entry *entry, blitzdb *db) {
     if (status != BLITZDB_OK || type == BLITZDB_TYPE_STRING)
         return status;
     entry->collection = type;
+    if (type == BLITZDB_TYPE_STREAM)
+        return model_stream_read(entry, db);
     status = blitzdb_collection_range(db, entry->key, entry->key_size, type, NULL, add_row, &arrival,
                                       &arrival.count);
     if (type != BLITZDB_TYPE_SORTED_SET)

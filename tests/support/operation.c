@@ -191,6 +191,44 @@ static blitzdb_status run_txn(blitzdb *db, const struct operation *operation) {
     return blitzdb_txn_commit(txn, operation->durability);
 }
 
+static blitzdb_status run_inside(blitzdb *inside, const struct step *step) {
+    const struct operation single = {.kind = OPERATION_SINGLE, .step_count = 1, .steps = {*step}};
+    blitzdb_status status = run_single(inside, &single);
+    return operation_is_answer(status) ? BLITZDB_OK : status;
+}
+
+/** ::BLITZDB_CONDITION_FAILED: it has lost. */
+static blitzdb_status try_tentative(blitzdb *db, const struct operation *operation) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section = NULL;
+    blitzdb_status status = blitzdb_section_begin_tentative(db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, 0, &db);
+    for (size_t i = 0; status == BLITZDB_OK && i < operation->step_count; i++) {
+        const struct step *step = &operation->steps[i];
+        status = blitzdb_section_reach(section, (blitzdb_key[]){step_key(step), step_other(step)},
+                                       step->kind >= STEP_MOVE ? 2 : 1);
+        status = status == BLITZDB_OK ? run_inside(db, step) : status;
+        if (status == BLITZDB_OK && (operation->pauses >> i & 1) != 0 &&
+            blitzdb_section_pause(section) == BLITZDB_INVALID)
+            status = BLITZDB_INVALID; /* without memory it goes on */
+    }
+    if ((status != BLITZDB_OK || operation->kind == OPERATION_ABORTED_TXN) &&
+        blitzdb_section_abort(section) == BLITZDB_OK)
+        return status;
+    blitzdb_status ended = blitzdb_section_end(section, operation->durability);
+    return status == BLITZDB_OK ? ended : status;
+}
+
+static blitzdb_status run_tentative(blitzdb *db, const struct operation *operation) {
+    blitzdb_status status;
+    do
+        status = try_tentative(db, operation);
+    while (status == BLITZDB_CONDITION_FAILED);
+    return status;
+}
+
 static blitzdb_status run_section(blitzdb *db, const struct operation *operation) {
     blitzdb_key keys[2 * OPERATION_STEPS_MAX];
     blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
@@ -206,12 +244,8 @@ static blitzdb_status run_section(blitzdb *db, const struct operation *operation
     if (status != BLITZDB_OK)
         return status;
     status = blitzdb_section_handle(section, 0, &inside);
-    for (size_t i = 0; status == BLITZDB_OK && i < operation->step_count; i++) {
-        struct operation single = {.kind = OPERATION_SINGLE, .step_count = 1};
-        single.steps[0] = operation->steps[i];
-        status = run_single(inside, &single);
-        status = operation_is_answer(status) ? BLITZDB_OK : status;
-    }
+    for (size_t i = 0; status == BLITZDB_OK && i < operation->step_count; i++)
+        status = run_inside(inside, &operation->steps[i]);
     blitzdb_status ended = blitzdb_section_end(section, operation->durability);
     return status == BLITZDB_OK ? ended : status;
 }
@@ -224,10 +258,11 @@ blitzdb_status operation_run(blitzdb *db, const struct operation *operation) {
     case OPERATION_BATCH:
         return run_batch(db, operation);
     case OPERATION_TXN:
-    case OPERATION_ABORTED_TXN:
         return run_txn(db, operation);
+    case OPERATION_ABORTED_TXN:
+        return (operation->is_tentative ? run_tentative : run_txn)(db, operation);
     case OPERATION_SECTION:
-        return run_section(db, operation);
+        return (operation->is_tentative ? run_tentative : run_section)(db, operation);
     case OPERATION_FLUSH_KEYSPACE:
         if (blitzdb_keyspace(db, operation->steps[0].keyspace, &handle) != BLITZDB_OK)
             return BLITZDB_INVALID;

@@ -26,6 +26,8 @@
 
 /** Types of collections, from ::BLITZDB_TYPE_HASH on. */
 #define OPERATION_TYPES 4
+/** Those and streams. */
+#define OPERATION_ALL_TYPES 5
 /** An element is a number in decimal; from this one on, filled up with dots to as many bytes as it says. */
 #define OPERATION_LONG 240
 
@@ -47,9 +49,13 @@ enum step_kind {
     STEP_EXPIRE_FIELDS,
     STEP_PUSH,    /**< at the head */
     STEP_REPLACE, /**< the first element takes the `count`-th place */
-    STEP_CUT,     /**< `first` and `count` are ranks */
-    STEP_STORE,   /**< a value of the elements; the first that no batch or transaction takes */
-    STEP_MOVE,    /**< the first element, or the head of a list; the first that has another key */
+    STEP_CUT,     /**< `first` and `count` are ranks; a stream keeps `first` entries */
+    STEP_GROUP,   /**< makes the group of a stream, which the next three need */
+    STEP_DELIVER,
+    STEP_CLAIM,
+    STEP_ACKNOWLEDGE,
+    STEP_STORE, /**< a value of the elements; the first that no batch or transaction takes */
+    STEP_MOVE,  /**< the first element, or the head of a list; the first that has another key */
     STEP_COPY,
     STEP_RENAME,
     STEP_UNITE, /**< the other key gets the union of both */
@@ -97,6 +103,8 @@ struct operation {
     uint32_t durability; /**< ::blitzdb_durability of a single set, a batch or a transaction */
     size_t step_count;
     struct step steps[OPERATION_STEPS_MAX];
+    bool is_tentative; /**< a section or an aborted transaction is made as a tentative section */
+    unsigned pauses;   /**< a bit for each step behind which that pauses */
 };
 
 /** A call with one step, whose value is the text; an increment adds 7. Change what should be different. */
@@ -108,7 +116,7 @@ struct operation operation_sized(struct operation operation, size_t value_size);
 /** A batch or transaction of the first steps of two operations. */
 struct operation operation_joined(enum operation_kind kind, struct operation first, struct operation second);
 
-/** A step on the key "h0", "s0", "z0" or "l0", as the type says; the other key ends in 1. */
+/** A step on the key "h0", "s0", "z0", "l0" or "x0", as the type says; the other key ends in 1. */
 struct operation operation_elements(enum step_kind kind, uint32_t type, unsigned first, unsigned count);
 
 /** The same with four elements that take two PART records. */
@@ -117,6 +125,9 @@ struct operation operation_large(enum step_kind kind, uint32_t type);
 /** A batch, transaction or section with the same step for each type. */
 struct operation operation_each_type(enum operation_kind kind, enum step_kind step, unsigned first,
                                      unsigned count);
+
+/** A batch, transaction or section that gives a stream a group and two entries, and delivers one. */
+struct operation operation_queue(enum operation_kind kind);
 
 /** Makes the call; `db` is the handle of keyspace 0. */
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation);
@@ -149,11 +160,23 @@ static inline blitzdb_key step_other(const struct step *step) {
     return (blitzdb_key){step->other, strlen(step->other), step->other_keyspace};
 }
 
+static inline char operation_initial(uint32_t type) {
+    return "hszlx"[type - BLITZDB_TYPE_HASH];
+}
+
 bool step_takes(enum step_kind kind, uint32_t type);
 /** Release them with free(). */
 blitzdb_element *step_elements(const struct step *step);
 /** `db` is a handle of any kind for the keyspace of the step. */
 blitzdb_status step_run_elements(blitzdb *db, const struct step *step);
 blitzdb_status step_apply_elements(struct model *model, const struct step *step, int64_t now_ms);
+
+/* Their parts for streams. STEP_ADD makes one entry of all elements, STEP_STORE one of each, and the group.
+ */
+
+blitzdb_status step_fill_stream(blitzdb *value, const struct step *step, const blitzdb_element *fields);
+blitzdb_status step_run_stream(blitzdb *db, const struct step *step, const blitzdb_element *fields);
+blitzdb_status step_apply_stream(struct model_entry *rows, const struct step *step,
+                                 const blitzdb_element *fields, int64_t now_ms);
 
 #endif

@@ -5,7 +5,7 @@
 #include "operation.h"
 
 struct operation operation_elements(enum step_kind kind, uint32_t type, unsigned first, unsigned count) {
-    const char key[] = {blitzdb_type_name(type)[0], '0', '\0'};
+    const char key[] = {operation_initial(type), '0', '\0'};
     struct operation operation = operation_single(kind, 0, key, "5");
     struct step *step = &operation.steps[0];
     step->type = type;
@@ -28,6 +28,14 @@ struct operation operation_each_type(enum operation_kind kind, enum step_kind st
     return operation;
 }
 
+struct operation operation_queue(enum operation_kind kind) {
+    static const enum step_kind steps[] = {STEP_ADD, STEP_GROUP, STEP_ADD, STEP_DELIVER};
+    struct operation operation = {.kind = kind, .step_count = 4};
+    for (unsigned i = 0; i < 4; i++)
+        operation.steps[i] = operation_elements(steps[i], BLITZDB_TYPE_STREAM, i, 1).steps[0];
+    return operation;
+}
+
 blitzdb_element *step_elements(const struct step *step) {
     size_t room = OPERATION_TEXT_MAX + step->first + step->count;
     blitzdb_element *elements = calloc(step->count, sizeof *elements + room);
@@ -40,7 +48,7 @@ blitzdb_element *step_elements(const struct step *step) {
         memset(name + digits, '.', elements[i].size - digits);
         if (step->type == BLITZDB_TYPE_SORTED_SET)
             elements[i].score = (double)(step->number + i % 3) / 4;
-        if (step->type == BLITZDB_TYPE_HASH) {
+        if (step->type == BLITZDB_TYPE_HASH || step->type == BLITZDB_TYPE_STREAM) {
             elements[i].value = step->text;
             elements[i].value_size = strlen(step->text);
             elements[i].expire_at_ms = step->expire_at_ms;
@@ -52,7 +60,9 @@ blitzdb_element *step_elements(const struct step *step) {
 static blitzdb_status store(blitzdb *db, const struct step *step, const blitzdb_element *elements) {
     blitzdb_value *value = NULL;
     blitzdb_status status = blitzdb_value_create(db, &value);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && step->type == BLITZDB_TYPE_STREAM)
+        status = step_fill_stream(blitzdb_value_handle(value), step, elements);
+    else if (status == BLITZDB_OK)
         status = blitzdb_collection_add(blitzdb_value_handle(value), NULL, 0, step->type, step->count,
                                         elements, 0, NULL);
     if (status == BLITZDB_OK)
@@ -112,14 +122,16 @@ static blitzdb_status run(blitzdb *db, const struct step *step, const blitzdb_el
 
 blitzdb_status step_run_elements(blitzdb *db, const struct step *step) {
     blitzdb_element *elements = step_elements(step);
-    blitzdb_status status = run(db, step, elements);
+    bool is_on_stream = step->type == BLITZDB_TYPE_STREAM && step->kind < STEP_STORE;
+    blitzdb_status status = (is_on_stream ? step_run_stream : run)(db, step, elements);
     free(elements);
     return status;
 }
 
 bool step_takes(enum step_kind kind, uint32_t type) {
     static const char *const initials[STEP_KINDS] = {
-        [STEP_RAISE] = "hz", [STEP_EXPIRE_FIELDS] = "h", [STEP_PUSH] = "l",  [STEP_REPLACE] = "l",
-        [STEP_CUT] = "zl",   [STEP_MOVE] = "sl",         [STEP_UNITE] = "sz"};
-    return initials[kind] == NULL || strchr(initials[kind], blitzdb_type_name(type)[0]) != NULL;
+        [STEP_RAISE] = "hz",      [STEP_EXPIRE_FIELDS] = "h", [STEP_PUSH] = "l",    [STEP_REPLACE] = "l",
+        [STEP_CUT] = "zlx",       [STEP_GROUP] = "x",         [STEP_DELIVER] = "x", [STEP_CLAIM] = "x",
+        [STEP_ACKNOWLEDGE] = "x", [STEP_MOVE] = "sl",         [STEP_UNITE] = "sz"};
+    return initials[kind] == NULL || strchr(initials[kind], operation_initial(type)) != NULL;
 }

@@ -50,12 +50,12 @@ static void random_value(struct rng *rng, struct step *step) {
 }
 
 static uint32_t random_type(struct rng *rng) {
-    return BLITZDB_TYPE_HASH + (uint32_t)rng_below(rng, OPERATION_TYPES);
+    return BLITZDB_TYPE_HASH + (uint32_t)rng_below(rng, OPERATION_ALL_TYPES);
 }
 
 /** One of the few keys of a type, now and then of another one; answers its keyspace. */
 static unsigned random_collection_key(struct rng *rng, uint32_t type, char key[OPERATION_TEXT_MAX]) {
-    key[0] = blitzdb_type_name(rng_below(rng, 16) == 0 ? random_type(rng) : type)[0];
+    key[0] = operation_initial(rng_below(rng, 16) == 0 ? random_type(rng) : type);
     key[1] = (char)('0' + rng_below(rng, 2));
     return rng_below(rng, 8) == 0;
 }
@@ -200,7 +200,7 @@ static enum operation_kind random_kind(struct rng *rng) {
         return OPERATION_SINGLE;
     if (chance < 160)
         return OPERATION_BATCH;
-    if (chance < 171)
+    if (chance < 168)
         return OPERATION_TXN;
     if (chance < 182)
         return OPERATION_SECTION;
@@ -213,6 +213,10 @@ struct operation operation_random(struct rng *rng, int64_t now_ms) {
     bool is_list = operation.kind >= OPERATION_BATCH && operation.kind <= OPERATION_ABORTED_TXN;
     operation.step_count = is_list ? 1 + rng_below(rng, OPERATION_STEPS_MAX) : 1;
     operation.durability = (uint32_t)rng_below(rng, BLITZDB_DURABILITY_ALWAYS + 1);
+    operation.is_tentative =
+        (operation.kind == OPERATION_SECTION || operation.kind == OPERATION_ABORTED_TXN) &&
+        rng_below(rng, 2) == 0;
+    operation.pauses = (unsigned)rng_below(rng, 1 << OPERATION_STEPS_MAX);
     if (operation.kind == OPERATION_SWAP_KEYSPACES)
         operation.step_count = 2;
     for (size_t i = 0; i < operation.step_count; i++) {
@@ -234,9 +238,12 @@ void operation_print(const struct operation *operation, FILE *out) {
                                         "append",        "expire",        "expire at", "persist",
                                         "check present", "check absent",  "add",       "remove",
                                         "raise",         "expire fields", "push",      "replace",
-                                        "cut",           "store",         "move",      "copy",
+                                        "cut",           "group",         "deliver",   "claim",
+                                        "acknowledge",   "store",         "move",      "copy",
                                         "rename",        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
+    if (operation->is_tentative)
+        (void)fprintf(out, " tentative, pauses %#x", operation->pauses);
     for (size_t i = 0; i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];
         (void)fprintf(out,

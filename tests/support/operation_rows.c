@@ -93,6 +93,10 @@ static blitzdb_status change(struct work *work, struct model *model) {
         work->own.expire_at_ms = step->expire_at_ms;
     else if (!take(work, model, step_key(step), &work->own))
         return BLITZDB_WRONG_TYPE;
+    if (step->type == BLITZDB_TYPE_STREAM) {
+        blitzdb_status status = step_apply_stream(&work->own, step, work->elements, work->now_ms);
+        return status == BLITZDB_OK ? put_back(model, step_key(step), &work->own) : status;
+    }
     if (step->kind == STEP_REPLACE && step->count > work->own.row_count)
         return work->own.row_count == 0 ? BLITZDB_NOT_FOUND : BLITZDB_OUT_OF_RANGE;
     for (unsigned i = 0; i < step->count; i++)

@@ -37,8 +37,8 @@ static struct operation of_kind(enum operation_kind kind) {
     return (struct operation){.kind = kind};
 }
 
-struct operation power_operation(unsigned letter, size_t position, uint64_t seed) {
-    uint32_t type = BLITZDB_TYPE_HASH + seed % OPERATION_TYPES;
+static struct operation of_letter(unsigned letter, size_t position, uint64_t seed) {
+    uint32_t type = BLITZDB_TYPE_HASH + seed % OPERATION_ALL_TYPES;
     struct operation operation;
     switch (letter) {
     case 0:
@@ -73,6 +73,8 @@ struct operation power_operation(unsigned letter, size_t position, uint64_t seed
         return operation_joined(position % 2 == 0 ? OPERATION_TXN : OPERATION_SECTION,
                                 single(STEP_SET, "t", position, 30), single(STEP_DEL, "a", position, 0));
     case 14:
+        if (type == BLITZDB_TYPE_STREAM)
+            return operation_queue(position % 2 == 0 ? OPERATION_SECTION : OPERATION_TXN);
         return operation_each_type((enum operation_kind)(OPERATION_BATCH + (seed + position) % 3), STEP_ADD,
                                    (unsigned)position, 2);
     case 15:
@@ -82,6 +84,14 @@ struct operation power_operation(unsigned letter, size_t position, uint64_t seed
     default:
         return operation_large(STEP_RENAME, type);
     }
+}
+
+struct operation power_operation(unsigned letter, size_t position, uint64_t seed) {
+    struct rng dice = {seed + position};
+    struct operation operation = of_letter(letter, position, seed);
+    operation.is_tentative = operation.kind == OPERATION_SECTION && rng_below(&dice, 3) != 0;
+    operation.pauses = (unsigned)rng_below(&dice, 1 << OPERATION_STEPS_MAX);
+    return operation;
 }
 
 uint64_t power_sequences(size_t length, unsigned letters) {

@@ -12,8 +12,7 @@ struct bzs_slice bzx_stream_id_text(blitzdb_stream_id id, char text_out[BZX_STRE
 
 blitzdb_value *bzx_stream_create(void) {
     static blitzdb *db; /* to open one costs more than most streams do */
-    const blitzdb_options options = {
-        .struct_size = sizeof options, .shard_count = 1};
+    const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
     blitzdb_value *value = NULL;
     /* The pump releases what large values have left. */
     blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_pump(db, NULL);
