@@ -103,6 +103,8 @@ const struct bzs_setting bzs_settings[] = {
      "entries by which XADD and XTRIM with ~ trim at a time; 0 is the default", BZS_CHANGES},
     {"dump-for-valkey", BZS_CHOICE, AT(dumps_for_valkey), 0, 0, yes_no, "no", NULL, "yes|no",
      "DUMP packs a hash whose fields expire for Valkey 9, not for Redis 7.4", BZS_CHANGES},
+    {"dump-stream-version", BZS_NUMBER, AT(dump_stream_version), 9, 14, NULL, "14", NULL, "NUMBER",
+     "latest RDB in which DUMP packs a stream: 9 for Redis 6, 10 for 7.0", BZS_CHANGES},
     {"enable-scripts", BZS_CHOICE, AT(runs_scripts), 0, 0, yes_no, "yes", NULL, "yes|no",
      "whether scripts and functions may be loaded and run", BZS_FIXED},
     {"busy-reply-threshold", BZS_NUMBER, AT(script_time_limit_ms), 0, INT64_MAX, NULL, "5000", NULL,

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rdb/payload.h"
+#include <blitzdb/blitzdb.h>
+
+#include "rdb/stream.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -32,12 +34,48 @@ static int add_to_digest(void *user, const blitzdb_element *element) {
     return 0;
 }
 
+/** Reads a stream into a value and writes it; without data if its parts do not fit together. */
+static struct bzs_rdb_payload repack(blitzdb *db, struct bzs_slice bytes, unsigned version_max) {
+    struct bzs_rdb_cursor from = bzs_rdb_over(bytes);
+    struct bzs_rdb_payload again = {.data = NULL};
+    blitzdb_value *value;
+    require(blitzdb_value_create(db, &value) == BLITZDB_OK);
+    blitzdb *stream = blitzdb_value_handle(value);
+    require(bzs_rdb_stream_read(&from, (unsigned)bzs_rdb_take_number(&from, 1), stream) == BLITZDB_OK);
+    if (bzs_rdb_is_good(&from))
+        require(bzs_rdb_stream_write(&again, stream,
+                                     (struct bzs_rdb_stream_options){.version_max = version_max}) ==
+                BLITZDB_OK);
+    blitzdb_value_destroy(value);
+    return again;
+}
+
+/** What was written in any version is read, and what the latest one has written stays as it is. */
+static void check_stream(struct bzs_slice bytes) {
+    const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
+    unsigned version = bytes.size % 2 == 0 ? BZS_RDB_REDIS_8_8 : BZS_RDB_REDIS_5 + (unsigned)(bytes.size % 3);
+    blitzdb *db;
+    require(blitzdb_open(NULL, &options, &db) == BLITZDB_OK);
+    struct bzs_rdb_payload first = repack(db, bytes, version);
+    if (first.data != NULL) {
+        struct bzs_rdb_payload second = repack(db, (struct bzs_slice){first.data, first.size}, version);
+        require(second.data != NULL);
+        require(version != BZS_RDB_REDIS_8_8 ||
+                (second.size == first.size && memcmp(first.data, second.data, first.size) == 0));
+        free(second.data);
+    }
+    free(first.data);
+    require(blitzdb_close(db) == BLITZDB_OK);
+}
+
 static void check(struct bzs_slice bytes) {
     struct bzs_rdb_outline outline = {.is_for_valkey = bytes.size % 2 == 0};
     struct bzs_rdb_payload again;
     uint64_t digest = 0, digest_again = 0;
     outline.type = show(bytes, add_to_digest, &digest);
-    if (outline.type == BLITZDB_TYPE_NONE)
+    if (outline.type == BLITZDB_TYPE_STREAM)
+        check_stream(bytes);
+    if (outline.type == BLITZDB_TYPE_NONE || outline.type == BLITZDB_TYPE_STREAM)
         return;
     (void)show(bytes, bzs_rdb_outline_add, &outline);
     bzs_rdb_payload_begin(&again, &outline);

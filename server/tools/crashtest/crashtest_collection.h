@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The collections of blitzdb-crashtest: a hash, a set, a sorted set and a list a client, and a copy of
- * each.
+ * @brief The collections of blitzdb-crashtest: a hash, a set, a sorted set, a list and a stream a client, and
+ * a copy of each.
  *
  * Their elements are values (crashtest_value.h) numbered from 1. A write adds the next one or, once there are
  * enough for a large collection, removes the oldest. The version is the number of writes, and tells all that
@@ -13,7 +13,7 @@
 #include "bzt_client.h"
 #include "crashtest_ledger.h"
 
-/** Appends the write that leads to a version; its reply must be `reply_out`. False: no memory. */
+/** Appends the write that leads to a version; its reply must be `reply_out`, or that id. False: no memory. */
 bool collection_append_write(struct bzt_client *to, unsigned client, struct ledger_effect effect,
                              uint64_t *reply_out);
 

@@ -31,7 +31,7 @@
 #define LEDGER_FIRST_LARGE 1u
 #define LEDGER_LARGE_KEYS 3u
 #define LEDGER_FIRST_COLLECTION (LEDGER_FIRST_LARGE + LEDGER_LARGE_KEYS)
-#define LEDGER_TYPES 4u
+#define LEDGER_TYPES 5u
 #define LEDGER_FIRST_KEY (LEDGER_FIRST_COLLECTION + 2 * LEDGER_TYPES)
 /** What is found where a damaged or foreign value stands. */
 #define LEDGER_DAMAGED UINT64_MAX

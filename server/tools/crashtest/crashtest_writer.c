@@ -82,24 +82,33 @@ static struct wanted add_set(struct writer *writer, struct ledger_operation *ope
     return (struct wanted){WANTED_OK, 0};
 }
 
-/** Two keys that change together or not at all. */
+/** The second key is not declared. Some runs take so long that they are taken back, and pause when run again.
+ */
+static const char script[] = "redis.call('SET', KEYS[1], ARGV[1]) "
+                             "for i = 1, #ARGV[1] % 32 == 0 and 500000 or 0 do end "
+                             "return redis.call('SET', ARGV[2], ARGV[3])";
+
+/** Two keys that change together or not at all, by MSET or by a script. */
 static struct wanted add_mset(struct writer *writer, struct ledger_operation *operation) {
     uint64_t version = ledger_new_version(&writer->ledger);
     uint32_t first = any_key(writer);
     uint32_t second = ledger_add_key(&writer->ledger);
     *operation = (struct ledger_operation){2, {{first, version}, {second, version}}};
+    bool by_script = writer->has_scripts && random_percent(&writer->random, 50);
     char names[2][32];
     size_t first_size = small_size(writer);
     size_t second_size = small_size(writer);
     char *second_value = writer->value + first_size;
     size_t first_name = make_value(writer, &operation->effects[0], first_size, writer->value, names[0]);
     size_t second_name = make_value(writer, &operation->effects[1], second_size, second_value, names[1]);
-    add_command(writer, 5,
-                (struct bzt_slice[]){{"MSET", 4},
-                                     {names[0], first_name},
-                                     {writer->value, first_size},
-                                     {names[1], second_name},
-                                     {second_value, second_size}});
+    const struct bzt_slice words[] = {{"EVAL", 4},
+                                      {script, sizeof script - 1},
+                                      by_script ? (struct bzt_slice){"1", 1} : (struct bzt_slice){"MSET", 4},
+                                      {names[0], first_name},
+                                      {writer->value, first_size},
+                                      {names[1], second_name},
+                                      {second_value, second_size}};
+    add_command(writer, by_script ? 7 : 5, by_script ? words : words + 2);
     return (struct wanted){WANTED_OK, 0};
 }
 
@@ -169,9 +178,11 @@ static struct wanted add_operation(struct writer *writer) {
 
 /** Compares a reply with what had to come and notes the acknowledgement. */
 static bool take_reply(struct writer *writer, const struct wanted *wanted, const struct bzt_reply *reply) {
-    bool right = wanted->kind == WANTED_OK
-                     ? reply->type == BZT_SIMPLE
-                     : reply->type == BZT_INTEGER && (uint64_t)reply->integer == wanted->number;
+    char id[32];
+    snprintf(id, sizeof(id), "%" PRIu64 "-0", wanted->number);
+    bool right = wanted->kind == WANTED_OK    ? reply->type == BZT_SIMPLE
+                 : reply->type == BZT_INTEGER ? (uint64_t)reply->integer == wanted->number
+                                              : bzt_reply_is(reply, id);
     if (right)
         ledger_acknowledge(&writer->ledger);
     else if (wanted->kind == WANTED_OK)
@@ -214,12 +225,19 @@ static bool increment_shared(struct writer *writer, struct wire *wire) {
     return true;
 }
 
+static bool ask_for_scripts(struct writer *writer) {
+    need_memory(bzt_client_append_words(writer->wire.client, "EVAL", "return 1", "0", NULL));
+    const struct bzt_reply *reply = wire_read(&writer->wire);
+    writer->has_scripts = reply != NULL && reply->type == BZT_INTEGER;
+    return reply != NULL;
+}
+
 static void *run(void *argument) {
     struct writer *writer = argument;
     struct wire shared = {NULL, NULL};
     bool goes_on = wire_open(&writer->wire, writer->socket_path) && wire_open(&shared, writer->socket_path) &&
                    wire_select(&writer->wire, writer->ledger.client) &&
-                   wire_select(&shared, WRITER_SHARED_KEYSPACE);
+                   wire_select(&shared, WRITER_SHARED_KEYSPACE) && ask_for_scripts(writer);
     while (goes_on)
         goes_on = run_pipeline(writer) && increment_shared(writer, &shared);
     wire_close(&writer->wire);
