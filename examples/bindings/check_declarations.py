@@ -31,6 +31,7 @@ UNSIGNED = {4: "u32", 8: "u64"}
 TABLES = {
     "CONDITIONS": "IF_", "DURABILITIES": "DURABILITY_", "EVICTIONS": "EVICTION_", "TYPES": "TYPE_", "ONLY": "ONLY_",
     "RANGE_KINDS": "RANGE_", "RANGE_FLAGS": "RANGE_", "ENDS": "LIST_", "COMBINATIONS": "", "AGGREGATES": "AGGREGATE_",
+    "STREAM_FLAGS": "STREAM_",
 }
 
 
@@ -61,11 +62,21 @@ class Headers:
 
     def structure(self, name):
         """Name, offset and kind of each field, and the size."""
-        fields = [(field, where.offset, self.kind(where.type)) for field, where in self.ffi.typeof(name).fields]
+        fields = []
+        for field, where in self.ffi.typeof(name).fields:
+            if where.type.kind == "struct":
+                fields += inside(field, where.offset, self.structure(where.type.cname)[0])
+            else:
+                fields.append((field, where.offset, self.kind(where.type)))
         return fields, self.ffi.sizeof(name)
 
     def number(self, name):
         return getattr(self.library, "BLITZDB_" + re.sub(r"-|(?<=[a-z])(?=[A-Z])", "_", name).upper())
+
+
+def inside(outer, offset, fields):
+    """The fields of a structure as those of the one that it lies in."""
+    return [(f"{outer}_{name}", offset + at, kind) for name, at, kind in fields]
 
 
 def statements_of(text):
@@ -118,18 +129,28 @@ def kind_of_ctypes(kind):
     return (SIGNED if kind(-1).value < 0 else UNSIGNED)[ctypes.sizeof(kind)]
 
 
+def fields_of_ctypes(structure):
+    for field, kind in structure._fields_:
+        offset = getattr(structure, field).offset
+        if issubclass(kind, ctypes.Structure):
+            yield from inside(field, offset, fields_of_ctypes(kind))
+        else:
+            yield field, offset, kind_of_ctypes(kind)
+
+
 def check_python(check):
     for name, result, arguments in blitzdb.library.FUNCTIONS:
         found = [kind_of_ctypes(result)] + [kind_of_ctypes(argument) for argument in arguments]
         check.equal(f"Python blitzdb_{name}()", found, check.headers.function("blitzdb_" + name))
     for name, structure in blitzdb.library.STRUCTURES.items():
-        fields = [(field, getattr(structure, field).offset, kind_of_ctypes(kind)) for field, kind in structure._fields_]
+        fields = list(fields_of_ctypes(structure))
         check.equal(f"Python {name}", (fields, ctypes.sizeof(structure)), check.headers.structure(name))
     kinds = {
         "CONDITIONS": blitzdb.Condition, "DURABILITIES": blitzdb.Durability, "EVICTIONS": blitzdb.Eviction,
         "ONLY": blitzdb.Only, "ENDS": blitzdb.End, "COMBINATIONS": blitzdb.Combination, "AGGREGATES": blitzdb.Aggregate,
     }
-    check.numbers("Python", vars(blitzdb.collection) | {table: kind.__members__ for table, kind in kinds.items()})
+    tables = vars(blitzdb.collection) | vars(blitzdb.stream)
+    check.numbers("Python", tables | {table: kind.__members__ for table, kind in kinds.items()})
     check.version("Python", "%d.%d" % blitzdb.library.VERSION)
 
 
@@ -175,7 +196,7 @@ def check_node(check):
             found.append((field, at, kind))
             at += size
         check.equal(f"Node {name}", (found, at + -at % 8), check.headers.structure(name))
-    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs"))
+    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs", "node/streams.cjs"))
     check.equal("Node ERROR_BYTES", int(re.search(r"ERROR_BYTES = (\d+)", text).group(1)),
                 check.headers.ffi.sizeof("blitzdb_error"))
     check.version("Node", re.search(r"VERSION = '([\d.]+)'", text).group(1))
@@ -183,7 +204,7 @@ def check_node(check):
 
 
 def check_lua(check):
-    text = text_of("lua/blitzdb.lua", "lua/blitzdb/declarations.lua", "lua/blitzdb/collections.lua")
+    text = text_of("lua/blitzdb.lua", "lua/blitzdb/declarations.lua", "lua/blitzdb/collections.lua", "lua/blitzdb/streams.lua")
     for statement in statements_of(re.search(r"ffi\.cdef \[\[(.*?)\]\]", text, re.S).group(1)):
         found = normal(statement)
         opaque = re.fullmatch(r"typedef struct (\w+) (\w+)", found)

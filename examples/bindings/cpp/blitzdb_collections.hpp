@@ -135,6 +135,9 @@ using member = std::pair<std::string, double>;
 struct shown : blitzdb_packed_element {
     const char *data;
 
+    void into(shown &same) const {
+        same = *this;
+    }
     void into(std::string &name) const {
         name.assign(data, size);
     }
@@ -339,6 +342,9 @@ template <blitzdb_type Type, typename Item> class collection {
         return detail::given(done, did);
     }
 
+    ::blitzdb *reader() const noexcept {
+        return where_.reader();
+    }
     template <typename Call, typename... More> status call(Call function, More... more) const {
         return function(where_.handle(), key_.data(), key_.size(), more...);
     }

@@ -1,5 +1,5 @@
 /* The collections of the C++ binding; run in an empty folder. */
-#include "blitzdb_collections.hpp"
+#include "blitzdb_stream.hpp"
 #include "expect.hpp"
 
 using namespace blitzdbpp;
@@ -113,6 +113,19 @@ static void steps_and_their_ends(keyspace db) {
     EXPECT_STATUS(inside.push_back("x").status(), BLITZDB_INVALID);
 }
 
+static void streams(keyspace db) {
+    stream jobs(db, "x");
+    const stream::id first = jobs.append({{"a", ""}, {"b", "c"}})->id, second = jobs.append({{"c", "d"}})->id;
+    EXPECT(*jobs.size() == 2 && jobs.slice()->at(0).fields.at(1).second == "c" &&
+           jobs.slice({}, second, 0)->empty());
+    EXPECT(jobs.slice(first, second, 1, BLITZDB_STREAM_REVERSE)->at(0).fields.at(0).first == "c");
+    EXPECT_STATUS(jobs.read_group("g", "c").status(), BLITZDB_NOT_FOUND);
+    EXPECT(jobs.create_group("g").ok() && jobs.read_group("g", "c", 1)->at(0).id.ms == first.ms);
+    EXPECT(jobs.trim_before(second)->removed == 1 && jobs.trim(0)->removed == 1);
+    EXPECT(jobs.read_group("g", "c", 9, BLITZDB_STREAM_AGAIN)->at(0).fields.empty());
+    EXPECT(jobs.acknowledge("g", {first, second})->settled == 1);
+}
+
 static void durable_and_closed() {
     auto db = database::open("collections.db");
     const list row(*db, "l");
@@ -123,8 +136,8 @@ static void durable_and_closed() {
 }
 
 int main() {
-    for (auto test :
-         {hashes, sets, sorted_sets, lists, changed_while_iterated, calls_on_keys, steps_and_their_ends}) {
+    for (auto test : {hashes, sets, sorted_sets, lists, streams, changed_while_iterated, calls_on_keys,
+                      steps_and_their_ends}) {
         database db = in_memory();
         fill(*db.select(3));
         test(*db.select(3));

@@ -182,3 +182,18 @@ function tests.durable_collections()
   equal(text(db:count(), db:as_list("d"):range()), "4 {a b c}")
   db:close()
 end
+
+on_memory("streams", function(db)
+  local stream, last = db:as_stream "x", "18446744073709551615-0"
+  local ids = { stream:append({ a = "", b = "c" }, { id = "1-2" }), stream:append { c = "d" }, stream:append({ d = "a" }, { id = last }) }
+  local all = stream:range()
+  equal(text(all[1].id, all[1].fields.b, all[3].id, stream:count(), stream:range { limit = 0 }), text("1-2 c", last, 3, {}))
+  equal(stream:range({ max = ids[2], reverse = true })[1].fields.c, "d")
+  raises("CONDITION_FAILED", stream.append, stream, { a = "b" }, { id = last })
+  raises("NOT_FOUND", stream.read_group, stream, "g", "c")
+  equal(pcall(stream.range, stream, { min = "18446744073709551616-0" }), false)
+  equal(text(stream:create_group "g", stream:create_group "g", stream:create_group("h", { at_end = true })), "true false true")
+  equal(text(#stream:read_group("g", "c", { limit = 2 }), #stream:read_group("h", "c")), "2 0")
+  equal(text(stream:acknowledge("g", { ids[2], last }), stream:trim { min_id = last }), "1 2")
+  equal(text(stream:read_group("g", "c", { again = true })[1].id, stream:trim { max_length = 0 }), "1-2 1")
+end)

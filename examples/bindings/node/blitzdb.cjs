@@ -5,7 +5,7 @@
  */
 
 const { isMainThread } = require('node:worker_threads');
-const { Hash, Holder, List, MemberSet, PLACE, SortedSet } = require('./collections.cjs');
+const { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream } = require('./collections.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load, structures } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 
@@ -850,4 +850,4 @@ function open(path = null, options = {}) {
   return new Database(core, core.handle, 0, undefined, owner);
 }
 
-module.exports = { BlitzError, Database, Hash, List, MemberSet, SortedSet, open };
+module.exports = { BlitzError, Database, Hash, List, MemberSet, SortedSet, Stream, open };

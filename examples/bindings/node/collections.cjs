@@ -13,7 +13,7 @@ const KEEP_EXPIRY = 16;
 const EXPIRE_FROM_NOW = 16;
 const WALK_STEP = 256; // elements
 
-const TYPES = { hash: 2, set: 3, sorted_set: 4, list: 5 };
+const TYPES = { hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
 const ONLY = { new: 1, existing: 2, greater: 4, less: 8 };
 const RANGE_KINDS = { rank: 1, score: 2, bytes: 3 };
 const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
@@ -135,11 +135,13 @@ function enterToRead(self) {
 function gather(self, name, before, behind = [null]) {
   const { core } = self[PLACE];
   const handle = enterToRead(self);
+  const isStream = typeOf(self) === TYPES.stream;
+  const pack = isStream ? core.library.packStreamEntry : core.library.packElement;
   packed.clear();
   packed.set('db', handle);
-  const status = core.library[name](handle, ...before, core.library.packElement, packed.bytes, ...behind);
+  const status = core.library[name](handle, ...before, pack, packed.bytes, ...behind);
   const bytes = core.take(BigInt(packed.get('data')), packed.get('size'));
-  isOk(self, status || packed.get('status'), NOT_FOUND);
+  isOk(self, status || packed.get('status'), isStream ? OK : NOT_FOUND);
   return unpack(bytes);
 }
 
@@ -189,14 +191,9 @@ function expireFields(self, fields, timeMs, flags) {
   return Array.from(results, (result) => FIELD_RESULTS[result + 2]);
 }
 
-/** A key and where it is. Each kind has its TYPE, says what `item` an element becomes, and how `all` are visited. */
-class Collection {
-  static item = (one) => one.data;
-  static all = walk;
-  #holder;
-
+/** A key and where it is. Each kind has its TYPE. */
+class Keyed {
   constructor(holder, key) {
-    this.#holder = holder;
     this.key = Buffer.from(toBytes(key));
     Object.defineProperty(this, PLACE, { value: holder[PLACE] });
   }
@@ -204,6 +201,18 @@ class Collection {
   get size() {
     enterToRead(this);
     return ask(this, BigUint64Array, 'collection_length', typeOf(this));
+  }
+}
+
+/** Each kind says what `item` an element becomes, and how `all` are visited. */
+class Collection extends Keyed {
+  static item = (one) => one.data;
+  static all = walk;
+  #holder;
+
+  constructor(holder, key) {
+    super(holder, key);
+    this.#holder = holder;
   }
 
   clear() {
@@ -507,6 +516,8 @@ class List extends Collection {
   }
 }
 
+const Stream = require('./streams.cjs')({ Keyed, TYPES, call, elements, isOk, position, show, sized, slice });
+
 /** What has a PLACE. */
 class Holder {
   asHash(key) {
@@ -525,10 +536,14 @@ class Holder {
     return new List(this, key);
   }
 
+  asStream(key) {
+    return new Stream(this, key);
+  }
+
   typeOf(key) {
     const type = ask(new Collection(this, key), Uint32Array, 'type_of');
     return type === 0 ? undefined : this[PLACE].core.library.type_name(type);
   }
 }
 
-module.exports = { Hash, Holder, List, MemberSet, PLACE, SortedSet };
+module.exports = { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream };

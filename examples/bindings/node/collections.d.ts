@@ -2,7 +2,7 @@
 
 import type { Bytes, Integer } from './index';
 
-export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list';
+export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list' | 'stream';
 export type End = 'head' | 'tail';
 /** What became of a field whose expiry was to change; 'removed': the time is past. */
 export type FieldResult = 'absent' | 'no-expiry' | 'refused' | 'changed' | 'removed';
@@ -168,10 +168,33 @@ export class List extends Collection<number, Buffer, Buffer> {
   move(to: List | Bytes, end?: End, toEnd?: End): Buffer | undefined;
 }
 
+/** An id is a text such as '1700000000000-0'. */
+export type StreamEntry = [id: string, fields: [Buffer, Buffer][]];
+export type Trimming = { maxLength?: number; minId?: string };
+
+/** A group that is not there throws 'NOT_FOUND'. */
+export class Stream {
+  private constructor();
+  readonly key: Buffer;
+  readonly size: number;
+  /** Adds an entry, then trims; gives its id. One that is not greater than the last throws 'CONDITION_FAILED'. */
+  append(fields: Iterable<readonly [Bytes, Bytes]> | Record<string, Bytes>, options?: Trimming & { id?: string }): string;
+  /** Both ends are in it. */
+  range(options?: { min?: string; max?: string; reverse?: boolean; limit?: number }): StreamEntry[];
+  /** Removes the oldest entries, and gives their number. */
+  trim(options: Trimming): number;
+  /** Makes the stream too; false if the group is there. With atEnd, only entries to come are new to it. */
+  createGroup(group: Bytes, options?: { atEnd?: boolean }): boolean;
+  /** Entries that are new to the group, which become pending; with again, those that the consumer has pending. */
+  readGroup(group: Bytes, consumer: Bytes, options?: { limit?: number; again?: boolean }): StreamEntry[];
+  /** Gives how many of them were pending. */
+  acknowledge(group: Bytes, ids: Iterable<string>): number;
+}
+
 type Write =
   | 'clear' | 'delete' | 'deleteMany' | 'deleteRange' | 'set' | 'mset' | 'increment' | 'incrementDouble' | 'expire'
   | 'expireAt' | 'persist' | 'add' | 'addMany' | 'push' | 'unshift' | 'pushMany' | 'insert' | 'insertBeside' | 'remove'
-  | 'trim';
+  | 'trim' | 'append' | 'createGroup' | 'acknowledge';
 
 /** A collection in a batch: writes that read nothing, without their results. */
 export type Batched<Kind> = {
@@ -184,6 +207,7 @@ export interface Holder {
   asSet(key: Bytes): MemberSet;
   asSortedSet(key: Bytes): SortedSet;
   asList(key: Bytes): List;
+  asStream(key: Bytes): Stream;
   typeOf(key: Bytes): KeyType | undefined;
 }
 

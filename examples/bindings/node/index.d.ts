@@ -2,7 +2,7 @@
 
 /// <reference types="node" />
 
-import type { Batched, Hash, Holder, List, MemberSet, SortedSet } from './collections';
+import type { Batched, Hash, Holder, List, MemberSet, SortedSet, Stream } from './collections';
 
 export * from './collections';
 
@@ -96,6 +96,7 @@ export class Batch {
   asSet(key: Bytes): Batched<MemberSet>;
   asSortedSet(key: Bytes): Batched<SortedSet>;
   asList(key: Bytes): Batched<List>;
+  asStream(key: Bytes): Batched<Stream>;
 }
 
 export interface Transaction extends Holder {}

@@ -98,6 +98,12 @@ int blitzdb_list_splice(void *db, void *key, size_t key_size, int64_t start, int
 int blitzdb_list_remove(void *db, void *key, size_t key_size, int64_t count, void *data, size_t size, void *outcome_out);
 int blitzdb_list_trim(void *db, void *key, size_t key_size, int64_t first, int64_t last, void *outcome_out);
 int blitzdb_list_move(void *db, void *key, size_t key_size, unsigned int end, void *to, size_t to_size, unsigned int to_end, void *see, void *user, void *outcome_out);
+int blitzdb_stream_add(void *db, void *key, size_t key_size, size_t count, void *fields, void *options, void *outcome_out);
+int blitzdb_stream_range(void *db, void *key, size_t key_size, void *span, void *see, void *user, void *count_out);
+int blitzdb_stream_trim(void *db, void *key, size_t key_size, void *options, void *outcome_out);
+int blitzdb_stream_create_group(void *db, void *key, size_t key_size, void *group, unsigned int flags);
+int blitzdb_stream_deliver(void *db, void *key, size_t key_size, void *reader, void *delivery, void *see, void *user, void *outcome_out);
+int blitzdb_stream_acknowledge(void *db, void *key, size_t key_size, void *group, size_t group_size, size_t count, void *ids, unsigned int flags, void *results_out, void *outcome_out);
 `;
 
 /** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
@@ -126,6 +132,18 @@ const STRUCTURES = {
   blitzdb_range: `struct_size:u64 kind:u32 flags:u32 first:i64 last:i64 min_score:f64 max_score:f64 min:ptr
     min_size:u64 max:ptr max_size:u64 offset:u64 limit:u64`,
   blitzdb_combine_options: 'struct_size:u64 kind:u32 type:u32 aggregate:u32 reserved:u32 weights:ptr limit:u64 target:ptr',
+  blitzdb_stream_id: 'ms:u64 sequence:u64',
+  blitzdb_stream_reader: 'group:ptr group_size:u64 consumer:ptr consumer_size:u64',
+  blitzdb_stream_group: `name:ptr name_size:u64 last_id_ms:u64 last_id_sequence:u64 entries_read:i64 lag:i64
+    consumers:u64 pending:u64`,
+  blitzdb_stream_options: `struct_size:u64 flags:u32 step:u32 id_ms:u64 id_sequence:u64 min_id_ms:u64
+    min_id_sequence:u64 max_length:u64 limit:u64`,
+  blitzdb_stream_span: `struct_size:u64 flags:u32 reserved:u32 min_ms:u64 min_sequence:u64 max_ms:u64 max_sequence:u64
+    limit:u64 min_idle_ms:i64`,
+  blitzdb_stream_delivery: `struct_size:u64 flags:u32 reserved:u32 limit:u64 after_ms:u64 after_sequence:u64
+    start_ms:u64 start_sequence:u64 last_id_ms:u64 last_id_sequence:u64 min_idle_ms:i64 delivered_ms:i64
+    deliveries:u64`,
+  blitzdb_stream_outcome: 'id_ms:u64 id_sequence:u64 delivered:u64 removed:u64 settled:u64 new_consumers:u64',
 };
 
 const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };
@@ -252,7 +270,9 @@ class Library {
     this.checkVersion(handle);
     // The end of a worker unloads its libraries before the library closes what is still open: keep this one for good.
     const kept = handle.func('void *dlopen(const char *path, int mode)')(path, RTLD_LAZY);
-    this.packElement = handle.func('void *dlsym(void *library, const char *name)')(kept, 'blitzdb_pack_element');
+    const dlsym = handle.func('void *dlsym(void *library, const char *name)');
+    this.packElement = dlsym(kept, 'blitzdb_pack_element');
+    this.packStreamEntry = dlsym(kept, 'blitzdb_pack_stream_entry');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));
     // Found through the library, which needs the C library itself.

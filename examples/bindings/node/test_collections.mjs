@@ -174,3 +174,18 @@ test('durable', (context) => {
   same([db.size, db.asList('d')], [4, LETTERS]);
   db.close();
 });
+
+onMemory('streams', (db) => {
+  const [stream, last] = [db.asStream('x'), '18446744073709551615-0'];
+  const ids = [stream.append({ a: '', b: 'c' }, { id: '1-2' }), stream.append({ c: 'd' }), stream.append({ d: 'a' }, { id: last })];
+  const entries = [['1-2', [['a', ''], ['b', 'c']]], [ids[1], [['c', 'd']]], [last, [['d', 'a']]]];
+  same([stream.range(), stream.size, stream.range({ limit: 0 })], [entries, 3, []]);
+  same(stream.range({ max: ids[1], reverse: true, limit: 1 }), [entries[1]]);
+  fails('CONDITION_FAILED', () => stream.append({ a: 'b' }, { id: last }));
+  fails('NOT_FOUND', () => stream.readGroup('g', 'c'));
+  fails(TypeError, () => stream.range({ min: '5' }));
+  same([stream.createGroup('g'), stream.createGroup('g'), stream.createGroup('h', { atEnd: true })], [true, false, true]);
+  same([stream.readGroup('g', 'c', { limit: 2 }), stream.readGroup('h', 'c')], [entries.slice(0, 2), []]);
+  same([stream.acknowledge('g', ids.slice(1)), stream.trim({ minId: last })], [1, 2]);
+  same([stream.readGroup('g', 'c', { again: true }), stream.trim({ maxLength: 0 })], [[['1-2', []]], 1]);
+});

@@ -14,7 +14,7 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-BINDING = "package.json options.cjs library.cjs collections.cjs blitzdb.cjs blitzdb.mjs index.d.ts collections.d.ts".split()
+BINDING = "package.json options.cjs library.cjs collections.cjs streams.cjs blitzdb.cjs blitzdb.mjs index.d.ts collections.d.ts".split()
 FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_types.ts", "example.mjs"]
 
 

@@ -243,5 +243,21 @@ class Together(Memory):
                 self.assertEqual((len(db), db.as_list(D)), (4, LETTERS))
 
 
+class Streams(Memory):
+    def test_entries_and_groups(self):
+        stream, last = self.db.as_stream(A), ((1 << 64) - 1, 0)
+        with self.db.batch() as batch:
+            batch.as_stream(A).append({A: b"", B: C}, id=(1, 2))
+        entries = [((1, 2), {A: b"", B: C}), (stream.append({C: D}), {C: D}), (stream.append({D: A}, id=last), {D: A})]
+        self.assertEqual((list(stream), len(stream), stream.range(limit=0)), (entries, 3, []))
+        self.assertEqual(stream.range(max=entries[1][0], reverse=True, limit=1), entries[1:2])
+        self.assertRaises(blitzdb.ConditionFailedError, stream.append, {A: B}, id=last)
+        self.assertRaises(blitzdb.NotFoundError, stream.read_group, B, C)
+        self.assertEqual([stream.create_group(B), stream.create_group(B), stream.create_group(C, at_end=True)], [1, 0, 1])
+        self.assertEqual((stream.read_group(B, C, limit=2), stream.read_group(C, C)), (entries[:2], []))
+        self.assertEqual((stream.acknowledge(B, [entries[1][0], last]), stream.trim(min_id=last)), (1, 2))
+        self.assertEqual((stream.read_group(B, C, again=True), stream.trim(max_length=0)), ([((1, 2), {})], 1))
+
+
 if __name__ == "__main__":
     unittest.main()

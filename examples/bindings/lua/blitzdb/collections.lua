@@ -18,7 +18,7 @@ local COPY_REPLACE, COPY_MOVE = 1, 2
 local WALK_STEP = 256 -- elements
 local FAR = 2 ^ 53 -- beyond the end of any collection
 
-local TYPES = { hash = 2, set = 3, sorted_set = 4, list = 5 }
+local TYPES = { hash = 2, set = 3, sorted_set = 4, list = 5, stream = 6 }
 local ONLY = { new = 1, existing = 2, greater = 4, less = 8 }
 local RANGE_KINDS = { rank = 1, score = 2, bytes = 3 }
 local RANGE_FLAGS = { reverse = 1, without_min = 2, without_max = 4 }
@@ -168,11 +168,12 @@ local function gather(self, run)
   local lib, handle = self.holder:enter()
   if self.holder.what == "batch" then refuse("a batch takes only writes to one key that read nothing: use a section") end
   local packed = ffi.new("blitzdb_packed_elements", handle)
-  local _, status = run(lib.blitzdb_pack_element, packed)
+  local is_stream = self.TYPE == TYPES.stream
+  local _, status = run(is_stream and lib.blitzdb_pack_stream_entry or lib.blitzdb_pack_element, packed)
   local is_copied, copy = pcall(ffi.string, packed.data, packed.size)
   lib.blitzdb_free(handle, packed.data)
   if not is_copied then error(copy, 0) end
-  found(lib, status)
+  if is_stream then check(lib, status) else found(lib, status) end
   check(lib, packed.status)
   return unpacked(copy)
 end
@@ -557,9 +558,16 @@ function List:move(to, side, to_side)
   return (gather(self, function(see, user) return call(self, "list_move", side, to, #to, to_side, see, user, nil) end)())
 end
 
+local Stream = require "blitzdb.streams"(call, gather, checked, array_of)
+Stream.__index, Stream.TYPE, Stream.count = Stream, TYPES.stream, Any.count
+
+function Holder:as_stream(key)
+  return setmetatable({ holder = self, key = bytes(key) }, Stream)
+end
+
 -- Keys of any type.
 
--- What a key holds: "string", "hash", "set", "zset" or "list"; nil if it is absent.
+-- What a key holds: "string", "hash", "set", "zset", "list" or "stream"; nil if it is absent.
 function Holder:type_of(key)
   local number = ffi.new("uint32_t[1]")
   check(call({ holder = self, key = bytes(key) }, "type_of", number))

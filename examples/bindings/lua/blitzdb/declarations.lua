@@ -184,4 +184,35 @@ blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size, 
     blitzdb_outcome *outcome_out);
 blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
     size_t to_size, unsigned to_end, blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+typedef struct blitzdb_stream_id { uint64_t ms; uint64_t sequence; } blitzdb_stream_id;
+typedef struct blitzdb_stream_reader { const void *group; size_t group_size; const void *consumer; size_t
+    consumer_size; } blitzdb_stream_reader;
+typedef struct blitzdb_stream_group { const void *name; size_t name_size; blitzdb_stream_id last_id; int64_t
+    entries_read; int64_t lag; uint64_t consumers; uint64_t pending; } blitzdb_stream_group;
+typedef struct blitzdb_stream_options { size_t struct_size; uint32_t flags; uint32_t step; blitzdb_stream_id id;
+    blitzdb_stream_id min_id; uint64_t max_length; uint64_t limit; } blitzdb_stream_options;
+typedef struct blitzdb_stream_span { size_t struct_size; uint32_t flags; uint32_t reserved; blitzdb_stream_id min;
+    blitzdb_stream_id max; uint64_t limit; int64_t min_idle_ms; } blitzdb_stream_span;
+typedef struct blitzdb_stream_delivery { size_t struct_size; uint32_t flags; uint32_t reserved; uint64_t limit;
+    blitzdb_stream_id after; blitzdb_stream_id start; blitzdb_stream_id last_id; int64_t min_idle_ms; int64_t
+    delivered_ms; uint64_t deliveries; } blitzdb_stream_delivery;
+typedef struct blitzdb_stream_outcome { blitzdb_stream_id id; uint64_t delivered; uint64_t removed; uint64_t
+    settled; uint64_t new_consumers; } blitzdb_stream_outcome;
+typedef struct blitzdb_stream_entry blitzdb_stream_entry;
+typedef int (*blitzdb_stream_entry_fn)(void *user, blitzdb_stream_entry *entry);
+int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry);
+blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element fields[], const blitzdb_stream_options *options, blitzdb_stream_outcome *outcome_out);
+blitzdb_status blitzdb_stream_range(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_span
+    *span, blitzdb_stream_entry_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_options
+    *options, blitzdb_stream_outcome *outcome_out);
+blitzdb_status blitzdb_stream_create_group(blitzdb *db, const void *key, size_t key_size, const
+    blitzdb_stream_group *group, unsigned flags);
+blitzdb_status blitzdb_stream_deliver(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader
+    *reader, const blitzdb_stream_delivery *delivery, blitzdb_stream_entry_fn see, void *user,
+    blitzdb_stream_outcome *outcome_out);
+blitzdb_status blitzdb_stream_acknowledge(blitzdb *db, const void *key, size_t key_size, const void *group, size_t
+    group_size, size_t count, const blitzdb_stream_id ids[], unsigned flags, int32_t results_out[],
+    blitzdb_stream_outcome *outcome_out);
 ]]

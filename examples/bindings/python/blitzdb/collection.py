@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from .place import Place
 
 C = TypeVar("C", bound="Collection")
-TYPES = {"hash": 2, "set": 3, "sorted_set": 4, "list": 5}
+TYPES = {"hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6}
 RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
 RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
 WALK_STEP = 256  # elements
@@ -84,7 +84,7 @@ def _unpack(packed: bytes) -> Iterator[Element | None]:
             at = (end + 7) & ~7
 
 
-class Collection:
+class Keyed:
     """A key and where it is; nothing of its contents is kept here."""
 
     _TYPE: int
@@ -102,16 +102,6 @@ class Collection:
         self._ask(self._lib.collection_length, self._TYPE, length)
         return length.value
 
-    def clear(self) -> None:
-        """Deletes the key."""
-        if self._place._what == "batch" or len(self) > 0:  # which refuses another type
-            with contextlib.suppress(KeyError):
-                del self._place[self.key]
-
-    def sample(self, count: int) -> list[bytes]:
-        """So many different fields, members or elements at random, or all; below 0: so many, which may repeat."""
-        return [one.data for one in self._show(self._lib.collection_sample, self._TYPE, in_bits(count))]
-
     def _is_ok(self, status: int, *answers: int) -> bool:
         """False for one of the answers; any other failure is raised."""
         if status != OK and status not in answers:
@@ -125,6 +115,41 @@ class Collection:
     def _try(self, name: str, *arguments: Any) -> int:
         return self._place._change(name, self.key, len(self.key), *arguments)
 
+    def _show(self, function: Any, *arguments: Any, behind: tuple = (None,)) -> Iterator[Any]:
+        return self._gather(function, (self.key, len(self.key), *arguments), behind)
+
+    def _gather(self, function: Any, before: tuple, behind: tuple) -> Iterator[Any]:
+        """The Elements that a call shows; its arguments stand before and behind the callback."""
+        copy, is_stream = b"", self._TYPE == TYPES["stream"]
+        pack = self._lib.pack_stream_entry if is_stream else self._lib.pack_element
+
+        def call(handle: int | None) -> int:
+            nonlocal copy
+            packed = lib.PackedElements(handle)
+            try:
+                status = function(handle, *before, pack, byref(packed), *behind)
+                copy = packed.data[: packed.size]
+                return status or packed.status
+            finally:
+                self._lib.free(handle, packed.data)
+
+        self._is_ok(self._place._call(call), OK if is_stream else NOT_FOUND)
+        return _unpack(copy)
+
+
+class Collection(Keyed):
+    """A hash, set, sorted set or list."""
+
+    def clear(self) -> None:
+        """Deletes the key."""
+        if self._place._what == "batch" or len(self) > 0:  # which refuses another type
+            with contextlib.suppress(KeyError):
+                del self._place[self.key]
+
+    def sample(self, count: int) -> list[bytes]:
+        """So many different fields, members or elements at random, or all; below 0: so many, which may repeat."""
+        return [one.data for one in self._show(self._lib.collection_sample, self._TYPE, in_bits(count))]
+
     def _write(self, name: str, *arguments: Any) -> Outcome:
         done = lib.Outcome()
         self._is_ok(self._try(name, *arguments, done))
@@ -133,26 +158,6 @@ class Collection:
     def _missed(self, removed: int) -> bool:
         """Whether there was nothing to remove, which a batch does not know."""
         return removed == 0 and self._place._what != "batch"
-
-    def _show(self, function: Any, *arguments: Any, behind: tuple = (None,)) -> Iterator[Any]:
-        return self._gather(function, (self.key, len(self.key), *arguments), behind)
-
-    def _gather(self, function: Any, before: tuple, behind: tuple) -> Iterator[Any]:
-        """The Elements that a call shows; its arguments stand before and behind the callback."""
-        copy = b""
-
-        def call(handle: int | None) -> int:
-            nonlocal copy
-            packed = lib.PackedElements(handle)
-            try:
-                status = function(handle, *before, self._lib.pack_element, byref(packed), *behind)
-                copy = packed.data[: packed.size]
-                return status or packed.status
-            finally:
-                self._lib.free(handle, packed.data)
-
-        self._is_ok(self._place._call(call), NOT_FOUND)
-        return _unpack(copy)
 
     def _range(self, which: lib.Range | None) -> Iterator[Element]:
         return self._show(self._lib.collection_range, self._TYPE, which)

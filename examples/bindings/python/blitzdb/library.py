@@ -171,6 +171,75 @@ class CombineOptions(ctypes.Structure):
     ]
 
 
+class StreamId(ctypes.Structure):
+    _fields_ = [("ms", c_uint64), ("sequence", c_uint64)]
+
+
+class StreamReader(ctypes.Structure):
+    _fields_ = [("group", c_char_p), ("group_size", c_size_t), ("consumer", c_char_p), ("consumer_size", c_size_t)]
+
+
+class StreamGroup(ctypes.Structure):
+    _fields_ = [
+        ("name", c_char_p),
+        ("name_size", c_size_t),
+        ("last_id", StreamId),
+        ("entries_read", c_int64),
+        ("lag", c_int64),
+        ("consumers", c_uint64),
+        ("pending", c_uint64),
+    ]
+
+
+class StreamOptions(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("flags", c_uint32),
+        ("step", c_uint32),
+        ("id", StreamId),
+        ("min_id", StreamId),
+        ("max_length", c_uint64),
+        ("limit", c_uint64),
+    ]
+
+
+class StreamSpan(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("flags", c_uint32),
+        ("reserved", c_uint32),
+        ("min", StreamId),
+        ("max", StreamId),
+        ("limit", c_uint64),
+        ("min_idle_ms", c_int64),
+    ]
+
+
+class StreamDelivery(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("flags", c_uint32),
+        ("reserved", c_uint32),
+        ("limit", c_uint64),
+        ("after", StreamId),
+        ("start", StreamId),
+        ("last_id", StreamId),
+        ("min_idle_ms", c_int64),
+        ("delivered_ms", c_int64),
+        ("deliveries", c_uint64),
+    ]
+
+
+class StreamOutcome(ctypes.Structure):
+    _fields_ = [
+        ("id", StreamId),
+        ("delivered", c_uint64),
+        ("removed", c_uint64),
+        ("settled", c_uint64),
+        ("new_consumers", c_uint64),
+    ]
+
+
 STRUCTURES = {
     "blitzdb_key": Key,
     "blitzdb_error": ErrorDetail,
@@ -185,6 +254,13 @@ STRUCTURES = {
     "blitzdb_outcome": Outcome,
     "blitzdb_range": Range,
     "blitzdb_combine_options": CombineOptions,
+    "blitzdb_stream_id": StreamId,
+    "blitzdb_stream_reader": StreamReader,
+    "blitzdb_stream_group": StreamGroup,
+    "blitzdb_stream_options": StreamOptions,
+    "blitzdb_stream_span": StreamSpan,
+    "blitzdb_stream_delivery": StreamDelivery,
+    "blitzdb_stream_outcome": StreamOutcome,
 }
 
 _BYTES = (c_char_p, c_size_t)  # bytes of Python go in without a copy
@@ -195,6 +271,7 @@ _TYPED = (*_KEY, c_uint32)
 _ELEMENTS = (c_size_t, POINTER(Element))
 _SEE = (c_void_p, c_void_p)  # a blitzdb_element_fn and what it is handed
 _OUTCOME = POINTER(Outcome)
+_REVISED = POINTER(StreamOutcome)
 
 #: What is called: name without its prefix, result, arguments. A handle is a c_void_p; None is NULL.
 FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
@@ -287,6 +364,13 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("list_remove", c_int, (*_KEY, c_int64, *_BYTES, _OUTCOME)),
     ("list_trim", c_int, (*_KEY, c_int64, c_int64, _OUTCOME)),
     ("list_move", c_int, (*_KEY, c_uint, *_BYTES, c_uint, *_SEE, _OUTCOME)),
+    ("pack_stream_entry", c_int, (c_void_p, c_void_p)),
+    ("stream_add", c_int, (*_KEY, *_ELEMENTS, POINTER(StreamOptions), _REVISED)),
+    ("stream_range", c_int, (*_KEY, POINTER(StreamSpan), *_SEE, POINTER(c_uint64))),
+    ("stream_trim", c_int, (*_KEY, POINTER(StreamOptions), _REVISED)),
+    ("stream_create_group", c_int, (*_KEY, POINTER(StreamGroup), c_uint)),
+    ("stream_deliver", c_int, (*_KEY, POINTER(StreamReader), POINTER(StreamDelivery), *_SEE, _REVISED)),
+    ("stream_acknowledge", c_int, (*_KEY, *_BYTES, c_size_t, POINTER(StreamId), c_uint, POINTER(c_int32), _REVISED)),
 )
 
 

@@ -11,6 +11,7 @@ from .containers import Hash, Set, SortedSet
 from .core import Core
 from .errors import OK
 from .sequence import List
+from .stream import Stream
 from .terms import Bytes, to_bytes
 
 
@@ -34,8 +35,11 @@ class Place(abc.ABC):
     def as_list(self, key: Bytes) -> List:
         return List(self, key)
 
+    def as_stream(self, key: Bytes) -> Stream:
+        return Stream(self, key)
+
     def type_of(self, key: Bytes) -> str | None:
-        """What a key holds: "string", "hash", "set", "zset" or "list"; None if it is absent."""
+        """What a key holds: "string", "hash", "set", "zset", "list" or "stream"; None if it is absent."""
         key, number, library = to_bytes(key), ctypes.c_uint32(), self._core.library
         status = self._call(library.type_of, key, len(key), number)
         if status != OK:

@@ -1,0 +1,88 @@
+"""Streams: entries in the order of their ids, and groups of consumers that share the work on them."""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterable, Iterator, Mapping
+from ctypes import sizeof
+from itertools import islice
+from typing import Any
+
+from . import library as lib
+from .collection import TYPES, Keyed, elements, sized
+from .errors import CONDITION_FAILED
+from .terms import Bytes, in_bits
+
+STREAM_FLAGS = {"given_id": 2, "max_length": 8, "min_id": 16, "again": 512, "at_end": 1024, "reverse": 32768, "up_to": 65536}
+ALL = (1 << 64) - 1
+
+Id = tuple[int, int]  # milliseconds and sequence
+Entry = tuple[Id, dict[bytes, bytes]]
+
+
+def _id(given: Id | None) -> lib.StreamId:
+    ms, sequence = given or (0, 0)
+    return lib.StreamId(in_bits(ms, 64), in_bits(sequence, 64))
+
+
+def _flags(**given: object) -> int:
+    return sum(STREAM_FLAGS[name] for name, value in given.items() if value is not None and value is not False)
+
+
+def _options(id: Id | None, max_length: int | None, min_id: Id | None) -> lib.StreamOptions:
+    flags = _flags(given_id=id, max_length=max_length, min_id=min_id)
+    return lib.StreamOptions(sizeof(lib.StreamOptions), flags, 0, _id(id), _id(min_id), in_bits(max_length or 0, 64))
+
+
+class Stream(Keyed):
+    """An entry is its id and a dict of its fields. A group that is not there raises NotFoundError."""
+
+    _TYPE = TYPES["stream"]
+
+    def __iter__(self) -> Iterator[Entry]:
+        return iter(self.range())
+
+    def append(
+        self, fields: Mapping[Any, Bytes], *, id: Id | None = None, max_length: int | None = None, min_id: Id | None = None
+    ) -> Id:
+        """Adds an entry, then trims. An id that is not greater than the last raises ConditionFailedError."""
+        rows = elements(sized(name) + sized(value) for name, value in fields.items())
+        made = self._revise("stream_add", *rows, _options(id, max_length, min_id)).id
+        return made.ms, made.sequence
+
+    def range(self, min: Id | None = None, max: Id | None = None, *, reverse: bool = False, limit: int = ALL) -> list[Entry]:
+        """Both ends are in it."""
+        span = lib.StreamSpan(sizeof(lib.StreamSpan), _flags(reverse=bool(reverse), up_to=max), 0, _id(min), _id(max))
+        return self._entries(self._lib.stream_range, limit, span)
+
+    def trim(self, *, max_length: int | None = None, min_id: Id | None = None) -> int:
+        """Removes the oldest entries, and gives their number."""
+        return self._revise("stream_trim", _options(None, max_length, min_id)).removed
+
+    def create_group(self, group: Bytes, *, at_end: bool = False) -> bool:
+        """Makes the stream too; False if the group is there. With at_end, only entries to come are new to it."""
+        made = lib.StreamGroup(*sized(group), entries_read=-1)
+        return self._is_ok(self._try("stream_create_group", made, _flags(at_end=bool(at_end))), CONDITION_FAILED)
+
+    def read_group(self, group: Bytes, consumer: Bytes, *, limit: int = ALL, again: bool = False) -> list[Entry]:
+        """Entries that are new to the group, which become pending; with again, those that the consumer has pending."""
+        delivery = lib.StreamDelivery(sizeof(lib.StreamDelivery), _flags(again=bool(again)))
+        return self._entries(self._lib.stream_deliver, limit, lib.StreamReader(*sized(group), *sized(consumer)), delivery)
+
+    def acknowledge(self, group: Bytes, ids: Iterable[Id]) -> int:
+        """Gives how many of them were pending."""
+        listed = list(map(_id, ids))
+        array = (lib.StreamId * len(listed))(*listed)
+        return self._revise("stream_acknowledge", *sized(group), len(listed), array, 0, None).settled
+
+    def _revise(self, name: str, *arguments: Any) -> lib.StreamOutcome:
+        done = lib.StreamOutcome()
+        self._is_ok(self._try(name, *arguments, done))
+        return done
+
+    def _entries(self, function: Any, limit: int, *arguments: Any) -> list[Entry]:
+        if limit == 0:  # which to the library is all
+            return []
+        arguments[-1].limit = in_bits(limit, 64)
+        shown = self._show(function, *arguments)
+        return [(struct.unpack("=QQ", head.data), dict(one[:2] for one in islice(shown, int(head.score)))) for head in shown]
