@@ -27,6 +27,7 @@ from redis_process import RedisProcess  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
+import transfer_streams  # noqa: E402
 from transfer_data import contents, digest, fill, same, write_history  # noqa: E402
 from wire import client_of, encode, expect  # noqa: E402
 
@@ -259,7 +260,7 @@ def interrupted(place):
     """SIGINT ends a run in order: status 130, the state is there, and the same command goes on."""
     source = place.redis()
     fill(source, 20000, place.options.seed)
-    client_of(source).ask("XADD", "stream", "*", "a", "1")
+    client_of(source).ask("SET", "late", "x", "PXAT", 1 << 48)
     words = ("import", "--from", "unix://" + source.socket, "--dir", "target")
     process = start_and_wait(place, "blitzdb-import.state", remover(place, "target"), *words)
     process.send_signal(signal.SIGINT)
@@ -276,8 +277,8 @@ def interrupted(place):
     shutil.rmtree(place.path("target"))
     os.rename(place.path("moved"), place.path("target"))
     place.run(3, *words)
-    expect("1 x key of type stream" in place.said or "1 x left out before the interruption" in place.said, place.said)
-    client_of(source).ask("DEL", "stream")
+    expect("1 x expiry more than" in place.said or "1 x left out before the interruption" in place.said, place.said)
+    client_of(source).ask("DEL", "late")
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
 
 
@@ -337,9 +338,7 @@ def append_only(place):
     client.ask("SET", "later", "value")
     # The older one is removed in the background.
     log = os.path.join(folder, max(name for name in os.listdir(folder) if name.endswith(".incr.aof")))
-    place.run(3, "import", "--aof", folder, "--dir", "target3")
-    expect("1 x key of type stream" in place.said and "1 x command XADD" in place.said, place.said)
-    client.ask("DEL", "stream")
+    place.run(0, "import", "--aof", folder, "--dir", "target3")
     same("a log that was rewritten", place.digest_of_directory("target3"), digest(place.redis_log))
 
     with open(log, "rb") as file:
@@ -418,25 +417,15 @@ def targets_with_keys(place):
 @case
 def log_of_replaced_keys(place):
     """A string that gave way to a type that is left out is gone, whichever command did it."""
-    source = place.redis("--appendonly", "yes", "--aof-use-rdb-preamble", "no", "--appendfsync", "always")
-    client = client_of(source)
-    replacing = (("COPY", "stream", "d", "REPLACE"), ("RESTORE", "e", 0, "dumped", "REPLACE"),
-                 ("COPY", "stream", "h", "DB", 1, "REPLACE"), ("RENAME", "stream", "a"))
-    client.ask("SELECT", 1)
-    client.ask("MSET", *"h 1 stream 1".split())
-    client.ask("SELECT", 0)
-    client.ask("MSET", *"a 1 d 1 e 1 h 1 kept 1".split())
-    client.ask("XADD", "stream", "*", "a", 1)
-    dumped = client.ask("DUMP", "stream")
-    client.ask("MULTI")
-    for words in replacing:
-        client.ask(*(dumped if word == "dumped" else word for word in words))
-    client.ask("EXEC")
-    client.ask("COPY", "kept", "copy", "REPLACE")
-    client.ask("RENAME", "kept", "renamed")
-    place.run(3, "import", "--aof", os.path.join(source.folder, "appendonlydir"), "--dir", "target")
+    log = transfer_rdb.commands_of("""SELECT 1|MSET h 1 vectors 1|SELECT 0|MSET a 1 d 1 e 1 h 1 kept 1|VADD vectors VALUES 1 1 e
+        MULTI|COPY vectors d REPLACE|RESTORE e 0 foreign REPLACE|COPY vectors h DB 1 REPLACE|RENAME vectors a|EXEC
+        COPY kept copy REPLACE|RENAME kept renamed""")
+    with open(place.path("replacing.aof"), "wb") as file:
+        file.writelines(encode(*words) for words in log)
+    place.run(3, "import", "--aof", "replacing.aof", "--dir", "target")
+    expect("1 x command VADD" in place.said, place.said)
     lines = place.run(0, "export", "--dir", "target", "--format", "csv", "--quiet").decode().splitlines()
-    wanted = ["0,copy,text,1,text,", "0,h,text,1,text,", "0,renamed,text,1,text,", "1,stream,text,1,text,"]
+    wanted = ["0,copy,text,1,text,", "0,h,text,1,text,", "0,renamed,text,1,text,", "1,vectors,text,1,text,"]
     same("the strings", sorted(lines[1:]), wanted)
 
 
@@ -467,7 +456,6 @@ def chosen_keys(place):
     for keyspace in (0, 3):
         client.ask("SELECT", keyspace)
         client.ask("MSET", "user:1", "x", "user:2", "y", "other", "z")
-    client.ask("XADD", "stream", "*", "a", "1")
     for name, size in (("small", 1), ("large", 1 << 19)):
         client.ask("RPUSH", name, "x" * size)
         client.ask("PEXPIREAT", name, 1 << 48)
@@ -476,8 +464,7 @@ def chosen_keys(place):
     place.run(3, "import", "--from", "unix://" + source.socket, "-s", target.socket, "--no-state")
     expect("3 x expiry that the server refuses" in place.said and len(contents(target)) == 6, place.said)
     client.ask("DEL", "late")
-    place.run(3, "dump", "-s", source.socket, "-o", "all.dump")
-    expect("1 x key of type stream" in place.said, place.said)
+    place.run(0, "dump", "-s", source.socket, "-o", "all.dump")
     place.run(0, "dump", "-s", source.socket, "-n", 0, "--pattern", "user:*", "-o", "few.dump")
     lines = place.run(0, "export", "--dump", "few.dump", "--quiet").decode().splitlines()
     same("one keyspace and a pattern", sorted(lines)[1], '{"keyspace":0,"key":"user:2","value":"y"}')
@@ -748,7 +735,7 @@ def main():
     options.is_loud = options.keys != 20000
     if shutil.which(options.redis) is None:
         return 77
-    cases = CASES + transfer_hard.CASES + transfer_rdb.CASES
+    cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
     for function in chosen:
         place = Place(options)

@@ -180,6 +180,7 @@ def ask_all(client, commands):
 def read_collections(client, keys, with_field_expiry):
     """For each key a text that says all about its collection, whichever server has it."""
     readers = {b"hash": ["HGETALL"], b"set": ["SMEMBERS"], b"zset": ["ZRANGE", 0, -1, "WITHSCORES"], b"list": ["LRANGE", 0, -1]}
+    readers[b"stream"] = ["XRANGE", "-", "+"]
     types = ask_all(client, [("TYPE", key) for key in keys])
     replies = ask_all(client, [(readers[kind][0], key, *readers[kind][1:]) for key, kind in zip(keys, types)])
     hashes = [(key, items[::2]) for key, kind, items in zip(keys, types, replies) if kind == b"hash" and with_field_expiry]

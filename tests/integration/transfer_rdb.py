@@ -73,20 +73,22 @@ def samples_of_servers(place):
     client_of(server).ask("FLUSHALL")
     write_sample(server, True)
     expiring = contents(server)
-    stream, module = "key of type stream", "key of a module"
+    module = "key of a module"
     for name, wanted, foreign in (
-        ("redis-6.2", plain, [stream]),
-        ("redis-7.0", plain, [stream]),
-        ("redis-7.2", plain, [stream]),
-        ("redis-7.4", expiring, [stream]),
-        ("redis-8.6", expiring, [stream, module]),
-        ("redis-8.8", expiring, [stream, module, "key of type array"]),
-        ("valkey-9.1", expiring, [stream]),
+        ("redis-6.2", plain, []),
+        ("redis-7.0", plain, []),
+        ("redis-7.2", plain, []),
+        ("redis-7.4", expiring, []),
+        ("redis-8.6", expiring, [module]),
+        ("redis-8.8", expiring, [module, "key of type array"]),
+        ("valkey-9.1", expiring, []),
     ):
         (path,) = SAMPLES.glob(name + "*")
         for option in ("--rdb", "--aof"):
             client_of(server).ask("FLUSHALL")
-            place.run(3, "import", option, path, "-s", server.socket)
+            place.run(3 if foreign else 0, "import", option, path, "-s", server.socket)
+            same(name, client_of(server).ask("XPENDING", "stream", "g")[:3], [2, b"1-1", b"2-1"])
+            client_of(server).ask("DEL", "stream")
             same(name, contents(server), wanted)
             same(name, sorted(place.said.split("left out: 1 x ")[1:]), sorted(what + "\n" for what in foreign))
 
@@ -116,14 +118,14 @@ def log_with_collections(place):
     """Commands go on from the preamble: also such whose target is a source, and with fields that had expired."""
     server, target = place.blitzdb(), place.blitzdb()
     write_sample(server, True)
-    log = commands_of("SELECT 0|SUNIONSTORE int16 int16 int32|PFADD counter a b|PFCOUNT counter|SELECT 3|LPOP list|HSET h f 1")
+    log = commands_of("SELECT 0|DEL stream|SUNIONSTORE int16 int16 int32|PFADD counter a b|PFCOUNT counter|SELECT 3|LPOP list|HSET h f 1")
     client = client_of(server)
     for words in log:
         client.ask(*words)
     log += commands_of("HSET h g 1|HPEXPIREAT h 1000 FIELDS 2 f g|HPERSIST h FIELDS 1 f|BLPOP none 0|HSETEX i PXAT 9 FIELDS 1 f 1")
     preamble = next(SAMPLES.glob("valkey*")).read_bytes()
     Path(place.path("mixed.aof")).write_bytes(preamble + b"".join(encode(*words) for words in log))
-    place.run(3, "import", "--aof", "mixed.aof", "-s", target.socket)
+    place.run(0, "import", "--aof", "mixed.aof", "-s", target.socket)
     expect("x command" not in place.said and "1 expired and left out" in place.said, place.said)
     same("the outcome", contents(target), contents(server))
 

@@ -9,6 +9,8 @@
 #ifndef BLITZDB_TESTS_COMMAND_LINES_H
 #define BLITZDB_TESTS_COMMAND_LINES_H
 
+#define WITH_GROUP(command) ("XADD new 1 0 v|XGROUP CREATE new g 0|" command)
+
 /* One entry a line would hide what is missing. */
 /* clang-format off */
 static const char *const command_lines[] = {
@@ -100,6 +102,21 @@ static const char *const command_lines[] = {
      "\\x0c\\x00\\xcc\\xe4\\x4d\\x77\\x50\\x3d\\xcd\\x5b\" REPLACE"),
     ("RESTORE l 0 \"\\x12\\x02\\x01\\xc3\\x02\\x01\\x00\\x78\\x02\\xc3\\x0d\\x0c\\x0b\\x0c\\x00\\x00\\x00"
      "\\x02\\x00\\x81\\x66\\x02\\x07\\x01\\xff\\x0c\\x00\\xb8\\x56\\x81\\x5f\\x09\\x24\\x5d\\x38\" REPLACE"),
+    "XADD new 1 f @", "XADD new 1 f v|XADD new MAXLEN 1 2 f v", "XGROUP CREATE new g 0 MKSTREAM",
+    WITH_GROUP("XREADGROUP GROUP g c STREAMS new >"), WITH_GROUP("XREAD STREAMS new none 0 0"),
+    WITH_GROUP("XCLAIM new g c 0 1 FORCE"), WITH_GROUP("XINFO STREAM new FULL"), WITH_GROUP("XPENDING new g"),
+    WITH_GROUP("XSETID new 5"), WITH_GROUP("XADD new 2 f @|DUMP new"),
+    WITH_GROUP("XDEL new 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1"
+               " 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2 2"),
+    /* A stream with an entry that is pending. */
+    ("RESTORE new 0 \""
+     "\\x0f\\x01\\x10\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x1b"
+     "\\x1b\\x00\\x00\\x00\\x0a\\x00\\x01\\x01\\x00\\x01\\x01\\x01\\x07\\x01\\x00\\x01\\x02\\x01\\x00\\x01"
+     "\\x00\\x01\\x08\\x01\\x04\\x01\\xff\\x01\\x00\\x01\\x01\\x01\\x67\\x00\\x01\\x01\\x00\\x00\\x00\\x00"
+     "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00"
+     "\\x00\\x01\\x01\\x63\\x05\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x00\\x00\\x00\\x00\\x00\\x00\\x00"
+     "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x09\\x00\\x72\\xad\\x4c\\x90\\x6a\\xbb\\x7e\\xfb"
+     "\""),
     "*MULTI|HSET h f 2|LPOP l|EXEC",
 };
 /* clang-format on */

@@ -12,7 +12,7 @@
  *
  *     offset   size  what
  *     0        8     magic `BLITZDMP`
- *     8        4     format version, 2
+ *     8        4     format version, 4
  *     12       4     CRC-32C of bytes 16 to 31
  *     16       8     dump id, random
  *     24       8     Unix time of the start in milliseconds
@@ -43,12 +43,14 @@
  *     varint   hash only: the field's expiry
  *     8        sorted set only: the score, IEEE 754, no NaN
  *
- * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27.
+ * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27. Type 15 is
+ * a library of functions: keyspace 0, no expiry, an empty key, and its code as the value.
  *
  * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
  * block's payload is 8 bytes: the number of all entries. The stream ends with it.
  *
- * Version 1 has strings only, and a larger entry in one block.
+ * Version 1 has strings only, and a larger entry in one block. Version 2 has no streams and libraries. There
+ * is no version 3: one flipped bit would make it an earlier one.
  *
  * **Valid** is a dump in which every checksum fits, the blocks are numbered without a gap, every payload is
  * just its entries, the end block is there, its number is right, and no byte follows. The dump id in the
@@ -70,7 +72,7 @@
 #define BZX_DUMP_END UINT32_MAX
 
 enum {
-    BZX_DUMP_VERSION = 2,
+    BZX_DUMP_VERSION = 4,
     BZX_DUMP_HEADER_SIZE = 32,
     BZX_DUMP_BLOCK_HEADER_SIZE = 20,
     BZX_DUMP_BLOCK_MAX = 1 << 20, /**< a payload of several entries */
