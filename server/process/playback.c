@@ -97,9 +97,10 @@ bool bzs_playback_knows(const char *name, size_t name_size) {
     const struct bzs_command *command = bzs_command_find(word);
     if (command == NULL)
         return false;
-    /* PFCOUNT counts as reading, but notes its result in the value. FUNCTION has subcommands that write. */
+    /* PFCOUNT counts as reading, but notes its result in the value. XGROUP and FUNCTION have subcommands that
+     * write. */
     return (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0 ||
-           bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "function");
+           bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "xgroup") || bzs_slice_is(word, "function");
 }
 
 /** Copies what follows the minus of an error, without the end of the line. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 enum {
+    LZF_GAIN_MAX = 88,     /* three bytes stand for a run of at most 264 */
     UNPACKED_MAX = 1 << 30 /* a packed form around the largest element fits */
 };
 
@@ -72,8 +73,7 @@ static struct bzs_slice take_lzf(struct bzs_rdb_cursor *cursor, struct bzs_rdb_r
     uint64_t packed_size = bzs_rdb_take_length(cursor);
     uint64_t size = bzs_rdb_take_length(cursor);
     struct bzs_rdb_cursor from = bzs_rdb_over(bzs_rdb_take_bytes(cursor, packed_size));
-    if (!bzs_rdb_require(cursor,
-                         size > 0 && size <= UNPACKED_MAX && size / BZS_RDB_LZF_GAIN_MAX <= packed_size))
+    if (!bzs_rdb_require(cursor, size > 0 && size <= UNPACKED_MAX && size / LZF_GAIN_MAX <= packed_size))
         return nothing;
     free(room->unpacked);
     room->unpacked = malloc((size_t)size);

@@ -71,9 +71,6 @@ enum {
     BZS_RDB_LZF = 0xC3,
 };
 
-/** In LZF three bytes stand for a run of at most 264. */
-enum { BZS_RDB_LZF_GAIN_MAX = 88 };
-
 /** CRC-64 (Jones, reflected) of these bytes, going on from another one (0 to begin). */
 uint64_t bzs_rdb_crc(uint64_t crc, const void *data, size_t size);
 

@@ -32,9 +32,14 @@ enum { BZS_RDB_ENTRY_REMOVED = 1, BZS_RDB_ENTRY_SAME_NAMES = 2 };
  */
 blitzdb_status bzs_rdb_stream_read(struct bzs_rdb_cursor *from, unsigned encoding, blitzdb *stream);
 
+/** The least size of a field or value that Redis packs in one way up to 8.6, and in another since, as Valkey
+ * 9 does. */
+enum { BZS_RDB_DISPUTED_SIZE = 16378 };
+
 /** How a stream is written. */
 struct bzs_rdb_stream_options {
     unsigned version_max; /**< what only a later version can tell is left out */
+    bool is_for_valkey;   /**< which reads no more than version 11 of Redis */
     bool is_bare;         /**< without entries and last id, so that XADD can follow */
     int64_t replayed_ms;  /**< unless 0: when consumers were seen whose time is that of a replay, 1 */
 };

@@ -54,11 +54,13 @@ static void amend_length(struct bzs_rdb_payload *to, size_t behind, uint32_t len
     amend(to, behind - 4, __builtin_bswap32(length), 4);
 }
 
-/** Writes the size of the item that began there. One whose bits are all set has a byte more, but for 127. */
+/** Writes the size of the item that began there. Up to Redis 8.6 one whose bits are all set has a byte more,
+ * but for 127. */
 static void end_item(struct writer *writer, size_t begin) {
     uint64_t size = writer->to->size - begin;
     unsigned shift = 0;
-    while (size > 127 && (size + 1) >> shift > 127)
+    bool is_old = writer->options.version_max < BZS_RDB_REDIS_8_8 && !writer->options.is_for_valkey;
+    while (size > 127 && (size + is_old) >> shift > 127)
         shift += 7;
     bzs_rdb_put_number(writer->to, size >> shift, 1);
     for (; shift > 0; shift -= 7)
@@ -267,7 +269,7 @@ static int need_for_group(void *user, const blitzdb_stream_group *group) {
          blitzdb_stream_list_consumers(writer->stream, NULL, 0, &all, subtract_owned, &unowned, NULL));
     if (group->consumers > 0)
         need(writer, BZS_RDB_REDIS_7_2);
-    if (unowned > 0)
+    if (unowned > 0 && !writer->options.is_for_valkey)
         need(writer, BZS_RDB_REDIS_8_8);
     return 0;
 }

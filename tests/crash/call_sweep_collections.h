@@ -135,7 +135,29 @@ static blitzdb_status move_in_txn(blitzdb *db) {
     return status == BLITZDB_OK ? committed : status;
 }
 
-enum { OTHER_CALLS = 17 };
+static blitzdb_status attach(blitzdb *db) {
+    void *copy = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_attachment_set(db, "name", "value", 5);
+    status = status == BLITZDB_OK ? blitzdb_attachment_get(db, "name", &copy, &size) : status;
+    blitzdb_free(db, copy);
+    return status == BLITZDB_OK && size != 5 ? BLITZDB_CORRUPT : status;
+}
+
+static blitzdb_status add_beyond_limit(blitzdb *db) {
+    const blitzdb_section_options options = {.struct_size = sizeof options, .whole = 1};
+    blitzdb_section *section;
+    blitzdb_status status = blitzdb_section_begin(db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    blitzdb_section_lift_limit(section);
+    status = blitzdb_section_handle(section, 0, &db);
+    status = status == BLITZDB_OK ? blitzdb_set_add(db, "s1", 2, "1", 1) : status;
+    blitzdb_status ended = blitzdb_section_end(section, 0);
+    return status == BLITZDB_OK ? ended : status;
+}
+
+enum { OTHER_CALLS = 19 };
 static unsigned other_call;
 
 /** The calls that no operation makes. */
@@ -177,6 +199,10 @@ static blitzdb_status do_other_call(struct probe *probe) {
         return move_and_combine_in_batch(db);
     case 15:
         return move_in_txn(db);
+    case 16:
+        return attach(db);
+    case 17:
+        return add_beyond_limit(db);
     default:
         return read_elements(db, &seen);
     }

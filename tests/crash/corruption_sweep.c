@@ -289,7 +289,7 @@ int main(int argc, char *argv[]) {
     wants_all = argc > 1 && strcmp(argv[1], "--all") == 0;
     uint64_t seed = rng_seed(argc > 2 ? argv[2] : NULL);
     (void)printf("seed %" PRIu64 "\n", seed);
-    large_type = BLITZDB_TYPE_HASH + seed % OPERATION_ALL_TYPES;
+    large_type = BLITZDB_TYPE_HASH + (uint32_t)(seed % OPERATION_ALL_TYPES);
     if (argc > 1 && !wants_all) {
         share = strtoull(argv[1], NULL, 10);
         need(share > 0, "SHARE is a number above 0");

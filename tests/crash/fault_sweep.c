@@ -137,7 +137,7 @@ static void do_writes(struct sweep *sweep) {
 
 /** Small ones of each type, and a large one whose type changes from fault to fault. */
 static void do_collections(struct sweep *sweep) {
-    uint32_t type = BLITZDB_TYPE_HASH + (totals.seed + sweep->fault.nth) % OPERATION_ALL_TYPES;
+    uint32_t type = BLITZDB_TYPE_HASH + (uint32_t)((totals.seed + sweep->fault.nth) % OPERATION_ALL_TYPES);
     const struct operation operations[] = {
         operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 3),
         operation_large(STEP_STORE, type),

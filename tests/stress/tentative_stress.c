@@ -31,7 +31,8 @@ struct attempt {
 
 static struct attempt begin(struct rng *rng, bool is_tentative) {
     struct attempt attempt = {rng, .is_tentative = is_tentative};
-    const blitzdb_section_options options = {sizeof options, .whole = !attempt.is_tentative};
+    const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES,
+                                             .whole = !attempt.is_tentative};
     check((attempt.is_tentative ? blitzdb_section_begin_tentative : blitzdb_section_begin)(db, &options,
                                                                                            &attempt.section),
           "begin");
@@ -63,11 +64,13 @@ static bool reach(const struct attempt *attempt, const blitzdb_key *keys, size_t
 
 /** Answers whether it has taken place. */
 static bool end(const struct attempt *attempt, bool commits) {
+    linger(attempt);
+    if (commits && rng_below(attempt->rng, 2) == 0)
+        commits = stands(blitzdb_section_confirm(attempt->section));
     if (!commits) {
         check(blitzdb_section_abort(attempt->section), "abort");
         return false;
     }
-    linger(attempt);
     return stands(blitzdb_section_end(attempt->section, 0));
 }
 

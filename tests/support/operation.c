@@ -214,6 +214,8 @@ static blitzdb_status try_tentative(blitzdb *db, const struct operation *operati
             blitzdb_section_pause(section) == BLITZDB_INVALID)
             status = BLITZDB_INVALID; /* without memory it goes on */
     }
+    if (status == BLITZDB_OK && operation->kind == OPERATION_SECTION && operation->step_count % 2 == 1)
+        status = blitzdb_section_confirm(section);
     if ((status != BLITZDB_OK || operation->kind == OPERATION_ABORTED_TXN) &&
         blitzdb_section_abort(section) == BLITZDB_OK)
         return status;

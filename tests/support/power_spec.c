@@ -38,7 +38,7 @@ static struct operation of_kind(enum operation_kind kind) {
 }
 
 static struct operation of_letter(unsigned letter, size_t position, uint64_t seed) {
-    uint32_t type = BLITZDB_TYPE_HASH + seed % OPERATION_ALL_TYPES;
+    uint32_t type = BLITZDB_TYPE_HASH + (uint32_t)(seed % OPERATION_ALL_TYPES);
     struct operation operation;
     switch (letter) {
     case 0:

@@ -44,10 +44,9 @@ static blitzdb_status pack_elements(blitzdb_value *value, struct packing *packin
 }
 
 static blitzdb_status pack_stream(struct bzs_call *call, blitzdb_value *value, struct packing *packing) {
-    struct bzs_rdb_stream_options options = {.version_max =
-                                                 (unsigned)call->server->config->dump_stream_version};
-    if (packing->outline.is_for_valkey && options.version_max > BZS_RDB_REDIS_7_2)
-        options.version_max = BZS_RDB_REDIS_7_2;
+    const struct bzs_rdb_stream_options options = {.version_max =
+                                                       (unsigned)call->server->config->dump_stream_version,
+                                                   .is_for_valkey = packing->outline.is_for_valkey};
     blitzdb_status status = bzs_rdb_stream_write(&packing->payload, blitzdb_value_handle(value), options);
     packing->outline.count = status != BLITZDB_NOT_FOUND; /* it may have gone since the look at it */
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;

@@ -247,6 +247,15 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
     return distinct == count || bzx_fail_duplicate(failure);
 }
 
+/* Whether every server takes it as one payload. The entry may be in LZF, so its size alone does not tell. */
+static bool is_small_stream(const struct server_sink *self, const struct bzx_entry *entry) {
+    struct bzs_rdb_payload payload = {.data = NULL};
+    bool is_packed =
+        entry->value_size < BZS_RDB_DISPUTED_SIZE && pack(self, entry, (struct bzs_rdb_outline){0}, &payload);
+    free(payload.data);
+    return is_packed && payload.size < BZS_RDB_DISPUTED_SIZE;
+}
+
 /* It is packed anew, so it is checked and in an encoding that the server knows. */
 static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
     if (self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
@@ -255,9 +264,8 @@ static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, 
     if (value == NULL)
         return false;
     self->stream = blitzdb_value_handle(value);
-    bool is_small = entry->value_size <= SMALL_MAX / BZS_RDB_LZF_GAIN_MAX;
-    bool is_put =
-        is_small ? put_small(self, entry, owed, (struct bzs_rdb_outline){0}) : put_large(self, entry, owed);
+    bool is_put = is_small_stream(self, entry) ? put_small(self, entry, owed, (struct bzs_rdb_outline){0})
+                                               : put_large(self, entry, owed);
     self->stream = NULL;
     blitzdb_value_destroy(value);
     return is_put;
