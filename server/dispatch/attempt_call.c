@@ -11,7 +11,7 @@
 #include "engine/effects.h"
 #include "session/status.h"
 
-enum { EFFECTS_SIZE_MAX = 512 * 1024 * 1024 }; /* a script that keeps more back may call nothing more */
+enum { WRITE_BYTES = 64 }; /* what a write is charged beside its arguments */
 
 /* ---- A script ---- */
 
@@ -181,14 +181,30 @@ static const char *objection(const struct bzs_attempt *attempt, const struct bzs
     if ((attempt->script.flags & BZS_ATTEMPT_NO_WRITES) != 0 &&
         ((command->flags & BZS_WRITE) != 0 || (command->traits & BZS_PUBLISHES) != 0))
         return "ERR Write commands are not allowed from read-only scripts.";
-    if (attempt->buffers->effects.size > EFFECTS_SIZE_MAX)
-        return "OOM the script has caused more messages than can be kept until its end";
     return NULL;
 }
 
+/** Bounds what is kept until a run ends. Beyond that it is taken back, or else gets this error; or NULL. */
+static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *call) {
+    struct bzs_attempt_run *run = &attempt->run;
+    size_t limit = (size_t)call->server->config->script_memory_max;
+    if ((call->command->flags & BZS_WRITE) != 0) {
+        run->written_bytes += WRITE_BYTES;
+        for (size_t i = 1; i < call->argc; i++)
+            run->written_bytes += call->argv[i].size;
+    }
+    if (limit == 0 || run->written_bytes + attempt->buffers->effects.size <= limit)
+        return NULL;
+    run->error = "OOM the script has written or published more than its memory limit allows";
+    bzs_attempt_give_up(attempt, BZS_RUN_REFUSED);
+    return run->error;
+}
+
 /** False if the error has been answered. */
-static bool admits(const struct bzs_attempt *attempt, struct bzs_call *call) {
+static bool admits(struct bzs_attempt *attempt, struct bzs_call *call) {
     const char *error = objection(attempt, call);
+    if (error == NULL)
+        error = charge(attempt, call);
     if (error != NULL) {
         bzs_reply_error(call->reply, "%s", error);
         return false;

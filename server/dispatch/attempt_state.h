@@ -16,10 +16,6 @@
 #include "dispatch/scope.h"
 #include "engine/shared.h"
 
-/* Until the library has them. */
-#define blitzdb_section_confirm(section) blitzdb_section_reach(section, &(blitzdb_key){"", 0, 0}, 1)
-#define blitzdb_section_lift_limit(section) (void)(section)
-
 /** Losses that are put down to chance. Then a short script locks everything, and a long one claims. */
 enum { BZS_ATTEMPT_CHANCES = 3 };
 
@@ -55,6 +51,7 @@ struct bzs_attempt {
         int64_t begin_ns, now_ns;  /**< the first and the last reading of the clock */
         int64_t due_ns;            /**< when others have waited long enough */
         int64_t pausing_ns;        /**< what the last pause took to put its changes aside */
+        size_t written_bytes;      /**< about what the library keeps for the writes of its scripts */
         bool is_paused, is_long, wrote;
         bool wrote_unnoted;   /**< keys that were not noted for blocked clients */
         bool wrote_untracked; /**< while nobody wanted invalidations */

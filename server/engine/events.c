@@ -92,11 +92,8 @@ void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_
     if (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) == 0)
         return;
     struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
-    if (event == BLITZDB_KEY_CREATED) { /* the only one that is taken back with a script */
+    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
         bzs_events_tell(server, &told);
-        return;
-    }
-    if (event != BLITZDB_KEY_EMPTIED && tracks(server)) /* there another event invalidates the key */
-        bzs_tracking_invalidate(&server->hub, told.key, 0);
-    tell(server, &told);
+    else
+        bzs_events_changed(server, 0, &told);
 }
