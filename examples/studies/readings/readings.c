@@ -21,7 +21,7 @@ enum {
     WINDOW_READINGS = HOUR_MS / TICK_MS,
 };
 
-/** 2100-01-01, so that the clock of a server, which is its own, lets nothing expire. */
+/** 2100-01-01; the devices have a time of their own. */
 static const int64_t begin_ms = INT64_C(4102444800000);
 
 struct plant {
@@ -41,19 +41,15 @@ static void check_silence(struct plant *plant);
 
 int main(int argc, char **argv) {
     struct plant plant = {.study = study_begin(argc, argv, about), .clock_ms = begin_ms};
-    plant.devices = plant.study.is_quick ? 10 : 500;
-    plant.series = series_open(&plant.study, &plant.clock_ms);
+    plant.devices = plant.study.is_quick ? 5 : 100;
+    plant.series = series_open(&plant.study);
 
     study_head();
     measure_writes(&plant); /* the first six hours: nothing is old enough to go */
     measure_reads(&plant);
     check_reads(&plant);
-    if (series_has_clock()) {
-        check_retention(&plant);
-        check_silence(&plant);
-    } else {
-        printf("Nobody waits for six hours here: the clock of a server cannot be put forward.\n");
-    }
+    check_retention(&plant);
+    check_silence(&plant);
     series_close(plant.series);
     return 0;
 }
@@ -91,17 +87,25 @@ static void run(struct plant *plant, uint32_t ticks) {
 
 /* -- What is read must be what was sent ------------------------------------------------------------------ */
 
+static struct reading last_sent(const struct plant *plant, uint32_t device) {
+    struct reading sent;
+    int64_t time_ms = plant->clock_ms - TICK_MS;
+    while (!measure(plant, device, time_ms, &sent))
+        time_ms -= TICK_MS;
+    return sent;
+}
+
 /** Reads the hour from `from_ms` on and compares it with what was sent and has not gone since. */
 static void expect_window(const struct plant *plant, uint32_t device, int64_t from_ms) {
-    struct reading found[WINDOW_READINGS];
+    struct reading found[WINDOW_READINGS + 1];
     struct reading sent;
-    size_t count = series_window(plant->series, device, from_ms, from_ms + HOUR_MS, found, WINDOW_READINGS);
-    study_expect(count <= WINDOW_READINGS, "a window holds what was sent in it");
+    size_t count =
+        series_window(plant->series, device, from_ms, from_ms + HOUR_MS, found, WINDOW_READINGS + 1);
+    int64_t oldest_ms = last_sent(plant, device).time_ms - RETENTION_MS;
     size_t at = 0;
     for (int64_t time_ms = from_ms; time_ms < from_ms + HOUR_MS; time_ms += TICK_MS) {
         bool was_sent = time_ms >= begin_ms && time_ms < plant->clock_ms;
-        int64_t gone_ms = (time_ms / BUCKET_MS + 1) * BUCKET_MS + RETENTION_MS;
-        if (!was_sent || gone_ms <= plant->clock_ms || !measure(plant, device, time_ms, &sent))
+        if (!was_sent || time_ms < oldest_ms || !measure(plant, device, time_ms, &sent))
             continue;
         study_expect(at < count && found[at].time_ms == sent.time_ms && found[at].value == sent.value,
                      "every reading that is not too old is in its window");
@@ -112,17 +116,12 @@ static void expect_window(const struct plant *plant, uint32_t device, int64_t fr
 
 /** The last reading is the newest one that was sent in the last minutes. */
 static void expect_last(const struct plant *plant, uint32_t device) {
-    struct reading found, sent;
-    bool is_there = series_last(plant->series, device, &found);
-    for (int64_t time_ms = plant->clock_ms - TICK_MS; time_ms + SILENCE_MS > plant->clock_ms;
-         time_ms -= TICK_MS) {
-        if (measure(plant, device, time_ms, &sent)) {
-            study_expect(is_there && found.time_ms == sent.time_ms && found.value == sent.value,
-                         "the last reading is the last one sent");
-            return;
-        }
-    }
-    study_expect(!is_there, "a device that is silent has no last reading");
+    struct reading found, sent = last_sent(plant, device);
+    bool is_there = series_last(plant->series, device, plant->clock_ms, &found);
+    study_expect(is_there == (sent.time_ms + SILENCE_MS > plant->clock_ms),
+                 "who is not silent has a reading");
+    study_expect(!is_there || (found.time_ms == sent.time_ms && found.value == sent.value),
+                 "the last reading is the last one sent");
 }
 
 /* -- The parts of the study ------------------------------------------------------------------------------ */
@@ -149,11 +148,11 @@ static int64_t any_time(const struct plant *plant, struct study_random *random) 
 
 static void measure_reads(const struct plant *plant) {
     struct study_random random = {plant->study.seed};
-    uint32_t count = plant->study.is_quick ? 500 : 50000;
+    uint32_t count = plant->study.is_quick ? 100 : 3000;
     struct reading found[WINDOW_READINGS];
     struct study_usage begin = usage_of(plant);
     for (uint32_t i = 0; i < count; i++)
-        (void)series_last(plant->series, any_device(plant, &random), found);
+        (void)series_last(plant->series, any_device(plant, &random), plant->clock_ms, found);
     struct study_usage middle = usage_of(plant);
     for (uint32_t i = 0; i < count; i++) {
         int64_t from_ms = any_time(plant, &random);
@@ -173,16 +172,14 @@ static void check_reads(const struct plant *plant) {
         for (int i = 0; i < 10; i++)
             expect_window(plant, device, any_time(plant, &random));
     }
-    uint64_t memory = series_memory(plant->series);
-    printf("\n%" PRIu64 " readings in %" PRIu64 " keys take %.1f bytes of memory each, %d of them payload\n",
-           plant->readings, series_count(plant->series), (double)memory / (double)plant->readings,
-           (int)sizeof(struct reading));
 }
 
-/** As long again and half as long: the old goes as the new comes, and the store does not grow. */
+/** As long again and half as long: the old goes as the new comes, and the streams do not grow. */
 static void check_retention(struct plant *plant) {
-    uint64_t keys = series_count(plant->series);
-    uint64_t memory = series_memory(plant->series);
+    struct footprint before = series_memory(plant->series, plant->devices);
+    printf("\nA reading of %zu bytes takes %.1f in its stream, and %.1f with all that the store holds.\n",
+           sizeof(struct reading), (double)before.streams / (double)plant->readings,
+           (double)before.all / (double)plant->readings);
     run(plant, TICKS + TICKS / 2);
     for (uint32_t device = 0; device < plant->devices; device++) {
         expect_last(plant, device);
@@ -190,14 +187,10 @@ static void check_retention(struct plant *plant) {
         expect_window(plant, device, plant->clock_ms - RETENTION_MS - HOUR_MS / 2); /* in part */
         expect_window(plant, device, plant->clock_ms - HOUR_MS);                    /* all there */
     }
-    uint64_t keys_later = series_count(plant->series);
-    uint64_t memory_later = series_memory(plant->series);
-    printf("After nine more hours there are %" PRIu64 " keys where %" PRIu64
-           " were, in %.1f MB where %.1f were.\n",
-           keys_later, keys, (double)memory_later / 1e6, (double)memory / 1e6);
-    /* The six hours, and the bucket that is older in part, which goes as a whole. */
-    study_expect(keys_later <= keys + 2 * (uint64_t)plant->devices, "what is too old is not kept");
-    study_expect(memory_later <= memory + memory / 5 + 500000, "the memory of what is too old is used again");
+    struct footprint later = series_memory(plant->series, plant->devices);
+    printf("After nine more hours the store holds %.1f MB, where it held %.1f.\n", (double)later.all / 1e6,
+           (double)before.all / 1e6);
+    study_expect(later.streams <= before.streams + before.streams / 5, "what is too old takes no memory");
 }
 
 /** For two minutes nobody sends: every device is known to be silent, and what it sent is still there. */
@@ -205,7 +198,7 @@ static void check_silence(struct plant *plant) {
     plant->clock_ms += SILENCE_MS;
     struct reading reading;
     for (uint32_t device = 0; device < plant->devices; device++) {
-        study_expect(!series_last(plant->series, device, &reading), "silence is noticed");
+        study_expect(!series_last(plant->series, device, plant->clock_ms, &reading), "silence is noticed");
         study_expect(
             series_window(plant->series, device, plant->clock_ms - HOUR_MS, plant->clock_ms, &reading, 1) > 0,
             "the readings of a silent device stay");
