@@ -36,6 +36,7 @@ libhiredis-dev pkg-config --exists hiredis
 binutils command -v nm
 python3 test -x /usr/bin/python3
 python3-redis /usr/bin/python3 -c 'import redis'
+python3-rq /usr/bin/python3 -c 'import rq'
 python3-pip /usr/bin/python3 -m pip --version
 git git --version
 python3-cffi /usr/bin/python3 -c 'import cffi, pycparser'
