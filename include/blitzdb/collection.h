@@ -104,7 +104,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_type_of(blitzdb *db, const 
                                                              uint32_t *type_out);
 
 /**
- * @brief Gives the name that Redis has for a type: `none`, `string`, `hash`, `set`, `zset`, `list`.
+ * @brief Gives the name that Redis has for a type: `none`, `string`, `hash`, `set`, `zset`, `list`, `stream`.
  *
  * @param[in] type any number.
  * @return a static string; NULL if there is no such type.
@@ -281,8 +281,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db
  * @brief Gives a handle through which calls on collections are part of a transaction.
  *
  * They see what was staged, and stage what they change. The handle takes the calls on keys of this header,
- * hash.h, set.h, sorted_set.h and list.h, and blitzdb_value_freeze(), blitzdb_derive() and blitzdb_combine(),
- * if the transaction has named all their keys; all else answers ::BLITZDB_INVALID.
+ * hash.h, set.h, sorted_set.h, list.h and stream.h, and blitzdb_value_freeze(), blitzdb_derive() and
+ * blitzdb_combine(), if the transaction has named all their keys; all else answers ::BLITZDB_INVALID.
  *
  * @param[in] txn the transaction.
  * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
@@ -306,8 +306,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
  * Each is one change of the batch, in the keyspace that the batch has selected then. It hands nothing out:
  * results are not written, callbacks not called. What it would answer, but for ::BLITZDB_OK, fails the
  * commit. Removing an absent field or member does not. The handle takes the writes of this header, hash.h,
- * set.h, sorted_set.h and list.h, and blitzdb_combine() with a target, whose keys say their own keyspaces;
- * all else answers ::BLITZDB_INVALID.
+ * set.h, sorted_set.h, list.h and stream.h, and blitzdb_combine() with a target, whose keys say their own
+ * keyspaces; all else answers ::BLITZDB_INVALID.
  *
  * @param[in] batch the batch.
  * @param[out] handle_out the handle; not to be closed.

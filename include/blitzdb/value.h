@@ -86,7 +86,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_freeze(blitzdb *db, c
 /**
  * @brief Gives the handle through which a value is read and changed.
  *
- * It takes the calls on one key of collection.h, hash.h, set.h, sorted_set.h and list.h, and
+ * It takes the calls on one key of collection.h, hash.h, set.h, sorted_set.h, list.h and stream.h, and
  * blitzdb_value_freeze(). Their key is not looked at: pass NULL and 0. All else answers ::BLITZDB_INVALID.
  *
  * @param[in] value the value.

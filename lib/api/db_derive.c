@@ -78,7 +78,7 @@ static blitzdb_status make(struct derivation *job) {
     blitzdb_status status = job->derive(job->user, job->count, job->handles, job->handles[job->count]);
     job->result.value = *value;
     job->result.number = 0;
-    job->outcome.length = bzd_value_count(value);
+    job->outcome.length = bzd_value_shown_count(value);
     job->is_made = true;
     return status;
 }

@@ -247,6 +247,44 @@ static blitzdb *make_carried_on(const char *path) {
     return db;
 }
 
+static const blitzdb_stream_reader reader = {"g", 1, "c", 1};
+
+static blitzdb *make_one_job(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    blitzdb_stream_outcome added;
+    need_ok(blitzdb_stream_add(db, "s", 1, 1, &(blitzdb_element){"f", 1, "v", 1, 0, 0}, NULL, &added), "add");
+    need_ok(blitzdb_stream_create_group(db, "s", 1, &(blitzdb_stream_group){.name = "g", .name_size = 1}, 0),
+            "group");
+    need_ok(blitzdb_stream_deliver(db, "s", 1, &reader, NULL, NULL, NULL, NULL), "deliver");
+    need_ok(blitzdb_stream_acknowledge(db, "s", 1, "g", 1, 1, &added.id, 0, NULL, NULL), "acknowledge");
+    need_ok(blitzdb_attachment_set(db, "v", "7", 1), "attach");
+    note(db);
+    return db;
+}
+
+static blitzdb *make_streams(const char *path) {
+    blitzdb *db = make_one_job(path);
+    blitzdb_stream_options options = {sizeof options, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_MAX_LENGTH,
+                                      .max_length = 36};
+    for (unsigned i = 0; i < 40; i++) {
+        char name[8];
+        const blitzdb_element fields[] = {{name, (size_t)sprintf(name, "f%u", i), "one", 3, 0, 0},
+                                          {"", 0, "two", i % 4, 0, 0}};
+        options.id = (blitzdb_stream_id){(uint64_t)MEM_ENV_START_MS << i / 2, (uint64_t)1 << i * 3 / 2};
+        need_ok(blitzdb_stream_add(db, "s", 1, 2, fields, &options, NULL), "add");
+        need_ok(blitzdb_stream_deliver(db, "s", 1, &reader, NULL, NULL, NULL, NULL), "deliver");
+        if (i == 33)
+            need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    }
+    need_ok(blitzdb_stream_claim(db, "s", 1, &(blitzdb_stream_reader){"g", 1, "d", 1}, 1, &options.id, NULL,
+                                 NULL, NULL, NULL),
+            "claim");
+    need_ok(blitzdb_stream_remove(db, "s", 1, 1, &options.id, 0, NULL, NULL), "remove");
+    need_ok(blitzdb_stream_set_ids(db, "empty", 5, &(blitzdb_stream_info){0}, 0), "make");
+    note(db);
+    return db;
+}
+
 /** Overwrites the middle of the last group with zeros, as if a sector had not been written. */
 static void tear(const char *dir) {
     static uint8_t bytes[8192];
@@ -307,6 +345,8 @@ static const struct {
     {"collections", make_collections, false, false},
     {"large_collections", make_large_collections, false, false},
     {"carried_on", make_carried_on, false, false},
+    {"one_job", make_one_job, false, false},
+    {"streams", make_streams, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

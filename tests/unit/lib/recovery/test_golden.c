@@ -133,6 +133,7 @@ static unsigned check_version(const char *version) {
 Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
     cr_assert_geq(check_version("v2"), 4);
+    cr_assert_geq(check_version("v3"), 2);
 }
 
 /** The newest format among the segments and snapshots of a directory. */
@@ -180,6 +181,25 @@ Test(golden, only_collections_need_format_2) {
     cr_assert_eq(format_after(path, operation_single(STEP_DEL, 0, "s0", "")), 2);
     cr_assert_eq(blitzdb_salvage(path, saved, NULL, NULL), BLITZDB_OK);
     cr_assert_eq(format_of(saved), 1);
+    tmpdir_remove(&work);
+}
+
+/* The same for format 3 and a stream that is committed; a snapshot alone says it too. */
+Test(golden, streams_need_format_3) {
+    const struct operation add = operation_elements(STEP_ADD, BLITZDB_TYPE_STREAM, 0, 1);
+    struct operation aborted = add;
+    struct tmpdir work;
+    char path[PATH_ROOM / 2], saved[PATH_ROOM / 2];
+    aborted.kind = OPERATION_ABORTED_TXN;
+    tmpdir_create(&work);
+    tmpdir_join(&work, "db", path, sizeof path);
+    tmpdir_join(&work, "saved", saved, sizeof saved);
+    copy_directory(BLITZDB_GOLDEN "/v2/collections", path);
+
+    cr_assert_eq(format_after(path, aborted), 2);
+    cr_assert_eq(format_after(path, add), 3);
+    cr_assert_eq(blitzdb_salvage(path, saved, NULL, NULL), BLITZDB_OK);
+    cr_assert_eq(format_of(saved), 3);
     tmpdir_remove(&work);
 }
 
