@@ -367,6 +367,9 @@ static void take_step(void) {
     mem_env_advance_ms(disk, below(2));
     if (way == 0)
         rehearse();
+    blitzdb_value *view = NULL; /* with it, every way has to be copied */
+    if (way >= 6)
+        OK(blitzdb_value_freeze(db, T("s"), ANY, &view));
     for (unsigned nth = 1; status == BLITZDB_NO_MEMORY && (nth == 1 || below(30) > 0); nth++) {
         if (counts_blocks)
             mem_env_fail(disk,
@@ -374,6 +377,7 @@ static void take_step(void) {
         status = way == 1 ? step_in_batch() : step_through(db);
         mem_env_disarm(disk);
     }
+    blitzdb_value_destroy(view);
     if (status == BLITZDB_OK)
         step_in_model();
     else
