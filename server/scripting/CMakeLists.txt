@@ -22,8 +22,8 @@ set(sources
     eval.c)
 
 # The libraries that scripts have beside Lua's own.
-foreach(name bit cjson cmsgpack coding json_decode json_encode struct)
-    list(APPEND sources libraries/${name}.c)
+foreach(name bit.c cjson.c cmsgpack.c coding.c json_decode.c json_encode.c struct.c)
+    list(APPEND sources libraries/${name})
 endforeach()
 
 # Functions.

@@ -156,8 +156,8 @@ static bool makes_large_value(const uint8_t *stream, size_t size) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    /* Lifts the limit of memory, or takes real time. */
-    static const char *const left_out[] = {"maxmemory", "sleep", "maxclients", NULL};
+    /* Lifts the limit of memory, takes real time, or need not end. */
+    static const char *const left_out[] = {"maxmemory", "sleep", "maxclients", "eval", "fcall", NULL};
     static const char *const not_repeatable[] = {"info",   "client", "time",   "slowlog", "latency", "memory",
                                                  "random", "debug",  "object", "wait",    "pause",   NULL};
     if (size < 1 || size > INPUT_MAX || contains_any(data, size, left_out) || makes_large_value(data, size))

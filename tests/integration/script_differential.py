@@ -60,7 +60,7 @@ def compare(connections, chance):
     sent += encode(*command) + encode("EVAL", AFTER, 0)
     ours, *theirs = (tuple(connection.exchange(sent, 4)[2:]) for connection in connections)
     script = command[1].replace(SHOW, "")
-    expect(all(data.startswith(b"*4") for _, data in (ours, *theirs)), "out of step: %r" % [script, ours, theirs])
+    expect(all(data.startswith(b"*4") for _, data in (ours, *theirs)), "out of step: %r %r %r" % (script, ours, theirs))
     found = verdict(script, ours, theirs)
     if found is None:
         print("RESP%d after %s: %r" % (protocol, writer, (command[0], script, *command[2:])))
