@@ -3,8 +3,9 @@
  *
  * - an escape that 5.1 does not know, as in "\." and "\x", is the character alone;
  * - there is no number such as 1LL or 1i, which would load the foreign function interface;
- * - `return redis.call(...)` is `return (""):_pass(redis.call(...))`, and so for every global: LuaJIT drops
- *   the caller of a tail call to C too, and with it the line that an error names.
+ * - `return unpack(...)` is `return (""):_pass(unpack(...))`, and so for every global: LuaJIT drops
+ *   the caller of a tail call to C too, and with it the line that an error names. For redis.call()
+ * parentheses do.
  */
 #include <ctype.h>
 #include <stdlib.h>
@@ -116,7 +117,8 @@ static void scan_name(struct scanner *scanner) {
         return;
     scanner->at += strspn(scanner->at, " \t\r\n");
     if (calls_global(scanner->lua, scanner->at)) {
-        replace(scanner, 0, "(\"\"):_pass(");
+        bool has_one_result = strncmp(scanner->at, "redis.call(", strlen("redis.call(")) == 0;
+        replace(scanner, 0, has_one_result ? "(" : "(\"\"):_pass(");
         scanner->is_passed[scanner->depth] = true;
     }
 }
