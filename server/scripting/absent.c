@@ -11,11 +11,6 @@ void bzs_script_load(struct bzs_call *call) {
     bzs_scripts_are_on(call);
 }
 
-void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
-    (void)interpreter;
-    (void)scripts;
-}
-
 void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change) {
     (void)change;
     bzs_scripts_are_on(call);

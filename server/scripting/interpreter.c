@@ -147,25 +147,25 @@ static void *allocate_visibly(void *context, void *block, size_t old_size, size_
 #define NEW_STATE() luaL_newstate()
 #endif
 
-static struct bzs_interpreter *create(void) {
+static void destroy(struct bzs_interpreter *interpreter) {
+    lua_setallocf(interpreter->lua, interpreter->allocate, interpreter->heap);
+    lua_close(interpreter->lua);
+    free(interpreter);
+}
+
+static struct bzs_interpreter *create(struct bzs_scripts *scripts) {
     struct bzs_interpreter *interpreter = calloc(1, sizeof(*interpreter));
     lua_State *lua = interpreter != NULL ? NEW_STATE() : NULL;
     if (lua == NULL) {
         free(interpreter);
         return NULL;
     }
+    scripts->destroy_interpreter = destroy;
     interpreter->lua = lua;
     interpreter->used = (size_t)lua_gc(lua, LUA_GCCOUNT, 0) * 1024 + (size_t)lua_gc(lua, LUA_GCCOUNTB, 0);
     interpreter->allocate = lua_getallocf(lua, &interpreter->heap);
     lua_setallocf(lua, allocate, interpreter);
     return interpreter;
-}
-
-void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
-    scripts->interpreter_bytes -= interpreter->reported;
-    lua_setallocf(interpreter->lua, interpreter->allocate, interpreter->heap);
-    lua_close(interpreter->lua);
-    free(interpreter);
 }
 
 struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
@@ -176,7 +176,7 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
     for (size_t i = 0; i < BZS_IDLE_MAX && interpreter == NULL; i++)
         interpreter = atomic_exchange(&idle->interpreters[i], NULL);
     if (interpreter == NULL)
-        interpreter = create();
+        interpreter = create(call->server->scripts);
     if (interpreter == NULL) {
         bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
         return NULL;
@@ -213,5 +213,6 @@ void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_cal
     }
     if (interpreter->used >= HUGE_BYTES)
         step_aside(interpreter);
-    bzs_interpreter_destroy(interpreter, scripts);
+    scripts->interpreter_bytes -= interpreter->reported;
+    destroy(interpreter);
 }

@@ -19,7 +19,7 @@ static void destroy(struct bzs_scripts *scripts) {
     for (struct bzs_idle *idle = scripts->idle; idle < scripts->idle + BZS_THREADS_MAX; idle++)
         for (size_t i = 0; i < BZS_IDLE_MAX; i++)
             if (idle->interpreters[i] != NULL)
-                bzs_interpreter_destroy(idle->interpreters[i], scripts);
+                scripts->destroy_interpreter(idle->interpreters[i]);
     bzs_cache_deinit(&scripts->cache);
     free(scripts);
 }

@@ -22,6 +22,8 @@ enum { BZS_IDLE_MAX = 3 };
 struct bzs_scripts {
     struct bzs_cache cache;
     _Atomic size_t interpreter_bytes; /**< roughly, and as they were after their last scripts */
+    /** Set by who makes an interpreter. */
+    void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
     struct bzs_idle {
         _Alignas(64) _Atomic(struct bzs_interpreter *) interpreters[BZS_IDLE_MAX];
     } idle[BZS_THREADS_MAX];
@@ -59,8 +61,5 @@ void bzs_script_run(struct bzs_call *call, bool is_digest);
 
 /** Does and answers SCRIPT LOAD. */
 void bzs_script_load(struct bzs_call *call);
-
-/** Ends an interpreter that is neither idle nor running. */
-void bzs_interpreter_destroy(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts);
 
 #endif
