@@ -468,7 +468,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 900 end_to_end ${BLITZDB_PYTHON} ${scripts}/end_to_end.py ${server} ${gate} ${cases})
     blitzdb_add_script(integration 600 introspection ${BLITZDB_PYTHON} ${scripts}/introspection.py ${server})
-    blitzdb_add_script(integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server})
+    blitzdb_add_script(
+        integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server}
+        --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
     blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
     blitzdb_add_script(

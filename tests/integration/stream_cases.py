@@ -125,6 +125,16 @@ def trimming_about(stage):
     same(stage.run("XADD k MAXLEN ~ 10 * f v", "CONFIG SET stream-node-max-entries 100", "XLEN k"), 11)
 
 
+def in_scripts(stage):
+    call = lambda line: stage.own.ask("EVAL", "return redis.call(unpack(ARGV))", 0, *line.split())
+    waiters = consumer(stage, after=[CREATE]), stage.blocked("XREAD BLOCK 0 STREAMS k $")
+    same(call("XREADGROUP GROUP g d BLOCK 0 STREAMS k >"), None)
+    same(call("XADD k MAXLEN ~ 9 1 f v"), b"1-0")
+    same([call("XREAD STREAMS a k 0 0")] + [waiter.read() for waiter in waiters], [[[b"k", entries(1)]]] * 3)
+    same((call("XCLAIM k g d 0 1"), call("XSETID k 5")), (entries(1), b"OK"))
+    same(call("XINFO STREAM k FULL"), stage.run("XINFO STREAM k FULL"))
+
+
 CASES = [
     all_readers_are_served,
     reader_outlasts_its_stream,
@@ -141,9 +151,10 @@ CASES = [
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
+    parser.add_argument("--scripts", type=int, default=1, help="0: the server was built without them")
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    run(ServerProcess(options.server, "--threads", "3"), CASES, options.cases)
+    run(ServerProcess(options.server, "--threads", "3"), CASES + [in_scripts] * options.scripts, options.cases)
 
 
 if __name__ == "__main__":

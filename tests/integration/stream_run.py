@@ -29,11 +29,13 @@ STREAMS = """
 6! xclaim STREAM GROUP CONSUMER IDLE {ID} [idle AGE | time AGE] [retrycount COUNT] [force] [justid] [[lastid ID]]
 5! xautoclaim STREAM GROUP CONSUMER IDLE FIRST [count COUNT] [justid] [[[[foo]]]]
 8 xinfo (stream STREAM [full [count COUNT]] | groups STREAM | consumers STREAM GROUP)
-2! (type | exists | dump | object encoding | llen | get | sort | sunion | zunion 1 | hlen) STREAM
+2! (type | exists | object encoding | llen | get | sort | sunion | zunion 1 | hlen) STREAM
 1! (copy STREAM STREAM replace | rename STREAM STREAM | pexpireat STREAM LATER | scan 0 type stream)
 1! (set h1 v | del h1 ; sadd h1 1)
 """
+# Redis 7.0 takes no payload that tells when a consumer was active.
 SINCE_7_2 = """
+1! dump STREAM
 2 xsetid STREAM (ID | ID | 18446744073709551615) [entriesadded (1000 | 0 | x)] [maxdeletedid ID]
 """
 SINCE_8_2 = """
