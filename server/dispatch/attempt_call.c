@@ -193,9 +193,9 @@ static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *ca
         for (size_t i = 1; i < call->argc; i++)
             run->written_bytes += call->argv[i].size;
     }
-    if (limit == 0 || run->written_bytes + attempt->buffers->effects.size <= limit)
+    if (run->written_bytes + attempt->buffers->effects.size <= limit)
         return NULL;
-    run->error = "OOM the script has written or published more than its memory limit allows";
+    run->error = "OOM the script has written or published more than script-memory-limit allows";
     bzs_attempt_give_up(attempt, BZS_RUN_REFUSED);
     return run->error;
 }

@@ -133,6 +133,11 @@ case $wanted in
     cat "$results/collections.md"
     exit
     ;;
+--scripts)
+    /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" >"$results/scripts.md"
+    cat "$results/scripts.md"
+    exit
+    ;;
 --matrix)
     measure_servers --parts matrix
     /usr/bin/python3 tests/bench/plot_server.py "$results" "$results/server.csv"

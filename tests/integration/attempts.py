@@ -1,0 +1,306 @@
+#!/usr/bin/python3
+"""Scripts beside other clients: repeated, moved to side threads, endless, and all the same one step.
+
+    attempts.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
+
+A script that is held loops until somebody subscribes to a channel: that ends it, and touches none of its keys.
+"""
+
+import argparse
+import random
+import signal
+from concurrent.futures import ThreadPoolExecutor
+
+from attack_tools import wait_until
+from durability_cases import GatedServer, is_silent
+from errands import read, run, same, send
+from server_process import ServerProcess
+from wire import client_of, encode, expect
+
+PRELUDE = """local c = redis.call
+local function hold(key)
+  while c('pubsub', 'numsub', 'go')[2] == 0 do if key then c('exists', key) end end
+end
+local function dawdle() for i = 1, 3e6 do end end
+"""
+
+
+def script(text, *keys):
+    return ("EVAL", PRELUDE + text, len(keys), *keys)
+
+
+def start(client, *commands):
+    client.connection.sendall(b"".join(encode(*command) for command in commands))
+    return client
+
+
+def transaction(client, *commands):
+    return read(start(client, ["MULTI"], *commands, ["EXEC"]), len(commands) + 2)[-1]
+
+
+def code(answer):
+    return str(answer).split()[0]
+
+
+def await_aside(stage, answer="UNKILLABLE"):
+    """FUNCTION KILL leaves a script alone, and says whether it has written."""
+    wait_until(lambda: code(stage.run("FUNCTION KILL")) == answer, "the script runs aside")
+
+
+def held(stage, text, after=()):
+    client = start(stage.client(*after), script(text))
+    await_aside(stage)
+    return client
+
+
+def release(stage):
+    stage.client("SUBSCRIBE go")
+
+
+def messages(stage, listener):
+    stage.run("PUBLISH news end")
+    return list(iter(lambda: listener.read()[-1], b"end"))
+
+
+def refusals(stage):
+    for call, error in (
+        ("'nothing'", "Unknown Redis command called from script"),
+        ("'object', 'nothing'", "Unknown Redis command called from script"),
+        ("'get'", "Wrong number of args calling Redis command from script"),
+        ("'multi'", "This Redis command is not allowed from script"),
+        ("'del', 'k'", "Write commands are not allowed from read-only scripts."),
+        ("'publish', 'a', 'b'", "Write commands are not allowed from read-only scripts."),
+    ):
+        same(stage.own.ask("EVAL_RO", "return redis.pcall(%s)" % call, 0), "ERR " + error)
+    info = stage.own.info("commandstats", "errorstats")
+    same((info["errorstat_ERR"], info["cmdstat_del"].split(",")[3]), ("count=6", "rejected_calls=1"))
+
+
+def own_session(stage):
+    ask = stage.own.ask
+    same(ask(*script("c('select', 1) c('set', 'k', 1) c('move', 'k', 2) return c('blpop', 'l', 0)")), None)
+    stage.run("SET k 0")
+    same(sorted(stage.own.info("keyspace")), ["db0", "db2"])
+    same(ask(*script("c('set', 't', 1, 'px', 1) dawdle() return c('get', 't')")), b"1")
+    ask("SET", "large", random.Random(1).randbytes(300000))
+    same(ask(*script("return c('dump', 'large')")), ask("DUMP", "large"))
+    same(ask(*script("c('flushdb') c('incr', 'n') dawdle() return c('keys', '*')")), [b"n"])
+
+
+def memory_limit(stage):
+    write = "return redis.call('incr', 'n')"
+    stage.run("SET k 1", "CONFIG SET maxmemory 1")
+    texts = write, "#!lua\nreturn 0", "return 0", "redis.call('del', 'x') " + write, "#!lua flags=allow-oom\n" + write
+    same([code(stage.own.ask("EVAL", text, 0)) for text in texts], ["OOM", "OOM", "0", "1", "2"])
+    stage.run("CONFIG SET maxmemory 0")
+
+
+def bounded(stage):
+    stage.run("CONFIG SET script-memory-limit 1mb")
+    for call in "'rpush', 'l'", "'publish', 'news'":
+        same(code(stage.own.ask(*script("local v = ('v'):rep(999) while true do pcall(c, %s, v) end" % call))), "OOM")
+    same(stage.run("CONFIG SET script-memory-limit 256mb", "DBSIZE"), 0)
+
+
+def effects_once(stage):
+    stage.run("CONFIG SET notify-keyspace-events KAn slowlog-log-slower-than 0", "SLOWLOG RESET")
+    listener = stage.client("SUBSCRIBE news", "SUBSCRIBE __keyspace@0__:n")
+    monitor = stage.client("MONITOR")
+    same(stage.own.ask(*script("c('get', 'n') c('incr', 'n') local n = c('publish', 'news', 1) dawdle() return n")), 1)
+    same(messages(stage, listener), [b"new", b"incrby", b"1"])
+    shown = [(b"[0 lua]" in line, line.split(b'"')[1]) for line in read(monitor, 5)]
+    same(shown, [(False, b"EVAL"), (True, b"get"), (True, b"incr"), (True, b"publish"), (False, b"PUBLISH")])
+    same([entry[3] for entry in stage.run("SLOWLOG GET 100")].count([b"incr", b"n"]), 1)
+    info = stage.own.info("commandstats", "stats")
+    same([info[name].split(",")[0] for name in ("cmdstat_eval", "cmdstat_incr", "keyspace_misses")],
+         ["calls=1", "calls=1", "1"])
+    stage.own.ask("CONFIG", "SET", "notify-keyspace-events", "", "slowlog-log-slower-than", 10000)
+
+
+def unseen_until_its_end(stage):
+    """Who blocks, or begins to track, while it runs is not forgotten."""
+    listener = stage.client("SUBSCRIBE news", "SUBSCRIBE __redis__:invalidate")
+    runner = held(stage, "c('rpush', 'l', 'v') c('incr', 'n') c('publish', 'news', 'done') hold() return 1")
+    waiter = stage.blocked("BLPOP l 0")
+    same(stage.client("CLIENT TRACKING on REDIRECT %d" % stage.ids[listener]).ask("GET", "n"), None)
+    same(messages(stage, listener), [])
+    release(stage)
+    same((runner.read(), waiter.read()), (1, [b"l", b"v"]))
+    heard = messages(stage, listener)
+    expect(heard.count(b"done") == 1 and (None in heard or [b"n"] in heard), heard)
+
+
+def tracked_and_served(stage):
+    listener = stage.client("SUBSCRIBE news", "SUBSCRIBE __redis__:invalidate")
+    reader = stage.client("CLIENT TRACKING on REDIRECT %d" % stage.ids[listener])
+    for first in "", "dawdle() ":
+        reader.ask(*script(first + "c('llen', 'l')"))
+        waiter = stage.blocked("BLPOP l 0")
+        stage.own.ask(*script(first + "c('rpush', 'l', 'v')"))
+        same((waiter.read(), messages(stage, listener)), ([b"l", b"v"], [[b"l"]]))
+
+
+def in_transactions(stage):
+    for other in ["PING"], ["UNWATCH"]:  # the second cannot be repeated
+        for first in "", "dawdle() ":
+            waiter = stage.blocked("BLPOP l 0")
+            client = stage.client("FLUSHALL", "WATCH n")
+            push = script(first + "c('select', 0) return c('rpush', 'l', c('incr', 'n'))")
+            same(transaction(client, other, ["INCR", "n"], ["SELECT", 1], push, ["INCR", "n"])[1:], [1, b"OK", 1, 1])
+            same((waiter.read(), client.ask("GET", "n")), ([b"l", b"2"], b"1"))
+
+
+def watched_to_the_end(stage):
+    client = start(stage.client("WATCH w", "MULTI"), script("c('incr', 'n') hold()"), ["EXEC"])
+    await_aside(stage)
+    stage.run("SET w 1")
+    release(stage)
+    same((read(client, 2), stage.run("GET n")), ([b"QUEUED", None], None))
+
+
+def killed(stage):
+    """More of them than there are threads for long commands."""
+    stage.fill()
+    runners = [start(stage.client(), script("while true do pcall(c, 'llen', 'long') end")) for _ in range(5)]
+    runners.append(start(stage.client("MULTI", "INCR n"), script("while true do end"), ["EXEC"]))
+    same(runners[-1].read(), b"QUEUED")
+    await_aside(stage, "BUSY")
+    same(len(stage.run("LRANGE long 0 -1")), 5000)
+    wait_until(lambda: stage.run("SCRIPT KILL") and not any(map(is_silent, runners)), "all are killed")
+    expect(all("Script killed by user" in runner.read() for runner in runners), "they are told so")
+    same((code(stage.run("SCRIPT KILL")), stage.run("GET n")), ("NOTBUSY", None))
+
+
+def claims(stage):
+    runner = held(stage, "c('append', 'k', 's') hold('k') return c('get', 'k')")
+    stage.run("CONFIG SET lua-time-limit 1")
+    wait_until(lambda: code(stage.run("SET k a")) == "BUSY", "the key is claimed")
+    same(code(stage.own.ask(*script("c('incr', 'n') c('del', 'k')"))), "BUSY")
+    same(code(transaction(stage.own, ["DEL", "k"])), "EXECABORT")
+    same((stage.run("INCR n"), stage.run("GET k")), (1, b"a"))
+    stage.run("CONFIG SET lua-time-limit 0")
+    writers = start(stage.client(), script("return c('append', 'k', 'w')")), stage.blocked("APPEND k w")
+    release(stage)
+    same((runner.read(), sorted(writer.read() for writer in writers)), (b"as", [3, 4]))
+
+
+def cannot_pause(stage):
+    stage.run("CONFIG SET lua-time-limit 1")
+    answers = transaction(stage.own, ["UNWATCH"], script("while true do end"), ["INCR", "n"])
+    same(("lua-time-limit" in answers[1], answers[2]), (True, 1))
+    stage.run("CONFIG SET lua-time-limit 0")
+
+
+def paused(stage):
+    runner = held(stage, "c('incr', 'n') hold() return 1")
+    stage.run("CLIENT PAUSE 1000000 WRITE")
+    release(stage)
+    late = stage.blocked("EVAL return(2) 0")
+    same(stage.own.ask("EVAL_RO", *script("dawdle() return c('get', 'n')")[1:]), None)
+    stage.run("CLIENT UNPAUSE")
+    same((runner.read(), late.read()), (1, 2))
+
+
+def gone_meanwhile(stage):
+    runner = held(stage, "c('incr', 'n') hold('n')", after=["CLIENT TRACKING on"])
+    stage.run("CLIENT KILL ID %d" % stage.ids[runner])
+    same(runner.reader.read(), b"")
+    release(stage)
+    wait_until(lambda: stage.run("GET n") == b"1", "it has come to its end")
+
+
+# Takes from one undeclared key for another; 0 is what they have together.
+TRANSFER = """c('decr', 'a%d') %s c('incr', 'a%d') local sum = 0
+for i = 0, 5 do sum = sum + (c('get', 'a' .. i) or 0) end
+local n = c('rpush', 'order', sum) c('publish', 'news', n) return n"""
+
+
+def transfers(client, seed, count):
+    rng = random.Random(seed)
+    pauses = ["dawdle()" if i == count // 2 else "" for i in range(count)]
+    return start(client, *(script(TRANSFER % (rng.randrange(6), pause, rng.randrange(6))) for pause in pauses))
+
+
+def crossing(stage):
+    """Each has a place of its own in one order, which is that of its client and of the messages."""
+    listener = stage.client("SUBSCRIBE news")
+    clients = [stage.client() for _ in range(6)]
+    with ThreadPoolExecutor(6) as pool:
+        places = list(pool.map(lambda seed: read(transfers(clients[seed], seed, 400), 400), range(6)))
+    same(places, [sorted(own) for own in places])
+    same(sorted(sum(places, [])), list(range(1, 2401)))
+    same(list(map(int, messages(stage, listener))), list(range(1, 2401)))
+    same(set(stage.run("LRANGE order 0 -1")), {b"0"})
+
+
+def hot_key(stage):
+    """Long scripts end, and each step on the counter sees all that were answered before it."""
+    stage.run("SET n 0")
+    slow = "local n = c('get', 'n') + 1 %s dawdle() c('set', 'n', n) return n"
+    runners = [start(stage.client(), script(slow % more)) for more in ("", "", "c('dbsize')")]
+    clients, seen = (stage.client(), stage.client()), []
+    while any(map(is_silent, runners)):
+        seen += [clients[0].ask("INCR", "n"), clients[1].ask(*script("return c('incr', 'n')"))]
+    same(seen, sorted(seen))
+    same(sorted(seen + [runner.read() for runner in runners]), list(range(1, len(seen) + 4)))
+
+
+def answered_after_sync(stage):
+    client = stage.client("CLIENT DURABILITY always", "SET synced 1")
+    for count, first in enumerate(("", "dawdle() "), 1):
+        stage.server.shut()
+        start(client, script(first + "return c('incr', 'n')"))
+        stage.server.await_sync()
+        stage.run("PING")
+        expect(is_silent(client), "no answer before the sync")
+        stage.server.open()
+        same(client.read(), count)
+
+
+def crash(stage):
+    held(stage, "c('incr', 'never') hold()")
+    clients = [transfers(stage.client(), seed, 200) for seed in range(3)]
+    answered = read(clients[0], 101)[-1]
+    stage.server.signal(signal.SIGKILL)
+    stage.server.start()
+    stage.own = client_of(stage.server)
+    same((sum(int(n or 0) for n in stage.run("MGET a0 a1 a2 a3 a4 a5")), stage.run("GET never")), (0, None))
+    expect(stage.run("LLEN order") >= answered, "what was answered is there")
+
+
+def shutdown(stage):
+    runner = held(stage, "c('incr', 'n') while true do end")
+    same(stage.run("SET other 1", "SAVE"), b"OK")
+    send(stage.own, "SHUTDOWN")
+    same(code(runner.read()), "ERR")
+    stage.start_again()
+    same(stage.run("KEYS *"), [b"other"])
+
+
+def shutdown_behind_flush(stage):
+    stage.run("CONFIG SET lua-time-limit 1")
+    held(stage, "c('flushall') while true do end")
+    same(code(stage.run("GET k")), "BUSY")
+    send(stage.own, "SHUTDOWN NOSAVE")
+    stage.start_again()
+
+
+EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
+              claims, paused, gone_meanwhile, crossing, hot_key, crash]
+IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
+                 shutdown_behind_flush]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--gate", required=True)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    patient = "--lua-time-limit", "0"
+    run(GatedServer(options.server, options.gate, "no", *patient), EVERYWHERE + IN_ONE_THREAD, options.cases)
+    run(ServerProcess(options.server, "--threads", "3", "--dir", "DATA", *patient), EVERYWHERE, options.cases)
+
+
+if __name__ == "__main__":
+    main()
