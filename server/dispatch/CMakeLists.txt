@@ -10,9 +10,9 @@ target_sources(
             serving.c
             scope.c
             attempt_pace.c
-            attempt_call.c
-            attempt_aside.c
             attempt.c
+            attempt_runs.c
+            attempt_aside.c
             aside.c
             modes.c
             run.c

@@ -6,7 +6,7 @@
 #ifndef BLITZDB_SERVER_ASIDE_H
 #define BLITZDB_SERVER_ASIDE_H
 
-#include "dispatch/attempt.h"
+#include "dispatch/attempt_aside.h"
 #include "session/call.h"
 
 /** Hands the command over if it is long, and lets the session wait; false: it has to run here. */

@@ -1,144 +1,322 @@
 #include "dispatch/attempt.h"
 
+#include <sys/uio.h>
+
+#include "catalog/lookup.h"
 #include "dispatch/accounting.h"
-#include "dispatch/attempt_state.h"
+#include "dispatch/modes.h"
+#include "dispatch/monitor.h"
 #include "dispatch/serving.h"
-#include "dispatch/stand_in.h"
-#include "dispatch/transaction.h"
+#include "dispatch/write_stop.h"
 #include "engine/effects.h"
-#include "engine/events.h"
 #include "session/status.h"
 
-/** Empties a buffer, and releases it if it has grown large. */
-static void empty(struct bzs_reply *buffer) {
-    if (buffer->failed || buffer->capacity > BZS_ERRAND_LARGE_SIZE)
-        bzs_reply_deinit(buffer);
-    buffer->size = 0;
-}
+enum { WRITE_BYTES = 64 }; /* what a write is charged beside its arguments */
 
-static void begin_run(struct bzs_attempt *attempt) {
-    const struct bzs_session *caller = attempt->call->session;
-    attempt->run = (struct bzs_attempt_run){.section = attempt->borrowed};
-    attempt->worker.server = attempt->call->server;
-    attempt->worker.owner = &bzs_worker_owner_none;
-    attempt->worker.index = caller->worker->index;
-    attempt->worker.time_stands = true;
-    attempt->worker.replay_ms = caller->worker->replay_ms;
-    atomic_init(&attempt->worker.counters.hits, 0);
-    atomic_init(&attempt->worker.counters.misses, 0);
-    attempt->session.worker = &attempt->worker;
-    attempt->session.address = caller->address;
-    attempt->session.id = caller->id;
-    attempt->session.db = caller->db;
-    attempt->session.in_exec = true;
-    atomic_init(&attempt->session.keyspace, caller->keyspace);
-    atomic_init(&attempt->session.modes, caller->modes & BZS_MODE_CACHING);
-    atomic_init(&attempt->session.peer, caller->peer);
-    empty(&attempt->buffers->tally);
-}
+/* ---- A script ---- */
 
-static void run_queue(struct bzs_attempt *attempt, struct bzs_call *call) {
-    const struct bzs_multi *queue = attempt->queue;
-    struct bzs_scope scope;
-    bzs_scope_of_queue(&scope, queue, attempt->session.keyspace);
-    if (bzs_attempt_open(attempt, &scope, 0))
-        bzs_reply_array(call->reply, queue->command_count);
-    bzs_scope_deinit(&scope);
-    for (size_t i = 0; i < queue->command_count && attempt->run.outcome == BZS_RUN_COUNTS; i++) {
-        call->command = queue->commands[i]->command;
-        call->argv = queue->commands[i]->argv;
-        call->argc = queue->commands[i]->argc;
-        bzs_attempt_run_command(attempt, call);
+void bzs_attempt_run_script(struct bzs_attempt *attempt, struct bzs_call *call) {
+    struct bzs_attempt_script *script = &attempt->script;
+    struct bzs_session *session = &attempt->session;
+    uint64_t output = bzs_reply_stream_end(call->reply);
+    uint64_t errors = call->reply->errors;
+    unsigned keyspace = session->keyspace;
+    *script = (struct bzs_attempt_script){.argv = call->argv, .argc = call->argc, .runs = true};
+    if (bzs_modes_matter(call))
+        bzs_monitor_show_always(call);
+    session->address = "lua";
+    call->command->handler(call);
+    session->address = attempt->call->session->address;
+    if (session->keyspace != keyspace)
+        bzs_session_select(session, keyspace);
+    if (call->reply->errors != errors && script->error_end == attempt->buffers->effects.size)
+        attempt->buffers->effects.size = script->error_begin; /* it is counted as that of the script */
+    if (script->is_cut) {
+        bzs_reply_truncate(call->reply, output);
+        bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
     }
+    script->runs = script->is_cut = false;
 }
 
-void bzs_attempt_serve_all(struct bzs_server *server) {
+/** For a script that has declared that it writes; false: the error has been answered. */
+static bool may_write(const struct bzs_call *call) {
     static const struct bzs_command any_write = {.flags = BZS_WRITE};
-    if (!server->long_scripts.side.stopping)
-        bzs_serving_follow(server, &any_write, NULL, 0);
+    struct bzs_call write = *call;
+    write.command = &any_write;
+    if ((call->command->flags & BZS_READONLY) == 0)
+        return !bzs_write_stop_refuses(&write);
+    bzs_reply_error(call->reply, "ERR Can not execute a script with write flag using *_ro command.");
+    return false;
 }
 
-/** Messages leave under the locks, so those about one key keep the order of its changes. */
-static blitzdb_status commit(struct bzs_attempt *attempt) {
+/** Shows others which script of a long attempt runs. */
+static void show(const struct bzs_attempt *attempt, struct bzs_long_script *shown) {
+    pthread_mutex_t *mutex = &attempt->call->server->long_scripts.mutex;
+    pthread_mutex_lock(mutex);
+    shown->is_function = (attempt->script.flags & BZS_ATTEMPT_FUNCTION) != 0;
+    shown->argv = attempt->script.argv;
+    shown->argc = attempt->script.argc;
+    pthread_mutex_unlock(mutex);
+}
+
+struct bzs_attempt *bzs_attempt_begin(struct bzs_call *call, unsigned flags) {
+    struct bzs_attempt *attempt = BZS_LINK_OWNER(call->session, struct bzs_attempt, session);
+    if ((flags & (BZS_ATTEMPT_DECLARED | BZS_ATTEMPT_NO_WRITES)) == BZS_ATTEMPT_DECLARED && !may_write(call))
+        return NULL;
+    attempt->script.flags = flags | ((call->command->flags & BZS_READONLY) != 0 ? BZS_ATTEMPT_NO_WRITES : 0);
+    attempt->buffers->answer.protocol = 2;
+    if (attempt->aside != NULL)
+        show(attempt, attempt->aside);
+    if (attempt->queue == NULL) {
+        struct bzs_scope scope;
+        bzs_scope_of_call(&scope, call);
+        bool is_open = bzs_attempt_open(attempt, &scope, attempt->script.flags);
+        bzs_scope_deinit(&scope);
+        if (!is_open)
+            return NULL;
+    }
+    if ((flags & BZS_ATTEMPT_ALLOW_OOM) != 0)
+        blitzdb_section_lift_limit(attempt->run.section);
+    return attempt;
+}
+
+void bzs_attempt_set_protocol(struct bzs_attempt *attempt, int protocol) {
+    attempt->buffers->answer.protocol = protocol;
+}
+
+static void say(struct bzs_server *server, const struct bzs_effect *effect) {
+    bzs_say(server->messages, (enum bzs_message_level)effect->numbers[0], "%.*s", (int)effect->parts->size,
+            effect->parts->data);
+}
+
+void bzs_attempt_log(struct bzs_attempt *attempt, int level, struct bzs_slice text) {
     struct bzs_server *server = attempt->call->server;
-    struct bzs_counters *counters = &attempt->call->session->worker->counters;
-    blitzdb_status status = BLITZDB_OK;
-    bzs_effects_release(server, &attempt->buffers->effects, false);
-    if (attempt->run.wrote_untracked) /* somebody may have begun to track, and have read, in a pause */
-        bzs_events_flushed(server);
-    if (attempt->run.section != attempt->borrowed)
-        status = blitzdb_section_end(attempt->run.section, BLITZDB_DURABILITY_DEFAULT);
-    bzs_effects_release(server, &attempt->buffers->effects, true);
-    if (attempt->run.wrote_unnoted && attempt->borrowed == NULL)
-        bzs_attempt_serve_all(server);
-    bzs_counter_add(&counters->hits, attempt->worker.counters.hits);
-    bzs_counter_add(&counters->misses, attempt->worker.counters.misses);
-    bzs_session_note_write(attempt->call->session, attempt->run.wrote);
-    if (attempt->queue != NULL)
-        bzs_session_select(attempt->call->session, attempt->session.keyspace);
-    return status;
+    if (level >= server->messages->level)
+        bzs_effects_cause(server,
+                          &(struct bzs_effect){say, {level}, &text, 1, .is_late = true, .is_report = true});
 }
 
-static void answer_refusal(const struct bzs_attempt *attempt, struct bzs_call *call) {
-    if (attempt->run.error != NULL)
-        bzs_transaction_refuse(call, "%s", attempt->run.error);
-    else if (attempt->queue != NULL)
-        bzs_transaction_reply_refused(call, attempt->run.status);
-    else
-        bzs_reply_status(call, attempt->run.status);
+/* ---- A command of a script, or of the queue around it ---- */
+
+static void serve(struct bzs_server *server, const struct bzs_effect *effect) {
+    static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
+    const struct bzs_slice argv[] = {{NULL, 0}, effect->parts[0]};
+    bzs_serving_follow(server, &one_write, argv, 2);
 }
 
-static void run(struct bzs_attempt *attempt) {
-    struct bzs_call call = *attempt->call;
-    uint64_t output = bzs_reply_stream_end(call.reply);
-    uint64_t errors = call.reply->errors;
-    call.session = &attempt->session;
-    bzs_effects_keep_in(&attempt->buffers->effects);
-    if (attempt->queue != NULL)
-        run_queue(attempt, &call);
-    else
-        bzs_attempt_run_script(attempt, &call);
-    bzs_attempt_confirm(attempt);
-    bzs_effects_keep_in(NULL);
-    enum bzs_run_outcome outcome = attempt->run.outcome;
-    blitzdb_status status = outcome == BZS_RUN_COUNTS ? commit(attempt) : BLITZDB_OK;
-    if (status == BLITZDB_OK && (outcome == BZS_RUN_COUNTS || outcome == BZS_RUN_KILLED))
+/** Keys are noted only while somebody is blocked, and by runs that cannot write without end. */
+static void note_write(struct bzs_attempt *attempt, const struct bzs_scope *scope) {
+    struct bzs_server *server = attempt->call->server;
+    struct bzs_attempt_run *run = &attempt->run;
+    run->wrote = true;
+    run->wrote_untracked |= (server->hub.watching & BZS_WATCHING_TRACKING) == 0;
+    run->wrote_unnoted |= scope->whole || !attempt->may_leave || !bzs_waiters_exist(&server->waiters);
+    for (size_t i = 0; i < scope->count && !run->wrote_unnoted; i++) {
+        struct bzs_slice key = {scope->keys[i].data, scope->keys[i].size};
+        bzs_effects_cause(server,
+                          &(struct bzs_effect){serve, .parts = &key, .part_count = 1, .is_late = true});
+    }
+}
+
+/** False if the handler must not run: the run is over, or the error has been answered. */
+static bool prepare(struct bzs_attempt *attempt, struct bzs_call *call) {
+    bool writes = (call->command->flags & BZS_WRITE) != 0;
+    struct bzs_scope scope;
+    bzs_scope_of_call(&scope, call);
+    blitzdb_status status = bzs_attempt_reach(attempt, &scope, writes);
+    if (status == BLITZDB_OK)
+        status = blitzdb_section_handle(attempt->run.section, attempt->session.keyspace, &call->db);
+    if (status != BLITZDB_OK)
+        bzs_reply_status(call, status);
+    else if (writes)
+        note_write(attempt, &scope);
+    bzs_scope_deinit(&scope);
+    return status == BLITZDB_OK;
+}
+
+static void handle(struct bzs_attempt *attempt, struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    if ((command->traits & BZS_RUNS_SCRIPT) != 0) {
+        bzs_attempt_run_script(attempt, call);
         return;
-    bzs_reply_truncate(call.reply, output);
-    call.reply->errors = errors;
-    call.command = attempt->call->command;
-    if (status != BLITZDB_OK) /* the log has failed on the way */
-        bzs_reply_status(&call, status);
-    else if (outcome == BZS_RUN_REFUSED)
-        answer_refusal(attempt, &call);
-}
-
-bool bzs_attempt_make(struct bzs_attempt *attempt) {
-    for (;;) {
-        begin_run(attempt);
-        run(attempt);
-        empty(&attempt->buffers->effects);
-        empty(&attempt->buffers->answer);
-        if (attempt->run.outcome != BZS_RUN_LOST)
-            return attempt->run.outcome != BZS_RUN_LEAVES;
-        attempt->losses++;
-        if (attempt->aside != NULL && (attempt->run.is_long || attempt->losses >= BZS_ATTEMPT_CHANCES))
-            bzs_long_scripts_claim(attempt->call->server, attempt->aside, BZS_CLAIM_KEYS);
+    }
+    bool is_long = command->is_long != NULL && attempt->may_leave && command->is_long(call);
+    if (is_long && bzs_attempt_give_up(attempt, BZS_RUN_LEAVES))
+        return;
+    command->handler(call);
+    if (bzs_modes_matter(call)) {
+        bzs_modes_track(call);
+        bzs_monitor_show(call);
     }
 }
 
-void bzs_attempt_handle(struct bzs_call *call) {
-    struct bzs_session *session = call->session;
-    struct bzs_attempt attempt = {
-        .call = call,
-        .queue = (call->command->traits & BZS_RUNS_QUEUE) != 0 ? session->multi : NULL,
-        .borrowed = session->in_exec ? session->multi->section : NULL,
-        .buffers = &session->worker->script_buffers,
-        .may_leave = bzs_stand_in_is_possible(call) && !session->worker->time_stands};
-    while (!bzs_attempt_make(&attempt)) {
-        if (bzs_attempt_go_aside(&attempt))
-            return;
-        attempt.may_leave = false;
+static bool note_error(struct bzs_attempt *attempt, const struct bzs_call *call, uint64_t output) {
+    attempt->script.error_begin = attempt->buffers->effects.size;
+    bool is_error = bzs_account_error_in(call->server, call->reply, output);
+    attempt->script.error_end = attempt->buffers->effects.size;
+    return is_error;
+}
+
+/** One reading of the clock a command: its time includes what the script did since the last tick. */
+void bzs_attempt_run_command(struct bzs_attempt *attempt, struct bzs_call *call) {
+    uint64_t output = bzs_reply_stream_end(call->reply);
+    uint64_t errors = call->reply->errors;
+    bool is_prepared = prepare(attempt, call);
+    int64_t begin_ns = attempt->run.now_ns;
+    if (is_prepared)
+        handle(attempt, call);
+    attempt->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    struct bzs_command_sum sum = {.calls = 1, .nanoseconds = (uint64_t)(attempt->run.now_ns - begin_ns)};
+    sum.failed = call->reply->errors != errors && note_error(attempt, call, output);
+    bzs_account_tally(&attempt->buffers->tally, call, &sum);
+}
+
+/* ---- What a script may call ---- */
+
+static const struct bzs_command *look_up(const struct bzs_slice *argv, size_t argc) {
+    const struct bzs_command *command = bzs_command_find(argv[0]);
+    bool has_child = command != NULL && command->subcommands != NULL && argc > 1;
+    return has_child ? bzs_command_find_child(command, argv[1]) : command;
+}
+
+/** Why a script may not make a call, or NULL. Every call passes here; the caller is `attempt->call`. */
+static const char *objection(const struct bzs_attempt *attempt, const struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    if (command == NULL)
+        return "ERR Unknown Redis command called from script";
+    if (!bzs_command_fits_arity(command, call->argc))
+        return "ERR Wrong number of args calling Redis command from script";
+    if ((command->flags & BZS_NOSCRIPT) != 0)
+        return "ERR This Redis command is not allowed from script";
+    if ((attempt->script.flags & BZS_ATTEMPT_NO_WRITES) != 0 &&
+        ((command->flags & BZS_WRITE) != 0 || (command->traits & BZS_PUBLISHES) != 0))
+        return "ERR Write commands are not allowed from read-only scripts.";
+    return NULL;
+}
+
+/** Bounds what is kept until a run ends. Beyond that it is taken back, or else gets this error; or NULL. */
+static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *call) {
+    struct bzs_attempt_run *run = &attempt->run;
+    size_t limit = (size_t)call->server->config->script_memory_max;
+    if ((call->command->flags & BZS_WRITE) != 0) {
+        run->written_bytes += WRITE_BYTES;
+        for (size_t i = 1; i < call->argc; i++)
+            run->written_bytes += call->argv[i].size;
     }
-    bzs_account_book_tally(session, &attempt.buffers->tally);
+    if (run->written_bytes + attempt->buffers->effects.size <= limit)
+        return NULL;
+    run->error = "OOM the script has written or published more than script-memory-limit allows";
+    bzs_attempt_give_up(attempt, BZS_RUN_REFUSED);
+    return run->error;
+}
+
+/** False if the error has been answered. */
+static bool admits(struct bzs_attempt *attempt, struct bzs_call *call) {
+    const char *error = objection(attempt, call);
+    if (error == NULL)
+        error = charge(attempt, call);
+    if (error != NULL) {
+        bzs_reply_error(call->reply, "%s", error);
+        return false;
+    }
+    if ((call->command->flags & BZS_WRITE) == 0 || attempt->script.wrote)
+        return true;
+    if (attempt->run.log_status == BLITZDB_OK)
+        return !bzs_write_stop_refuses(call);
+    bzs_reply_status(call, attempt->run.log_status);
+    return false;
+}
+
+/** As in Redis, neither SCRIPT KILL nor the memory limit stops a script half-way. */
+static void note_first_write(struct bzs_attempt *attempt) {
+    attempt->script.wrote = true;
+    if (attempt->aside != NULL)
+        attempt->aside->wrote = true;
+    blitzdb_section_lift_limit(attempt->run.section);
+}
+
+/** Copies the values that an answer only points to. */
+static void make_whole(struct bzs_reply *answer) {
+    struct bzs_reply whole = {.protocol = answer->protocol, .failed = answer->failed};
+    struct iovec part;
+    while (!whole.failed && bzs_reply_parts(answer, bzs_reply_stream_end(answer), &part, 1) > 0) {
+        bzs_reply_raw(&whole, part.iov_base, part.iov_len);
+        bzs_reply_consume(answer, part.iov_len);
+    }
+    bzs_reply_deinit(answer);
+    *answer = whole;
+}
+
+static struct bzs_slice take_answer(struct bzs_reply *answer) {
+    static const char no_room[] = "-OOM the system has no memory left for the reply of this command\r\n";
+    if (answer->values != NULL)
+        make_whole(answer);
+    struct bzs_slice taken = {answer->data, answer->size};
+    if (answer->failed)
+        taken = (struct bzs_slice){no_room, sizeof(no_room) - 1};
+    answer->failed = false;
+    answer->size = 0;
+    return taken;
+}
+
+enum bzs_verdict bzs_attempt_call(struct bzs_attempt *attempt, const struct bzs_slice *argv, size_t argc,
+                                  struct bzs_slice *answer_out) {
+    struct bzs_call call = {.server = attempt->call->server,
+                            .session = &attempt->session,
+                            .command = look_up(argv, argc),
+                            .argc = argc,
+                            .argv = argv,
+                            .reply = &attempt->buffers->answer};
+    enum bzs_verdict verdict = bzs_attempt_keep_pace(attempt);
+    if (verdict != BZS_GO_ON)
+        return verdict;
+    attempt->script.error_begin = attempt->script.error_end;
+    if (admits(attempt, &call))
+        bzs_attempt_run_command(attempt, &call);
+    else if (note_error(attempt, &call, 0))
+        bzs_account_tally(&attempt->buffers->tally, &call, &(struct bzs_command_sum){.rejected = 1});
+    *answer_out = take_answer(call.reply);
+    verdict = bzs_attempt_verdict(attempt);
+    if (verdict == BZS_GO_ON && !attempt->script.wrote && answer_out->data[0] != '-' &&
+        (call.command->flags & BZS_WRITE) != 0)
+        note_first_write(attempt);
+    return verdict;
+}
+
+/* ---- What commands ask about long scripts ---- */
+
+void bzs_attempt_kill(struct bzs_call *call, bool is_function) {
+    const char *error = bzs_long_scripts_kill(call->server, is_function);
+    if (error != NULL)
+        bzs_reply_error(call->reply, "%s", error);
+    else
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static void reply_function(struct bzs_reply *reply, const struct bzs_long_script *script) {
+    bzs_reply_map(reply, 3);
+    bzs_reply_text(reply, "name");
+    bzs_reply_bulk(reply, script->argv[1].data, script->argv[1].size);
+    bzs_reply_text(reply, "command");
+    bzs_reply_array(reply, script->argc);
+    for (size_t i = 0; i < script->argc; i++)
+        bzs_reply_bulk(reply, script->argv[i].data, script->argv[i].size);
+    bzs_reply_text(reply, "duration_ms");
+    bzs_reply_integer(reply, bzs_clock_ms(CLOCK_MONOTONIC) - script->since_ms);
+}
+
+void bzs_attempt_reply_running(struct bzs_call *call) {
+    struct bzs_long_scripts *scripts = &call->server->long_scripts;
+    const struct bzs_long_script *oldest = NULL;
+    pthread_mutex_lock(&scripts->mutex);
+    for (struct bzs_link *link = scripts->all.previous; link != &scripts->all; link = link->previous) {
+        const struct bzs_long_script *script = BZS_LINK_OWNER(link, struct bzs_long_script, link);
+        if (script->is_function && script->argv != NULL)
+            oldest = script;
+    }
+    if (oldest != NULL)
+        reply_function(call->reply, oldest);
+    else
+        bzs_reply_null(call->reply);
+    pthread_mutex_unlock(&scripts->mutex);
 }

@@ -9,28 +9,12 @@
  * The handler of a command with the trait ::BZS_RUNS_SCRIPT is run as often as it takes, in any thread, and
  * only the answer of the last run counts. So it does nothing that could not be done twice, and asks nothing
  * of its session. It finds its script, calls bzs_attempt_begin(), runs the script and answers.
+ * While the script computes it calls bzs_attempt_tick().
  */
 #ifndef BLITZDB_SERVER_ATTEMPT_H
 #define BLITZDB_SERVER_ATTEMPT_H
 
-#include "session/call.h"
-
-struct bzs_attempt;
-
-/** What is known of a script before it runs. */
-enum bzs_attempt_flags {
-    BZS_ATTEMPT_DECLARED = 1,  /**< it has declared flags, be it none: `#!lua`, and every function */
-    BZS_ATTEMPT_NO_WRITES = 2, /**< its flag no-writes */
-    BZS_ATTEMPT_ALLOW_OOM = 4, /**< its flag allow-oom */
-    BZS_ATTEMPT_FUNCTION = 8,  /**< FUNCTION KILL ends it, not SCRIPT KILL */
-};
-
-/** Whether a script goes on. Any answer but the first is final: the script must not be able to catch it. */
-enum bzs_verdict {
-    BZS_GO_ON = 0,
-    BZS_AGAIN,  /**< this run does not count, whatever the handler answers */
-    BZS_KILLED, /**< the handler answers that */
-};
+#include "dispatch/attempt_pace.h"
 
 /**
  * Begins a script, which ends with the handler. Its keys, and whether the command may write, the declaration
@@ -48,12 +32,6 @@ enum bzs_verdict bzs_attempt_call(struct bzs_attempt *attempt, const struct bzs_
 /** Chooses protocol 2 or 3 for those answers; a script begins with 2. */
 void bzs_attempt_set_protocol(struct bzs_attempt *attempt, int protocol);
 
-/** To be called after every few microseconds of computing; reads the clock. */
-enum bzs_verdict bzs_attempt_tick(struct bzs_attempt *attempt);
-
-/** To be called before work that may take a millisecond without a tick: leaves the worker and the locks. */
-enum bzs_verdict bzs_attempt_step_aside(struct bzs_attempt *attempt);
-
 /** Writes a line to the server's messages, at a level of telemetry/messages.h, if this run counts. */
 void bzs_attempt_log(struct bzs_attempt *attempt, int level, struct bzs_slice text);
 
@@ -63,10 +41,11 @@ void bzs_attempt_kill(struct bzs_call *call, bool is_function);
 /** Answers `running_script` of FUNCTION STATS: the function that has run for the longest time, or null. */
 void bzs_attempt_reply_running(struct bzs_call *call);
 
-/** Runs and answers a script, or an EXEC all of whose commands can be repeated; the session may wait then. */
-void bzs_attempt_handle(struct bzs_call *call);
+/* For attempt_runs.c */
 
-/** Serves blocked clients behind scripts whose keys are not known. Without locks. */
-void bzs_attempt_serve_all(struct bzs_server *server);
+/** Runs the handler of a script, for a call in the stand-in session. */
+void bzs_attempt_run_script(struct bzs_attempt *attempt, struct bzs_call *call);
+/** Runs such a call of any command, and accounts for it. */
+void bzs_attempt_run_command(struct bzs_attempt *attempt, struct bzs_call *call);
 
 #endif

@@ -1,7 +1,9 @@
-/** Attempts in side threads, and what commands ask about them; see attempt_state.h. */
+#include "dispatch/attempt_aside.h"
+
 #include <stdio.h>
 
-#include "dispatch/attempt_state.h"
+#include "dispatch/accounting.h"
+#include "dispatch/attempt_runs.h"
 #include "dispatch/stand_in.h"
 #include "push/peer.h"
 #include "session/address.h"
@@ -18,15 +20,6 @@ struct journey {
     uint8_t modes;
     char address[BZS_ADDRESS_SIZE];
 };
-
-void bzs_attempt_show(const struct bzs_attempt *attempt, struct bzs_long_script *shown) {
-    pthread_mutex_t *mutex = &attempt->call->server->long_scripts.mutex;
-    pthread_mutex_lock(mutex);
-    shown->is_function = (attempt->script.flags & BZS_ATTEMPT_FUNCTION) != 0;
-    shown->argv = attempt->script.argv;
-    shown->argc = attempt->script.argc;
-    pthread_mutex_unlock(mutex);
-}
 
 static void handle(struct bzs_call *call) {
     struct bzs_errand *errand = call->session->errand;
@@ -90,7 +83,8 @@ static bool send_off(const struct bzs_attempt *attempt, struct bzs_errand *erran
     return false;
 }
 
-bool bzs_attempt_go_aside(const struct bzs_attempt *attempt) {
+/** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
+static bool go_aside(const struct bzs_attempt *attempt) {
     struct bzs_session *session = attempt->call->session;
     struct bzs_errand *errand = bzs_stand_in_prepare(attempt->call);
     if (errand == NULL)
@@ -106,38 +100,18 @@ bool bzs_attempt_go_aside(const struct bzs_attempt *attempt) {
     return true;
 }
 
-void bzs_attempt_kill(struct bzs_call *call, bool is_function) {
-    const char *error = bzs_long_scripts_kill(call->server, is_function);
-    if (error != NULL)
-        bzs_reply_error(call->reply, "%s", error);
-    else
-        bzs_reply_simple(call->reply, "OK");
-}
-
-static void reply_function(struct bzs_reply *reply, const struct bzs_long_script *script) {
-    bzs_reply_map(reply, 3);
-    bzs_reply_text(reply, "name");
-    bzs_reply_bulk(reply, script->argv[1].data, script->argv[1].size);
-    bzs_reply_text(reply, "command");
-    bzs_reply_array(reply, script->argc);
-    for (size_t i = 0; i < script->argc; i++)
-        bzs_reply_bulk(reply, script->argv[i].data, script->argv[i].size);
-    bzs_reply_text(reply, "duration_ms");
-    bzs_reply_integer(reply, bzs_clock_ms(CLOCK_MONOTONIC) - script->since_ms);
-}
-
-void bzs_attempt_reply_running(struct bzs_call *call) {
-    struct bzs_long_scripts *scripts = &call->server->long_scripts;
-    const struct bzs_long_script *oldest = NULL;
-    pthread_mutex_lock(&scripts->mutex);
-    for (struct bzs_link *link = scripts->all.previous; link != &scripts->all; link = link->previous) {
-        const struct bzs_long_script *script = BZS_LINK_OWNER(link, struct bzs_long_script, link);
-        if (script->is_function && script->argv != NULL)
-            oldest = script;
+void bzs_attempt_handle(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    struct bzs_attempt attempt = {
+        .call = call,
+        .queue = (call->command->traits & BZS_RUNS_QUEUE) != 0 ? session->multi : NULL,
+        .borrowed = session->in_exec ? session->multi->section : NULL,
+        .buffers = &session->worker->script_buffers,
+        .may_leave = bzs_stand_in_is_possible(call) && !session->worker->time_stands};
+    while (!bzs_attempt_make(&attempt)) {
+        if (go_aside(&attempt))
+            return;
+        attempt.may_leave = false;
     }
-    if (oldest != NULL)
-        reply_function(call->reply, oldest);
-    else
-        bzs_reply_null(call->reply);
-    pthread_mutex_unlock(&scripts->mutex);
+    bzs_account_book_tally(session, &attempt.buffers->tally);
 }

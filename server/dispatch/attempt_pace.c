@@ -1,5 +1,5 @@
-/** The section of a run, and how long others have to wait for it; see attempt_state.h. */
-#include "dispatch/attempt_state.h"
+#include "dispatch/attempt_pace.h"
+
 #include "engine/effects.h"
 
 enum {
@@ -7,7 +7,7 @@ enum {
     SLICE_NS = 100000,   /* between two pauses from then on */
     DOUBLINGS_MAX = 16,  /* of that, one with each loss that a claim has not prevented */
     PAUSE_SHARE = 4,     /* a slice is at least so many times as long as pausing was */
-    NAP_NS = 500000,     /* between two looks at what a side thread waits for */
+    NAP_NS = 5000000,    /* between two looks at kills and pauses by who waits */
     STOP_GRACE_MS = 500, /* a script that is younger may come to its end when the server stops */
 };
 
@@ -144,7 +144,7 @@ enum bzs_verdict bzs_attempt_tick(struct bzs_attempt *attempt) {
 static bool nap(struct bzs_attempt *attempt) {
     if (attempt->aside == NULL || !pause_section(attempt))
         return false;
-    nanosleep(&(struct timespec){.tv_nsec = NAP_NS}, NULL);
+    bzs_long_scripts_await_end(&attempt->call->server->long_scripts, attempt->run.now_ns + NAP_NS);
     begin_slice(attempt);
     heed_others(attempt);
     return attempt->run.outcome == BZS_RUN_COUNTS;

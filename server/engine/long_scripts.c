@@ -8,12 +8,18 @@
 enum { MET_MAX = 1024 * 1024 }; /* who meets more keys has met all */
 
 void bzs_long_scripts_init(struct bzs_long_scripts *scripts) {
+    pthread_condattr_t attributes;
+    pthread_condattr_init(&attributes);
+    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    pthread_cond_init(&scripts->has_left, &attributes);
+    pthread_condattr_destroy(&attributes);
     bzs_side_init(&scripts->side);
     pthread_mutex_init(&scripts->mutex, NULL);
     bzs_link_init(&scripts->all);
 }
 
 void bzs_long_scripts_deinit(struct bzs_long_scripts *scripts) {
+    pthread_cond_destroy(&scripts->has_left);
     pthread_mutex_destroy(&scripts->mutex);
     bzs_side_deinit(&scripts->side);
 }
@@ -37,6 +43,7 @@ static void forget(struct bzs_map *met) {
 void bzs_long_scripts_leave(struct bzs_server *server, struct bzs_long_script *script) {
     pthread_mutex_lock(&server->long_scripts.mutex);
     bzs_link_remove(&script->link);
+    pthread_cond_broadcast(&server->long_scripts.has_left);
     pthread_mutex_unlock(&server->long_scripts.mutex);
     if (script->claim != BZS_CLAIM_NOTHING) {
         bzs_hub_count_claims(&server->hub, -1);
@@ -45,6 +52,13 @@ void bzs_long_scripts_leave(struct bzs_server *server, struct bzs_long_script *s
             bzs_worker_call(server->workers[i], BZS_CALL_WAITS);
     }
     forget(&script->met);
+}
+
+void bzs_long_scripts_await_end(struct bzs_long_scripts *scripts, int64_t until_ns) {
+    struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};
+    pthread_mutex_lock(&scripts->mutex);
+    pthread_cond_timedwait(&scripts->has_left, &scripts->mutex, &until);
+    pthread_mutex_unlock(&scripts->mutex);
 }
 
 static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key) {

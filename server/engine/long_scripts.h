@@ -39,8 +39,9 @@ struct bzs_long_script {
 
 /** All of them. */
 struct bzs_long_scripts {
-    struct bzs_side side;      /**< threads of their own: they may never end */
-    pthread_mutex_t mutex;     /**< a leaf */
+    struct bzs_side side;  /**< threads of their own: they may never end */
+    pthread_mutex_t mutex; /**< a leaf */
+    pthread_cond_t has_left;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
 };
@@ -65,6 +66,9 @@ void bzs_long_scripts_deinit(struct bzs_long_scripts *scripts);
 void bzs_long_scripts_join(struct bzs_server *server, struct bzs_long_script *script);
 /** Ends its claim, too, and wakes who waits. */
 void bzs_long_scripts_leave(struct bzs_server *server, struct bzs_long_script *script);
+
+/** Waits until a script leaves, or a time of CLOCK_MONOTONIC has come. */
+void bzs_long_scripts_await_end(struct bzs_long_scripts *scripts, int64_t until_ns);
 
 /** Notes keys that a script uses; NULL: all. */
 void bzs_long_scripts_meet(struct bzs_server *server, struct bzs_long_script *script, const blitzdb_key *keys,

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -14,13 +14,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts]" >&2
     exit 2
     ;;
 esac

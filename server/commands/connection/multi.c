@@ -3,7 +3,8 @@
  * @brief MULTI, EXEC, DISCARD, WATCH and UNWATCH; see multi.h.
  */
 #include "commands/command.h"
-#include "dispatch/attempt.h"
+#include "dispatch/attempt_aside.h"
+#include "dispatch/attempt_runs.h"
 #include "dispatch/run.h"
 #include "dispatch/scope.h"
 #include "dispatch/serving.h"

@@ -1,20 +1,29 @@
 /**
  * @file
- * @brief What the files behind attempt.h share.
- *
- *     attempt.c          the runs of a script or a transaction, until one counts
- *     attempt_call.c     a script's begin, and one command in a run
- *     attempt_pace.c     the section of a run: reaching, pausing, giving up
- *     attempt_aside.c    the way into a side thread
+ * @brief The state of an attempt (attempt.h) and the section of its run: reaching, pausing, giving up.
  */
-#ifndef BLITZDB_SERVER_ATTEMPT_STATE_H
-#define BLITZDB_SERVER_ATTEMPT_STATE_H
+#ifndef BLITZDB_SERVER_ATTEMPT_PACE_H
+#define BLITZDB_SERVER_ATTEMPT_PACE_H
 
 #include <blitzdb/tentative.h>
 
-#include "dispatch/attempt.h"
 #include "dispatch/scope.h"
 #include "engine/shared.h"
+
+/** What is known of a script before it runs. */
+enum bzs_attempt_flags {
+    BZS_ATTEMPT_DECLARED = 1,  /**< it has declared flags, be it none: `#!lua`, and every function */
+    BZS_ATTEMPT_NO_WRITES = 2, /**< its flag no-writes */
+    BZS_ATTEMPT_ALLOW_OOM = 4, /**< its flag allow-oom */
+    BZS_ATTEMPT_FUNCTION = 8,  /**< FUNCTION KILL ends it, not SCRIPT KILL */
+};
+
+/** Whether a script goes on. Any answer but the first is final: the script must not be able to catch it. */
+enum bzs_verdict {
+    BZS_GO_ON = 0,
+    BZS_AGAIN,  /**< this run does not count, whatever the handler answers */
+    BZS_KILLED, /**< the handler answers that */
+};
 
 /** Losses that are put down to chance. Then a short script locks everything, and a long one claims. */
 enum { BZS_ATTEMPT_CHANCES = 3 };
@@ -73,25 +82,17 @@ static inline enum bzs_verdict bzs_attempt_verdict(const struct bzs_attempt *att
     return attempt->run.outcome == BZS_RUN_KILLED ? BZS_KILLED : BZS_AGAIN;
 }
 
+/** To be called after every few microseconds of computing; reads the clock. */
+enum bzs_verdict bzs_attempt_tick(struct bzs_attempt *attempt);
+
+/** To be called before work that may take a millisecond without a tick: leaves the worker and the locks. */
+enum bzs_verdict bzs_attempt_step_aside(struct bzs_attempt *attempt);
+
 /** A tick by the last reading of the clock. */
 static inline enum bzs_verdict bzs_attempt_keep_pace(struct bzs_attempt *attempt) {
     return attempt->run.now_ns < attempt->run.due_ns ? bzs_attempt_verdict(attempt)
                                                      : bzs_attempt_step_aside(attempt);
 }
-
-/* attempt.c */
-
-/** Runs until the call is answered; false: it has to go on in a side thread. */
-bool bzs_attempt_make(struct bzs_attempt *attempt);
-
-/* attempt_call.c */
-
-/** Runs the handler of a script, for a call in the stand-in session. */
-void bzs_attempt_run_script(struct bzs_attempt *attempt, struct bzs_call *call);
-/** Runs such a call of any command, and accounts for it. */
-void bzs_attempt_run_command(struct bzs_attempt *attempt, struct bzs_call *call);
-
-/* attempt_pace.c */
 
 /** Begins the section of a run, about the keys of a scope; false: the run is refused. */
 bool bzs_attempt_open(struct bzs_attempt *attempt, struct bzs_scope *scope, unsigned flags);
@@ -101,12 +102,5 @@ blitzdb_status bzs_attempt_reach(struct bzs_attempt *attempt, const struct bzs_s
 bool bzs_attempt_give_up(struct bzs_attempt *attempt, enum bzs_run_outcome outcome);
 /** Decides the outcome of a run that has come to its end; one that counts holds all its locks then. */
 void bzs_attempt_confirm(struct bzs_attempt *attempt);
-
-/* attempt_aside.c */
-
-/** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
-bool bzs_attempt_go_aside(const struct bzs_attempt *attempt);
-/** Shows others which script of a long attempt runs. */
-void bzs_attempt_show(const struct bzs_attempt *attempt, struct bzs_long_script *shown);
 
 #endif
