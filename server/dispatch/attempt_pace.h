@@ -8,7 +8,7 @@
 #include <blitzdb/tentative.h>
 
 #include "dispatch/scope.h"
-#include "engine/shared.h"
+#include "engine/long_scripts.h"
 
 /** What is known of a script before it runs. */
 enum bzs_attempt_flags {

@@ -5,10 +5,10 @@
 
 #include "catalog/key_search.h"
 #include "dispatch/accounting.h"
-#include "dispatch/aside.h"
 #include "dispatch/monitor.h"
 #include "dispatch/scope.h"
 #include "dispatch/transaction.h"
+#include "engine/long_scripts.h"
 #include "engine/worker.h"
 #include "push/tracking.h"
 #include "session/errand.h"
@@ -141,9 +141,9 @@ void bzs_modes_track(const struct bzs_call *call) {
             bzs_tracking_remember(&call->server->hub, peer, call->argv[key]);
 }
 
-void bzs_modes_handle(struct bzs_call *call) {
+void bzs_modes_handle(struct bzs_call *call, bzs_handler handler) {
     bzs_modes_track(call);
-    bzs_aside_or_here(call);
+    handler(call);
     bzs_modes_track(call);
     if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_MONITORS) != 0)
         bzs_monitor_show(call);

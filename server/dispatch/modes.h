@@ -29,8 +29,8 @@ bool bzs_modes_admit(struct bzs_call *call);
 /** Remembers what a tracked client reads: before the command, and behind it, as a write between forgets. */
 void bzs_modes_track(const struct bzs_call *call);
 
-/** Runs the handler, shows the command to monitors and remembers what a tracked client reads. */
-void bzs_modes_handle(struct bzs_call *call);
+/** Runs a handler, shows the command to monitors and remembers what a tracked client reads. */
+void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
 
 /** Ends a command of the client, also a refused one, but none inside EXEC: CLIENT CACHING and CLIENT REPLY
  * SKIP take their course, and what was put out since this point of the stream is taken back if CLIENT REPLY

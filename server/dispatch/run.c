@@ -95,7 +95,7 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_account_close(session);
     atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
     if (bzs_modes_matter(call))
-        bzs_modes_handle(call);
+        bzs_modes_handle(call, bzs_aside_or_here);
     else
         bzs_aside_or_here(call);
     if (session->errand != NULL) /* conclude_errand() does the rest */

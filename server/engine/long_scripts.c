@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "engine/shared.h"
 #include "engine/worker.h"
 
 enum { MET_MAX = 1024 * 1024 }; /* who meets more keys has met all */

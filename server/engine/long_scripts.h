@@ -13,9 +13,7 @@
 
 #include "base/map.h"
 #include "base/slice.h"
-#include "engine/side.h"
-
-struct bzs_server;
+#include "engine/shared.h"
 
 /** Whom a script keeps waiting. */
 enum bzs_claim {
@@ -35,15 +33,6 @@ struct bzs_long_script {
     const struct bzs_slice *argv;
     size_t argc;
     _Atomic bool wrote, is_killed; /**< need no mutex */
-};
-
-/** All of them. */
-struct bzs_long_scripts {
-    struct bzs_side side;  /**< threads of their own: they may never end */
-    pthread_mutex_t mutex; /**< a leaf */
-    pthread_cond_t has_left;
-    struct bzs_link all;       /**< the oldest first */
-    _Atomic uint64_t releases; /**< of claims, so far */
 };
 
 /** What somebody is about to do. */

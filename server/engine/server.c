@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "engine/events.h"
+#include "engine/long_scripts.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
 #include "telemetry/telemetry.h"

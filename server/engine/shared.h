@@ -32,7 +32,6 @@
 #include "database/opener.h"
 #include "database/syncer.h"
 #include "engine/login_limit.h"
-#include "engine/long_scripts.h"
 #include "engine/numbers.h"
 #include "engine/side.h"
 #include "engine/waiters.h"
@@ -43,6 +42,15 @@
 struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
+
+/** The scripts that have left their workers; see long_scripts.h. */
+struct bzs_long_scripts {
+    struct bzs_side side;  /**< threads of their own: they may never end */
+    pthread_mutex_t mutex; /**< a leaf */
+    pthread_cond_t has_left;
+    struct bzs_link all;       /**< the oldest first */
+    _Atomic uint64_t releases; /**< of claims, so far */
+};
 
 /** The server. */
 struct bzs_server {
