@@ -10,7 +10,7 @@
  *
  * Any version is read, for an encoding never changes its meaning. What is written has the plain encodings, no
  * LZF, and version 9, which every server since Redis 5 takes. Fields that expire need a later one, and so may
- * streams (stream.h).
+ * streams (stream_write.h).
  */
 #ifndef BLITZDB_SERVER_RDB_PAYLOAD_H
 #define BLITZDB_SERVER_RDB_PAYLOAD_H

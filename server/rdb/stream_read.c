@@ -1,6 +1,8 @@
+#include "rdb/stream_read.h"
+
 #include <stdlib.h>
 
-#include "rdb/stream.h"
+#include "rdb/packed.h"
 
 struct reader {
     struct bzs_rdb_cursor *from;

@@ -1,6 +1,6 @@
-#include <string.h>
+#include "rdb/stream_write.h"
 
-#include "rdb/stream.h"
+#include <string.h>
 
 /* A node is closed at Redis's default limits. Offsets count from the beginning of its listpack. */
 enum { NODE_ENTRIES = 100, NODE_BYTES = 4096, AT_ITEMS = 4, AT_ENTRIES = 6 };

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/floating.h"
-#include "rdb/stream.h"
+#include "rdb/stream_read.h"
 
 static const struct {
     uint32_t type;

@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief Gives the elements of a value in RDB one by one, whatever its encoding. A string is one element, and
- * so are the bytes of a stream (stream.h).
+ * so are the bytes of a stream (stream_read.h).
  *
  * What is given out is fit for the library: no NaN, no negative time, nothing larger than ::BLITZDB_SIZE_MAX.
  * That no name comes twice shows only where they are collected: bzs_rdb_collect().

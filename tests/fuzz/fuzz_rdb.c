@@ -5,7 +5,7 @@
 
 #include <blitzdb/blitzdb.h>
 
-#include "rdb/stream.h"
+#include "rdb/stream_write.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

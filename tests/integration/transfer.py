@@ -440,12 +440,12 @@ def log_of_newer_servers(place):
         for line in log.replace("\n", "|").split("|"):
             file.write(encode(*line.encode().split()))
     place.run(3, "import", "--aof", "newer.aof", "--dir", "target")
-    for left_out in ("3 x command PFADD", "1 x command PFMERGE", "1 x command BITOP", "1 x command ZUNIONSTORE"):
+    for left_out in ("3 x command PFADD", "1 x command PFMERGE", "1 x command ZUNIONSTORE"):
         expect("left out: " + left_out + " (refused)" in place.said, place.said)
     lines = place.run(0, "export", "--dir", "target", "--format", "csv", "--quiet").decode().splitlines()
     wanted = ["0,%s,text,%s,text,%s" % words for words in (
         ("a", 3, 4000000000000), ("d", 3, 4000000000000), ("e", 2, 4000000000000), ("g", 2, ""), ("k", "new", ""))]
-    same("the strings", sorted(lines[1:]), wanted)
+    same("the strings", sorted(lines[1:]), sorted(wanted + ["0,f,text,AA==,base64,"]))
 
 
 @case

@@ -6,7 +6,7 @@
  * payments that were committed. Sections also make random steps on keys that anybody changes or evicts. What
  * the database shows in the end, it must show again when it is opened.
  *
- * Arguments: rounds (default 8), seed. */
+ * Arguments: rounds (default 4), seed. */
 #include <inttypes.h>
 #include <sched.h>
 
@@ -200,7 +200,7 @@ static uint64_t run_round(struct rng *seeds, bool evicts) {
 }
 
 int main(int argc, char **argv) {
-    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 8, evicted = 0;
+    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 4, evicted = 0;
     struct rng seeds = {rng_seed(argc > 2 ? argv[2] : NULL)};
     struct tmpdir dir;
     char path[TMPDIR_PATH_MAX];

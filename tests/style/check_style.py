@@ -65,7 +65,7 @@ TOOL_FOLDERS = {
     "crashtest": ("common",),
     "top": ("common",),
     "transfer": ("common", "check", "server/process/playback.h", "server/rdb/payload.h", "server/rdb/rdb_file.h",
-                 "server/rdb/libraries.h"),
+                 "server/rdb/libraries.h", "server/rdb/stream_write.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()
 SOURCE_FOLDERS = ("include", "lib", "server", "examples", "tests")

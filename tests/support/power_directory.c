@@ -23,8 +23,8 @@ struct directory {
     uint64_t first;        /**< start of the first segment */
     unsigned snapshots;
     unsigned spares;
-    bool says_format_2; /**< a segment or the snapshot */
-    const char *fault;  /**< NULL: none was found */
+    char format;       /**< the latest that a segment or the snapshot says */
+    const char *fault; /**< NULL: none was found */
 };
 
 /** Reads a whole small file and answers its size, which may be larger than what was read. */
@@ -50,7 +50,8 @@ static int look_at_name(void *caller, const char *name) {
     directory->bytes += read_file(directory->env, name, text);
     directory->snapshots += strncmp(name, "snapshot-", 9) == 0;
     directory->spares += strncmp(name, "spare-", 6) == 0;
-    directory->says_format_2 |= text[8] == 2 && strncmp(name, "spare-", 6) != 0;
+    if (text[8] > directory->format && (strncmp(name, "log-", 4) == 0 || strncmp(name, "snapshot-", 9) == 0))
+        directory->format = text[8];
     if (sscanf(name, "log-%16" SCNx64, &start) == 1) {
         directory->first = start < directory->first ? start : directory->first;
         if (start <= directory->log_start && start > directory->first_needed)
@@ -87,8 +88,9 @@ void power_check_directory(const struct power_sight *sight, struct mem_env *env,
     if (directory.bytes > bytes_allowed(sight->run))
         directory.fault = "the files are too large";
     for (size_t i = 0; i < state->count; i++)
-        if (state->entries[i].collection != 0 && !directory.says_format_2)
-            directory.fault = "a collection stands in files of format 1";
+        if (state->entries[i].collection != 0 &&
+            directory.format < (state->entries[i].collection == BLITZDB_TYPE_STREAM ? 3 : 2))
+            directory.fault = "a collection stands in files of an earlier format";
     if (directory.fault != NULL)
         power_report(sight, &sight->run->counts->failures, directory.fault);
 }

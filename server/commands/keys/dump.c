@@ -9,7 +9,7 @@
 
 #include "commands/data.h"
 #include "commands/long.h"
-#include "rdb/stream.h"
+#include "rdb/stream_write.h"
 #include "session/changes.h"
 
 /** A key that is being packed. */

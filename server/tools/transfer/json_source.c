@@ -9,7 +9,6 @@
 #include "base/floating.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
-#include "commands/streams/stream_id.h"
 #include "file_in.h"
 #include "stream_entry.h"
 #include "text_encoding.h"
@@ -228,6 +227,19 @@ static bool read_fields(struct decoder *decoder) {
     return pass(decoder, ']');
 }
 
+/* Only what bzx_stream_id_text() makes. */
+static bool parse_id(struct bzs_slice text, blitzdb_stream_id *id_out) {
+    char again[BZX_STREAM_ID_SIZE];
+    uint64_t *part = &id_out->ms;
+    *id_out = (blitzdb_stream_id){0, 0};
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] == '-')
+            part = &id_out->sequence;
+        else
+            *part = *part * 10 + (uint8_t)(text.data[i] - '0');
+    return is_name(text, bzx_stream_id_text(*id_out, again).data, "");
+}
+
 static bool read_part_value(struct decoder *decoder, struct stream *stream, unsigned i, bool is_base64) {
     if ((stream->seen & 1U << i) != 0)
         return false;
@@ -235,8 +247,8 @@ static bool read_part_value(struct decoder *decoder, struct stream *stream, unsi
     if (i >= ADDED)
         return i == FIELDS ? read_fields(decoder) : read_number(decoder, &stream->of[i].number);
     return read_bytes(decoder, is_base64, &stream->of[i].data, &stream->of[i].size) &&
-           (i >= GROUP || bzs_stream_id_parse((struct bzs_slice){stream->of[i].data, stream->of[i].size}, 0,
-                                              &stream->of[i].id));
+           (i >= GROUP ||
+            parse_id((struct bzs_slice){stream->of[i].data, stream->of[i].size}, &stream->of[i].id));
 }
 
 static bool read_part_member(struct decoder *decoder, struct stream *stream) {

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief An entry that is a stream. Its value is a byte of encoding and the stream in RDB (rdb/stream.h).
+ * @brief An entry that is a stream. Its value is a byte of encoding and the stream in RDB
+ * (rdb/stream_read.h).
  *
  * Whoever needs its parts loads it into a value of the library, which also shows whether they fit together.
  */
@@ -9,7 +10,7 @@
 
 #include "entry.h"
 #include "failure.h"
-#include "rdb/stream.h"
+#include "rdb/stream_write.h"
 
 enum { BZX_STREAM_ID_SIZE = 42 };
 

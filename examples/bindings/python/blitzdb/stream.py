@@ -84,5 +84,8 @@ class Stream(Keyed):
         if limit == 0:  # which to the library is all
             return []
         arguments[-1].limit = in_bits(limit, 64)
-        shown = self._show(function, *arguments)
-        return [(struct.unpack("=QQ", head.data), dict(one[:2] for one in islice(shown, int(head.score)))) for head in shown]
+        shown, entries = self._show(function, *arguments), []
+        for head in shown:
+            ms, sequence = struct.unpack("=QQ", head.data)
+            entries.append(((ms, sequence), {one.data: one.value for one in islice(shown, int(head.score))}))
+        return entries
