@@ -5,7 +5,7 @@
  * They are for what describes the data, as the version of a schema does. They are in the log, in snapshots
  * and in backups. No flush, expiry or eviction removes them, no scan meets them, and the memory limit does
  * not count them. Names that begin with `blitzdb.` are the server's. The first one makes a directory
- * format 3.
+ * format 4.
  */
 #ifndef BLITZDB_ATTACHMENT_H
 #define BLITZDB_ATTACHMENT_H

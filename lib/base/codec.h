@@ -80,4 +80,9 @@ struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most);
 /** Bytes left. */
 size_t bzd_cursor_left(const struct bzd_cursor *cursor);
 
+/** No checksum covers the number of a format. It has an odd number of bits set, so a flipped one shows. */
+static inline bool bzd_is_format(uint32_t number) {
+    return __builtin_parity(number) != 0;
+}
+
 #endif

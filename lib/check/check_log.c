@@ -224,7 +224,7 @@ static bool judge_header(struct walk *walk, const uint8_t *header) {
                          (unsigned)version, BZD_WAL_VERSION);
         return false;
     }
-    bool is_sound = is_segment && version != 0 && bzd_load_u32(header + 12) == crc;
+    bool is_sound = is_segment && bzd_is_format(version) && bzd_load_u32(header + 12) == crc;
     bool is_torn = is_last(walk) && segment->file.size <= BZD_WAL_SEGMENT_HEADER_SIZE;
     if (!is_sound && is_torn) {
         bzd_check_note(walk->check, name, 0, segment->file.size,

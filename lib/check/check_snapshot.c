@@ -53,7 +53,7 @@ static const char *parse_header(struct walk *walk, const uint8_t *header) {
     uint32_t version = bzd_load_u32(header + 8);
     uint32_t crc = bzd_crc32c(0, header + BZD_SNAPSHOT_HEADER_CHECKED_FROM,
                               BZD_SNAPSHOT_HEADER_SIZE - BZD_SNAPSHOT_HEADER_CHECKED_FROM);
-    if (version == 0 || bzd_load_u32(header + 12) != crc)
+    if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc)
         return "checksum of the header does not fit";
     if (!bzd_map_is_valid(walk->keyspace_map))
         return "the keyspace map is not possible";

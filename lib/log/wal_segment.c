@@ -26,7 +26,7 @@ static blitzdb_status check_header(struct bzd_wal_segment *segment, const uint8_
                              (unsigned)version, BZD_WAL_VERSION);
     uint32_t crc = bzd_crc32c(0, header + BZD_WAL_HEADER_CHECKED_FROM,
                               BZD_WAL_SEGMENT_HEADER_SIZE - BZD_WAL_HEADER_CHECKED_FROM);
-    if (version == 0 || bzd_load_u32(header + 12) != crc) {
+    if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc) {
         *fault_out = "checksum of the segment's header does not fit";
         return BLITZDB_OK;
     }

@@ -36,7 +36,7 @@ static blitzdb_status read_header(struct bzd_snapshot_reader *reader, const uint
                              (unsigned)version, BZD_SNAPSHOT_VERSION);
     uint32_t crc = bzd_crc32c(0, header + BZD_SNAPSHOT_HEADER_CHECKED_FROM,
                               BZD_SNAPSHOT_HEADER_SIZE - BZD_SNAPSHOT_HEADER_CHECKED_FROM);
-    if (version == 0 || bzd_load_u32(header + 12) != crc)
+    if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc)
         return corrupt(reader, 0, "checksum of the header does not fit", error);
     if (memcmp(header + 32, database_id, sizeof reader->info.database_id) != 0)
         return corrupt(reader, 32, "the snapshot belongs to another database", error);

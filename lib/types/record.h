@@ -21,7 +21,7 @@
  *     12 COPY         k  v key size  key  v keyspace of the source  v size  its key  v expiry
  *     13 FORGET       v number of parts that no ADOPT will come for
  *
- * Format 3 adds the stream as a type, and:
+ * Format 4 adds the stream as a type, and:
  *
  *     14 ATTACH       0  v name size  name  v value size  value (empty: removes it)
  *
@@ -79,12 +79,12 @@ struct bzd_record {
 
 /** The oldest format that has a type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
-    return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 3;
+    return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 4;
 }
 
 /** The same for a record, whose edits may be for a later type of collection. */
 static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
-    return record->collection == BLITZDB_TYPE_STREAM ? 3 : bzd_record_format(record->type);
+    return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
 }
 
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */

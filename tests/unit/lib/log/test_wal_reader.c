@@ -153,12 +153,8 @@ Test(wal_reader, every_bit_flip_before_the_last_segment_is_corruption) {
         struct log_seen seen = {0};
         struct bzd_wal_tail tail;
         blitzdb_status status = log_read(&fixture, &seen, &tail);
-        if (bit == 8 * 8 + 1) /* format 3, which has all of format 1 */
-            cr_assert(status == BLITZDB_OK && seen.count == fixture.next);
-        else
-            cr_assert(status == BLITZDB_CORRUPT ||
-                          (status == BLITZDB_VERSION && bit / 8 >= 8 && bit / 8 < 12),
-                      "bit %zu", bit);
+        cr_assert(status == BLITZDB_CORRUPT || (status == BLITZDB_VERSION && bit / 8 >= 8 && bit / 8 < 12),
+                  "bit %zu", bit);
     }
     for (size_t size = 0; size < whole.size; size++) {
         raw_file_write(fixture.env, FIRST_SEGMENT, whole.bytes, size);

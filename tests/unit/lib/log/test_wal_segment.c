@@ -55,9 +55,7 @@ Test(wal_segment, every_bit_flip_is_found) {
         blitzdb_status status = small_log_read(&log, damaged.bytes, damaged.size, &seen, &tail);
 
         size_t group = small_log_group_at(&log, bit / 8);
-        if (damaged.bytes[8] == 3) { /* a format that has all of format 1: nothing is lost */
-            cr_assert(status == BLITZDB_OK && seen.count == log.fixture.next && tail.torn_bytes == 0);
-        } else if (bit / 8 >= 8 && bit / 8 < 12) {
+        if (bit / 8 >= 8 && bit / 8 < 12) {
             cr_assert(status == BLITZDB_VERSION || status == BLITZDB_CORRUPT, "bit %zu", bit);
         } else if (group < log.proven_groups) {
             cr_assert_eq(status, BLITZDB_CORRUPT, "bit %zu", bit);
@@ -172,12 +170,12 @@ Test(wal_segment, refuses_another_database) {
 Test(wal_segment, refuses_a_newer_version) {
     struct small_log log;
     small_log_init(&log);
-    bzd_put_u32(log.file.bytes + 8, 4);
+    bzd_put_u32(log.file.bytes + 8, 7);
 
     struct log_seen seen;
     struct bzd_wal_tail tail;
     cr_assert_eq(small_log_read(&log, log.file.bytes, log.file.size, &seen, &tail), BLITZDB_VERSION);
-    cr_assert_not_null(strstr(log.fixture.error.text, "version 4"));
+    cr_assert_not_null(strstr(log.fixture.error.text, "version 7"));
     fixture_deinit(&log.fixture);
 }
 

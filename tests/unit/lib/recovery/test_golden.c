@@ -133,7 +133,7 @@ static unsigned check_version(const char *version) {
 Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
     cr_assert_geq(check_version("v2"), 4);
-    cr_assert_geq(check_version("v3"), 2);
+    cr_assert_geq(check_version("v4"), 2);
 }
 
 /** The newest format among the segments and snapshots of a directory. */
@@ -184,8 +184,8 @@ Test(golden, only_collections_need_format_2) {
     tmpdir_remove(&work);
 }
 
-/* The same for format 3 and a stream that is committed; a snapshot alone says it too. */
-Test(golden, streams_need_format_3) {
+/* The same for format 4 and a stream that is committed; a snapshot alone says it too. */
+Test(golden, streams_need_format_4) {
     const struct operation add = operation_elements(STEP_ADD, BLITZDB_TYPE_STREAM, 0, 1);
     struct operation aborted = add;
     struct tmpdir work;
@@ -197,9 +197,9 @@ Test(golden, streams_need_format_3) {
     copy_directory(BLITZDB_GOLDEN "/v2/collections", path);
 
     cr_assert_eq(format_after(path, aborted), 2);
-    cr_assert_eq(format_after(path, add), 3);
+    cr_assert_eq(format_after(path, add), 4);
     cr_assert_eq(blitzdb_salvage(path, saved, NULL, NULL), BLITZDB_OK);
-    cr_assert_eq(format_of(saved), 3);
+    cr_assert_eq(format_of(saved), 4);
     tmpdir_remove(&work);
 }
 
@@ -235,6 +235,6 @@ static void expect_too_new(const char *name, size_t offset, uint8_t byte) {
 /* The version is looked at before anything else that may have changed with it, in each of the formats. */
 Test(golden, later_versions_are_refused) {
     expect_too_new("MANIFEST", strlen("blitzdb manifest "), '2');
-    expect_too_new("log-0000000000000000", 8, 4);
-    expect_too_new("snapshot-0000000000000001", 8, 4);
+    expect_too_new("log-0000000000000000", 8, 7);
+    expect_too_new("snapshot-0000000000000001", 8, 7);
 }

@@ -255,7 +255,7 @@ Test(snapshot, every_truncation_is_corruption) {
     mem_env_destroy(disk);
 }
 
-/* No flipped bit goes unnoticed, but the one that makes format 3 of 1, which reads the same. */
+/* No flipped bit goes unnoticed. */
 Test(snapshot, every_bit_flip_is_corruption) {
     struct mem_env *disk = mem_env_create(1);
     for (size_t bit = 0; bit < sizeof golden_snapshot * 8; bit++) {
@@ -265,10 +265,6 @@ Test(snapshot, every_bit_flip_is_corruption) {
         struct seen seen;
         blitzdb_error error;
         blitzdb_status status = read_bytes(mem_env_table(disk), damaged, sizeof damaged, &seen, &error);
-        if (damaged[8] == 3) {
-            cr_assert(status == BLITZDB_OK && seen.count == 2);
-            continue;
-        }
         bool in_version = bit / 8 >= 8 && bit / 8 < 12;
         cr_assert(status == BLITZDB_CORRUPT || (in_version && status == BLITZDB_VERSION), "bit %zu", bit);
         cr_assert_eq(error.status, status);
@@ -292,7 +288,7 @@ Test(snapshot, refuses_what_cannot_be) {
         uint8_t byte;
         blitzdb_status status;
     } changes[] = {
-        {8, 4, BLITZDB_VERSION},      /* version */
+        {8, 7, BLITZDB_VERSION},      /* version */
         {8, 0, BLITZDB_CORRUPT},      /* version */
         {47, 0xfe, BLITZDB_CORRUPT},  /* database id */
         {25, 0x20, BLITZDB_CORRUPT},  /* start position, behind the end */
