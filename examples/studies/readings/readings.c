@@ -191,6 +191,8 @@ static void check_retention(struct plant *plant) {
     printf("After nine more hours the store holds %.1f MB, where it held %.1f.\n", (double)later.all / 1e6,
            (double)before.all / 1e6);
     study_expect(later.streams <= before.streams + before.streams / 5, "what is too old takes no memory");
+    study_expect(later.all <= before.all + before.all / 5 + 500000,
+                 "the memory of what is too old is used again");
 }
 
 /** For two minutes nobody sends: every device is known to be silent, and what it sent is still there. */

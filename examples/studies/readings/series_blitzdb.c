@@ -87,6 +87,8 @@ void series_close(struct series *series) {
 struct footprint series_memory(struct series *series, uint32_t devices) {
     (void)devices;
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    for (uint32_t next_ms = 0; next_ms == 0;) /* what a server does between requests */
+        check(blitzdb_pump(series->db, &next_ms), "tidying up");
     check(blitzdb_stats(series->db, &stats), "reading the statistics");
     return (struct footprint){stats.entry_bytes, stats.memory_bytes};
 }
