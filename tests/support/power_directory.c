@@ -89,7 +89,7 @@ void power_check_directory(const struct power_sight *sight, struct mem_env *env,
         directory.fault = "the files are too large";
     for (size_t i = 0; i < state->count; i++)
         if (state->entries[i].collection != 0 &&
-            directory.format < (state->entries[i].collection == BLITZDB_TYPE_STREAM ? 3 : 2))
+            directory.format < (state->entries[i].collection == BLITZDB_TYPE_STREAM ? 4 : 2))
             directory.fault = "a collection stands in files of an earlier format";
     if (directory.fault != NULL)
         power_report(sight, &sight->run->counts->failures, directory.fault);
