@@ -5,6 +5,7 @@
  *
  * The server is a real one, because a script that takes long moves to another thread.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -89,7 +90,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         open_server();
     FILE *connection = connect_to_server();
     send_input(connection, data, size);
-    size_t answered = fread(answer, 1, sizeof answer, connection);
+    size_t answered = 0;
+    do { /* the timer of libFuzzer interrupts */
+        clearerr(connection);
+        answered += fread(answer + answered, 1, sizeof answer - answered, connection);
+    } while (ferror(connection) && errno == EINTR);
     (void)fclose(connection);
     size_t at = 0;
     for (int command = 0; command < 4; command++) {
