@@ -85,7 +85,7 @@ static blitzdb_status make(struct derivation *job) {
 
 static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     const blitzdb_key *target = &job->keys[job->count];
-    blitzdb *handle = &inside->section->handles[target->keyspace];
+    blitzdb *handle = bzd_section_handle(inside->section, target->keyspace);
     blitzdb_status status = freeze(job, inside);
     if (status == BLITZDB_OK && !job->is_made)
         status = make(job);

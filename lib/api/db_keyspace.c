@@ -9,8 +9,8 @@ blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspa
         return status;
     if (keyspace >= BLITZDB_KEYSPACES || keyspace_out == NULL)
         return BLITZDB_INVALID;
-    *keyspace_out =
-        db->section != NULL ? &db->section->handles[keyspace] : &db->core->handles[db->durability][keyspace];
+    *keyspace_out = db->section != NULL ? bzd_section_handle(db->section, keyspace)
+                                        : &db->core->handles[db->durability][keyspace];
     return BLITZDB_OK;
 }
 

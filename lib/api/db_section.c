@@ -15,8 +15,8 @@ struct blitzdb_watch {
 };
 
 struct blitzdb_section {
+    struct bzd_tentative tentative;
     struct bzd_section section;
-    struct bzd_tentative tentative[]; /**< one or none */
 };
 
 /* ---- Watches ---- */
@@ -201,9 +201,7 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     section->core = db->core;
     section->durability = db->durability;
     section->kind = options->kind;
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        section->handles[i] =
-            (struct blitzdb){db->core, i, BLITZDB_DURABILITY_DEFAULT, section, &bzd_lane_closed, NULL};
+    (void)bzd_section_handle(section, 0);
     bzd_buffer_init(&section->records, &db->core->env);
     blitzdb_status status = admit(section);
     if (status != BLITZDB_OK)
@@ -228,11 +226,11 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
     if (!is_tentative && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
-    blitzdb_section *section =
-        bzd_alloc_zeroed(env, sizeof *section + is_tentative * sizeof *section->tentative);
+    blitzdb_section *section = bzd_alloc(env, sizeof *section);
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
-    section->section.tentative = is_tentative ? section->tentative : NULL;
+    memset(section, 0, offsetof(blitzdb_section, section.handles));
+    section->section.tentative = is_tentative ? &section->tentative : NULL;
     status = begin(&section->section, db, &options);
     if (status != BLITZDB_OK) {
         bzd_free(env, section);
@@ -258,7 +256,7 @@ blitzdb_status blitzdb_section_begin_tentative(blitzdb *db, const blitzdb_sectio
 blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspace, blitzdb **handle_out) {
     if (section == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
         return BLITZDB_INVALID;
-    *handle_out = &section->section.handles[keyspace];
+    *handle_out = bzd_section_handle(&section->section, keyspace);
     return bzd_enter(*handle_out);
 }
 

@@ -2,6 +2,9 @@
 
 /* Work is measured in bytes that could be moved in the same time. */
 enum { COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
+/* A pass looks at every key. Beside writers, who make new slack all the time, a round rests for so many
+ * pieces. */
+enum { PIECES_PER_REST = 64 };
 
 struct piece {
     struct bzd_compaction *at;
@@ -77,8 +80,20 @@ static bool begin_pass(struct bzd_compaction *at, struct bzd_heap *heap) {
     return at->is_passing;
 }
 
+static bool was_written(struct bzd_compaction *at, const struct bzd_store *store) {
+    uint64_t before = at->writes;
+    at->writes = bzd_store_count_writes(store);
+    return at->writes != before;
+}
+
+static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
+    at->pieces = was_written(at, store) && at->pieces > PIECES_PER_REST ? at->pieces - PIECES_PER_REST : 0;
+    return at->pieces > 0;
+}
+
 static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
     struct piece piece = {.at = at};
+    at->pieces++;
     for (; at->shard < store->shard_count; at->shard++, at->bucket = 0) {
         piece.shard = &store->shards[at->shard];
         if (!tidy_shard(&piece))
@@ -97,6 +112,8 @@ static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_qui
         (void)bzd_heap_collect(heap);
     if (has_worked || (!is_quiet && !at->is_passing))
         return has_worked;
+    if (!at->is_passing && rests(at, store))
+        return false;
     for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->is_passing; i++)
         if (!bzd_arena_release_spare_runs(&heap->arenas[i]))
             return true;
@@ -113,6 +130,7 @@ bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, boo
     if (atomic_exchange(&compaction->is_taken, true))
         return false;
     bool has_more = work(compaction, store, is_quiet);
+    atomic_store(&compaction->has_more, has_more);
     atomic_store(&compaction->is_taken, false);
     return has_more;
 }

@@ -14,6 +14,7 @@
 /** Zeroed at first. */
 struct bzd_compaction {
     _Atomic bool is_taken; /**< by a thread, which alone uses the rest */
+    _Atomic bool has_more; /**< the last answer of bzd_compact() */
     bool is_passing;
     uint32_t shard;
     uint32_t bucket;
@@ -21,6 +22,8 @@ struct bzd_compaction {
     unsigned tree;         /**< of the next entry */
     uint64_t rank;         /**< in that tree */
     uint64_t slack_bytes;  /**< held and not used: the least since the last pass */
+    uint32_t pieces;       /**< of the pass; behind it, those that have not been rested for */
+    uint64_t writes;       /**< of the store, when they were last counted */
 };
 
 /** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. A pass

@@ -71,6 +71,7 @@ struct bzd_core {
     /* atomic */
     _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
     _Atomic uint32_t sweep_shard;       /**< next shard to search for expired entries */
+    _Atomic int64_t sweep_beat;         /**< when it last looked around beside a compaction */
     _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see journal.c */
     _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
     _Atomic uint64_t random;            /**< counter behind the choice of random keys */

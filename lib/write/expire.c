@@ -25,6 +25,7 @@ enum {
     CHANGED_SHARE = 64,
     LOOKS = 16,        /* idle shards looked into in one round */
     LOOKS_IF_BUSY = 2, /* the same while others are busy: rounds follow each other then */
+    LOOK_EVERY_MS = 8, /* the same while pages are freed or moved, in far shorter rounds */
     PIECES_PER_LOOK = 8,
     COST_CHANGE = 8, /* what removing or moving an entry costs, if looking at one costs 1 */
     BYTES_PER_COST = 256,
@@ -287,6 +288,13 @@ static void look_around(struct bzd_core *core, int64_t now_ms, unsigned looks, u
     }
 }
 
+static unsigned looks_due(struct bzd_core *core, int64_t now_ms) {
+    int64_t beat = now_ms / LOOK_EVERY_MS;
+    if (any_is_busy(&core->store))
+        return LOOKS_IF_BUSY;
+    return core->compaction.has_more ? atomic_exchange(&core->sweep_beat, beat) != beat : LOOKS;
+}
+
 /** Gives each busy shard a piece in turn. */
 static void work(struct bzd_core *core, int64_t now_ms, uint32_t *cost) {
     uint32_t idle = 0; /* shards in a row with nothing to do */
@@ -326,7 +334,7 @@ bool bzd_expire_sweep(struct bzd_core *core) {
     bool trimmed = false;
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
-    look_around(core, now_ms, any_is_busy(store) ? LOOKS_IF_BUSY : LOOKS, &cost);
+    look_around(core, now_ms, looks_due(core, now_ms), &cost);
     work(core, now_ms, &cost);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         trimmed |= manage_arena(store, &store->arenas[i]);

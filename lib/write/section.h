@@ -21,7 +21,6 @@
 
 struct bzd_section {
     struct bzd_core *core;
-    struct blitzdb handles[BLITZDB_KEYSPACES];
     unsigned durability; /**< of the handle it was begun with */
     unsigned kind;       /**< ::blitzdb_section_kind */
     bool whole;          /**< every shard is locked */
@@ -35,7 +34,14 @@ struct bzd_section {
     bool is_lost;                    /**< the log has failed since the first of them */
     size_t promised;                 /**< bytes that the log keeps free for them; 0: nothing was logged */
     struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
+    struct blitzdb handles[BLITZDB_KEYSPACES]; /**< the first, and those that were asked for, are filled in */
 };
+
+static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned keyspace) {
+    section->handles[keyspace] = (struct blitzdb){section->core, keyspace,         BLITZDB_DURABILITY_DEFAULT,
+                                                  section,       &bzd_lane_closed, NULL};
+    return &section->handles[keyspace];
+}
 
 /** The moment at which a call through this handle takes place. */
 static inline int64_t bzd_clock_ms(const blitzdb *db) {

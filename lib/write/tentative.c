@@ -1,6 +1,7 @@
 #include "write/tentative.h"
 
 #include "base/alloc.h"
+#include "table/table_lookup.h"
 
 /* -- Keys -------------------------------------------------------------------------------------------- */
 
@@ -45,6 +46,7 @@ static struct bzd_kept *find_or_add(struct bzd_section *section, const struct bz
         bzd_kept_destroy(kept);
         return NULL;
     }
+    bzd_probe_begin(&(struct bzd_probe){0}, &spot->shard->table, spot->hash); /* loads its bucket */
     kept->next = tentative->keys;
     tentative->keys = kept;
     list_in_use(tentative, kept);
@@ -228,9 +230,19 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
     }
 }
 
+/** Most calls are about one of the last keys, which is found without a hash. */
+static bool is_at_hand(const struct bzd_tentative *tentative, const blitzdb_key *key) {
+    enum { LAST_KEYS = 4 };
+    const struct bzd_kept *kept = tentative->due_ms > tentative->resumed_ms ? tentative->in_use : NULL;
+    for (unsigned i = 0; i < LAST_KEYS && kept != NULL; i++, kept = kept->next_in_use)
+        if (bzd_slice_equal(kept->key, bzd_slice_of(key->data, key->size)))
+            return kept->spot.keyspace == bzd_map_keyspace(tentative->map, key->keyspace);
+    return false;
+}
+
 blitzdb_status bzd_tentative_reach(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     struct bzd_tentative *tentative = section->tentative;
-    if (keys != NULL && count == 0)
+    if (keys != NULL && (count == 0 || (count == 1 && is_at_hand(tentative, keys))))
         return BLITZDB_OK;
     blitzdb_status status = lock_keys(section, keys, count);
     if (status == BLITZDB_OK && keys == NULL && !section->whole) {

@@ -165,8 +165,22 @@ static blitzdb_status stage_entry(struct bzd_draft *draft, struct bzd_entry entr
     return status;
 }
 
+/** Whether a value can wait in the transaction, and be written over the entry in the table: a counter. */
+static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_draft *draft, size_t size,
+                          int64_t expire_at_ms) {
+    return txn->count == 1 && draft->present && draft->change == BZD_CHANGE_NONE && size > 0 &&
+           size <= sizeof txn->short_value && bzd_entry_is_small(draft->old_block) &&
+           draft->now.value.size == size && draft->now.expire_at_ms == expire_at_ms;
+}
+
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                            int64_t expire_at_ms) {
+    if (can_overwrite(txn, draft, value.size, expire_at_ms)) {
+        memcpy(txn->short_value, value.data, value.size);
+        draft->now.value.data = txn->short_value;
+        draft->change = BZD_CHANGE_SET;
+        return BLITZDB_OK;
+    }
     if (expire_at_ms == 0 || expire_at_ms > bzd_txn_now_ms(txn))
         return stage_entry(draft, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
                            BZD_CHANGE_SET);
@@ -311,7 +325,7 @@ static blitzdb_status keep_way_back(const struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++) {
         const struct bzd_draft *draft = &txn->drafts[i];
         const struct bzd_spot spot = spot_of(draft);
-        if (draft->staged != 0 || draft->change == BZD_CHANGE_DEL)
+        if (draft->staged != 0 || needs_record(draft))
             status = bzd_tentative_save(txn->db->section, &spot, draft->key);
     }
     return status;
@@ -387,6 +401,8 @@ static void publish(struct bzd_txn *txn) {
             tell(txn, draft);
         if (draft->staged != 0)
             bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
+        else if (draft->change == BZD_CHANGE_SET)
+            bzd_shard_overwrite(draft->shard, draft->hash, draft->old_ref, draft->now.value);
         else if (!draft->present && draft->old_ref != 0)
             bzd_shard_remove(draft->shard, draft->hash, draft->old_ref);
         draft->staged = 0;

@@ -66,6 +66,7 @@ struct bzd_txn {
     uint32_t record_count;
     uint32_t format;             /**< that they need */
     size_t promised;             /**< by the journal */
+    uint8_t short_value[24];     /**< of a SET that has no block staged */
     struct bzd_shard_set shards; /**< not used for a single draft, which knows its shard */
 };
 

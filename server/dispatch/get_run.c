@@ -68,14 +68,22 @@ static bool is_plain(struct bzs_call *call) {
            bzs_group_takes(&session->worker->account->group, call);
 }
 
-/** The second arguments of some commands, which usually are keys; returns how many there are. */
+/** A guess by sizes alone: the second argument, or what follows the digest of a script and a number. */
+static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
+    enum { DIGEST_SIZE = 40 };
+    const struct bzs_slice *argv = command->argv;
+    return argv[1].size == DIGEST_SIZE && command->argc > 3 && argv[0].size == strlen("evalsha") ? argv[3]
+                                                                                                 : argv[1];
+}
+
+/** What usually are the keys of some commands; returns how many there are. */
 static size_t collect_keys(const struct bzs_resp_batch *batch, size_t begin, size_t end,
                            const void *keys_out[], size_t sizes_out[]) {
     size_t count = 0;
     for (size_t i = begin; i < end; i++) {
         if (batch->commands[i].argc > 1) {
-            keys_out[count] = batch->commands[i].argv[1].data;
-            sizes_out[count++] = batch->commands[i].argv[1].size;
+            keys_out[count] = likely_key(&batch->commands[i]).data;
+            sizes_out[count++] = likely_key(&batch->commands[i]).size;
         }
     }
     return count;
