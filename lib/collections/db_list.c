@@ -94,12 +94,25 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return pop(editing, request->number, bzd_editing_keep, editing);
 }
 
+static blitzdb_status give(struct bzd_editing *from, int64_t end, struct bzd_editing *to, int64_t to_end) {
+    uint64_t rank = end == BLITZDB_LIST_HEAD ? 0 : bzd_value_count(&from->value) - 1;
+    struct bzd_decoded decoded;
+    if (!bzd_editing_can_give(from, rank))
+        return BLITZDB_CONDITION_FAILED;
+    bzd_value_at(&from->value, rank, &decoded);
+    const struct bzd_edit put = {.kind = to_end == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
+                                 .element = decoded.element};
+    blitzdb_status status = bzd_editing_keep(from, &decoded.element);
+    return status == BLITZDB_OK ? bzd_editing_give(from, rank, to, &put) : status;
+}
+
 blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
                                  size_t to_size, unsigned to_end, blitzdb_element_fn see, void *user,
                                  blitzdb_outcome *outcome_out) {
     if (end > BLITZDB_LIST_TAIL || to_end > BLITZDB_LIST_TAIL)
         return BLITZDB_INVALID;
     const struct bzd_request take = {.run = run_take,
+                                     .give = give,
                                      .type = BLITZDB_TYPE_LIST,
                                      .number = end,
                                      .results = {.outcome = outcome_out, .see = see, .user = user}};

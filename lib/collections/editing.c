@@ -99,6 +99,21 @@ static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_ed
     return status;
 }
 
+/** Makes an edit in place whose record has room. */
+static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                            struct bzd_found *found, const struct bzd_record *record) {
+    struct bzd_draft *draft = editing->subject.draft;
+    blitzdb_status status = bzd_txn_edit(editing->subject.txn, draft, &editing->value, edit, found);
+    if (status == BLITZDB_OK) {
+        if (editing->rider_count > 0)
+            (void)apply_riders(editing);
+        editing->value.version += editing->core->logging;
+        bzd_txn_record(editing->subject.txn, draft, record);
+    }
+    bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, &editing->value);
+    return status;
+}
+
 static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct bzd_edit *edit,
                                      struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
@@ -108,20 +123,31 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
         subject->keyless->value = *value;
         return status;
     }
-    struct bzd_draft *draft = subject->draft;
     struct bzd_record record = record_of(editing);
     blitzdb_status status = bzd_txn_reserve(subject->txn, &record, subject->is_all);
-    if (status != BLITZDB_OK)
-        return status;
-    status = bzd_txn_edit(subject->txn, draft, value, edit, found);
-    if (status == BLITZDB_OK) {
-        if (editing->rider_count > 0)
-            (void)apply_riders(editing);
-        value->version += editing->core->logging;
-        bzd_txn_record(subject->txn, draft, &record);
-    }
-    bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, value);
-    return status;
+    return status == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : status;
+}
+
+bool bzd_editing_can_give(const struct bzd_editing *editing, uint64_t rank) {
+    struct bzd_place place;
+    if (bzd_value_count(&editing->value) <= 1)
+        return false;
+    bzd_place_at_rank(&place, editing->value.trees, rank);
+    return !bzd_place_is_shared(&place);
+}
+
+blitzdb_status bzd_editing_give(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
+                                const struct bzd_edit *put) {
+    const struct bzd_edit cut = {.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
+    if (from->core->logging && (log_edits(from, &cut) != BLITZDB_OK || log_edits(to, put) != BLITZDB_OK))
+        return BLITZDB_NO_MEMORY;
+    const struct bzd_record records[2] = {record_of(to), record_of(from)};
+    from->ways = from->outcome.removed = from->outcome.added = 1;
+    blitzdb_status status =
+        bzd_txn_reserve_move(from->subject.txn, records, from->subject.draft, put->element.size);
+    if (status == BLITZDB_OK)
+        status = apply_reserved(to, put, NULL, &records[0]);
+    return status == BLITZDB_OK ? apply_reserved(from, &cut, NULL, &records[1]) : status;
 }
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,

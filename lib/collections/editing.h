@@ -63,4 +63,10 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
 /** Stages the edits if `status` is OK, else drops them and answers that. `taken` is left to the caller. */
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
 
+/** Whether an element can leave a collection without names in place, and without memory. */
+bool bzd_editing_can_give(const struct bzd_editing *editing, uint64_t rank);
+/** Moves it, in place, to another one that is not empty. That is all that their transaction does. */
+blitzdb_status bzd_editing_give(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
+                                const struct bzd_edit *put);
+
 #endif

@@ -241,6 +241,20 @@ static blitzdb_status move_in_scope(const struct bzd_request *take, const struct
     return deliver(take, &taking, stage_move(take, put, &taking, from, target));
 }
 
+/** The way of a queue's jobs, on which no page is copied. CONDITION_FAILED: it is not that simple. */
+static blitzdb_status move_in_place(const struct bzd_request *take, const struct bzd_request *put,
+                                    struct bzd_editing *taking, struct bzd_txn *txn) {
+    const struct bzd_subject from = {.txn = txn, .draft = txn->drafts},
+                             to = {.txn = txn, .draft = txn->drafts + 1};
+    struct bzd_editing putting;
+    if (take->give == NULL || txn->count < 2 || !to.draft->present ||
+        bzd_editing_begin(taking, from, take->type) != BLITZDB_OK ||
+        bzd_editing_begin(&putting, to, put->type) != BLITZDB_OK)
+        return BLITZDB_CONDITION_FAILED;
+    blitzdb_status status = take->give(taking, take->number, &putting, put->number);
+    return bzd_editing_end(taking, bzd_editing_end(&putting, status));
+}
+
 blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
                                 struct bzd_slice key, struct bzd_slice to) {
     blitzdb_status status = check(take, db, key);
@@ -258,7 +272,9 @@ blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd
     status = bzd_txn_begin(&txn, db, drafts, count, bzd_request_growth(put, to.size));
     if (status != BLITZDB_OK)
         return status;
-    status = stage_move(take, put, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts},
-                        &drafts[count - 1]);
+    status = move_in_place(take, put, &taking, &txn);
+    if (status == BLITZDB_CONDITION_FAILED)
+        status = stage_move(take, put, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts},
+                            &drafts[count - 1]);
     return deliver(take, &taking, bzd_txn_end(&txn, status));
 }

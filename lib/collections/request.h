@@ -20,6 +20,9 @@ struct bzd_results {
 
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
+    /** Of a move's first half: both halves in place. NULL, or CONDITION_FAILED: they have to be staged. */
+    blitzdb_status (*give)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
+                           int64_t to_number);
     unsigned type;   /**< ::blitzdb_type; none: any collection */
     bool grows;      /**< its elements may be added, and it is refused at the memory limit */
     bool has_values; /**< they have more than names */

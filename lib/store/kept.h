@@ -47,6 +47,11 @@ blitzdb_status bzd_kept_save(struct bzd_kept *kept);
  * back. */
 blitzdb_status bzd_kept_edit(struct bzd_kept *kept, struct bzd_value *value, const struct bzd_edit *edit,
                              struct bzd_found *found);
+/** Makes sure that the way back of one element of this size can be kept. NO_MEMORY. */
+static inline blitzdb_status bzd_kept_reserve(struct bzd_kept *kept, size_t size) {
+    return bzd_buffer_reserve(&kept->edits, BZD_EDIT_NUMBERS_MAX + size + sizeof size);
+}
+
 /** Exchanges the two states of all keys from `first` up to `end` along `next_in_use`. NO_MEMORY: of none. */
 blitzdb_status bzd_kept_exchange(struct bzd_kept *first, const struct bzd_kept *end);
 

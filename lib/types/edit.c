@@ -4,7 +4,7 @@
 
 #include <blitzdb/expiry.h>
 
-enum { KIND_MASK = 0x8F, NUMBERS_SIZE_MAX = 1 + 4 * BZD_VARINT_MAX + 8 };
+enum { KIND_MASK = 0x8F };
 
 unsigned bzd_element_parts(const blitzdb_element *element) {
     return (element->value_size != 0 ? BZD_PART_VALUE : 0u) | (element->score != 0 ? BZD_PART_SCORE : 0u) |
@@ -13,7 +13,8 @@ unsigned bzd_element_parts(const blitzdb_element *element) {
 
 blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit) {
     const blitzdb_element *element = &edit->element;
-    blitzdb_status status = bzd_buffer_reserve(edits, NUMBERS_SIZE_MAX + element->size + element->value_size);
+    blitzdb_status status =
+        bzd_buffer_reserve(edits, BZD_EDIT_NUMBERS_MAX + element->size + element->value_size);
     if (status != BLITZDB_OK)
         return status;
     unsigned parts = bzd_element_parts(element);

@@ -22,6 +22,9 @@
 
 #include "base/codec.h"
 
+/** The bytes of an edit beside its name and value. */
+enum { BZD_EDIT_NUMBERS_MAX = 1 + 4 * BZD_VARINT_MAX + 8 };
+
 enum bzd_edit_kind {
     BZD_EDIT_PUT = 1,
     BZD_EDIT_REMOVE = 2,

@@ -33,8 +33,9 @@ static size_t bracket_size(uint32_t count) {
     return bzd_record_size(&bracket);
 }
 
-blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promised_out) {
+blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, uint32_t count, size_t *promised_out) {
     uint8_t *to;
+    size += bracket_size(count);
     blitzdb_status status = db->section != NULL ? bzd_section_append_begin(db->section, size, &to)
                                                 : bzd_log_promise(&db->core->log, size);
     *promised_out = status == BLITZDB_OK && db->section == NULL ? size : 0;
@@ -44,12 +45,11 @@ blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promi
 blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
                                         uint8_t **to_out) {
     struct bzd_core *core = db->core;
+    blitzdb_status status = BLITZDB_OK;
     *to_out = promised > 0 ? bzd_log_append_anyway(&core->log, promised) : NULL;
-    if (promised > 0)
-        return BLITZDB_OK;
-    blitzdb_status status = db->section != NULL
-                                ? bzd_section_append_begin(db->section, size, to_out)
-                                : bzd_log_append_begin(&core->log, bracket_size(count) + size, to_out);
+    if (promised == 0)
+        status = db->section != NULL ? bzd_section_append_begin(db->section, size, to_out)
+                                     : bzd_log_append_begin(&core->log, bracket_size(count) + size, to_out);
     if (status != BLITZDB_OK)
         return refuse(core, status);
     if (db->section == NULL && count > 1) {

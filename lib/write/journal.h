@@ -18,9 +18,9 @@
 /** Waits until the log takes records; anything but OK: it does not. The handle is no section's. */
 blitzdb_status bzd_journal_admit(struct bzd_core *core);
 
-/** Makes sure that the append of one record cannot fail. What is promised goes to
+/** Makes sure that the append of `count` records cannot fail. What is promised goes to
  * that append, or to bzd_log_withdraw(). */
-blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, size_t *promised_out);
+blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, uint32_t count, size_t *promised_out);
 
 /**
  * Opens the log for the records of one change, `count` records of `size` bytes in all; several of them become

@@ -207,11 +207,27 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
         return BLITZDB_OK;
     size_t size = bzd_record_size(record);
     blitzdb_status status = bzd_buffer_reserve(&txn->records, size);
-    return status == BLITZDB_OK && is_all ? bzd_journal_promise(txn->db, size, &txn->promised) : status;
+    return status == BLITZDB_OK && is_all ? bzd_journal_promise(txn->db, size, 1, &txn->promised) : status;
 }
 
 static struct bzd_spot spot_of(const struct bzd_draft *draft) {
     return (struct bzd_spot){draft->shard, draft->keyspace, draft->hash};
+}
+
+blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
+                                    const struct bzd_draft *from, size_t element_size) {
+    const struct bzd_spot spot = spot_of(from);
+    struct bzd_kept *kept = NULL;
+    blitzdb_status status = bzd_is_tentative(txn->db)
+                                ? bzd_tentative_find(txn->db->section, &spot, from->key, &kept)
+                                : BLITZDB_OK;
+    if (status == BLITZDB_OK && kept != NULL)
+        status = bzd_kept_reserve(kept, element_size);
+    if (status != BLITZDB_OK || !txn->core->logging)
+        return status;
+    size_t size = bzd_record_size(&records[0]) + bzd_record_size(&records[1]);
+    status = bzd_buffer_reserve(&txn->records, size);
+    return status == BLITZDB_OK ? bzd_journal_promise(txn->db, size, 2, &txn->promised) : status;
 }
 
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_value *value,

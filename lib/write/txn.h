@@ -90,6 +90,9 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, i
 /** Makes room for a record of a collection, if writes are logged. With `is_all` the transaction will have no
  * other, and its commit will publish it. */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
+/** The same for the two records of a move, which are all; and for the way back of the element that goes. */
+blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
+                                    const struct bzd_draft *from, size_t element_size);
 /** Edits one element of the collection that a draft shows, in place; as the `apply` of its type. */
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found);

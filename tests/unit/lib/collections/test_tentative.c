@@ -271,3 +271,33 @@ Test(tentative, a_flush_makes_it_ordinary) {
     OK(end());
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
+
+/** Moves the head of "a" behind "b" while an allocation fails; whether that worked. */
+static bool move_without_memory(blitzdb *handle, unsigned nth) {
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth, .error = ENOMEM});
+    blitzdb_status status =
+        blitzdb_list_move(handle, T("a"), BLITZDB_LIST_HEAD, T("b"), BLITZDB_LIST_TAIL, NULL, NULL, NULL);
+    mem_env_disarm(disk);
+    cr_assert_eq(length(handle, "a") + length(handle, "b"), 600);
+    return status == BLITZDB_OK;
+}
+
+/* Both lists are edited in place: outside, taken back, and to the end. */
+Test(tentative, a_move_is_whole_or_gone) {
+    unsigned moved = 0;
+    fill("b", LIST, 0, 300, 0);
+    fill("a", LIST, 300, 600, 0);
+
+    for (unsigned i = 0; i < 40; i++) {
+        moved += move_without_memory(db, 1 + i / 2);
+        OK(begin());
+        OK(reach("a") | reach("b"));
+        moved += move_without_memory(inside, 1 + i / 2) && i % 2 == 0;
+        OK(i % 2 == 0 ? end() : blitzdb_section_abort(section));
+    }
+
+    reopen();
+    cr_assert(moved > 20 && moved < 60);
+    cr_assert_eq(strtoul(part(db, "a", (blitzdb_range){.limit = 1}), NULL, 10), 300 + moved);
+    cr_assert_eq(strtoul(part(db, "b", (blitzdb_range){.offset = 299 + moved}), NULL, 10), 299 + moved);
+}
