@@ -31,7 +31,8 @@ extern "C" {
  * @param[in] db handle; says which database.
  * @param[in] options the keys that it reaches for at once, which may be none; borrowed for the call.
  * @param[out] section_out the section.
- * @return as blitzdb_section_begin().
+ * @retval BLITZDB_OK begun. The failures are those of blitzdb_section_begin().
+ * @common_call
  * @par Ownership
  * blitzdb_section_end() or blitzdb_section_abort() releases it, before the database is closed.
  * @par Threads

@@ -167,13 +167,18 @@ bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *t
     return true;
 }
 
-bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_t *deadline_ms_out) {
+int64_t bzs_data_now_ms(const struct bzs_call *call) {
     const struct bzs_worker *worker = call->session->worker;
+    bool is_script = worker->time_stands && call->session->in_exec;
 
+    return is_script || worker->replay_ms != 0 ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
+}
+
+bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_t *deadline_ms_out) {
     if (!bzs_data_time(call, index, how, deadline_ms_out))
         return false;
-    if ((how & BZS_TIME_RELATIVE) != 0 && worker->replay_ms == 0)
-        *deadline_ms_out += worker->time_stands ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
+    if ((how & BZS_TIME_RELATIVE) != 0 && call->session->worker->replay_ms == 0)
+        *deadline_ms_out += bzs_data_now_ms(call);
     return true;
 }
 

@@ -85,4 +85,7 @@ bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_
 /** The same for a SET. */
 bool bzs_data_set_expiry(struct bzs_call *call, size_t index, unsigned how, blitzdb_set_options *options);
 
+/** What a time from now counts from: the clock, as the command may have waited; in a script, its begin. */
+int64_t bzs_data_now_ms(const struct bzs_call *call);
+
 #endif

@@ -117,7 +117,7 @@ void bzs_compare_and_set(struct bzs_call *call, const struct bzs_string_options 
         return;
     }
     if (!how->keep_ttl)
-        held.expire_at_ms = how->ttl_ms != 0 ? bzs_call_now_ms(call) + how->ttl_ms : how->expire_at_ms;
+        held.expire_at_ms = how->ttl_ms != 0 ? bzs_data_now_ms(call) + how->ttl_ms : how->expire_at_ms;
 
     blitzdb_status status =
         bzs_data_end(held.txn, blitzdb_txn_set(held.txn, 0, value.data, value.size, held.expire_at_ms));
