@@ -102,7 +102,6 @@ static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_s
         [BZS_RDB_BAD_DATA] = "Failed loading library payload",
         [BZS_RDB_CUT_OFF] = "Failed loading library payload",
         [BZS_RDB_UNKNOWN] = "given type is not a function",
-        [BZS_RDB_NO_MEMORY] = "not enough memory",
     };
     lua_pushcfunction(lua, collect_codes);
     struct bzs_rdb_libraries libraries;
@@ -113,8 +112,12 @@ static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_s
         bzs_rdb_libraries_open_stored(&libraries, call->db);
     if (lua_pcall(lua, 1, 1, 0) != 0)
         bzs_rdb_fail(&libraries.cursor, BZS_RDB_NO_MEMORY);
-    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK ||
-           refuse(call, reasons[libraries.cursor.result]);
+    blitzdb_status status = bzs_rdb_libraries_close(&libraries);
+    if (status != BLITZDB_NO_MEMORY)
+        return status == BLITZDB_OK || refuse(call, reasons[libraries.cursor.result]);
+    bzs_lua_spend(lua, 0); /* raises if it was the interpreter's limit */
+    bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
+    return false;
 }
 
 /** Replaces the library at the top by the one of a set that has the same code, if there is one. */

@@ -10,8 +10,8 @@
 
 /** Error replies. */
 #define BZS_NO_SCRIPT "NOSCRIPT No matching script. Please use EVAL."
-#define BZS_SCRIPT_NO_MEMORY "ERR not enough memory"
-#define BZS_SCRIPT_TOO_LARGE BZS_SCRIPT_NO_MEMORY ": more than script-memory-limit is needed"
+#define BZS_SCRIPT_NO_MEMORY "OOM the system has no memory left for this command"
+#define BZS_SCRIPT_TOO_LARGE "ERR not enough memory: more than script-memory-limit is needed"
 
 struct bzs_interpreter;
 
