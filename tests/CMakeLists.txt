@@ -540,6 +540,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         if(TARGET blitzdb-cli)
             blitzdb_add_script(integration 300 cli_terminal ${BLITZDB_PYTHON} ${scripts}/cli_terminal.py ${cli})
             blitzdb_add_script(integration 600 transfer ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli})
+            blitzdb_add_script(
+                integration 600 transfer_8 ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli}
+                --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
         endif()
         blitzdb_add_script(
             integration 600 check_tool ${BLITZDB_PYTHON} ${scripts}/check_tool.py ${server}

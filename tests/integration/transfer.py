@@ -23,7 +23,7 @@ import termios
 import time
 
 sys.dont_write_bytecode = True  # nothing of a run stays in the source tree
-from redis_process import RedisProcess  # noqa: E402
+from redis_process import RedisProcess, redis_release  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
@@ -736,6 +736,8 @@ def main():
     if shutil.which(options.redis) is None:
         return 77
     cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES
+    if redis_release(options.redis) >= (8, 0):
+        cases.append(transfer_hard.unknown_type)
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
     for function in chosen:
         place = Place(options)

@@ -203,3 +203,17 @@ def interrupt_until(place, subcommand, is_at_work, wanted):
         if process.returncode == wanted:
             return True
     return False
+
+
+def unknown_type(place):
+    """A key that only its server understands is left out, and that is said. It takes the vector sets of Redis 8."""
+    source = place.redis()
+    client = client_of(source)
+    client.ask("MSET", "a", 1, "z", 2)
+    wanted = digest(source)
+    expect(client.ask("VADD", "vectors", "VALUES", 1, 1, "element") == 1, "a vector set")
+    for words in (("import", "--from", "unix://" + source.socket, "--dir", "target"), ("dump", "-s", source.socket, "-o", "all.dump")):
+        place.run(3, *words)
+        expect("left out: 1 x key of type vectorset" in place.said, place.said)
+    expect(place.digest_of_directory("target") == wanted, "the other keys have arrived")
+    place.run(0, "dump", "-s", source.socket, "--pattern", "?", "-o", "some.dump")
