@@ -1,0 +1,119 @@
+#!/usr/bin/python3
+"""TLS beside Redis: processor time of the server for an operation and for a connection, and memory of an idle one.
+
+    bench_tls.py --server BLITZDB_SERVER --redis PROGRAM [--parts operations,connections]
+
+The servers take turns; times are medians of the rounds. No session is resumed. Needs redis-benchmark and openssl.
+"""
+
+import argparse
+import contextlib
+import socket
+import statistics
+import subprocess
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).parent.parent / "integration"))
+from certificates import CURVE, RSA, Certificates  # noqa: E402
+from server_process import free_port  # noqa: E402
+
+ROUNDS = 5
+CONNECTIONS = 80  # of a round
+
+
+class Server:
+    def __init__(self, program, certificates, auth_clients):
+        self.port = free_port()
+        self.context = certificates.context(certificates.client)
+        self.idle = []
+        self.process = subprocess.Popen(
+            [program, "--port", "0", "--bind", "127.0.0.1", "--save", "",
+             *certificates.server_arguments(self.port, auth_clients)], stdout=subprocess.PIPE)
+        if not any(b"Ready to accept" in line for line in self.process.stdout):
+            sys.exit(f"{program} did not start")
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()
+        for connection in self.idle:
+            connection.close()
+
+    def cpu_us(self):
+        threads = Path(f"/proc/{self.process.pid}/task").glob("*/schedstat")
+        return sum(int(thread.read_text().split()[0]) for thread in threads) / 1000
+
+    def resident_kib(self):
+        return int(Path(f"/proc/{self.process.pid}/smaps_rollup").read_text().split("Anonymous:")[1].split()[0])
+
+    def connect(self):
+        plain = socket.create_connection(("127.0.0.1", self.port))
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        connection = self.context.wrap_socket(plain, server_hostname="localhost")
+        connection.sendall(b"PING\r\n")
+        if connection.recv(7) != b"+PONG\r\n":
+            sys.exit("PING was not answered")
+        return connection
+
+
+@contextlib.contextmanager
+def running(options, *how):
+    with contextlib.ExitStack() as stack:
+        yield [stack.enter_context(contextlib.closing(Server(program, *how))) for program in (options.server, options.redis)]
+
+
+def operation_us(server, command, pipeline):
+    count, before = 50000 if pipeline == 1 else 500000, server.cpu_us()
+    subprocess.run(["redis-benchmark", "--tls", "--insecure", "-p", str(server.port), "-t", command, "-d", "64",
+                    "-r", "100000", "-n", str(count), "-P", str(pipeline)], check=True, capture_output=True)
+    return (server.cpu_us() - before) / count
+
+
+def connections_a_second(server):
+    before = server.cpu_us()
+    for _ in range(CONNECTIONS):
+        server.connect().close()
+    return CONNECTIONS * 1e6 / (server.cpu_us() - before)
+
+
+def idle_kib(server):
+    before = server.resident_kib()
+    server.idle += [server.connect() for _ in range(CONNECTIONS)]
+    return (server.resident_kib() - before) / CONNECTIONS
+
+
+def compare(title, goal, servers, measure, *how):
+    rounds = [[measure(server, *how) for server in servers] for _ in range(ROUNDS)]
+    own, other = map(statistics.median, zip(*rounds))
+    print(f"| {title} | {own:.2f} | {other:.2f} | {own / other:.2f} | {goal} |", flush=True)
+
+
+def operations(options):
+    with Certificates() as certificates, running(options, certificates, "no") as servers:
+        for pipeline, goal in ((16, "<= 0.6"), (1, "<= 0.85")):
+            for command in ("SET", "GET"):
+                compare(f"µs a {command}, pipeline {pipeline}", goal, servers, operation_us, command, pipeline)
+
+
+def connections(options):
+    for name, kind in (("P-256", CURVE), ("RSA 2048", RSA)):
+        for auth_clients, whose in (("no", ""), ("yes", ", client certificate")):
+            with Certificates(kind) as certificates, running(options, certificates, auth_clients) as servers:
+                compare(f"connections a processor second, {name}{whose}", ">= 1", servers, connections_a_second)
+                compare(f"KiB an idle connection, {name}{whose}", "<= 0.5", servers, idle_kib)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--redis", required=True)
+    parser.add_argument("--parts", default="operations,connections")
+    options = parser.parse_args()
+    print("| | BlitzDB | Redis | ratio | goal |\n|---|---|---|---|---|")
+    for part in options.parts.split(","):
+        {"operations": operations, "connections": connections}[part](options)
+
+
+if __name__ == "__main__":
+    main()
