@@ -38,6 +38,16 @@ elseif(BLITZDB_SCRIPTS)
     message(STATUS "BlitzDB: LuaJIT or libmd (libluajit-5.1-dev, libmd-dev) not found, scripts of blitzdb-server are off")
 endif()
 
+# GnuTLS encrypts; docs/tls.md says why this one. Without it server and tools refuse TLS, and say why.
+option(BLITZDB_TLS "Speak TLS in blitzdb-server and its tools (needs GnuTLS)" ON)
+pkg_check_modules(gnutls QUIET IMPORTED_TARGET GLOBAL gnutls>=3.7)
+set(BLITZDB_HAS_TLS FALSE CACHE INTERNAL "")
+if(BLITZDB_TLS AND gnutls_FOUND)
+    set(BLITZDB_HAS_TLS TRUE CACHE INTERNAL "")
+elseif(BLITZDB_TLS)
+    message(STATUS "BlitzDB: GnuTLS (libgnutls28-dev) not found, TLS of blitzdb-server and its tools is off")
+endif()
+
 # Everything but main.c is a library, so that tests reach the modules. It takes an open database, and like any
 # customer of BlitzDB it knows the public headers only.
 add_library(blitzdb_server_core STATIC)
