@@ -67,6 +67,7 @@ set(folders
     scripting
     commands
     connection
+    console
     net
     process)
 foreach(folder IN LISTS folders)

@@ -36,7 +36,12 @@ static struct bzs_connection *allocate(int fd) {
 }
 
 struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct bzs_stream stream) {
-    struct bzs_connection *connection = allocate(stream.fd);
+    return bzs_connection_create_as(worker, stream, stream.fd);
+}
+
+struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
+                                                int address_fd) {
+    struct bzs_connection *connection = allocate(address_fd);
     if (connection == NULL)
         return NULL;
     connection->stream = stream;

@@ -66,6 +66,10 @@ static inline struct bzs_connection *bzs_connection_of(struct bzs_session *sessi
  */
 struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct bzs_stream stream);
 
+/** The same for a stream that is relayed: it has the addresses of the socket that its client is at. */
+struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
+                                                int address_fd);
+
 /** Closes the stream, leaves all lists but that of all sessions and releases everything. NULL is allowed. */
 void bzs_connection_destroy(struct bzs_connection *connection);
 

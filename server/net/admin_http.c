@@ -7,43 +7,25 @@
 
 #include "dispatch/write_stop.h"
 #include "engine/shared.h"
-#include "net/http_library.h"
+#include "net/console_http.h"
 #include "net/metrics.h"
 
 enum { CONNECTIONS_MAX = 16, SILENCE_S = 10, REQUEST_MEMORY = 8 * 1024 };
 
 struct bzs_admin_http {
-    struct bzs_server *server;
+    struct bzs_network *network;
+    struct bzs_tunnels *tunnels; /* NULL: the console is off */
     struct MHD_Daemon *daemon;
 };
-
-/** Sends a text that is copied. */
-static enum MHD_Result answer(struct MHD_Connection *connection, unsigned status, const char *type,
-                              const char *text, size_t size) {
-    struct MHD_Response *response =
-        bzs_mhd.create_response_from_buffer(size, (void *)(uintptr_t)text, MHD_RESPMEM_MUST_COPY);
-    if (response == NULL)
-        return MHD_NO;
-    (void)bzs_mhd.add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, type);
-    if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
-        (void)bzs_mhd.add_response_header(response, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
-    enum MHD_Result result = bzs_mhd.queue_response(connection, status, response);
-    bzs_mhd.destroy_response(response);
-    return result;
-}
-
-static enum MHD_Result answer_line(struct MHD_Connection *connection, unsigned status, const char *line) {
-    return answer(connection, status, "text/plain; charset=utf-8", line, strlen(line));
-}
 
 static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct bzs_server *server) {
     struct bzs_reply text;
     bzs_reply_init(&text);
     bzs_metrics_write(server, &text);
-    enum MHD_Result result = text.failed
-                                 ? answer_line(connection, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory\n")
-                                 : answer(connection, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
-                                          text.data, text.size);
+    enum MHD_Result result =
+        text.failed ? bzs_http_answer_line(connection, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory\n")
+                    : bzs_http_answer(connection, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
+                                      text.data, text.size);
     bzs_reply_deinit(&text);
     return result;
 }
@@ -62,36 +44,40 @@ static const char *find_trouble(struct bzs_server *server) {
     return NULL;
 }
 
-static bool has_body(struct MHD_Connection *connection) {
-    const char *length =
-        bzs_mhd.lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_LENGTH);
-    const char *coding =
-        bzs_mhd.lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_TRANSFER_ENCODING);
-    return coding != NULL || (length != NULL && strcmp(length, "0") != 0);
+static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct MHD_Connection *connection,
+                                     const char *url, const char *method) {
+    struct bzs_server *server = http->network->server;
+    if (bzs_http_body_size(connection) > 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
+    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
+    if (strcmp(url, "/metrics") == 0)
+        return answer_metrics(connection, server);
+    if (strcmp(url, "/healthz") == 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_OK, "alive\n");
+    if (strcmp(url, "/readyz") == 0) {
+        const char *trouble = find_trouble(server);
+        return trouble != NULL ? bzs_http_answer_line(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
+                               : bzs_http_answer_line(connection, MHD_HTTP_OK, "ready\n");
+    }
+    const struct bzs_page_file *file =
+        http->tunnels != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
+    if (file != NULL)
+        return bzs_console_http_get(connection, file);
+    return bzs_http_answer_line(connection, MHD_HTTP_NOT_FOUND, "there are /metrics, /healthz and /readyz\n");
 }
 
 static enum MHD_Result handle(void *user, struct MHD_Connection *connection, const char *url,
                               const char *method, const char *version, const char *upload,
                               size_t *upload_size, void **state) {
-    struct bzs_server *server = ((struct bzs_admin_http *)user)->server;
+    struct bzs_admin_http *http = user;
     (void)version;
-    (void)upload;
-    (void)upload_size;
-    (void)state;
-    if (has_body(connection))
-        return answer_line(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
-    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
-        return answer_line(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
-    if (strcmp(url, "/metrics") == 0)
-        return answer_metrics(connection, server);
-    if (strcmp(url, "/healthz") == 0)
-        return answer_line(connection, MHD_HTTP_OK, "alive\n");
-    if (strcmp(url, "/readyz") == 0) {
-        const char *trouble = find_trouble(server);
-        return trouble != NULL ? answer_line(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
-                               : answer_line(connection, MHD_HTTP_OK, "ready\n");
-    }
-    return answer_line(connection, MHD_HTTP_NOT_FOUND, "there are /metrics, /healthz and /readyz\n");
+    if (http->tunnels == NULL || strcmp(method, MHD_HTTP_METHOD_POST) != 0)
+        return answer_reader(http, connection, url, method);
+    const struct bzs_http_request request = {connection, url, *state == NULL, upload, *upload_size};
+    *state = http;
+    *upload_size = 0;
+    return bzs_console_http_post(http->network, http->tunnels, &request);
 }
 
 /** Room for an address of either kind. */
@@ -110,11 +96,28 @@ static bool read_address(const char *text, uint16_t port, union address *address
     return inet_pton(AF_INET6, text, &address_out->v6.sin6_addr) == 1;
 }
 
-bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **http_out) {
+static struct bzs_admin_http *create(struct bzs_network *network) {
+    bool has_console = network->server->config->http_console;
+    struct bzs_admin_http *http = calloc(1, sizeof(*http));
+    if (http == NULL)
+        return NULL;
+    http->network = network;
+    http->tunnels = has_console ? bzs_tunnels_create(BZS_CONSOLE_IDLE_MS) : NULL;
+    if (!has_console || http->tunnels != NULL)
+        return http;
+    bzs_say(network->server->messages, BZS_WARNING, "the system refused memory or a thread for the console");
+    free(http);
+    return NULL;
+}
+
+bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out) {
+    struct bzs_server *server = network->server;
     union address address;
     uint16_t port = (uint16_t)server->config->http_port;
     const char *bind = server->config->http_bind != NULL ? server->config->http_bind : "";
     *http_out = NULL;
+    if (port == 0 && server->config->http_console)
+        bzs_say(server->messages, BZS_WARNING, "http-console has no effect without http-port");
     if (port == 0)
         return true;
     if (!read_address(bind, port, &address)) {
@@ -126,10 +129,9 @@ bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **htt
         bzs_say(server->messages, BZS_WARNING, "http-port has no effect without libmicrohttpd: %s", trouble);
         return true;
     }
-    struct bzs_admin_http *http = calloc(1, sizeof(*http));
+    struct bzs_admin_http *http = create(network);
     if (http == NULL)
         return false;
-    http->server = server;
     unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD |
                      (address.any.sa_family == AF_INET6 ? (unsigned)MHD_USE_IPv6 : 0);
     http->daemon = bzs_mhd.start_daemon(
@@ -139,10 +141,11 @@ bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **htt
     if (http->daemon == NULL) {
         bzs_say(server->messages, BZS_WARNING, "%s:%u cannot be listened on for HTTP: %s", bind, port,
                 strerror(errno));
-        free(http);
+        bzs_admin_http_stop(http);
         return false;
     }
-    bzs_say(server->messages, BZS_NOTICE, "metrics and health over HTTP on %s:%u", bind, port);
+    bzs_say(server->messages, BZS_NOTICE, "%smetrics and health over HTTP on %s:%u",
+            http->tunnels != NULL ? "console, " : "", bind, port);
     *http_out = http;
     return true;
 }
@@ -150,6 +153,8 @@ bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **htt
 void bzs_admin_http_stop(struct bzs_admin_http *http) {
     if (http == NULL)
         return;
-    bzs_mhd.stop_daemon(http->daemon);
+    if (http->daemon != NULL)
+        bzs_mhd.stop_daemon(http->daemon);
+    bzs_tunnels_destroy(http->tunnels);
     free(http);
 }

@@ -4,9 +4,9 @@
  * set.
  *
  * A library speaks HTTP, in one thread of its own; here is what the answers say. Nothing can be changed
- * through this port, and no data is shown. There are no passwords on it either, so it listens on 127.0.0.1
- * unless `http-bind` says otherwise. Sixteen connections, ten seconds for each silence, no request with a
- * body.
+ * through these paths, and no data is shown. They ask for no password, so the port listens on 127.0.0.1
+ * unless `http-bind` says otherwise. Sixteen connections, ten seconds for each silence. With
+ * `http-console` there are the requests of console_http.h as well.
  *
  *     /metrics   numbers in the text format of Prometheus, see metrics.h
  *     /healthz   200 as long as the process lives
@@ -17,7 +17,7 @@
 
 #include <stdbool.h>
 
-struct bzs_server;
+struct bzs_network;
 struct bzs_admin_http;
 
 /**
@@ -25,7 +25,7 @@ struct bzs_admin_http;
  * without the library.
  * @param[out] http_out NULL if there is nothing to stop.
  */
-bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **http_out);
+bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out);
 
 /** Ends the thread. NULL is allowed. */
 void bzs_admin_http_stop(struct bzs_admin_http *http);

@@ -1,8 +1,10 @@
 /** The HTTP port of a program that was built without the library for it. */
 #include "engine/shared.h"
 #include "net/admin_http.h"
+#include "net/network.h"
 
-bool bzs_admin_http_start(struct bzs_server *server, struct bzs_admin_http **http_out) {
+bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out) {
+    struct bzs_server *server = network->server;
     *http_out = NULL;
     if (server->config->http_port != 0)
         bzs_say(server->messages, BZS_WARNING,

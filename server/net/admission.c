@@ -68,9 +68,9 @@ static void refuse(struct bzs_server *server, struct bzs_stream *stream, const c
     atomic_fetch_add(&server->connections_rejected, 1);
 }
 
-static bool is_local(const struct bzs_stream *stream) {
+static bool is_local(int fd) {
     char address[BZS_ADDRESS_SIZE];
-    bzs_stream_describe(stream->fd, true, address, sizeof(address));
+    bzs_stream_describe(fd, true, address, sizeof(address));
     return bzs_address_is_local(address);
 }
 
@@ -89,10 +89,10 @@ static struct bzs_loop *least_busy_loop(const struct bzs_entrance *entrance) {
     return best;
 }
 
-static void admit(const struct bzs_loop *loop, struct bzs_stream *stream) {
+void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream, int address_fd) {
     struct bzs_server *server = loop->worker.server;
     struct bzs_config *config = server->config;
-    if (config->protected_mode && !config->has_password && !is_local(stream)) {
+    if (config->protected_mode && !config->has_password && !is_local(address_fd)) {
         refuse(server, stream, protected_mode);
         return;
     }
@@ -108,7 +108,7 @@ static void admit(const struct bzs_loop *loop, struct bzs_stream *stream) {
         return;
     }
     atomic_fetch_add(&server->connections_total, 1);
-    if (!bzs_loop_add(least_busy_loop(loop->entrance), *stream))
+    if (!bzs_loop_add(least_busy_loop(loop->entrance), *stream, address_fd))
         atomic_fetch_sub(&server->client_count, 1);
 }
 
@@ -118,7 +118,7 @@ void bzs_admission_accept(struct bzs_loop *loop, const struct bzs_socket *socket
         struct bzs_stream stream;
         result = bzs_listener_accept(socket, loop->worker.server->config, &stream);
         if (result == BZS_ACCEPT_DONE)
-            admit(loop, &stream);
+            bzs_admission_admit(loop, &stream, stream.fd);
         else if (result == BZS_ACCEPT_EXHAUSTED)
             rest(loop);
     }

@@ -35,4 +35,8 @@ void bzs_admission_end_rest(struct bzs_loop *loop);
 /** Takes those who wait at a socket that is listened to. */
 void bzs_admission_accept(struct bzs_loop *loop, const struct bzs_socket *socket);
 
+/** Lets a stream in, or refuses and closes it, as the peer of the socket `address_fd`. This one is for any
+ * thread. */
+void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream, int address_fd);
+
 #endif

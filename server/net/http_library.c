@@ -20,6 +20,7 @@ static void load(void) {
     bool is_whole = library != NULL && find(library, "MHD_start_daemon", &bzs_mhd.start_daemon) &&
                     find(library, "MHD_stop_daemon", &bzs_mhd.stop_daemon) &&
                     find(library, "MHD_lookup_connection_value", &bzs_mhd.lookup_connection_value) &&
+                    find(library, "MHD_get_connection_info", &bzs_mhd.get_connection_info) &&
                     find(library, "MHD_create_response_from_buffer", &bzs_mhd.create_response_from_buffer) &&
                     find(library, "MHD_add_response_header", &bzs_mhd.add_response_header) &&
                     find(library, "MHD_queue_response", &bzs_mhd.queue_response) &&

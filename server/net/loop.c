@@ -81,8 +81,8 @@ static bool join(struct bzs_loop *loop, struct bzs_connection *connection) {
     return joined;
 }
 
-bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream) {
-    struct bzs_connection *connection = bzs_connection_create(&loop->worker, stream);
+bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd) {
+    struct bzs_connection *connection = bzs_connection_create_as(&loop->worker, stream, address_fd);
     if (connection == NULL) {
         stream.transport->close(&stream);
         return false;

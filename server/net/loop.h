@@ -97,7 +97,8 @@ void bzs_loop_wake(struct bzs_worker *worker);
 /** Makes epoll tell of a descriptor, for the loop's own use or for a connection; false: it cannot. */
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner);
 
-/** Gives a connected stream, which must not block, to the loop; false and closed if it cannot be taken. */
-bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream);
+/** Gives a connected stream, which must not block, to the loop; false and closed if it cannot be taken. Its
+ * session has the addresses of the socket `address_fd`. */
+bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd);
 
 #endif

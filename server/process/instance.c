@@ -13,7 +13,7 @@ static enum bzs_instance_result open_parts(struct bzs_instance *instance) {
     enum bzs_network_result opened = bzs_network_open(&instance->network, instance->server);
     if (opened == BZS_NETWORK_FAILED)
         return BZS_INSTANCE_FAILED;
-    bool bound = opened == BZS_NETWORK_OK && bzs_admin_http_start(instance->server, &instance->http);
+    bool bound = opened == BZS_NETWORK_OK && bzs_admin_http_start(&instance->network, &instance->http);
     return bound ? BZS_INSTANCE_OK : BZS_INSTANCE_BIND_FAILED;
 }
 

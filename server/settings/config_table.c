@@ -131,6 +131,8 @@ const struct bzs_setting bzs_settings[] = {
      "HTTP port for /metrics, /healthz and /readyz; 0: none", BZS_FIXED},
     {"http-bind", BZS_TEXT, AT(http_bind), 0, 0, NULL, "127.0.0.1", NULL, "ADDRESS", "address of that port",
      BZS_FIXED},
+    {"http-console", BZS_CHOICE, AT(http_console), 0, 0, yes_no, "no", NULL, "yes|no",
+     "serve the console for browsers at that port", BZS_FIXED},
     {"loglevel", BZS_CHOICE, AT(log_level), 0, 0, level_names, "notice", NULL, "LEVEL",
      "debug, verbose, notice or warning", BZS_CHANGES},
     {"logfile", BZS_TEXT, AT(logfile), 0, 0, NULL, NULL, NULL, "PATH",

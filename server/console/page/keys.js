@@ -1,0 +1,73 @@
+// Finds keys by pattern. It has a session of its own, so that a large value does not stop the curves.
+
+import { byId, element, field, notice, onSubmit, pager, table } from "./dom.js";
+import { Refusal } from "./resp.js";
+import { Session } from "./session.js";
+import { seconds, shown, size, toBytes } from "./text.js";
+import { PAGE_ROWS, viewOf } from "./values.js";
+
+const SCAN_COUNT = 1000;
+const SCANS_MAX = 200; // for one page
+
+/** @param {string} key */
+const nameOf = (key) => shown(key, 200) || "(empty name)";
+
+/** @param {Session} session @param {string} key */
+async function showValue(session, key) {
+    const loading = element("p.quiet", "Loading…");
+    byId("value").replaceChildren(element("h2", nameOf(key)), loading);
+    loading.replaceWith(await viewOf(session, key).catch(notice));
+    byId("value").focus();
+}
+
+/** @param {Session} session @param {string} key */
+async function describe(session, key) {
+    const name = element("button.link", nameOf(key));
+    name.onclick = () => showValue(session, key);
+    const cells = [
+        session.ask("TYPE", key),
+        session.ask("TTL", key).then((ttl) => (ttl < 0 ? "–" : seconds(Number(ttl)))),
+        session.ask("MEMORY", "USAGE", key).then((bytes) => size(Number(bytes ?? NaN))),
+    ].map((cell) => cell.catch((error) => (error instanceof Refusal ? "refused" : Promise.reject(error))));
+    return [element("pre", name), ...(await Promise.all(cells))];
+}
+
+/**
+ * @param {Session} session @param {string} pattern
+ * @param {{cursor: string | null, keys: string[]}} start where SCAN goes on, and what it found beyond the last page
+ * @returns {Promise<import("./dom.js").Page>}
+ */
+async function findPage(session, pattern, { cursor, keys } = { cursor: "0", keys: [] }) {
+    for (let scans = 0; cursor !== null && keys.length < PAGE_ROWS && scans < SCANS_MAX; scans++) {
+        const [next, found] = await session.ask("SCAN", cursor, "MATCH", pattern, "COUNT", SCAN_COUNT);
+        cursor = next === "0" ? null : next;
+        keys = [...new Set([...keys, ...found])].sort();
+    }
+    const rows = await Promise.all(keys.slice(0, PAGE_ROWS).map((key) => describe(session, key)));
+    const isLast = cursor === null && keys.length <= PAGE_ROWS;
+    const ifEmpty = isLast ? "No key matches." : "No match so far. Next searches on.";
+    return [table(["Key", "Type", "Expires in", "Size"], rows, ifEmpty), isLast ? null : { cursor, keys: keys.slice(PAGE_ROWS) }];
+}
+
+/**
+ * Returns what to do when the panel is shown.
+ * @param {import("./session.js").Login} login
+ */
+export function startKeys(login) {
+    let current = new Session(login);
+    function find() {
+        const database = field("database").valueAsNumber;
+        if (database !== current.database) {
+            current.close();
+            current = new Session(login, database);
+        }
+        const [session, pattern] = [current, toBytes(field("pattern").value) || "*"];
+        byId("found").replaceChildren(pager((start) => findPage(session, pattern, start)));
+        byId("value").replaceChildren(element("p.quiet", "Choose a key to see its value."));
+    }
+    onSubmit("search", find);
+    return () => {
+        if (!byId("found").hasChildNodes()) find();
+        field("pattern").focus();
+    };
+}

@@ -1,0 +1,68 @@
+// The command line. It has a session of its own and prints whatever comes, so commands may wait or subscribe.
+
+import { byId, element, field, onSubmit } from "./dom.js";
+import { Refusal } from "./resp.js";
+import { Session } from "./session.js";
+import { shown, splitWords } from "./text.js";
+
+const ENTRIES_MAX = 500;
+const ITEMS_MAX = 1000;
+const STRING_MAX = 64 * 1024;
+/** The beginning of a line whose rest may be a password. */
+const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?pass)\s/i;
+
+/** @param {any} reply @returns {string} */
+function written(reply) {
+    if (reply === null) return "(nil)";
+    if (reply instanceof Refusal) return `(error) ${reply.message}`;
+    if (reply instanceof Error) return `Disconnected: ${reply.message}. The next command begins a new session, in database 0.`;
+    if (typeof reply === "bigint") return `(integer) ${reply}`;
+    if (!Array.isArray(reply)) return shown(reply, STRING_MAX) || '""';
+    const lines = reply.slice(0, ITEMS_MAX).map((item, index) => {
+        const number = `${index + 1}) `;
+        return number + written(item).replaceAll("\n", `\n${" ".repeat(number.length)}`);
+    });
+    if (reply.length > ITEMS_MAX) lines.push(`… and ${reply.length - ITEMS_MAX} more`);
+    return lines.join("\n") || "(empty array)";
+}
+
+let scrolling = 0;
+
+/** @param {string} kind @param {string} text */
+function print(kind, text) {
+    const output = byId("output");
+    output.append(element(kind, text));
+    if (output.childElementCount > ENTRIES_MAX) output.firstElementChild?.remove();
+    cancelAnimationFrame(scrolling);
+    scrolling = requestAnimationFrame(() => output.scrollTo(0, output.scrollHeight));
+}
+
+/**
+ * Returns what to do when the panel is shown.
+ * @param {import("./session.js").Login} login
+ */
+export function startLine(login) {
+    const [session, input, history] = [new Session(login), field("command"), [""]];
+    let recalled = 0;
+    async function run() {
+        const line = input.value.trim();
+        if (!line) return;
+        const words = splitWords(line);
+        const harmless = BEFORE_SECRET.exec(line)?.[0];
+        if (!harmless) history.splice(1, 0, line);
+        [input.value, recalled] = ["", 0];
+        print("pre.typed", `> ${harmless ? `${harmless}…` : line}`);
+        await session.send(words);
+    }
+    session.hear = (reply) => print(reply instanceof Error ? "pre.error" : "pre", written(reply));
+    onSubmit("prompt", () => run().catch((error) => print("pre.error", error.message)));
+    byId("stop").onclick = () => session.close();
+    input.onkeydown = (event) => {
+        if (event.key === "Escape") session.close();
+        const step = { ArrowUp: 1, ArrowDown: -1 }[event.key];
+        if (!step || !(recalled + step in history)) return;
+        event.preventDefault();
+        input.value = history[(recalled += step)];
+    };
+    return () => input.focus();
+}

@@ -1,0 +1,92 @@
+// The login, which panel is shown, and the beat that keeps panels up to date.
+
+import { byId, field, notice, onSubmit } from "./dom.js";
+import { startKeys } from "./keys.js";
+import { startLine } from "./line.js";
+import { startOverview } from "./overview.js";
+import { Session } from "./session.js";
+import { clients, slowCommands } from "./tables.js";
+import { toBytes } from "./text.js";
+
+/** @typedef {Session["ask"]} Ask */
+
+const BEAT_MS = 1000;
+
+/**
+ * What the user may not run is asked once, not each second into the ACL LOG.
+ * @param {Session} session @returns {Ask}
+ */
+function askPolitely(session) {
+    const denied = new Map();
+    return async (...command) => {
+        if (denied.has(command[0])) throw denied.get(command[0]);
+        return session.ask(...command).catch((error) => {
+            if (error.message.startsWith("NOPERM")) denied.set(command[0], error);
+            throw error;
+        });
+    };
+}
+
+/**
+ * Leaves a panel alone while text in it is selected.
+ * @param {string} name @param {() => Promise<Node>} draw
+ */
+async function refresh(name, draw) {
+    const [panel, selection] = [byId(`${name}-panel`), getSelection()];
+    if (panel.hidden || (selection?.type === "Range" && panel.contains(selection.anchorNode))) return;
+    panel.replaceChildren(await draw().catch(notice));
+}
+
+/**
+ * Shows the panel that the address names.
+ * @param {Record<string, () => void>} panels what to do then, by name
+ */
+function showPanel(panels) {
+    const names = Object.keys(panels);
+    const wanted = names.find((name) => location.hash === `#${name}`) ?? names[0];
+    for (const name of names) {
+        byId(`${name}-panel`).hidden = name !== wanted;
+        document.querySelector(`nav [href="#${name}"]`)?.setAttribute("aria-current", String(name === wanted));
+    }
+    panels[wanted]();
+}
+
+/** @param {import("./session.js").Login} login @param {Ask} ask */
+async function run(login, ask) {
+    const sample = startOverview(ask);
+    const panels = {
+        overview: () => {},
+        keys: startKeys(login),
+        slow: () => refresh("slow", () => slowCommands(ask)),
+        clients: () => refresh("clients", () => clients(ask)),
+        line: startLine(login),
+    };
+    addEventListener("hashchange", () => showPanel(panels));
+    showPanel(panels);
+    for (;;) {
+        await Promise.all([sample(), panels.slow(), panels.clients()]);
+        await new Promise((resolve) => setTimeout(resolve, BEAT_MS));
+    }
+}
+
+async function logIn() {
+    const login = { user: toBytes(field("user").value), password: toBytes(field("password").value) };
+    const session = new Session(login);
+    field("password").value = "";
+    await session.connect();
+    byId("who").textContent = field("user").value;
+    byId("login").hidden = true;
+    byId("console").hidden = false;
+    run(login, askPolitely(session));
+}
+
+let isTrying = false;
+onSubmit("login", () => {
+    if (isTrying) return;
+    isTrying = true;
+    logIn().catch((error) => {
+        byId("login-note").replaceChildren(notice(error));
+        isTrying = false;
+    });
+});
+byId("logout").onclick = () => location.reload(); // which closes the sessions and forgets the password

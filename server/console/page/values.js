@@ -1,0 +1,83 @@
+// A view for each type of value, a page at a time.
+
+import { element, pager, stored, table } from "./dom.js";
+import { pairs } from "./resp.js";
+import { boundary, hexDump, shown, toText } from "./text.js";
+
+/** @typedef {import("./session.js").Session} Session */
+/** @typedef {(session: Session, key: string, start: any) => Promise<import("./dom.js").Page>} View */
+
+/** Views ask for one more, to know whether a page follows. */
+export const PAGE_ROWS = 50;
+const PAGE_BYTES = 4096;
+
+/** @type {View} */
+async function string(session, key, start = 0) {
+    const bytes = await session.ask("GETRANGE", key, start, start + PAGE_BYTES + 3);
+    const whole = bytes.slice(0, boundary(bytes, PAGE_BYTES));
+    const isText = !whole.includes("\0") && toText(whole) !== null;
+    const page = isText ? whole : bytes.slice(0, PAGE_BYTES);
+    const content = isText ? element("pre", shown(page, page.length)) : element("pre.dump", hexDump(page, start));
+    return [content, page.length < bytes.length ? start + page.length : null];
+}
+
+/** @type {View} */
+async function hash(session, key, cursor = "0") {
+    const [next, flat] = await session.ask("HSCAN", key, cursor, "COUNT", PAGE_ROWS);
+    return [table(["Field", "Value"], pairs(flat.map(stored))), next === "0" ? null : next];
+}
+
+/** @type {View} */
+async function set(session, key, cursor = "0") {
+    const [next, members] = await session.ask("SSCAN", key, cursor, "COUNT", PAGE_ROWS);
+    return [table(["Member"], Array.from(members, (member) => [stored(member)])), next === "0" ? null : next];
+}
+
+/** @param {string[]} heads @param {string[][]} rows @param {number} start @returns {import("./dom.js").Page} */
+function numbered(heads, rows, start) {
+    const page = rows.slice(0, PAGE_ROWS).map((row, index) => [String(start + index), ...row.map(stored)]);
+    return [table(heads, page), rows.length > PAGE_ROWS ? start + PAGE_ROWS : null];
+}
+
+/** @type {View} */
+async function zset(session, key, start = 0) {
+    const flat = await session.ask("ZRANGE", key, start, start + PAGE_ROWS, "WITHSCORES");
+    return numbered(["Rank", "Member", "Score"], pairs(flat), start);
+}
+
+/** @type {View} */
+async function list(session, key, start = 0) {
+    const items = await session.ask("LRANGE", key, start, start + PAGE_ROWS);
+    return numbered(["Index", "Element"], Array.from(items, (item) => [item]), start);
+}
+
+/** @type {View} */
+async function stream(session, key, start = "+") {
+    /** @type {[string, string[]][]} */
+    const entries = await session.ask("XREVRANGE", key, start, "-", "COUNT", PAGE_ROWS + 1);
+    const rows = entries.slice(0, PAGE_ROWS).map(([id, flat]) =>
+        [id, element("pre", pairs(flat).map(([name, value]) => `${shown(name)}: ${shown(value)}`).join("\n"))]);
+    return [table(["ID, newest first", "Fields"], rows), entries[PAGE_ROWS]?.[0] ?? null];
+}
+
+/**
+ * By the answer of TYPE: the view, and the command that tells the length.
+ * @type {Record<string, [View, string]>}
+ */
+const TYPES = {
+    string: [string, "STRLEN"],
+    hash: [hash, "HLEN"],
+    set: [set, "SCARD"],
+    zset: [zset, "ZCARD"],
+    list: [list, "LLEN"],
+    stream: [stream, "XLEN"],
+};
+
+/** @param {Session} session @param {string} key */
+export async function viewOf(session, key) {
+    const type = await session.ask("TYPE", key);
+    if (type === "none") return element("p.quiet", "This key is gone.");
+    const [view, measure] = TYPES[type];
+    const about = await session.ask(measure, key).then((length) => `${type} of length ${length}`, () => type);
+    return element("div", element("p.quiet", about), pager((start) => view(session, key, start)));
+}
