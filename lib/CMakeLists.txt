@@ -38,6 +38,19 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
     target_compile_definitions(blitzdb_internal PRIVATE $<$<CONFIG:>:NDEBUG>)
 endif()
 
+# The library stays under 400 KiB: only look-ups and pages are worth what -O3 adds, and rare work is made small.
+get_target_property(sources blitzdb_internal SOURCES)
+foreach(source IN LISTS sources)
+    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
+    if(name MATCHES "check|^snapshot/(backup|manifest|pace)|^log/wal_(reader|spare)|^recovery/(recovery|progress)"
+       OR name MATCHES "^api/db_(open|options|upkeep|keyspace|value|derive)|^os/(dir|env|file|listing|path|temp)|^base/error")
+        set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-Os>)
+    elseif(NOT name MATCHES "^api/db_(string|read_many)|^pages/p|^base/hash")
+        set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
+                     $<$<AND:$<CONFIG:Release>,$<C_COMPILER_ID:GNU>>:-fno-align-jumps>)
+    endif()
+endforeach()
+
 # Both kinds, unless whoever builds asks for static libraries only: then blitzdb::blitzdb is the static one. So it is
 # inside another project that does not ask for shared ones: its programs start wherever they are installed.
 set(is_shared ${stands_alone})
@@ -77,7 +90,7 @@ if(is_shared)
 
     # Nothing but the public API leaves the shared library, whatever the compiler adds of its own.
     set(version_script ${CMAKE_CURRENT_SOURCE_DIR}/blitzdb.map)
-    target_link_options(blitzdb PRIVATE -Wl,--version-script=${version_script})
+    target_link_options(blitzdb PRIVATE -Wl,--version-script=${version_script} -Wl,--gc-sections)
     set_target_properties(blitzdb PROPERTIES LINK_DEPENDS ${version_script})
 endif()
 

@@ -336,7 +336,7 @@ static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error 
  * see wal_writer.h. Returns an errno. That there is no room is none: only speed is lost.
  */
 static int prepare_space(struct bzd_wal_writer *writer, uint64_t end) {
-    static const uint8_t zeros[ZEROS_BYTES];
+    static uint8_t zeros[ZEROS_BYTES]; /* never written; a constant would take room in the library's file */
     if (end <= writer->file_size)
         return 0;
     writer->file_size = end;

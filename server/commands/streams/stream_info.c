@@ -59,6 +59,7 @@ static void note(struct report *report, blitzdb_status status) {
 
 static void begin_list(struct list *list, struct report *report, unsigned shape) {
     list->report = report;
+    list->count = 0;
     bzs_listing_begin(&list->listing, report->call, shape, shape == BZS_AS_ONE ? NULL : &list->count);
 }
 
