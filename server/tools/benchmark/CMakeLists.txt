@@ -1,5 +1,4 @@
-# Drives any server of the Redis protocol or memcached's. Its parts are a library for the tests; it needs the C
-# library only.
+# Drives any server of the Redis protocol or memcached's. Its parts are a library for the tests.
 add_library(
     blitzdb_benchmark_core STATIC
     benchmark_keys.c

@@ -3,11 +3,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
-bool link_init(struct link *link, int fd, size_t slot_count, size_t command_size_max, size_t slot_keys) {
-    *link = (struct link){.fd = fd, .slot_count = slot_count, .slot_keys = slot_keys};
+bool link_init(struct link *link, struct bzt_socket socket, size_t slot_count, size_t command_size_max,
+               size_t slot_keys) {
+    *link = (struct link){.socket = socket, .slot_count = slot_count, .slot_keys = slot_keys};
     link->out_capacity = slot_count * command_size_max;
     link->out = malloc(link->out_capacity);
     link->times = calloc(slot_count, sizeof *link->times);
@@ -17,7 +16,7 @@ bool link_init(struct link *link, int fd, size_t slot_count, size_t command_size
 }
 
 void link_deinit(struct link *link) {
-    close(link->fd);
+    bzt_socket_close(&link->socket);
     free(link->out);
     free(link->times);
     free(link->keys);
@@ -60,7 +59,7 @@ uint64_t link_remove(struct link *link) {
 bool link_send(struct link *link) {
     while (link->out_sent < link->out_size) {
         ssize_t sent =
-            send(link->fd, link->out + link->out_sent, link->out_size - link->out_sent, MSG_NOSIGNAL);
+            bzt_socket_send(&link->socket, link->out + link->out_sent, link->out_size - link->out_sent);
         if (sent < 0 && errno == EAGAIN)
             return true;
         if (sent < 0 && errno != EINTR)

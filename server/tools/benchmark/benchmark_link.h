@@ -17,11 +17,12 @@
 #include <stdint.h>
 
 #include "benchmark_reply.h"
+#include "bzt_socket.h"
 
 struct worker;
 
 struct link {
-    int fd;
+    struct bzt_socket socket;
     struct worker *worker;
     char *out;
     size_t out_sent, out_size, out_capacity;
@@ -36,8 +37,9 @@ struct link {
     bool value_wrong;    /**< the value that is being read */
 };
 
-/** Takes over the descriptor; `slot_keys` 0 means that keys need not be remembered. False without memory. */
-bool link_init(struct link *link, int fd, size_t slot_count, size_t command_size_max, size_t slot_keys);
+/** Takes over the socket; `slot_keys` 0 means that keys need not be remembered. False without memory. */
+bool link_init(struct link *link, struct bzt_socket socket, size_t slot_count, size_t command_size_max,
+               size_t slot_keys);
 void link_deinit(struct link *link);
 
 /** Where the next command goes; there is room for the largest one. */

@@ -25,7 +25,7 @@ struct crew {
     const struct settings *settings;
     struct worker *workers;
     uint64_t ready; /**< workers that were prepared */
-    int *idle;
+    struct bzt_socket *idle;
     uint64_t idle_count;
     pthread_mutex_t mutex;
     pthread_cond_t ended;
@@ -207,10 +207,9 @@ static bool open_idle(struct crew *crew, struct bzt_error *error) {
     const struct settings *settings = crew->settings;
     crew->idle = calloc(settings->idle + 1, sizeof *crew->idle);
     while (crew->idle != NULL && crew->idle_count < settings->idle && !atomic_load(&stop)) {
-        int fd = socket_open(settings, true, error);
-        if (fd < 0)
+        if (!socket_open(settings, true, &crew->idle[crew->idle_count], error))
             return false;
-        crew->idle[crew->idle_count++] = fd;
+        crew->idle_count++;
     }
     if (crew->idle == NULL)
         bzt_error_set(error, "out of memory");
@@ -233,7 +232,7 @@ static void close_all(struct crew *crew) {
     for (uint64_t i = 0; i < crew->ready; i++)
         worker_deinit(&crew->workers[i]);
     for (uint64_t i = 0; i < crew->idle_count; i++)
-        close(crew->idle[i]);
+        bzt_socket_close(&crew->idle[i]);
     free(crew->workers);
     free(crew->idle);
 }

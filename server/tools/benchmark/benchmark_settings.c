@@ -294,7 +294,7 @@ enum settings_result settings_parse(struct settings *settings, int argc, char **
             return SETTINGS_WRONG;
     }
     bool is_fine = read_raw(settings, &raw, error) && complete_endpoint(settings, error) &&
-                   check(settings, error) && bzt_endpoint_ask(&settings->endpoint, error);
+                   check(settings, error) && bzt_endpoint_prepare(&settings->endpoint, error);
     return is_fine ? SETTINGS_FINE : SETTINGS_WRONG;
 }
 

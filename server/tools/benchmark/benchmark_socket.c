@@ -5,28 +5,33 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "bzt_client.h"
-#include "bzt_socket.h"
 
 enum { SPARE_DESCRIPTORS = 64 };
 
-/** A connection to memcached; with `prove` it has answered something. */
-static int open_memcached(const struct bzt_endpoint *endpoint, bool prove, struct bzt_error *error) {
+static bool tells_version(struct bzt_socket *socket, unsigned timeout_ms) {
     static const char question[] = "version\r\n";
     char answer[256];
-    int fd = bzt_socket_open(endpoint, error);
-    if (fd < 0 || !prove)
-        return fd;
-    if (send(fd, question, strlen(question), MSG_NOSIGNAL) == (ssize_t)strlen(question) &&
-        bzt_socket_wait(fd, POLLIN, -1, endpoint->read_timeout_ms) == BZT_WAIT_READY &&
-        recv(fd, answer, sizeof answer, 0) > 0)
-        return fd;
-    bzt_error_set(error, "memcached does not answer");
-    close(fd);
-    return -1;
+    if (bzt_socket_send(socket, question, strlen(question)) != (ssize_t)strlen(question))
+        return false;
+    while (bzt_socket_wait(socket->fd, POLLIN, -1, timeout_ms) == BZT_WAIT_READY) {
+        ssize_t size = bzt_socket_receive(socket, answer, sizeof answer);
+        if (size >= 0 || errno != EAGAIN) /* else it was a message of TLS itself */
+            return size > 0;
+    }
+    return false;
+}
+
+/** A connection to memcached; with `prove` it has answered something. */
+static bool open_memcached(const struct bzt_endpoint *endpoint, bool prove, struct bzt_socket *socket_out,
+                           struct bzt_error *error) {
+    if (!bzt_socket_open(endpoint, socket_out, error))
+        return false;
+    if (!prove || tells_version(socket_out, endpoint->read_timeout_ms))
+        return true;
+    bzt_socket_close(socket_out);
+    return bzt_error_set(error, "memcached does not answer");
 }
 
 /** Whether the server answers; one that has too many clients says so in the place of an answer. */
@@ -40,17 +45,22 @@ static bool is_accepted(struct bzt_client *client, struct bzt_error *error) {
 }
 
 /** The same for the Redis protocol, after AUTH, HELLO and SELECT. */
-static int open_resp(const struct bzt_endpoint *endpoint, bool prove, struct bzt_error *error) {
+static bool open_resp(const struct bzt_endpoint *endpoint, bool prove, struct bzt_socket *socket_out,
+                      struct bzt_error *error) {
     struct bzt_client *client = bzt_client_open(endpoint, error);
-    if (client != NULL && (!prove || is_accepted(client, error)))
-        return bzt_client_detach(client);
-    bzt_client_close(client);
-    return -1;
+    bool is_open = client != NULL && (!prove || is_accepted(client, error));
+    if (is_open)
+        *socket_out = bzt_client_detach(client);
+    else
+        bzt_client_close(client);
+    return is_open;
 }
 
-int socket_open(const struct settings *settings, bool prove, struct bzt_error *error) {
-    return settings->protocol == PROTOCOL_MEMCACHED ? open_memcached(&settings->endpoint, prove, error)
-                                                    : open_resp(&settings->endpoint, prove, error);
+bool socket_open(const struct settings *settings, bool prove, struct bzt_socket *socket_out,
+                 struct bzt_error *error) {
+    return settings->protocol == PROTOCOL_MEMCACHED
+               ? open_memcached(&settings->endpoint, prove, socket_out, error)
+               : open_resp(&settings->endpoint, prove, socket_out, error);
 }
 
 bool socket_raise_limit(uint64_t count, struct bzt_error *error) {

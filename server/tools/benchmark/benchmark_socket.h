@@ -8,13 +8,15 @@
 #include <stdbool.h>
 
 #include "benchmark_settings.h"
+#include "bzt_socket.h"
 
 /**
  * Connects, and sends AUTH, HELLO and SELECT as the settings ask. With `prove` it also waits for the answer
- * to a PING, so that the server surely has accepted the connection. Answers a non-blocking descriptor, or -1
+ * to a PING, so that the server surely has accepted the connection. False
  * with an error that says which address and what to do.
  */
-int socket_open(const struct settings *settings, bool prove, struct bzt_error *error);
+bool socket_open(const struct settings *settings, bool prove, struct bzt_socket *socket_out,
+                 struct bzt_error *error);
 
 /** Makes room for so many descriptors beside those there are; false with an error if the system forbids it.
  */

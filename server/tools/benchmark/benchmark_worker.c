@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -46,6 +45,14 @@ static void fail(struct worker *worker, const char *format, ...) {
     atomic_store(worker->stop, true);
 }
 
+/** Fails because a connection has ended. @param reason an `errno`, or 0 */
+static void lose(const struct link *link, const char *what, int reason) {
+    struct bzt_error error;
+    bzt_error_set(&error, "%s%s%s", what, reason != 0 ? ": " : "", reason != 0 ? strerror(reason) : "");
+    bzt_socket_advise(&link->socket, &error);
+    fail(link->worker, "%s", error.text);
+}
+
 static bool failed(const struct worker *worker) {
     return worker->failure.text[0] != '\0';
 }
@@ -80,7 +87,7 @@ static void check_value(void *user, const struct value_part *part) {
 
 static void watch(struct worker *worker, struct link *link, int operation, bool room_too) {
     struct epoll_event event = {.events = EPOLLIN | (room_too ? (uint32_t)EPOLLOUT : 0), .data.ptr = link};
-    if (epoll_ctl(worker->epoll, operation, link->fd, &event) != 0)
+    if (epoll_ctl(worker->epoll, operation, link->socket.fd, &event) != 0)
         fail(worker, "epoll_ctl: %s", strerror(errno));
     link->waits_for_room = room_too;
 }
@@ -88,7 +95,7 @@ static void watch(struct worker *worker, struct link *link, int operation, bool 
 static void flush(struct worker *worker, struct link *link) {
     size_t sent = link->out_sent;
     if (!link_send(link))
-        fail(worker, "the connection broke while sending: %s", strerror(errno));
+        lose(link, "the connection broke while sending", errno);
     worker->totals.bytes_sent += link->out_sent - sent;
     bool unsent = link->out_sent < link->out_size;
     if (unsent != link->waits_for_room)
@@ -186,12 +193,11 @@ static uint64_t take_replies(struct worker *worker, struct link *link, const cha
 }
 
 static void receive(struct worker *worker, struct link *link) {
-    ssize_t size = recv(link->fd, worker->received, RECEIVE_SIZE, 0);
+    ssize_t size = bzt_socket_receive(&link->socket, worker->received, RECEIVE_SIZE);
     if (size < 0 && (errno == EAGAIN || errno == EINTR))
         return;
     if (size <= 0) {
-        fail(worker, "the server closed a connection%s%s", size < 0 ? ": " : "",
-             size < 0 ? strerror(errno) : "");
+        lose(link, "the server closed a connection", size < 0 ? errno : 0);
         return;
     }
     uint64_t now = worker_now_ns();
@@ -316,13 +322,13 @@ void worker_begin(struct worker *worker, const struct phase *phase) {
 
 static bool open_link(struct worker *worker, struct link *link) {
     const struct settings *settings = worker->workload->settings;
-    int fd = socket_open(settings, false, &worker->failure);
-    if (fd < 0)
+    struct bzt_socket socket;
+    if (!socket_open(settings, false, &socket, &worker->failure))
         return false;
     size_t slots = settings->pipeline;
     if (settings->fill && settings->fill_pipeline > slots)
         slots = settings->fill_pipeline;
-    if (!link_init(link, fd, slots, worker->workload->size_max, settings->verify ? settings->mget : 0)) {
+    if (!link_init(link, socket, slots, worker->workload->size_max, settings->verify ? settings->mget : 0)) {
         fail(worker,
              "no memory for %zu commands of up to %zu bytes on each connection: use less -c, -P or -d", slots,
              worker->workload->size_max);

@@ -64,7 +64,7 @@ static int run(struct cli_settings *settings) {
         return CLI_EXIT_FAILED;
     }
     int status;
-    if (bzt_endpoint_ask(&settings->endpoint, &error) && cli_session_open(&session, settings, &error)) {
+    if (bzt_endpoint_prepare(&settings->endpoint, &error) && cli_session_open(&session, settings, &error)) {
         status = run_mode(&session);
         cli_session_close(&session);
     } else {

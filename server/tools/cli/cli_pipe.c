@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -139,7 +138,7 @@ static bool end_unfinished(struct transfer *transfer, int timeout_ms, struct bzt
     struct bzt_client *client = transfer->session->client;
     if (!bzt_client_flush(client, error))
         return false;
-    (void)shutdown(bzt_client_fd(client), SHUT_WR);
+    bzt_client_end_sending(client);
     while (take_replies(transfer, timeout_ms, error) == BZT_GOT_REPLY)
         continue;
     return bzt_error_set(error, "the input ends in the middle of a command, which was not carried out");

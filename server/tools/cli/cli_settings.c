@@ -58,7 +58,7 @@ static bool read_repeat(struct cli_settings *settings, const char *text, struct 
 static bool check(const struct cli_settings *settings, struct bzt_error *error) {
     const char *wrong = NULL;
     if (settings->dir != NULL && settings->endpoint.is_named)
-        wrong = "--dir opens a directory, -h, -p, -s and -u name a server: choose one";
+        wrong = "--dir opens a directory, -h, -p, -s, -u and the options of TLS name a server: choose one";
     else if (settings->writes && settings->dir == NULL)
         wrong = "--write goes with --dir";
     else if (settings->mode == CLI_MODE_PIPE && settings->dir != NULL && !settings->writes)

@@ -22,3 +22,9 @@ target_link_libraries(
     blitzdb_tools_common
     PUBLIC blitzdb_server_base
     PRIVATE blitzdb_warnings blitzdb_hardening)
+if(BLITZDB_HAS_TLS)
+    target_sources(blitzdb_tools_common PRIVATE bzt_tls.c)
+    target_link_libraries(blitzdb_tools_common PRIVATE PkgConfig::gnutls)
+else()
+    target_sources(blitzdb_tools_common PRIVATE bzt_tls_none.c)
+endif()

@@ -6,14 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/input.h"
 #include "bzt_greeting.h"
 #include "bzt_reader.h"
-#include "bzt_socket.h"
 
 enum {
     RECEIVE_SIZE = 64 * 1024,
@@ -22,7 +19,7 @@ enum {
 };
 
 struct bzt_client {
-    int fd;
+    struct bzt_socket socket;
     int interrupt_fd;
     unsigned protocol;
     unsigned read_timeout_ms;
@@ -34,16 +31,16 @@ struct bzt_client {
 };
 
 struct bzt_client *bzt_client_open(const struct bzt_endpoint *endpoint, struct bzt_error *error) {
-    int fd = bzt_socket_open(endpoint, error);
-    if (fd < 0)
+    struct bzt_socket socket;
+    if (!bzt_socket_open(endpoint, &socket, error))
         return NULL;
     struct bzt_client *client = calloc(1, sizeof *client);
     if (client == NULL) {
         bzt_error_set(error, "out of memory");
-        close(fd);
+        bzt_socket_close(&socket);
         return NULL;
     }
-    client->fd = fd;
+    client->socket = socket;
     client->interrupt_fd = endpoint->interrupt_fd;
     client->protocol = 2;
     client->read_timeout_ms = endpoint->read_timeout_ms;
@@ -64,17 +61,19 @@ const char *bzt_client_login_refusal(const struct bzt_client *client) {
 }
 
 void bzt_client_close(struct bzt_client *client) {
-    if (client != NULL)
-        close(bzt_client_detach(client));
+    if (client == NULL)
+        return;
+    struct bzt_socket socket = bzt_client_detach(client);
+    bzt_socket_close(&socket);
 }
 
-int bzt_client_detach(struct bzt_client *client) {
-    int fd = client->fd;
+struct bzt_socket bzt_client_detach(struct bzt_client *client) {
+    struct bzt_socket socket = client->socket;
     bzs_input_deinit(&client->out);
     bzs_input_deinit(&client->in);
     bzt_reader_deinit(&client->reader);
     free(client);
-    return fd;
+    return socket;
 }
 
 bool bzt_client_append_raw(struct bzt_client *client, const void *data, size_t size) {
@@ -133,13 +132,14 @@ static bool receive(struct bzt_client *client, struct bzt_error *error) {
     if (!bzs_input_reserve(&client->in, RECEIVE_SIZE))
         return lose(client, "read from", "out of memory", error);
     struct bzs_input *in = &client->in;
-    ssize_t size = recv(client->fd, in->data + in->end, in->capacity - in->end, 0);
+    ssize_t size = bzt_socket_receive(&client->socket, in->data + in->end, in->capacity - in->end);
     if (size > 0)
         in->end += (size_t)size;
     if (size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR)))
         return true;
     if (size == 0 || errno == ECONNRESET)
-        return bzt_error_set(error, "%s closed the connection", client->name);
+        return bzt_error_set(error, "%s closed the connection", client->name) ||
+               bzt_socket_advise(&client->socket, error);
     return lose(client, "read from", strerror(errno), error);
 }
 
@@ -149,7 +149,8 @@ static int64_t read_timeout(const struct bzt_client *client) {
 
 /** Waits until the socket can be written to, and receives meanwhile. */
 static bool wait_to_send(struct bzt_client *client, struct bzt_error *error) {
-    switch (bzt_socket_wait(client->fd, POLLIN | POLLOUT, client->interrupt_fd, read_timeout(client))) {
+    switch (
+        bzt_socket_wait(client->socket.fd, POLLIN | POLLOUT, client->interrupt_fd, read_timeout(client))) {
     case BZT_WAIT_READY:
         return receive(client, error);
     case BZT_WAIT_TIMEOUT:
@@ -165,13 +166,14 @@ static bool wait_to_send(struct bzt_client *client, struct bzt_error *error) {
 static bool send_some(struct bzt_client *client, struct bzt_error *error) {
     struct bzs_input *out = &client->out;
     while (bzs_input_size(out) > 0 && bzs_input_size(&client->in) < UNPARSED_MAX) {
-        ssize_t size = send(client->fd, out->data + out->begin, bzs_input_size(out), MSG_NOSIGNAL);
+        ssize_t size = bzt_socket_send(&client->socket, out->data + out->begin, bzs_input_size(out));
         if (size >= 0)
             bzs_input_consume(out, (size_t)size);
         else if (errno == EAGAIN && !wait_to_send(client, error))
             return false;
         else if (errno == EPIPE || errno == ECONNRESET)
-            return lose(client, "send to", "it closed the connection", error);
+            return lose(client, "send to", "it closed the connection", error) ||
+                   bzt_socket_advise(&client->socket, error);
         else if (errno != EAGAIN && errno != EINTR)
             return lose(client, "send to", strerror(errno), error);
     }
@@ -185,6 +187,10 @@ bool bzt_client_flush(struct bzt_client *client, struct bzt_error *error) {
     }
     return bzt_client_unsent(client) == 0 ||
            lose(client, "send to", "it sends more than was asked for, and takes nothing", error);
+}
+
+void bzt_client_end_sending(struct bzt_client *client) {
+    bzt_socket_end_sending(&client->socket);
 }
 
 /** Takes the next reply out of what was received. */
@@ -226,7 +232,7 @@ enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, stru
             continue;
         int64_t left_ms = timeout_ms < 0 ? -1 : end_ms - bzs_clock_ms(CLOCK_MONOTONIC);
         left_ms = timeout_ms >= 0 && left_ms < 0 ? 0 : left_ms;
-        enum bzt_wait waited = bzt_socket_wait(client->fd, POLLIN, client->interrupt_fd, left_ms);
+        enum bzt_wait waited = bzt_socket_wait(client->socket.fd, POLLIN, client->interrupt_fd, left_ms);
         if (waited == BZT_WAIT_TIMEOUT)
             return BZT_TIMED_OUT;
         if (waited == BZT_WAIT_INTERRUPTED)
@@ -281,7 +287,7 @@ void bzt_client_set_protocol(struct bzt_client *client, unsigned protocol) {
 }
 
 int bzt_client_fd(const struct bzt_client *client) {
-    return client->fd;
+    return client->socket.fd;
 }
 
 const char *bzt_client_name(const struct bzt_client *client) {

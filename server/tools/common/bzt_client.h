@@ -22,6 +22,7 @@
 #include "bzt_endpoint.h"
 #include "bzt_error.h"
 #include "bzt_reply.h"
+#include "bzt_socket.h"
 
 struct bzt_client;
 
@@ -41,14 +42,14 @@ enum bzt_outcome {
 
 /**
  * Connects, logs in (HELLO 3 if allowed, else AUTH) and selects the database; NULL with an error. The
- * endpoint is not needed afterwards.
+ * endpoint has to outlive a client that speaks TLS.
  */
 struct bzt_client *bzt_client_open(const struct bzt_endpoint *endpoint, struct bzt_error *error);
 
 void bzt_client_close(struct bzt_client *client);
 
 /** Ends the client and leaves its socket, non-blocking, to the caller. No reply may be owed. */
-int bzt_client_detach(struct bzt_client *client);
+struct bzt_socket bzt_client_detach(struct bzt_client *client);
 
 /** Appends a command to what is to be sent; false: no memory, and nothing was appended. */
 bool bzt_client_append(struct bzt_client *client, size_t argc, const struct bzt_slice argv[]);
@@ -60,6 +61,9 @@ bool bzt_client_append_raw(struct bzt_client *client, const void *data, size_t s
 /** Sends what was appended; false with an error, and bzt_client_read() still hands out what had been
  * answered. */
 bool bzt_client_flush(struct bzt_client *client, struct bzt_error *error);
+
+/** Tells the server that no more will be sent; its replies can still be read. */
+void bzt_client_end_sending(struct bzt_client *client);
 
 /** Bytes that were appended and not yet sent. */
 size_t bzt_client_unsent(const struct bzt_client *client);

@@ -21,6 +21,7 @@ bool bzt_endpoint_init(struct bzt_endpoint *endpoint) {
     if (password == NULL)
         password = getenv("REDISCLI_AUTH");
     *endpoint = (struct bzt_endpoint){.password_options = "--askpass, BLITZDBCLI_AUTH or -a",
+                                      .tls.prefix = "--",
                                       .connect_timeout_ms = CONNECT_TIMEOUT_MS,
                                       .interrupt_fd = -1};
     endpoint->host = strdup("127.0.0.1");
@@ -42,6 +43,7 @@ void bzt_endpoint_forget_login(struct bzt_endpoint *endpoint) {
 
 void bzt_endpoint_deinit(struct bzt_endpoint *endpoint) {
     bzt_endpoint_forget_login(endpoint);
+    bzt_tls_context_destroy(endpoint->tls_context);
     free(endpoint->host);
     free(endpoint->port);
     free(endpoint->socket);
@@ -142,6 +144,31 @@ static const char *split_name(char *word, char **value_out) {
     return word;
 }
 
+enum bzt_option bzt_endpoint_tls_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
+                                        struct bzt_error *error) {
+    struct bzt_tls_settings *tls = &endpoint->tls;
+    struct bzt_option_row rows[] = {
+        {"tls", NULL, BZT_OPTION_FLAG, .target = &tls->is_on},
+        {"cacert", NULL, BZT_OPTION_TEXT, .target = &tls->ca_file},
+        {"cacertdir", NULL, BZT_OPTION_TEXT, .target = &tls->ca_dir},
+        {"cert", NULL, BZT_OPTION_TEXT, .target = &tls->cert_file},
+        {"key", NULL, BZT_OPTION_TEXT, .target = &tls->key_file},
+        {"sni", NULL, BZT_OPTION_TEXT, .target = &tls->server_name},
+        {"insecure", NULL, BZT_OPTION_FLAG, .target = &tls->is_insecure},
+    };
+    enum { ROW_COUNT = sizeof rows / sizeof rows[0] };
+    char names[ROW_COUNT][32];
+    for (size_t i = 0; i < ROW_COUNT; i++) {
+        snprintf(names[i], sizeof names[i], "%s%s", tls->prefix, rows[i].name);
+        rows[i].name = names[i];
+    }
+    enum bzt_option taken = bzt_options_take(rows, ROW_COUNT, arguments, error);
+    if (taken ==
+        BZT_OPTION_TAKEN) /* who forgets --tls beside --cacert must not send a password in the clear */
+        tls->is_on = endpoint->is_named = true;
+    return taken;
+}
+
 enum bzt_option bzt_endpoint_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
                                     struct bzt_error *error) {
     char *value;
@@ -163,7 +190,7 @@ enum bzt_option bzt_endpoint_option(struct bzt_endpoint *endpoint, struct bzt_ar
     else if (strcmp(name, "--no-auth-warning") == 0)
         endpoint->hides_warning = true;
     else
-        return BZT_OPTION_OTHER;
+        return bzt_endpoint_tls_option(endpoint, arguments, error);
     return BZT_OPTION_TAKEN;
 }
 
@@ -186,9 +213,16 @@ const char *bzt_endpoint_help(void) {
            "unix:///path?db=N\n"
            "  -a PASSWORD, --password, --pass\n"
            "                             the variable BLITZDBCLI_AUTH or REDISCLI_AUTH is safer\n"
-           "  --user USER                with -a or --askpass: not the default user\n"
+           "  --user USER                logs in as this user, not as the default one\n"
            "  --askpass                  asks for the password on the terminal\n"
            "  --no-auth-warning          does not warn of -a\n"
+           "  --tls                      speaks TLS, as does rediss:// or any of the next six options\n"
+           "  --cacert FILE              the authorities to trust (those of the system)\n"
+           "  --cacertdir DIR            the same, as a directory of such files\n"
+           "  --cert FILE                a client certificate, for a server that asks for one\n"
+           "  --key FILE                 its private key (in the file of --cert)\n"
+           "  --sni NAME                 the name that the server is asked for and has to prove (the host)\n"
+           "  --insecure                 accepts any certificate, also that of an impostor\n"
            "  -2, -3                     the version of the protocol (3 if the server knows it)\n"
            "  --connect-timeout SECONDS  how long to wait for a connection (10)\n"
            "  --read-timeout SECONDS     how long to wait for an answer (no limit)\n";
@@ -205,9 +239,7 @@ const char *bzt_endpoint_warning(const struct bzt_endpoint *endpoint) {
            "history; the variable BLITZDBCLI_AUTH or --askpass is safer.";
 }
 
-bool bzt_endpoint_ask(struct bzt_endpoint *endpoint, struct bzt_error *error) {
-    if (!endpoint->asks_password)
-        return true;
+static bool ask_password(struct bzt_endpoint *endpoint, struct bzt_error *error) {
     int terminal = open("/dev/tty", O_RDWR | O_CLOEXEC);
     if (terminal < 0)
         return bzt_error_set(error, "--askpass needs a terminal; the variable BLITZDBCLI_AUTH does not");
@@ -220,6 +252,18 @@ bool bzt_endpoint_ask(struct bzt_endpoint *endpoint, struct bzt_error *error) {
         bzt_error_set(error, "no password was typed");
     explicit_bzero(line, sizeof line);
     return fine;
+}
+
+bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error) {
+    if (endpoint->tls.is_on && endpoint->tls_context == NULL) {
+        endpoint->tls_context = bzt_tls_context_create(&endpoint->tls, endpoint->host, error);
+        if (endpoint->tls_context == NULL)
+            return false;
+    }
+    if (endpoint->asks_password)
+        return ask_password(endpoint, error);
+    /* Without a login the default user would do the work. One with `nopass` takes the empty password. */
+    return endpoint->user == NULL || endpoint->password != NULL || set_text(&endpoint->password, "", error);
 }
 
 void bzt_endpoint_name(const struct bzt_endpoint *endpoint, char name_out[BZT_ENDPOINT_NAME_SIZE]) {

@@ -9,6 +9,7 @@
 
 #include "bzt_error.h"
 #include "bzt_options.h"
+#include "bzt_tls.h"
 
 /** Where and how; texts are owned by the endpoint. */
 struct bzt_endpoint {
@@ -18,13 +19,15 @@ struct bzt_endpoint {
     char *user;   /**< NULL: the default user */
     char *password;
     const char *password_options; /**< where a user can give the password, for advice */
+    struct bzt_tls_settings tls;
+    struct bzt_tls_context *tls_context; /**< made by bzt_endpoint_prepare() */
     unsigned database;
     unsigned protocol;           /**< 2 or 3; 0: 3 if the server knows it, else 2 */
     unsigned connect_timeout_ms; /**< default 10 s */
     unsigned read_timeout_ms;    /**< for an answer; default 0: no limit */
     int interrupt_fd;            /**< default -1; once it is readable, waiting ends: for Ctrl-C */
     bool asks_password;          /**< --askpass */
-    bool is_named;               /**< an option named a host, port or socket */
+    bool is_named;               /**< an option named a host, port or socket, or TLS */
     bool is_database_in_uri;     /**< the database is that of a URI */
     bool shows_password;  /**< -a or a URL put it where others may have seen it; see bzt_endpoint_warning() */
     bool hides_warning;   /**< --no-auth-warning */
@@ -49,12 +52,18 @@ void bzt_endpoint_deinit(struct bzt_endpoint *endpoint);
  *     -a PASSWORD (or --pass)   --user USER   --askpass   --no-auth-warning
  *     --connect-timeout SECONDS   --read-timeout SECONDS
  *
- * -h, -p and -s are also called --host, --port and --socket, and may have the value in the same word: -p6380,
- * --port=6380. A URI is redis://[[user]:password@]host[:port][/database] or
+ * or of bzt_endpoint_tls_option(). -h, -p and -s are also called --host, --port and --socket, and may have
+ * the value in the same word: -p6380,
+ * --port=6380. A URI is redis[s]://[[user]:password@]host[:port][/database] or
  * unix://[[user]:password@]path[?db=database]. A password among the arguments is overwritten with stars.
  */
 enum bzt_option bzt_endpoint_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
                                     struct bzt_error *error);
+
+/** The same for tls, cacert, cacertdir, cert, key, sni and insecure behind `tls.prefix`; each turns TLS on.
+ */
+enum bzt_option bzt_endpoint_tls_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
+                                        struct bzt_error *error);
 
 /**
  * Takes the argument at the index as an option: of the program's table, else one of these. False with an
@@ -71,9 +80,9 @@ const char *bzt_endpoint_help_database(void);
 /** A warning for standard error, or NULL: the password stood among the arguments. */
 const char *bzt_endpoint_warning(const struct bzt_endpoint *endpoint);
 
-/** Asks the user for the password if --askpass was given; false with an error. Call it when all options are
- * read. */
-bool bzt_endpoint_ask(struct bzt_endpoint *endpoint, struct bzt_error *error);
+/** Reads the files of TLS and asks for the password of --askpass; false with an error. Call it when all
+ * options are read, before connecting. */
+bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error);
 
 /** "127.0.0.1:6379", "[::1]:6379" or the path of the socket. */
 void bzt_endpoint_name(const struct bzt_endpoint *endpoint, char name_out[BZT_ENDPOINT_NAME_SIZE]);

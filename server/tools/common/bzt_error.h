@@ -17,4 +17,7 @@ struct bzt_error {
 /** Fills in an error; what does not fit is cut off. Always false, so that who fails can return it. */
 bool bzt_error_set(struct bzt_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/** Appends to an error that is filled in. */
+void bzt_error_add(struct bzt_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
 #endif

@@ -12,6 +12,8 @@
 
 #include "base/clock.h"
 
+enum { TLS_ALERT = 21 }; /* the first byte of such a record, and of no reply */
+
 enum bzt_wait bzt_socket_wait(int fd, short events, int interrupt_fd, int64_t timeout_ms) {
     int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + timeout_ms;
     for (;;) {
@@ -119,6 +121,77 @@ static int open_tcp(const struct bzt_endpoint *endpoint, struct bzt_error *error
     return fd;
 }
 
-int bzt_socket_open(const struct bzt_endpoint *endpoint, struct bzt_error *error) {
-    return endpoint->socket != NULL ? open_local(endpoint, error) : open_tcp(endpoint, error);
+/** The whole handshake has as much time as the connect before it. */
+static bool shake_hands(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
+                        struct bzt_error *error) {
+    int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + endpoint->connect_timeout_ms;
+    short events;
+    while ((events = bzt_tls_handshake(socket->tls, error)) > 0) {
+        int64_t left_ms = end_ms - bzs_clock_ms(CLOCK_MONOTONIC);
+        left_ms = endpoint->connect_timeout_ms == 0 ? -1 : left_ms > 0 ? left_ms : 0;
+        enum bzt_wait waited = bzt_socket_wait(socket->fd, events, endpoint->interrupt_fd, left_ms);
+        if (waited == BZT_WAIT_TIMEOUT)
+            return bzt_error_set(error, "no answer within --connect-timeout" BZT_TLS_PORT_ADVICE);
+        if (waited != BZT_WAIT_READY)
+            return bzt_error_set(error, "%s", waited == BZT_WAIT_FAILED ? strerror(errno) : "interrupted");
+    }
+    return events == 0;
+}
+
+static bool begin_tls(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
+                      struct bzt_error *error) {
+    struct bzt_error reason;
+    socket->tls = bzt_tls_create(endpoint->tls_context, socket->fd, &reason);
+    if (socket->tls != NULL && shake_hands(endpoint, socket, &reason))
+        return true;
+    char name[BZT_ENDPOINT_NAME_SIZE];
+    bzt_endpoint_name(endpoint, name);
+    bzt_socket_close(socket);
+    return bzt_error_set(error, "cannot speak TLS with %s: %s", name, reason.text);
+}
+
+bool bzt_socket_open(const struct bzt_endpoint *endpoint, struct bzt_socket *socket_out,
+                     struct bzt_error *error) {
+    bool is_local = endpoint->socket != NULL;
+    int fd = is_local ? open_local(endpoint, error) : open_tcp(endpoint, error);
+    *socket_out = (struct bzt_socket){.fd = fd, .is_local = is_local, .tls_prefix = endpoint->tls.prefix};
+    return fd >= 0 && (!endpoint->tls.is_on || begin_tls(endpoint, socket_out, error));
+}
+
+void bzt_socket_close(struct bzt_socket *socket) {
+    if (socket->tls != NULL)
+        bzt_tls_end_sending(socket->tls);
+    bzt_tls_destroy(socket->tls);
+    close(socket->fd);
+}
+
+ssize_t bzt_socket_send(struct bzt_socket *socket, const void *data, size_t size) {
+    return socket->tls != NULL ? bzt_tls_send(socket->tls, data, size)
+                               : send(socket->fd, data, size, MSG_NOSIGNAL);
+}
+
+ssize_t bzt_socket_receive(struct bzt_socket *socket, void *data, size_t size) {
+    ssize_t received =
+        socket->tls != NULL ? bzt_tls_receive(socket->tls, data, size) : recv(socket->fd, data, size, 0);
+    if (received <= 0 || socket->has_answered)
+        return received;
+    socket->has_answered =
+        *(const char *)data != TLS_ALERT; /* how some servers take leave of a plain client */
+    return socket->has_answered ? received : 0;
+}
+
+void bzt_socket_end_sending(struct bzt_socket *socket) {
+    if (socket->tls != NULL)
+        bzt_tls_end_sending(socket->tls);
+    (void)shutdown(socket->fd, SHUT_WR);
+}
+
+bool bzt_socket_advise(const struct bzt_socket *socket, struct bzt_error *error) {
+    if (socket->has_answered)
+        return false;
+    if (socket->tls != NULL) /* in TLS 1.3 a client hears only behind its handshake that it is refused */
+        bzt_tls_advise(socket->tls, error);
+    else if (!socket->is_local && socket->tls_prefix != NULL)
+        bzt_error_add(error, "; if this is its tls-port, use %stls or rediss://", socket->tls_prefix);
+    return false;
 }

@@ -111,16 +111,16 @@ static bool read_unix(const char *rest, struct bzt_endpoint *endpoint) {
 bool bzt_url_read(const char *url, struct bzt_endpoint *endpoint, struct bzt_error *error) {
     static const char tcp[] = "redis://", local[] = "unix://", secure[] = "rediss://";
     bool fine = false;
-    if (strncasecmp(url, secure, sizeof secure - 1) == 0)
-        return bzt_error_set(error,
-                             "rediss:// needs TLS, which is not spoken here: use redis:// through a tunnel, "
-                             "such as stunnel or ssh -L");
-    if (strncasecmp(url, tcp, sizeof tcp - 1) == 0)
-        fine = read_tcp(url + sizeof tcp - 1, endpoint);
+    bool is_secure = strncasecmp(url, secure, sizeof secure - 1) == 0;
+    endpoint->tls.is_on |= is_secure;
+    if (is_secure || strncasecmp(url, tcp, sizeof tcp - 1) == 0)
+        fine = read_tcp(url + strlen(is_secure ? secure : tcp), endpoint);
     else if (strncasecmp(url, local, sizeof local - 1) == 0)
         fine = read_unix(url + sizeof local - 1, endpoint);
     if (!fine)
-        bzt_error_set(error, "this is no address; it looks like redis://user:password@host:port/database "
-                             "or unix:///path?db=database");
+        bzt_error_set(
+            error,
+            "this is no address; it looks like redis://user:password@host:port/database (rediss:// for TLS) "
+            "or unix:///path?db=database");
     return fine;
 }

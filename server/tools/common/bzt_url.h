@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Reads redis:// and unix:// addresses into an endpoint.
+ * @brief Reads redis://, rediss:// and unix:// addresses into an endpoint.
  */
 #ifndef BLITZDB_TOOLS_URL_H
 #define BLITZDB_TOOLS_URL_H

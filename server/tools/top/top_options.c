@@ -54,7 +54,7 @@ static bool read_all(struct top_options *options, int argc, char **argv, struct 
     options->is_batch |= options->is_json || options->skips_first;
     if (options->skips_first)
         options->frames = 1;
-    return bzt_endpoint_ask(&options->endpoint, error);
+    return bzt_endpoint_prepare(&options->endpoint, error);
 }
 
 enum top_intent top_options_read(int argc, char **argv, struct top_options *options_out) {

@@ -61,10 +61,14 @@ static const struct {
     unsigned options; /* a subcommand that has one of these takes it */
     const char *help;
 } option_helps[] = {
-    {BZX_OPTION_FROM, "  --from URI                 a running server, redis://host:port or unix:///path\n"
-                      "  --rdb FILE                 a dump.rdb of Redis or Valkey; -: standard input\n"
-                      "  --aof PATH                 an append-only log of Redis\n"
-                      "  --jsonl PATH               JSON lines of export; -: standard input\n"},
+    {BZX_OPTION_FROM,
+     "  --from URI                 a running server, redis[s]://host:port or unix:///path\n"
+     "  --from-user USER, --from-tls, --from-cacert FILE, --from-cacertdir DIR,\n"
+     "  --from-cert FILE, --from-key FILE, --from-sni NAME, --from-insecure\n"
+     "                             for that server what --user and so on are for the target\n"
+     "  --rdb FILE                 a dump.rdb of Redis or Valkey; -: standard input\n"
+     "  --aof PATH                 an append-only log of Redis\n"
+     "  --jsonl PATH               JSON lines of export; -: standard input\n"},
     {BZX_OPTION_FORMAT,
      "  --format FORMAT            jsonl (JSON lines, the default), csv, or resp (commands)\n"},
     {BZX_OPTION_DUMP, "  --dump FILE                takes the keys from a dump\n"},

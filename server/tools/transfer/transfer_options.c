@@ -13,7 +13,7 @@ static bool fail_usage(struct bzx_failure *failure, const char *what, const char
 /* What has to be looked at, or interpreted, when all options are read. */
 struct raw {
     uint64_t keyspace, save_period_ms;
-    const char *from, *to;
+    const char *from, *from_user, *to;
     bool replaces, skips_existing;
 };
 
@@ -52,6 +52,11 @@ static bool read_raw(struct bzx_options *options, const struct raw *raw, struct 
                                           : BZX_PUT_INTO_EMPTY;
     if (raw->replaces && raw->skips_existing)
         return fail_usage(failure, "--replace and --skip-existing exclude each other", NULL);
+    if (raw->from == NULL && (raw->from_user != NULL || options->from.tls.is_on))
+        return fail_usage(failure, "the options that begin with --from- need --from", NULL);
+    options->from.user = raw->from_user != NULL ? strdup(raw->from_user) : NULL;
+    if (raw->from_user != NULL && options->from.user == NULL)
+        return bzx_fail_memory(failure);
     return (raw->from == NULL || read_url(raw->from, &options->from, failure)) &&
            (raw->to == NULL || read_url(raw->to, &options->server, failure));
 }
@@ -90,6 +95,7 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_STATE, {"--no-state", NULL, BZT_OPTION_FLAG, .target = &options->has_no_state}},
         {BZX_OPTION_FORMAT, {"--format", NULL, BZT_OPTION_WORD, &options->format, .words = formats}},
         {BZX_OPTION_FROM, {"--from", NULL, BZT_OPTION_ONCE, .target = &raw->from}},
+        {BZX_OPTION_FROM, {"--from-user", NULL, BZT_OPTION_ONCE, .target = &raw->from_user}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
         {BZX_OPTION_FROM, {"--rdb", NULL, BZT_OPTION_ONCE, .target = &options->rdb}},
         {BZX_OPTION_FROM, {"--aof", NULL, BZT_OPTION_ONCE, .target = &options->aof}},
@@ -106,6 +112,8 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
     enum bzt_option taken = bzt_options_take(chosen, count, arguments, &error);
     if (taken == BZT_OPTION_OTHER && (set & BZX_OPTION_DOOR) != 0)
         taken = bzt_endpoint_option(&options->server, arguments, &error);
+    if (taken == BZT_OPTION_OTHER && (set & BZX_OPTION_FROM) != 0)
+        taken = bzt_endpoint_tls_option(&options->from, arguments, &error);
     if (taken == BZT_OPTION_WRONG)
         return bzx_fail(failure, BZX_EXIT_USAGE, "%s; see --help", error.text);
     return taken == BZT_OPTION_TAKEN || take_word(options, set, word, failure);
@@ -134,6 +142,9 @@ static bool obey_databases(struct bzx_options *options, unsigned set, struct bzx
 
 /* What goes together and what does not. */
 static bool check(const struct bzx_options *options, struct bzx_failure *failure) {
+    if (options->dir != NULL && options->has_from && options->server.tls.is_on)
+        return fail_usage(failure, "a directory needs no TLS; the source has --from-cacert and the like",
+                          NULL);
     if (options->dir != NULL && options->server.is_named)
         return fail_usage(failure, "name a directory or a server, not both", NULL);
     if (options->has_no_state && options->state != NULL)
@@ -147,6 +158,7 @@ static bool init_source(struct bzt_endpoint *from) {
     if (!bzt_endpoint_init(from))
         return false;
     from->password_options = "its URI or BLITZDBCLI_FROM_AUTH";
+    from->tls.prefix = "--from-";
     bzt_endpoint_forget_login(from);
     from->password = password != NULL ? strdup(password) : NULL;
     return password == NULL || from->password != NULL;

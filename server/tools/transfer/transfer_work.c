@@ -18,7 +18,8 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
     if (warning != NULL && !work->options.is_quiet)
         (void)fprintf(stderr, "%s\n", warning);
     endpoint->interrupt_fd = is_interruptible ? bzt_interrupt_fd() : -1;
-    struct bzt_client *client = bzt_endpoint_ask(endpoint, &error) ? bzt_client_open(endpoint, &error) : NULL;
+    struct bzt_client *client =
+        bzt_endpoint_prepare(endpoint, &error) ? bzt_client_open(endpoint, &error) : NULL;
     if (client == NULL)
         (void)(bzt_interrupted() ? bzx_fail_stopped(&work->failure)
                                  : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error.text));

@@ -159,7 +159,7 @@ Test(bzt_endpoint, urls) {
         {"redis://a%00b", "wrong"},
         {"http://h", "wrong"},
         {"unix://relative", "wrong"},
-        {"rediss://h", "wrong"},
+        {"redisss://h", "wrong"},
         {"", "wrong"},
     };
     for (size_t i = 0; i < sizeof urls / sizeof urls[0]; i++) {

@@ -1,0 +1,274 @@
+#include "bzt_tls.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
+
+#include "bzt_hidden.h"
+
+enum { NAME_ROOM = 256, PHRASE_ROOM = 1024 };
+
+struct bzt_tls_context {
+    struct bzt_tls_settings settings;
+    gnutls_certificate_credentials_t credentials;
+    gnutls_priority_t priority;
+    gnutls_typed_vdata_st expected[2]; /**< of the server's certificate: name and purpose */
+    char name[NAME_ROOM];
+};
+
+struct bzt_tls {
+    gnutls_session_t session;
+    const struct bzt_tls_settings *settings;
+    bool is_open;    /**< from the handshake until a failure or the farewell */
+    bool has_unsent; /**< the library holds a record that the socket did not take */
+};
+
+/* -- The context ---------------------------------------------------------------------------------- */
+
+/** The library does not say why it cannot read a file. */
+static const char *file_reason(const char *path, int result) {
+    if (access(path, R_OK) != 0)
+        return strerror(errno);
+    return gnutls_strerror(result < 0 ? result : GNUTLS_E_NO_CERTIFICATE_FOUND);
+}
+
+static bool load_authorities(struct bzt_tls_context *context, struct bzt_error *error) {
+    const char *prefix = context->settings.prefix, *file = context->settings.ca_file,
+               *dir = context->settings.ca_dir;
+    gnutls_certificate_credentials_t credentials = context->credentials;
+    /* If the system has none, the handshake asks for --cacert. */
+    if (file == NULL && dir == NULL && !context->settings.is_insecure)
+        (void)gnutls_certificate_set_x509_system_trust(credentials);
+    int count =
+        file != NULL ? gnutls_certificate_set_x509_trust_file(credentials, file, GNUTLS_X509_FMT_PEM) : 1;
+    if (count <= 0)
+        return bzt_error_set(error, "%scacert needs certificates in PEM: %s: %s", prefix, file,
+                             file_reason(file, count));
+    count = dir != NULL ? gnutls_certificate_set_x509_trust_dir(credentials, dir, GNUTLS_X509_FMT_PEM) : 1;
+    return count > 0 || bzt_error_set(error, "%scacertdir needs a directory of certificates in PEM: %s: %s",
+                                      prefix, dir, file_reason(dir, count));
+}
+
+static int load_pair(struct bzt_tls_context *context, const char *key, const char *phrase) {
+    return gnutls_certificate_set_x509_key_file2(context->credentials, context->settings.cert_file, key,
+                                                 GNUTLS_X509_FMT_PEM, phrase, 0);
+}
+
+static int load_encrypted_pair(struct bzt_tls_context *context, const char *key) {
+    int result = GNUTLS_E_DECRYPTION_FAILED;
+    int terminal = open("/dev/tty", O_RDWR | O_CLOEXEC);
+    if (terminal < 0)
+        return result;
+    char phrase[PHRASE_ROOM];
+    if (bzt_hidden_read(terminal, "Pass phrase of the key: ", phrase, sizeof phrase))
+        result = load_pair(context, key, phrase);
+    explicit_bzero(phrase, sizeof phrase);
+    close(terminal);
+    return result;
+}
+
+static bool load_identity(struct bzt_tls_context *context, struct bzt_error *error) {
+    const char *prefix = context->settings.prefix, *cert = context->settings.cert_file;
+    const char *key = context->settings.key_file != NULL ? context->settings.key_file : cert;
+    if (cert == NULL)
+        return key == NULL || bzt_error_set(error, "%skey needs %scert", prefix, prefix);
+    int result = load_pair(context, key, "");
+    if (result == GNUTLS_E_DECRYPTION_FAILED)
+        result = load_encrypted_pair(context, key);
+    if (result >= 0)
+        return true;
+    if (result == GNUTLS_E_DECRYPTION_FAILED)
+        return bzt_error_set(error, "the key in %s needs its pass phrase, typed on a terminal", key);
+    const char *culprit = access(key, R_OK) != 0 ? key : cert;
+    return bzt_error_set(error, "%scert and %skey need a certificate and its private key in PEM: %s: %s",
+                         prefix, prefix, culprit, file_reason(culprit, result));
+}
+
+static bool expect_server(struct bzt_tls_context *context, const char *name, struct bzt_error *error) {
+    static unsigned char purpose[] = GNUTLS_KP_TLS_WWW_SERVER;
+    size_t size = strlen(name);
+    if (size == 0 || size >= NAME_ROOM)
+        return bzt_error_set(error, "%ssni needs a name of 1 to %d bytes", context->settings.prefix,
+                             NAME_ROOM - 1);
+    memcpy(context->name, name, size + 1);
+    context->expected[0] = (gnutls_typed_vdata_st){GNUTLS_DT_DNS_HOSTNAME, (unsigned char *)context->name, 0};
+    context->expected[1] = (gnutls_typed_vdata_st){GNUTLS_DT_KEY_PURPOSE_OID, purpose, 0};
+    return true;
+}
+
+static bool is_set_up(int result, struct bzt_error *error) {
+    return result >= 0 || bzt_error_set(error, "cannot set up TLS: %s", gnutls_strerror(result));
+}
+
+struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
+                                               struct bzt_error *error) {
+    static const char versions[] = "-VERS-TLS1.0:-VERS-TLS1.1";
+    struct bzt_tls_context *context = calloc(1, sizeof *context);
+    if (context == NULL) {
+        bzt_error_set(error, "out of memory");
+        return NULL;
+    }
+    context->settings = *settings;
+    gnutls_certificate_credentials_t credentials;
+    if (is_set_up(gnutls_certificate_allocate_credentials(&credentials), error))
+        context->credentials = credentials;
+    if (context->credentials != NULL &&
+        is_set_up(gnutls_priority_init2(&context->priority, versions, NULL, GNUTLS_PRIORITY_INIT_DEF_APPEND),
+                  error) &&
+        expect_server(context, settings->server_name != NULL ? settings->server_name : host, error) &&
+        load_authorities(context, error) && load_identity(context, error))
+        return context;
+    bzt_tls_context_destroy(context);
+    return NULL;
+}
+
+void bzt_tls_context_destroy(struct bzt_tls_context *context) {
+    if (context == NULL)
+        return;
+    if (context->priority != NULL)
+        gnutls_priority_deinit(context->priority);
+    if (context->credentials != NULL)
+        gnutls_certificate_free_credentials(context->credentials);
+    free(context);
+}
+
+/* -- A connection --------------------------------------------------------------------------------- */
+
+static bool is_address(const char *name) {
+    struct in6_addr address;
+    return inet_pton(AF_INET, name, &address) == 1 || strchr(name, ':') != NULL;
+}
+
+static int configure(gnutls_session_t session, struct bzt_tls_context *context, int fd) {
+    gnutls_transport_set_int(session, fd);
+    gnutls_handshake_set_timeout(session, 0); /* the caller keeps the time */
+    if (!context->settings.is_insecure)
+        gnutls_session_set_verify_cert2(session, context->expected, 2, 0);
+    int result = gnutls_priority_set(session, context->priority);
+    if (result >= 0)
+        result = gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials);
+    if (result >= 0 && !is_address(context->name)) /* an address is verified, but may not be sent */
+        result = gnutls_server_name_set(session, GNUTLS_NAME_DNS, context->name, strlen(context->name));
+    return result;
+}
+
+struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error) {
+    const unsigned flags = GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL | GNUTLS_FORCE_CLIENT_CERT;
+    struct bzt_tls *tls = calloc(1, sizeof *tls);
+    if (tls == NULL || gnutls_init(&tls->session, flags) < 0) {
+        bzt_error_set(error, "out of memory");
+        free(tls);
+        return NULL;
+    }
+    tls->settings = &context->settings;
+    if (is_set_up(configure(tls->session, context, fd), error))
+        return tls;
+    bzt_tls_destroy(tls);
+    return NULL;
+}
+
+void bzt_tls_destroy(struct bzt_tls *tls) {
+    if (tls != NULL)
+        gnutls_deinit(tls->session);
+    free(tls);
+}
+
+static void explain_distrust(const struct bzt_tls *tls, struct bzt_error *error) {
+    unsigned status = gnutls_session_get_verify_cert_status(tls->session);
+    const char *prefix = tls->settings->prefix;
+    bzt_error_set(error, "its certificate ");
+    if ((status & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNATURE_FAILURE)) != 0)
+        bzt_error_add(error, "is not trusted; name the authority that signed it with %scacert", prefix);
+    else if ((status & GNUTLS_CERT_EXPIRED) != 0)
+        bzt_error_add(error, "or one of its chain has expired; renew it, unless the clock here is wrong");
+    else if ((status & GNUTLS_CERT_NOT_ACTIVATED) != 0)
+        bzt_error_add(error, "is not valid yet; is the clock here right?");
+    else if ((status & GNUTLS_CERT_UNEXPECTED_OWNER) != 0)
+        bzt_error_add(error, "is made out to another name; give that as the host, or with %ssni", prefix);
+    else
+        bzt_error_add(error, "is too weak, not meant for a server, or signed by one who may not; replace it");
+}
+
+bool bzt_tls_advise(const struct bzt_tls *tls, struct bzt_error *error) {
+    const char *prefix = tls->settings->prefix;
+    if (gnutls_certificate_client_get_request_status(tls->session) == 0)
+        return false;
+    if (tls->settings->cert_file == NULL)
+        bzt_error_add(error, "; it asked for a client certificate: give one with %scert and %skey", prefix,
+                      prefix);
+    else
+        bzt_error_add(error, "; is %scert still valid, and signed by an authority that the server trusts?",
+                      prefix);
+    return true;
+}
+
+static void explain_refusal(const struct bzt_tls *tls, int result, struct bzt_error *error) {
+    bool is_alert = result == GNUTLS_E_FATAL_ALERT_RECEIVED;
+    bool is_end = result == GNUTLS_E_PREMATURE_TERMINATION || result == GNUTLS_E_PULL_ERROR ||
+                  result == GNUTLS_E_PUSH_ERROR;
+    const char *alert = is_alert ? gnutls_alert_get_name(gnutls_alert_get(tls->session)) : NULL;
+    if (is_end)
+        bzt_error_set(error, "it closed the connection");
+    else
+        bzt_error_set(error, "the handshake failed (%s)", alert != NULL ? alert : gnutls_strerror(result));
+    if (!bzt_tls_advise(tls, error))
+        bzt_error_add(error,
+                      is_alert ? "; the server's log says what it does not accept" : BZT_TLS_PORT_ADVICE);
+}
+
+short bzt_tls_handshake(struct bzt_tls *tls, struct bzt_error *error) {
+    int result = gnutls_handshake(tls->session);
+    tls->is_open = result >= 0;
+    if (tls->is_open)
+        return 0;
+    if (!gnutls_error_is_fatal(result))
+        return gnutls_record_get_direction(tls->session) == 0 ? POLLIN : POLLOUT;
+    if (result == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR)
+        explain_distrust(tls, error);
+    else
+        explain_refusal(tls, result, error);
+    (void)gnutls_alert_send_appropriate(tls->session, result); /* for the server's log */
+    return -1;
+}
+
+/** The result of a read or write in the terms of a socket. A wish to negotiate again is passed over. */
+static ssize_t as_socket(struct bzt_tls *tls, ssize_t result) {
+    if (result >= 0)
+        return result;
+    if (!gnutls_error_is_fatal((int)result)) {
+        errno = EAGAIN;
+        return -1;
+    }
+    tls->is_open = false;
+    if (result == GNUTLS_E_PREMATURE_TERMINATION || result == GNUTLS_E_FATAL_ALERT_RECEIVED ||
+        result == GNUTLS_E_INVALID_SESSION)
+        errno = ECONNRESET;
+    else if (result != GNUTLS_E_PULL_ERROR &&
+             result != GNUTLS_E_PUSH_ERROR) /* these leave the socket's own */
+        errno = EPROTO;
+    return -1;
+}
+
+ssize_t bzt_tls_send(struct bzt_tls *tls, const void *data, size_t size) {
+    ssize_t result = tls->has_unsent ? gnutls_record_send(tls->session, NULL, 0)
+                                     : gnutls_record_send(tls->session, data, size);
+    tls->has_unsent = result == GNUTLS_E_AGAIN || result == GNUTLS_E_INTERRUPTED;
+    return as_socket(tls, result);
+}
+
+ssize_t bzt_tls_receive(struct bzt_tls *tls, void *data, size_t size) {
+    return as_socket(tls, gnutls_record_recv(tls->session, data, size));
+}
+
+void bzt_tls_end_sending(struct bzt_tls *tls) {
+    if (tls->is_open && !tls->has_unsent)
+        (void)gnutls_bye(tls->session, GNUTLS_SHUT_WR);
+    tls->is_open = false;
+}
