@@ -30,7 +30,7 @@ static const struct part parts[] = {
 
 static const luaL_Reg libraries[] = {
     {"redis", bzs_lua_open_redis},   {"cjson", bzs_lua_open_cjson}, {"cmsgpack", bzs_lua_open_cmsgpack},
-    {"struct", bzs_lua_open_struct}, {"bit", bzs_lua_open_bit},
+    {"struct", bzs_lua_open_struct}, {"bit", bzs_lua_open_bit},     {"os", bzs_lua_open_os},
 };
 
 static void push_part(lua_State *lua, const struct part *part) {

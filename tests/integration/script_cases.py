@@ -168,7 +168,7 @@ return names
 
 REACHABLE = {
     "": """ARGV KEYS _G _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs load
-        loadstring math next pairs pcall rawequal rawget rawset redis select server setmetatable string struct table
+        loadstring math next os pairs pcall rawequal rawget rawset redis select server setmetatable string struct table
         tonumber tostring type unpack xpcall""",
     "bit.": "arshift band bnot bor bswap bxor lshift rol ror rshift tobit tohex",
     "cjson.": """_NAME _VERSION decode decode_array_with_array_mt decode_invalid_numbers decode_max_depth encode
@@ -177,6 +177,7 @@ REACHABLE = {
     "coroutine.": "create resume running status wrap yield",
     "math.": """abs acos asin atan atan2 ceil cos cosh deg exp floor fmod frexp huge ldexp log log10 max min mod modf pi pow
         rad random randomseed sin sinh sqrt tan tanh""",
+    "os.": "clock",
     "redis.": """LOG_DEBUG LOG_NOTICE LOG_VERBOSE LOG_WARNING REDIS_VERSION REDIS_VERSION_NUM REPL_ALL REPL_AOF REPL_NONE
         REPL_REPLICA REPL_SLAVE acl_check_cmd breakpoint call debug error_reply log pcall replicate_commands set_repl
         setresp sha1hex status_reply""",

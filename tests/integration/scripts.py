@@ -37,6 +37,11 @@ def case_nothing_is_left_behind(_, client):
     expect(len(drawn) > 1, "the seed is forgotten")
 
 
+def case_clock_goes_on(_, client):
+    script = "local begin = os.clock() repeat until os.clock() > begin + 0.005 return 1"
+    expect(client.ask("EVAL", script, 0) == 1, "also beyond the move to another thread")
+
+
 def case_every_loop_can_be_killed(server, client):
     killer = Client(server)
     for script in script_cases.ENDLESS:

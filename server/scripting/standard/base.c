@@ -1,4 +1,5 @@
-/** The basic functions, and those of `coroutine`. */
+/** The basic functions, and those of `coroutine` and `os`. */
+#include "base/clock.h"
 #include "scripting/interpreter.h"
 #include "scripting/sandbox.h"
 #include "scripting/standard/standard.h"
@@ -180,3 +181,15 @@ static int coroutine_make(lua_State *lua) {
 }
 
 const luaL_Reg bzs_lua_coroutine[] = {{"create", coroutine_make}, {"wrap", coroutine_make}, {NULL, NULL}};
+
+/** Of the thread, which a run never leaves: the time of the process would count other clients in. */
+static int os_clock(lua_State *lua) {
+    lua_pushnumber(lua, (lua_Number)bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) / 1e9);
+    return 1;
+}
+
+int bzs_lua_open_os(lua_State *lua) {
+    lua_pushcfunction(lua, os_clock);
+    bzs_lua_wrap(lua, "clock");
+    return 1;
+}

@@ -17,6 +17,9 @@ extern const luaL_Reg bzs_lua_base[], bzs_lua_coroutine[], bzs_lua_table[], bzs_
 /** Pushes the table `redis`. */
 int bzs_lua_open_redis(lua_State *lua);
 
+/** Pushes the table `os`, which has nothing but `clock`. */
+int bzs_lua_open_os(lua_State *lua);
+
 /** Leaves the call to the function that was replaced, with the first `count` arguments, for one result. */
 static inline int bzs_lua_forward(lua_State *lua, int count) {
     lua_settop(lua, count);
