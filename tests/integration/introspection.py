@@ -31,7 +31,7 @@ DELIBERATE = {
     ("xinfo|stream", "versions"): "the fields of Redis 7.2",
     **{
         (name, "flags"): "without noscript, as in Redis 7.2"
-        for name in "blpop brpop blmove brpoplpush bzpopmin bzpopmax".split()
+        for name in "blpop brpop blmove brpoplpush bzpopmin bzpopmax wait".split()
     },
 }
 

@@ -42,6 +42,11 @@ def case_clock_goes_on(_, client):
     expect(client.ask("EVAL", script, 0) == 1, "also beyond the move to another thread")
 
 
+def case_waiting_answers_at_once(_, client):
+    script = "return {redis.call('wait', 1, 0), redis.call('waitaof', 0, 1, 0)}"
+    expect(client.ask("EVAL", script, 0) == [0, [0, 0]], "as in a transaction")
+
+
 def case_every_loop_can_be_killed(server, client):
     killer = Client(server)
     for script in script_cases.ENDLESS:
