@@ -1,10 +1,11 @@
-/* Any bytes are a payload of RESTORE or are refused, as they are and with a good footer of Redis or of Valkey
- * behind them; what is accepted can be packed again and reads the same. */
+/* Any bytes are a payload of RESTORE or FUNCTION RESTORE or are refused, as they are and with a good footer
+ * of Redis or of Valkey behind them; what is accepted can be packed again and reads the same. */
 #include <stdlib.h>
 #include <string.h>
 
 #include <blitzdb/blitzdb.h>
 
+#include "rdb/libraries.h"
 #include "rdb/stream_write.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -68,10 +69,24 @@ static void check_stream(struct bzs_slice bytes) {
     require(blitzdb_close(db) == BLITZDB_OK);
 }
 
+static void check_libraries(struct bzs_slice bytes) {
+    struct bzs_rdb_libraries libraries;
+    bzs_rdb_libraries_open(&libraries, bytes);
+    for (struct bzs_slice code; bzs_rdb_libraries_next(&libraries, &code);) {
+        char *room = malloc(code.size > 0 ? bzs_library_head_size(code) : 1);
+        require(room != NULL);
+        struct bzs_library_head head = bzs_library_head_read(code, room);
+        require(head.error != NULL || bzs_library_name_error(head.name) == NULL);
+        free(room);
+    }
+    (void)bzs_rdb_libraries_close(&libraries);
+}
+
 static void check(struct bzs_slice bytes) {
     struct bzs_rdb_outline outline = {.is_for_valkey = bytes.size % 2 == 0};
     struct bzs_rdb_payload again;
     uint64_t digest = 0, digest_again = 0;
+    check_libraries(bytes);
     outline.type = show(bytes, add_to_digest, &digest);
     if (outline.type == BLITZDB_TYPE_STREAM)
         check_stream(bytes);
