@@ -116,6 +116,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_confirm(blitzdb_sec
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_abort(blitzdb_section *section);
 
+/**
+ * @brief Tells how much memory a section holds that the size of the database does not bound.
+ *
+ * That is its records for the log, and its notes of the absent keys that it has reached for since its first
+ * pause. Who runs the code of others in a section aborts it when this grows too large.
+ *
+ * @param[in] section the section, tentative or not.
+ * @return bytes; 0 for NULL.
+ * @par Threads
+ * as blitzdb_section_reach().
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
+BLITZDB_API size_t blitzdb_section_overhead(const blitzdb_section *section);
+
 #ifdef __cplusplus
 }
 #endif

@@ -289,6 +289,13 @@ void blitzdb_section_lift_limit(blitzdb_section *section) {
         section->section.passes_limit = true;
 }
 
+size_t blitzdb_section_overhead(const blitzdb_section *section) {
+    if (section == NULL)
+        return 0;
+    const struct bzd_tentative *tentative = section->section.tentative;
+    return section->section.records.size + (tentative != NULL ? tentative->absent_bytes : 0);
+}
+
 /* ---- Ending it ---- */
 
 blitzdb_status blitzdb_section_confirm(blitzdb_section *section) {

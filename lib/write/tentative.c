@@ -50,8 +50,10 @@ static struct bzd_kept *find_or_add(struct bzd_section *section, const struct bz
     kept->next = tentative->keys;
     tentative->keys = kept;
     list_in_use(tentative, kept);
-    if (tentative->resumed_ms != 0)
+    if (tentative->resumed_ms != 0) {
         note_presence(section, kept);
+        tentative->absent_bytes += kept->watch.was_present ? 0 : sizeof *kept + key.size;
+    }
     return kept;
 }
 

@@ -26,8 +26,9 @@ struct bzd_tentative {
     bool is_working;
     bool has_seen_all;
     bool has_changes;
-    bool needs_window;  /**< its records are right only while no snapshot begins or ends */
-    int64_t resumed_ms; /**< 0: it has never paused */
+    bool needs_window;   /**< its records are right only while no snapshot begins or ends */
+    int64_t resumed_ms;  /**< 0: it has never paused */
+    size_t absent_bytes; /**< of the keys that were new to it after a pause, and absent */
     /* what has to be true after a pause */
     _Atomic bool has_lost; /**< the alarm of its watches */
     int64_t due_ms;        /**< none of its keys expires before */

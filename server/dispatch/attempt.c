@@ -203,9 +203,10 @@ static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *ca
         for (size_t i = 1; i < call->argc; i++)
             run->written_bytes += call->argv[i].size;
     }
-    if (run->written_bytes + attempt->buffers->effects.size <= limit)
+    if (run->written_bytes + attempt->buffers->effects.size <= limit &&
+        blitzdb_section_overhead(run->section) / 2 <= limit)
         return NULL;
-    run->error = "OOM the script has written or published more than script-memory-limit allows";
+    run->error = "OOM the script has read, written or published more than script-memory-limit allows";
     bzs_attempt_give_up(attempt, BZS_RUN_REFUSED);
     return run->error;
 }

@@ -151,6 +151,7 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     if (status != BLITZDB_OK)
         return status;
     blitzdb_section_lift_limit(section);
+    (void)blitzdb_section_overhead(section);
     status = blitzdb_section_handle(section, 0, &db);
     status = status == BLITZDB_OK ? blitzdb_set_add(db, "s1", 2, "1", 1) : status;
     blitzdb_status ended = blitzdb_section_end(section, 0);

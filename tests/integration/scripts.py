@@ -4,6 +4,7 @@
 import hashlib
 import select
 import sys
+import tempfile
 
 import script_cases
 from redis_process import RedisProcess, need_redis
@@ -111,6 +112,21 @@ def case_cache_is_bounded(_, client):
     expect_error(client.ask("EVAL", " " * 30001, 0), "script-cache-size")
 
 
+def check_overhead_is_bounded(program):
+    with tempfile.TemporaryDirectory() as directory:
+        with stopped_at_end(ServerProcess(program, "--dir", directory, "--script-memory-limit", "1mb")) as server:
+            client = Client(server)
+            for script in (
+                "for i = 1, 100 do redis.call('setbit', 'bits', 800000 - i, 1) end",
+                "for i = 1, 200000 do redis.call('exists', i) end",
+            ):
+                expect_error(client.ask("EVAL", script, 0), "script-memory-limit")
+            expect(client.ask("DBSIZE") == 0, "all is taken back")
+            client.ask("MSET", *(number // 2 for number in range(40000)))
+            script = "for i = 1, 20000 do redis.call('exists', i) end"
+            expect(client.ask("EVAL", script, 0) is None, "keys that are there do not count")
+
+
 def check_turned_off(program):
     with stopped_at_end(ServerProcess(program, "--enable-scripts", "no")) as server:
         client = Client(server)
@@ -152,6 +168,7 @@ def main():
         with stopped_at_end(ServerProcess(sys.argv[1], "--threads", "2")) as server:
             case(server, Client(server))
     check_turned_off(sys.argv[1])
+    check_overhead_is_bounded(sys.argv[1])
 
 
 if __name__ == "__main__":
