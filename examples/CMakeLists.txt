@@ -6,6 +6,10 @@ foreach(example IN ITEMS hello tour counter notes batch tentative collections st
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
 target_link_libraries(many_readers PRIVATE Threads::Threads)
+if(TARGET blitzdb::serve)
+    add_executable(serve serve.c)
+    target_link_libraries(serve PRIVATE blitzdb::serve blitzdb_warnings)
+endif()
 
 # blitzdb_add_example_test(<name> <command> [argument...]): the exit status decides. ThreadSanitizer's search for
 # deadlocks gives up on a thread that holds more than 64 locks, and the first moment of a snapshot takes 128.
@@ -52,6 +56,9 @@ blitzdb_add_example_test(streams streams)
 blitzdb_expect_output(streams "^resize: cat.png\nresize: cat.png\nresize: cat.png\n0 pending\n$")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
+if(TARGET serve)
+    blitzdb_add_example_test(serve sh -c "echo one | $<TARGET_FILE:serve>")
+endif()
 
 # The counter is started twice on the same folder and must go on where it was.
 blitzdb_add_empty_folder(counter)

@@ -151,7 +151,8 @@ install(
     DIRECTORY ${PROJECT_SOURCE_DIR}/include/blitzdb ${PROJECT_BINARY_DIR}/include/blitzdb
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
     FILES_MATCHING
-    PATTERN "*.h")
+    PATTERN "*.h"
+    PATTERN "serve.h" EXCLUDE)
 
 # find_package(blitzdb).
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/blitzdb)

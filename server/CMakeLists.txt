@@ -87,6 +87,7 @@ if(BLITZDB_INSTALL)
     install(TARGETS blitzdb-server RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 endif()
 
+add_subdirectory(library)
 add_subdirectory(tools)
 if(BLITZDB_INSTALL)
     add_subdirectory(packaging)

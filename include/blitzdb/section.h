@@ -57,6 +57,30 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_create(blitzdb *db, c
  */
 BLITZDB_API void blitzdb_watch_destroy(blitzdb_watch *watch);
 
+/** Hears that a watched key is written. Called while the lock of the key's shard is held: it may wake another
+ * thread, and must neither call BlitzDB nor wait for anybody who does. */
+typedef void (*blitzdb_watch_fn)(void *user);
+
+/**
+ * @brief Has a function called once, when a watched key is written: to wait for a key without polling.
+ *
+ * If the key was written since the watch began, the function is called at once. An exchange of the key's
+ * keyspace counts as a write; that the key goes need not. To wait again, make a new watch.
+ *
+ * @param[in] watch a watch.
+ * @param[in] watch_fn takes the place of an earlier one; NULL: none.
+ * @param[in] user handed to `watch_fn`, which is not called after blitzdb_watch_destroy().
+ * @retval BLITZDB_OK arranged.
+ * @retval BLITZDB_INVALID no watch; fix the call.
+ * @common_fork
+ * @par Threads
+ * any that is in no section. The function is called by the thread that writes.
+ * @constant_time
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_notify(blitzdb_watch *watch,
+                                                                  blitzdb_watch_fn watch_fn, void *user);
+
 /** Many calls that others see as one; opaque. */
 typedef struct blitzdb_section blitzdb_section;
 

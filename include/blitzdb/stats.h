@@ -70,6 +70,31 @@ typedef struct blitzdb_stats_info {
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats);
 
+/** What blitzdb_settings() reports. */
+typedef struct blitzdb_settings_info {
+    size_t struct_size;          /**< sizeof(blitzdb_settings_info) as the caller compiled it */
+    const char *path;            /**< of the directory, valid until the database is closed; NULL: none */
+    uint64_t memory_limit_bytes; /**< 0: none */
+    uint32_t eviction;           /**< ::blitzdb_eviction */
+    uint32_t durability; /**< ::blitzdb_durability of writes through this handle; 0: there is no log */
+} blitzdb_settings_info;
+
+/** Initializer for blitzdb_settings_info. */
+#define BLITZDB_SETTINGS_INFO_INIT BLITZDB_INIT(blitzdb_settings_info)
+
+/**
+ * @brief Reports the settings in force, for code that is handed a database that it has not opened.
+ *
+ * @param[in] db handle.
+ * @param[in,out] settings `struct_size` must be set; the rest is filled.
+ * @retval BLITZDB_OK filled.
+ * @common_call
+ * @any_thread
+ * @constant_time
+ * @since 0.1.0
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_settings(blitzdb *db, blitzdb_settings_info *settings);
+
 #ifdef __cplusplus
 }
 #endif

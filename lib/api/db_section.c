@@ -73,6 +73,19 @@ blitzdb_status blitzdb_watch_create(blitzdb *db, const void *key, size_t key_siz
     return status;
 }
 
+blitzdb_status blitzdb_watch_notify(blitzdb_watch *watch, blitzdb_watch_fn watch_fn, void *user) {
+    blitzdb_status status = watch != NULL ? bzd_enter(watch->db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_rwlock_write_acquire(&watch->shard->lock);
+    watch->watch.notify = watch_fn;
+    watch->watch.user = user;
+    if (watch_fn != NULL && atomic_load(&watch->watch.changed))
+        watch_fn(user);
+    bzd_rwlock_write_release(&watch->shard->lock);
+    return BLITZDB_OK;
+}
+
 void blitzdb_watch_destroy(blitzdb_watch *watch) {
     if (watch == NULL || bzd_enter(watch->db) != BLITZDB_OK)
         return;

@@ -186,3 +186,20 @@ blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats) {
     memcpy(stats, &filled, filled.struct_size);
     return BLITZDB_OK;
 }
+
+blitzdb_status blitzdb_settings(blitzdb *db, blitzdb_settings_info *settings) {
+    blitzdb_status status = bzd_enter(db);
+    if (status != BLITZDB_OK)
+        return status;
+    if (settings == NULL || !bzd_struct_size_is_known(settings->struct_size, sizeof *settings))
+        return BLITZDB_INVALID;
+    struct bzd_core *core = db->core;
+    uint32_t durability = db->durability != BLITZDB_DURABILITY_DEFAULT ? db->durability : core->durability;
+    const blitzdb_settings_info filled = {.struct_size = settings->struct_size,
+                                          .path = core->dir,
+                                          .memory_limit_bytes = atomic_load(&core->memory_limit),
+                                          .eviction = atomic_load(&core->eviction),
+                                          .durability = core->has_log ? durability : 0};
+    memcpy(settings, &filled, filled.struct_size);
+    return BLITZDB_OK;
+}

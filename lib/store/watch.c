@@ -6,6 +6,8 @@
 enum { BUCKETS_MIN = 4 };
 
 static void mark(struct bzd_watch *watch) {
+    if (watch->notify != NULL && !atomic_load_explicit(&watch->changed, memory_order_relaxed))
+        watch->notify(watch->user);
     atomic_store_explicit(&watch->changed, true, memory_order_release);
     if (watch->alarm != NULL)
         atomic_store(watch->alarm, true);

@@ -29,10 +29,12 @@ struct bzd_watch {
     struct bzd_watch *next;  /**< in its bucket */
     struct bzd_watch **link; /**< what points to it */
     uint64_t hash;
-    unsigned selected;    /**< its keyspace, as selected */
-    bool was_present;     /**< when the watch began */
-    _Atomic bool changed; /**< for good */
-    _Atomic bool *alarm;  /**< NULL, or what is set with it, and also when the key goes */
+    unsigned selected;          /**< its keyspace, as selected */
+    bool was_present;           /**< when the watch began */
+    _Atomic bool changed;       /**< for good */
+    _Atomic bool *alarm;        /**< NULL, or what is set with it, and also when the key goes */
+    void (*notify)(void *user); /**< NULL, or what is called when `changed` is set */
+    void *user;
 };
 
 /** The watches of one shard. */

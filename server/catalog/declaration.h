@@ -71,6 +71,8 @@ enum bzs_command_traits {
     BZS_PRIVATE = 1 << 11,             /**< its arguments may be passwords: they are shown to nobody */
     BZS_PRIVATE_BEHIND_AUTH = 1 << 12, /**< MONITOR shows them, but for the two behind the word AUTH */
     BZS_RUNS_SCRIPT = 1 << 13,         /**< its handler runs in an attempt, see dispatch/attempt.h */
+    BZS_ADMINISTERS = 1 << 14, /**< changes settings, users or other clients: not in a read-only guest */
+    BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
 };
 
 /** Categories of access rules, "@read" and so on. */

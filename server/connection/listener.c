@@ -121,13 +121,11 @@ static bool remove_stale_socket(const struct sockaddr_un *address) {
     return is_stale;
 }
 
-/** The mode is set by the umask before the name exists, so that there is no moment with wider permissions. */
+/** Nobody can connect before listen(), so wider permissions until then let nobody in. */
 static bool bind_unix(int fd, const struct sockaddr_un *address, const struct bzs_config *config) {
     mode_t mode = config->unixsocket_mode != 0 ? (mode_t)config->unixsocket_mode : 0755;
-    mode_t before = umask(0777 & ~mode);
     bool bound = bind(fd, (const struct sockaddr *)address, sizeof(*address)) == 0;
-    umask(before);
-    return bound && listen(fd, (int)config->tcp_backlog) == 0;
+    return bound && chmod(address->sun_path, mode) == 0 && listen(fd, (int)config->tcp_backlog) == 0;
 }
 
 static bool open_unix(struct bzs_listener *listener, const struct bzs_config *config,

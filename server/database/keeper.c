@@ -30,10 +30,16 @@ void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_place *p
 /* Of a processor while others are busy, for those who wait for a snapshot. */
 enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
+/** A host has chosen its own. */
+static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percent) {
+    bool is_guest = keeper->place.config->host_db != NULL;
+    return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->place.db, percent);
+}
+
 /** Writes a snapshot, as the only one of this process that the server began. */
 static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_percent) {
     blitzdb *db = *keeper->place.db;
-    blitzdb_status set = blitzdb_set_snapshot_share(db, share_percent);
+    blitzdb_status set = set_share(keeper, share_percent);
     if (set != BLITZDB_OK)
         return set;
     int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
@@ -42,7 +48,7 @@ static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_p
                              bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns);
     if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED)
         atomic_store(&keeper->has_failed, status != BLITZDB_OK);
-    set = blitzdb_set_snapshot_share(db, DEFAULT_SHARE); /* its own snapshots give way */
+    set = set_share(keeper, DEFAULT_SHARE); /* its own snapshots give way */
     return status == BLITZDB_OK ? set : status;
 }
 

@@ -120,7 +120,10 @@ static void open_database(struct bzs_opener *loader) {
 
 static void *run(void *argument) {
     struct bzs_opener *loader = argument;
-    open_database(loader);
+    loader->db = loader->config->host_db;
+    loader->status = BLITZDB_OK;
+    if (loader->db == NULL)
+        open_database(loader);
     eventfd_write(loader->done_fd, 1);
     return NULL;
 }

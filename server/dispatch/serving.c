@@ -148,6 +148,16 @@ void bzs_serving_review(struct bzs_session *session) {
     pthread_mutex_unlock(&waiters->mutex);
 }
 
+void bzs_serving_follow_host(struct bzs_server *server) {
+    struct bzs_waiters *waiters = &server->waiters;
+    if (!server->is_guest)
+        return;
+    pthread_mutex_lock(&waiters->mutex);
+    bzs_waiters_alert_written(waiters);
+    serve_ready(waiters, NULL);
+    pthread_mutex_unlock(&waiters->mutex);
+}
+
 void bzs_serving_offer(struct bzs_waiters *waiters, const struct bzs_command *command,
                        const struct bzs_slice *argv, size_t argc) {
     if (!bzs_keys_are_declared(command)) { /* it is about whole keyspaces */

@@ -31,6 +31,9 @@ bool bzs_serving_await(struct bzs_call *call, const struct bzs_wish *wish);
  * session's worker. */
 void bzs_serving_review(struct bzs_session *session);
 
+/** Serves who waits for what a host has written; see engine/lookout.h. */
+void bzs_serving_follow_host(struct bzs_server *server);
+
 /** The part of bzs_serving_follow() for when somebody waits. */
 void bzs_serving_offer(struct bzs_waiters *waiters, const struct bzs_command *command,
                        const struct bzs_slice *argv, size_t argc);

@@ -15,8 +15,25 @@ bool bzs_write_stop_is_on(const struct bzs_server *server) {
            bzs_config_save_points(server->config, points) > 0;
 }
 
+static bool host_refuses(struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    bool changes = (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_ADMINISTERS) != 0;
+    if ((command->traits & BZS_FOR_OWNER) != 0)
+        bzs_reply_error(
+            call->reply,
+            "ERR '%s' is refused: process and files belong to the program that this server runs in",
+            command->name);
+    else if (changes && call->server->is_read_only)
+        bzs_reply_error(call->reply, "READONLY The program serves its database to be read only.");
+    else
+        return false;
+    return true;
+}
+
 bool bzs_write_stop_refuses_now(struct bzs_call *call) {
-    if (call->server->is_detached) { /* a transaction never gets as far as EXEC */
+    if (call->server->is_guest && host_refuses(call))
+        return true;
+    if (call->server->is_read_only) { /* a transaction never gets as far as EXEC */
         bool writes = (call->command->flags & BZS_WRITE) != 0;
         if (writes)
             bzs_reply_error(

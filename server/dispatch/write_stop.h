@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief Refuses writes that would not be saved: while snapshots fail (stop-writes-on-bgsave-error), and to a
- *        directory that may not be changed.
+ *        directory that may not be changed. And what the host of a guest does not allow.
  *
  * Who has snapshots and no log would otherwise learn from the next restart that hours of writes are gone.
  */
@@ -22,7 +22,7 @@ bool bzs_write_stop_refuses_now(struct bzs_call *call);
  * well. */
 static inline bool bzs_write_stop_refuses(struct bzs_call *call) {
     bool may_refuse = atomic_load_explicit(&call->server->keeper.has_failed, memory_order_relaxed) ||
-                      call->server->is_detached;
+                      call->server->is_read_only || call->server->is_guest;
     return __builtin_expect(may_refuse, 0) && bzs_write_stop_refuses_now(call);
 }
 

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE processors.c
             login_limit.c
             side.c
+            lookout.c
             waiters.c
             long_scripts.c
             effects.c

@@ -13,6 +13,7 @@
 #include "engine/long_scripts.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
+#include "settings/config_guest.h"
 #include "telemetry/telemetry.h"
 
 /* Descriptors the server itself needs beside those of its clients: log, listeners, epoll sets, standard
@@ -27,14 +28,18 @@ static void make_run_id(char run_id[41]) {
         snprintf(run_id + 2 * i, 3, "%02x", bytes[i]);
 }
 
-unsigned bzs_server_allow_clients(unsigned wanted, unsigned worker_count) {
+unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {
     rlim_t own = OWN_DESCRIPTORS + 3 * worker_count;
     struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted + own)
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
         return wanted;
-    limit.rlim_cur = limit.rlim_max < wanted + own ? limit.rlim_max : wanted + own;
-    setrlimit(RLIMIT_NOFILE, &limit);
-    getrlimit(RLIMIT_NOFILE, &limit);
+    if (server->is_guest) {
+        limit.rlim_cur /= 2;
+    } else if (limit.rlim_cur < wanted + own) {
+        limit.rlim_cur = limit.rlim_max < wanted + own ? limit.rlim_max : wanted + own;
+        setrlimit(RLIMIT_NOFILE, &limit);
+        getrlimit(RLIMIT_NOFILE, &limit);
+    }
     if (limit.rlim_cur >= wanted + own)
         return wanted;
     return limit.rlim_cur > own ? (unsigned)(limit.rlim_cur - own) : 1;
@@ -42,12 +47,16 @@ unsigned bzs_server_allow_clients(unsigned wanted, unsigned worker_count) {
 
 void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) {
     unsigned wanted = (unsigned)server->config->clients_max;
-    unsigned allowed = bzs_server_allow_clients(wanted, worker_count);
+    unsigned allowed = bzs_server_allow_clients(server, wanted, worker_count);
     server->clients_max = allowed;
     if (allowed == wanted)
         return;
-    bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u", allowed,
-            allowed + OWN_DESCRIPTORS + 2 * worker_count);
+    if (server->is_guest)
+        bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u, for half the limit of open files",
+                allowed);
+    else
+        bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u",
+                allowed, allowed + OWN_DESCRIPTORS + 2 * worker_count);
     server->config->clients_max = allowed;
 }
 
@@ -73,18 +82,34 @@ static void begin_telemetry(struct bzs_server *server) {
     bzs_telemetry_configure(server->telemetry, &settings);
 }
 
+static void tick(void *user, const blitzdb_stats_info *stats) {
+    struct bzs_server *server = user;
+    bzs_rates_sample(server, stats);
+    if (!server->is_guest)
+        return;
+    pthread_mutex_lock(&server->change_mutex);
+    bzs_config_guest_follow(server->config);
+    pthread_mutex_unlock(&server->change_mutex);
+}
+
+static void call_for_keys(void *user) {
+    struct bzs_server *server = user;
+    bzs_worker_call(server->workers[0], BZS_CALL_KEYS);
+}
+
 static void begin_parts(struct bzs_server *server) {
     const struct bzs_keeper_place place = {.config = server->config,
                                            .messages = server->messages,
                                            .telemetry = server->telemetry,
                                            .db = &server->db,
-                                           .tick = bzs_rates_sample,
+                                           .tick = tick,
                                            .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
     bzs_side_init(&server->side);
     bzs_long_scripts_init(&server->long_scripts);
     bzs_waiters_init(&server->waiters);
+    bzs_lookout_init(&server->waiters.lookout, server->config->host_db, call_for_keys, server);
     begin_telemetry(server);
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
@@ -97,12 +122,14 @@ static void fill_in(struct bzs_server *server) {
     server->started_ms = bzs_clock_ms(CLOCK_REALTIME);
     server->started_tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     server->logs_writes = server->config->dir != NULL && server->config->appendonly;
-    server->is_detached = (server->config->open_flags & BLITZDB_OPEN_DETACHED) != 0;
+    server->is_read_only =
+        server->config->is_read_only || (server->config->open_flags & BLITZDB_OPEN_DETACHED) != 0;
+    server->is_guest = server->config->host_db != NULL;
     server->clients_max = (unsigned)server->config->clients_max;
     server->loading = true;
     make_run_id(server->run_id);
     bzs_hash_key_init(&server->hash_key);
-    if (server->config->has_password)
+    if (server->config->has_password && !server->is_guest)
         bzs_password_protect();
 }
 
@@ -164,15 +191,24 @@ void bzs_server_announce(struct bzs_server *server) {
         wake(server->workers[i]);
 }
 
+static bool limits_memory(const struct bzs_config *config) {
+    return !bzs_config_guest_leaves(config, "maxmemory") ||
+           !bzs_config_guest_leaves(config, "maxmemory-policy");
+}
+
+static bool watches_keys(const struct bzs_config *config) {
+    return !bzs_config_guest_leaves(config, "notify-keyspace-events");
+}
+
 blitzdb_status bzs_server_attach(struct bzs_server *server) {
     struct bzs_config *config = server->config;
     bzs_opener_join(&server->loader);
     blitzdb_status status = server->loader.status;
     blitzdb *db = server->loader.db;
     pthread_mutex_lock(&server->change_mutex); /* the limit may have been changed meanwhile */
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && limits_memory(config))
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)
         server->db = db;
@@ -227,7 +263,8 @@ void bzs_server_end_threads(struct bzs_server *server) {
     bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
     bzs_opener_deinit(&server->loader);
-    if (server->loader.db != NULL && blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
+    if (server->loader.db != NULL && watches_keys(server->config) &&
+        blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
     bzs_syncer_stop(&server->syncer);
     bzs_keeper_stop(&server->keeper);
@@ -242,6 +279,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_side_deinit(&server->side);
     bzs_long_scripts_deinit(&server->long_scripts);
     bzs_waiters_deinit(&server->waiters);
+    bzs_lookout_deinit(&server->waiters.lookout);
     bzs_hub_deinit(&server->hub);
     if (server->stopped_fd >= 0)
         close(server->stopped_fd);
@@ -250,7 +288,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     pthread_mutex_destroy(&server->change_mutex);
     bzs_login_limit_deinit(&server->login_limit);
     (void)close_database(server->placeholder);
-    blitzdb_status status = close_database(server->loader.db);
+    blitzdb_status status = server->is_guest ? BLITZDB_OK : close_database(server->loader.db);
     if (status != BLITZDB_OK)
         bzs_say(server->messages, BZS_WARNING, "the last sync failed: %s", blitzdb_status_text(status));
     bzs_telemetry_deinit(server->telemetry);

@@ -52,8 +52,9 @@ void bzs_server_end_threads(struct bzs_server *server);
 /** Closes the database and releases everything; what the close answered. There are no workers any more. */
 blitzdb_status bzs_server_destroy(struct bzs_server *server);
 
-/** Raises the limit of open files for so many clients; returns for how many it suffices, `wanted` at most. */
-unsigned bzs_server_allow_clients(unsigned wanted, unsigned worker_count);
+/** Raises the limit of open files for so many clients; returns for how many it suffices, `wanted` at most.
+ * A guest leaves the limit as it is, and half of it to its host. */
+unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count);
 
 /** Lets in as many clients as `maxclients` says, or as the limit of open files allows. */
 void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count);

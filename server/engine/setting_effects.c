@@ -24,7 +24,7 @@ static bool change_memory(struct bzs_server *server, struct bzs_config_change *c
 
 static bool change_clients_max(struct bzs_server *server, struct bzs_config_change *change) {
     unsigned wanted = (unsigned)change->staged.clients_max;
-    unsigned allowed = bzs_server_allow_clients(wanted, server->worker_count);
+    unsigned allowed = bzs_server_allow_clients(server, wanted, server->worker_count);
     const struct bzs_config_place place = {.error = &change->error};
     if (allowed < wanted)
         return bzs_config_refuse(
@@ -51,8 +51,7 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
 
 /** From now on there is something to keep from debuggers and core dumps. */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
-    (void)server;
-    if (change->staged.has_password)
+    if (change->staged.has_password && !server->is_guest)
         bzs_password_protect();
     return true;
 }

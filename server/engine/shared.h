@@ -58,13 +58,14 @@ struct bzs_server {
     struct bzs_config *config;     /**< borrowed from the caller; guards itself */
     struct bzs_messages *messages; /**< borrowed from the caller */
     bool logs_writes;              /**< the database has a log to write out before answering */
-    bool is_detached;              /**< the directory may not be changed, so writes are refused */
-    int64_t started_ms;            /**< Unix time */
-    int64_t started_tick_ms;       /**< the same on a clock that never jumps */
-    char run_id[41];               /**< 40 hexadecimal digits, new with every start */
-    struct bzs_hash_key hash_key;  /**< for what clients choose */
-    int stopped_fd;                /**< eventfd: readable once every worker has ended */
-    int ready_fd;                  /**< eventfd: readable once every worker has the loaded database */
+    bool is_read_only;       /**< writes are refused: to a directory that may not be changed, or for a host */
+    bool is_guest;           /**< process and database belong to a program around it, its host */
+    int64_t started_ms;      /**< Unix time */
+    int64_t started_tick_ms; /**< the same on a clock that never jumps */
+    char run_id[41];         /**< 40 hexadecimal digits, new with every start */
+    struct bzs_hash_key hash_key; /**< for what clients choose */
+    int stopped_fd;               /**< eventfd: readable once every worker has ended */
+    int ready_fd;                 /**< eventfd: readable once every worker has the loaded database */
 
     /* Constant once the threads run */
     struct bzs_worker *workers[BZS_THREADS_MAX];

@@ -2,6 +2,8 @@
 
 #include <sys/resource.h>
 
+#include "base/plain_locale.h"
+
 /* A third of a worker's share of a busy processor. With much less, a job that loses the processor would keep
  * a lock of the library for long. */
 enum { NICENESS = 5 };
@@ -31,6 +33,7 @@ static struct bzs_job *next_job(struct bzs_side *side) {
 
 static void *run(void *argument) {
     struct bzs_side *side = argument;
+    bzs_locale_use_plain();
     /* Linux means this thread alone. Where it is refused, the jobs are done all the same. */
     (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
     pthread_mutex_lock(&side->mutex);

@@ -42,10 +42,13 @@ static struct bzs_queue *create_queue(struct bzs_waiters *waiters, unsigned keys
     bzs_link_append(&waiters->all, &queue->all);
     atomic_fetch_add(&waiters->counters[hash % BZS_WAITERS_COUNTERS], 1);
     atomic_fetch_add(&waiters->queue_count, 1);
+    bzs_lookout_begin(&waiters->lookout, &queue->post,
+                      (blitzdb_key){.data = queue->key, .size = key.size, .keyspace = keyspace});
     return queue;
 }
 
 static void destroy_queue(struct bzs_waiters *waiters, struct bzs_queue *queue) {
+    bzs_lookout_end(&queue->post);
     atomic_fetch_sub(&waiters->queue_count, 1);
     atomic_fetch_sub(&waiters->counters[queue->node.hash % BZS_WAITERS_COUNTERS], 1);
     bzs_link_remove(&queue->all);
@@ -115,6 +118,15 @@ void bzs_waiters_alert(struct bzs_waiters *waiters, struct bzs_slice key) {
     struct bzs_node *node = bzs_map_first(&waiters->queues, hash_of(waiters, key));
     for (; node != NULL; node = bzs_map_next(node))
         bzs_waiters_make_ready(waiters, BZS_NODE_OWNER(node, struct bzs_queue, node));
+}
+
+static void alert_post(struct bzs_post *post) {
+    bzs_waiters_make_ready(BZS_LINK_OWNER(post->lookout, struct bzs_waiters, lookout),
+                           BZS_LINK_OWNER(post, struct bzs_queue, post));
+}
+
+void bzs_waiters_alert_written(struct bzs_waiters *waiters) {
+    bzs_lookout_renew(&waiters->lookout, alert_post);
 }
 
 void bzs_waiters_alert_all(struct bzs_waiters *waiters) {

@@ -21,6 +21,7 @@
 #include "base/link.h"
 #include "base/map.h"
 #include "base/slice.h"
+#include "engine/lookout.h"
 
 enum { BZS_WAITERS_COUNTERS = 4096 };
 
@@ -29,6 +30,7 @@ struct bzs_queue {
     struct bzs_node node; /**< by the name alone */
     struct bzs_link all, ready;
     struct bzs_link places;
+    struct bzs_post post;
     unsigned keyspace;
     bool had_consumer; /**< a waiter with a group has joined it, whom an absent key answers too */
     size_t size;
@@ -54,6 +56,7 @@ struct bzs_waiter {
 struct bzs_waiters {
     pthread_mutex_t mutex;
     struct bzs_map queues;
+    struct bzs_lookout lookout;
     struct bzs_link all, ready;
 
     /* Read without the mutex */
@@ -89,6 +92,9 @@ void bzs_waiters_make_ready(struct bzs_waiters *waiters, struct bzs_queue *queue
 
 /** Makes the queues of this name ready, in every keyspace. */
 void bzs_waiters_alert(struct bzs_waiters *waiters, struct bzs_slice key);
+
+/** Makes the queues ready whose keys the lookout has seen written. */
+void bzs_waiters_alert_written(struct bzs_waiters *waiters);
 
 /** Makes all queues ready. */
 void bzs_waiters_alert_all(struct bzs_waiters *waiters);

@@ -1,6 +1,7 @@
 #include "engine/worker.h"
 
 #include "base/clock.h"
+#include "base/plain_locale.h"
 #include "engine/shared.h"
 
 /* The worker of this thread; NULL: it has none. */
@@ -57,6 +58,7 @@ void bzs_worker_read_clocks(struct bzs_worker *worker) {
 
 void bzs_worker_enter(struct bzs_worker *worker) {
     current = worker;
+    bzs_locale_use_plain();
 }
 
 void bzs_worker_call(struct bzs_worker *worker, unsigned calls) {

@@ -36,6 +36,7 @@ enum bzs_calls {
     BZS_CALL_KILL = 2,    /**< sessions have to be ended */
     BZS_CALL_WAITS = 4,   /**< a wait may be over */
     BZS_CALL_ERRANDS = 8, /**< errands have come back */
+    BZS_CALL_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
 };
 
 /** What the owner of a worker does for it. */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "dispatch/serving.h"
 #include "engine/shared.h"
 #include "push/output_limit.h"
 #include "push/peer.h"
@@ -194,6 +195,8 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
     if (atomic_load_explicit(&loop->worker.calls, memory_order_acquire) == 0)
         return;
     unsigned calls = atomic_exchange(&loop->worker.calls, 0);
+    if ((calls & BZS_CALL_KEYS) != 0)
+        bzs_serving_follow_host(loop->worker.server);
     if ((calls & BZS_CALL_MAIL) != 0)
         bzs_delivery_take_mail(loop);
     if ((calls & BZS_CALL_ERRANDS) != 0)

@@ -42,5 +42,6 @@ void bzs_sweep(struct bzs_loop *loop) {
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
     for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
         bzs_serving_review(BZS_LINK_OWNER(link, struct bzs_session, waiting));
+    bzs_serving_follow_host(loop->worker.server); /* for keys that could not be watched */
     bzs_delivery_sweep(loop);
 }

@@ -1,7 +1,6 @@
 #include "process/embedded.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,10 +102,7 @@ static blitzdb_status start(struct bzs_embedded *embedded, const struct bzs_embe
     if (!bzs_instance_start(&embedded->instance))
         return BLITZDB_NO_MEMORY;
     wait_for_loader(embedded, settings);
-    blitzdb_status status = bzs_server_attach(embedded->instance.server);
-    struct pollfd ready = {.fd = embedded->instance.server->ready_fd, .events = POLLIN};
-    while (status == BLITZDB_OK && poll(&ready, 1, -1) < 0 && errno == EINTR)
-        continue;
+    blitzdb_status status = bzs_instance_attach(&embedded->instance);
     const char *reason = embedded->instance.server->loader.error.text;
     snprintf(error_out, BZS_EMBEDDED_ERROR_SIZE, "%s",
              *reason != '\0' ? reason : blitzdb_status_text(status));

@@ -1,5 +1,7 @@
 #include "process/instance.h"
 
+#include <errno.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "commands/families.h"
@@ -23,7 +25,7 @@ enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct
     bzs_families_declare();
     bzs_config_say_oddities(config, messages);
     bzs_config_fit_system(config, messages);
-    if (config->dir == NULL)
+    if (config->dir == NULL && config->host_db == NULL)
         bzs_say(messages, BZS_NOTICE, "no 'dir': the data stays in memory and is gone when the server ends");
     instance->server = bzs_server_create(config, messages);
     if (instance->server == NULL)
@@ -40,6 +42,14 @@ bool bzs_instance_start(struct bzs_instance *instance) {
     if (started)
         bzs_opener_wait(loader, SHORT_LOADING_MS);
     return (started && bzs_network_start(&instance->network)) || bzs_server_give_up(instance->server);
+}
+
+blitzdb_status bzs_instance_attach(struct bzs_instance *instance) {
+    blitzdb_status status = bzs_server_attach(instance->server);
+    struct pollfd ready = {.fd = instance->server->ready_fd, .events = POLLIN};
+    while (status == BLITZDB_OK && poll(&ready, 1, -1) < 0 && errno == EINTR)
+        continue;
+    return status;
 }
 
 bool bzs_instance_wait(struct bzs_instance *instance) {

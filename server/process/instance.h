@@ -35,6 +35,9 @@ enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct
  */
 bool bzs_instance_start(struct bzs_instance *instance);
 
+/** As bzs_server_attach(), and waits until every worker has the database. */
+blitzdb_status bzs_instance_attach(struct bzs_instance *instance);
+
 /**
  * Waits until a stopped server has ended its loops. What clients changed after bzs_server_prepare_stop()
  * saved is saved then; false if that failed.

@@ -12,5 +12,6 @@ target_sources(
             config_read.c
             config_check.c
             config_source.c
+            config_guest.c
             config_change.c
             config_rewrite.c)

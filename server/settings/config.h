@@ -11,6 +11,7 @@
  *     config_read.c     reads files, and what they include
  *     config_check.c    what only the machine can tell, for --check-config
  *     config_source.c   file, environment and command line, in their order
+ *     config_guest.c    the text of a program that serves its own database
  *     config_change.c   CONFIG SET: several at once, all or none
  *     config_rewrite.c  CONFIG REWRITE: the file again, with the values in force
  *
@@ -127,6 +128,9 @@ struct bzs_config {
     /* Constant after the start */
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
+    struct blitzdb
+        *host_db;      /**< the server is a guest in the program that has opened this; see config_guest.h */
+    bool is_read_only; /**< the clients of a guest change nothing */
     bool appendonly_was_set, save_was_set;
     bool save_adds_up;                        /**< the source being read has named save points already */
     char *file;                               /**< path of the configuration file, NULL: none */

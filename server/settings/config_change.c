@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "settings/config_guest.h"
 #include "settings/config_inert.h"
 
 /** Copies the value of a changeable setting. Only kinds that a change can have need a case. */
@@ -57,6 +58,8 @@ static enum bzs_change_result note_setting(struct bzs_config_change *change,
     if (setting->change != BZS_CHANGES)
         return refuse(change, setting->change == BZS_FIXED ? "can't set immutable config"
                                                            : "can't set protected config");
+    if (bzs_config_guest_leaves(change->config, setting->name))
+        return refuse(change, "the program that this server runs in has kept this setting for itself");
     for (size_t i = 0; i < change->count; i++)
         if (change->settings[i] == setting)
             return refuse(change, "duplicate parameter");

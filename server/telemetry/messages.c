@@ -42,7 +42,8 @@ static int open_file(const char *path) {
 bool bzs_messages_open(struct bzs_messages *messages, const struct bzs_config *config) {
     static const int facilities[] = {LOG_USER,   LOG_LOCAL0, LOG_LOCAL1, LOG_LOCAL2, LOG_LOCAL3,
                                      LOG_LOCAL4, LOG_LOCAL5, LOG_LOCAL6, LOG_LOCAL7};
-    *messages = (struct bzs_messages){.fd = STDOUT_FILENO, .path = config->logfile};
+    *messages =
+        (struct bzs_messages){.fd = config->host_db == NULL ? STDOUT_FILENO : -1, .path = config->logfile};
     messages->level = config->log_level;
     messages->is_json = config->log_format == BZS_LOG_JSON;
     messages->to_syslog = config->syslog_enabled;
@@ -50,7 +51,7 @@ bool bzs_messages_open(struct bzs_messages *messages, const struct bzs_config *c
         openlog(config->syslog_ident, LOG_PID | LOG_NDELAY, facilities[config->syslog_facility]);
     if (messages->path != NULL)
         messages->fd = open_file(messages->path);
-    return messages->fd >= 0;
+    return messages->path == NULL || messages->fd >= 0;
 }
 
 void bzs_messages_close(struct bzs_messages *messages) {
@@ -107,7 +108,7 @@ static void note_lost(struct bzs_messages *messages, int why) {
     clock_gettime(CLOCK_MONOTONIC, &now);
     int64_t said_s = messages->lost_said_s;
     bool first = atomic_fetch_add(&messages->lost, 1) == 0;
-    if (!first && now.tv_sec - said_s < LOST_SAID_S)
+    if (messages->hear != NULL || (!first && now.tv_sec - said_s < LOST_SAID_S))
         return;
     if (!atomic_compare_exchange_strong(&messages->lost_said_s, &said_s, (int64_t)now.tv_sec))
         return;
@@ -136,10 +137,14 @@ void bzs_say(const struct bzs_messages *messages, enum bzs_message_level level, 
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    if (messages->hear != NULL)
+        messages->hear(messages->user, level, text);
     if (messages->to_syslog)
         syslog(priorities[level], "%s", text);
     if (messages->to_terminal && messages->path != NULL && level == BZS_WARNING)
         dprintf(STDERR_FILENO, "blitzdb-server: %s\n", text);
+    if (messages->fd < 0)
+        return;
     size_t size = put_line(messages, level, text, line);
     write_line((struct bzs_messages *)messages, line, size); /* changes atomic members only */
 }

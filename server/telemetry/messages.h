@@ -26,9 +26,12 @@ enum bzs_message_level {
 /** Where the messages go. */
 struct bzs_messages {
     /* Constant */
-    int fd;           /**< keeps its number when the file is opened again */
+    int fd;           /**< keeps its number when the file is opened again; -1: a guest without a file */
     const char *path; /**< borrowed from the configuration; NULL: standard output */
     bool is_json, to_syslog;
+    /** Hears every message, and then standard error hears none; NULL: nobody does. */
+    void (*hear)(void *user, enum bzs_message_level level, const char *text);
+    void *user;
 
     /* Atomic */
     _Atomic int64_t level;       /**< the lowest one that is said; changes at run time */

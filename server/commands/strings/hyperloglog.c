@@ -121,7 +121,7 @@ static void keep_estimate(struct bzs_call *call, struct bzs_hll *hll, int64_t es
     size_t size = 0;
     int64_t expire_at_ms = 0;
 
-    if (blitzdb_txn_begin(call->db, &key, 1, &txn) != BLITZDB_OK)
+    if (call->server->is_read_only || blitzdb_txn_begin(call->db, &key, 1, &txn) != BLITZDB_OK)
         return;
     if (blitzdb_txn_get(txn, 0, &value, &size, &expire_at_ms) != BLITZDB_OK || size != hll->size ||
         memcmp(value, hll->bytes, size) != 0) {
