@@ -301,6 +301,16 @@ blitzdb_add_program(stress 600 stress/backup_stress ${copies})
 set_tests_properties(stress/backup_stress PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
 blitzdb_add_program(stress 600 stress/recovery_stress)
 
+# Programs that serve their database. The shared libraries stand first, so that there is one BlitzDB in them.
+if(TARGET blitzdb::serve AND hiredis_FOUND)
+    blitzdb_add_program(stress 600 stress/serve_stress)
+    blitzdb_add_program(integration 300 integration/serving_host)
+    target_compile_definitions(serving_host PRIVATE HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
+    set_property(
+        TARGET serve_stress serving_host
+        PROPERTY LINK_LIBRARIES blitzdb::serve blitzdb::blitzdb blitzdb_test_support PkgConfig::hiredis blitzdb_warnings)
+endif()
+
 # ---------------------------------------------------------------------------------------------------------
 # crash: power losses and faults on the simulated disk, and killed processes. One thread each, so there is
 # nothing for ThreadSanitizer to see.
@@ -356,6 +366,9 @@ if(thread_sanitizer_at EQUAL -1)
     if(TARGET blitzdb_server_core)
         blitzdb_add_program(crash 900 crash/command_sweep)
         target_link_libraries(command_sweep PRIVATE blitzdb_server_core)
+        blitzdb_add_program(crash 300 crash/serve_sweep)
+        target_sources(serve_sweep PRIVATE ${PROJECT_SOURCE_DIR}/server/library/serve.c)
+        target_link_libraries(serve_sweep PRIVATE blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
         foreach(name malloc calloc realloc strdup strndup)
             target_link_options(command_sweep PRIVATE -Wl,--wrap=${name})
         endforeach()

@@ -47,6 +47,10 @@ if(BLITZDB_PYTHON)
         ${include_folders})
 endif()
 
+if(BLITZDB_PYTHON AND TARGET blitzdb::serve)
+    blitzdb_add_binding_test(python_serve 300 ${BLITZDB_PYTHON} ${here}/python/test_serve.py)
+endif()
+
 # As packages, installed without a network.
 set(install ${BLITZDB_PYTHON} ${here}/test_install.py)
 if(BLITZDB_PYTHON)

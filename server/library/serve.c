@@ -19,6 +19,7 @@
 #include "settings/config_guest.h"
 
 struct blitzdb_server {
+    blitzdb *db;
     blitzdb_serve_options options;
     const char *settings; /**< borrowed during the start */
     pid_t process;
@@ -46,6 +47,10 @@ static void hear(void *user, enum bzs_message_level level, const char *text) {
 }
 
 static blitzdb_status start(blitzdb_server *server) {
+    if (!bzs_config_init(&server->config))
+        return BLITZDB_NO_MEMORY;
+    server->config.host_db = server->db;
+    server->config.is_read_only = (server->options.flags & BLITZDB_SERVE_READ_ONLY) != 0;
     if (!bzs_config_guest_read(&server->config, server->settings, &server->error))
         return strstr(server->error.text, ": out of memory") != NULL ? BLITZDB_NO_MEMORY : BLITZDB_INVALID;
     if (!bzs_messages_open(&server->messages, &server->config)) {
@@ -78,6 +83,7 @@ static void *run(void *argument) {
     wait_for(&server->shall_stop);
     (void)bzs_instance_close(&server->instance); /* it closes no database */
     bzs_messages_close(&server->messages);
+    bzs_config_deinit(&server->config);
     return NULL;
 }
 
@@ -94,22 +100,18 @@ static bool start_thread(blitzdb_server *server) {
 static void destroy(blitzdb_server *server) {
     sem_destroy(&server->has_started);
     sem_destroy(&server->shall_stop);
-    bzs_config_deinit(&server->config);
     free(server);
 }
 
 /** A server whose thread runs; NULL if the system refused something. */
 static blitzdb_server *create(blitzdb *db, const char *settings, const blitzdb_serve_options *options) {
     blitzdb_server *server = calloc(1, sizeof(*server));
-    if (server == NULL || !bzs_config_init(&server->config)) {
-        free(server);
+    if (server == NULL)
         return NULL;
-    }
     server->options = *options;
     server->settings = settings != NULL ? settings : "";
     server->process = getpid();
-    server->config.host_db = db;
-    server->config.is_read_only = (options->flags & BLITZDB_SERVE_READ_ONLY) != 0;
+    server->db = db;
     sem_init(&server->has_started, 0, 0);
     sem_init(&server->shall_stop, 0, 0);
     if (start_thread(server))

@@ -128,6 +128,8 @@ static blitzdb_status do_upkeep(struct probe *probe) {
     status = status == BLITZDB_OK ? blitzdb_set_snapshot_share(probe->db, 50) : status;
     status = status == BLITZDB_OK ? blitzdb_write_out(probe->db) : status;
     status = status == BLITZDB_OK ? blitzdb_sync(probe->db) : status;
+    blitzdb_settings_info in_force = BLITZDB_SETTINGS_INFO_INIT;
+    status = status == BLITZDB_OK ? blitzdb_settings(probe->db, &in_force) : status;
     status = status == BLITZDB_OK ? blitzdb_watch_keys(probe->db, NULL, NULL) : status;
     return status == BLITZDB_OK ? blitzdb_set_memory_limit(probe->db, 0, BLITZDB_EVICTION_NONE) : status;
 }
@@ -259,6 +261,7 @@ static blitzdb_status begin_watched(struct probe *probe, blitzdb_watch **watch_o
     do
         status = blitzdb_watch_create(probe->db, "a", 1, &watch);
     while (again(probe, status));
+    status = status == BLITZDB_OK ? blitzdb_watch_notify(watch, NULL, NULL) : status;
     if (status != BLITZDB_OK)
         return watch == NULL ? status : BLITZDB_CORRUPT;
     blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;

@@ -60,6 +60,14 @@ use_pkgconfig() {
     run "$scratch/static"
 }
 
+# The same with libblitzdb-serve, which has its three functions and no copy of the database's.
+use_serve() {
+    with_flags --cflags --libs blitzdb-serve -- "$cc" "$source/examples/serve.c" -o "$scratch/serve"
+    (cd "$scratch" && echo | LD_LIBRARY_PATH=$1 ./serve)
+    [ "$(nm -D --defined-only "$1/libblitzdb-serve.so" | grep -vc ' A ')" = 3 ]
+    [ "$(nm "$1/libblitzdb-serve.so" | grep -ci ' t blitzdb_')" = 3 ]
+}
+
 # Builds the consumer's project with more options for CMake, and runs it.
 use_cmake() {
     rm -rf "$scratch/build"
@@ -77,6 +85,7 @@ check_pkgconfig() {
     export PKG_CONFIG_LIBDIR="$libdir/pkgconfig"
     pkg-config --exact-version=0.1.0 blitzdb
     use_pkgconfig "$libdir"
+    [ ! -e "$build/lib/libblitzdb-serve.so" ] || use_serve "$libdir"
 
     # As a packager does: for one folder, into another one.
     DESTDIR=$scratch/root quietly "$cmake" --install "$build" --prefix /opt/blitz
@@ -93,6 +102,7 @@ check_pkgconfig() {
 check_cmake() {
     quietly "$cmake" --install "$build" --prefix "$prefix"
     use_cmake -DCMAKE_PREFIX_PATH="$prefix"
+    [ ! -e "$build/lib/libblitzdb-serve.so" ] || (cd "$scratch" && echo | build/serve)
     # A tree that was moved is as good.
     mv "$prefix" "$scratch/elsewhere"
     use_cmake -DCMAKE_PREFIX_PATH="$scratch/elsewhere"

@@ -22,6 +22,7 @@
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -702,10 +703,12 @@ class database : public keyspace {
             return done;
         return database(opened);
     }
-    database(database &&other) noexcept : keyspace(other.handle_), owner_(std::move(other.owner_)) {
+    database(database &&other) noexcept
+        : keyspace(other.handle_), owner_(std::move(other.owner_)), servers_(std::move(other.servers_)) {
         other.handle_ = nullptr;
     }
     database &operator=(database &&other) noexcept {
+        servers_ = std::exchange(other.servers_, {});
         owner_ = std::move(other.owner_);
         handle_ = owner_.get();
         if (this != &other)
@@ -716,6 +719,7 @@ class database : public keyspace {
     /** What is written is on disk if this is OK; the handle is gone in any case. No other thread may use it,
      * and no walk, batch, transaction or section of it may be left. */
     blitzdbpp::status close() {
+        servers_.clear();
         handle_ = nullptr;
         return blitzdb_close(owner_.take());
     }
@@ -757,6 +761,8 @@ class database : public keyspace {
     explicit database(::blitzdb *opened) noexcept : keyspace(opened), owner_(opened) {
     }
     detail::owner<::blitzdb, detail::close> owner_;
+    friend class server;
+    std::vector<std::shared_ptr<void>> servers_; /**< see blitzdb_serve.hpp; they end before `owner_` */
 };
 
 } // namespace blitzdbpp

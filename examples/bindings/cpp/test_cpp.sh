@@ -35,3 +35,8 @@ for program in with_exceptions without_exceptions; do
 done
 (cd "$work" && ./collections)
 (cd "$work" && ./example) | diff "$here/example.txt" -
+serve=$(dirname "$library")/libblitzdb-serve.so
+if [ -e "$serve" ]; then # built with the server only
+    build serve test_serve.cc -std=c++17 -fno-exceptions -Wl,--no-as-needed "$serve"
+    (cd "$work" && ./serve)
+fi

@@ -8,6 +8,7 @@ const { isMainThread } = require('node:worker_threads');
 const { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream } = require('./collections.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load, structures } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { serve } = require('./server.cjs');
 
 const OK = 0;
 const NOT_FOUND = -1;
@@ -80,6 +81,7 @@ class Core {
     this.held = undefined;
     this.pending = 0; // calls in other threads
     this.batches = 0; // being filled
+    this.stops = new Set(); // of its servers
     this.makeRoom(SMALL);
     openCores.add(this);
   }
@@ -101,6 +103,8 @@ class Core {
     if (this.held !== undefined) refuse(`the database is in a ${this.held.what}: end it first`);
     if (this.batches > 0) refuse('the database is in a batch: end it first');
     if (this.pending > 0) throw new BlitzError('BUSY', -18, 'a snapshot or a sync is under way: await it first');
+    for (const stop of this.stops) stop();
+    this.stops.clear();
     const { handle } = this;
     this.handle = null;
     openCores.delete(this);
@@ -676,6 +680,10 @@ class Database extends Holder {
       });
       core.pending++;
     });
+  }
+
+  serve(settings = '', options = {}) {
+    return serve(this.#core, this.#handle, settings, options, () => this.#enter());
   }
 
   get closed() {

@@ -194,6 +194,8 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   snapshotTo(path: string): Promise<void>;
 
   readonly closed: boolean;
+  /** Lets clients of Redis in. `settings` are lines of a configuration file, such as 'port 0'. Not in a worker. */
+  serve(settings?: string, options?: { readOnly?: boolean }): Server;
   /** Ends the database with all its keyspaces; what is written is on disk then. */
   close(): void;
   [Symbol.dispose](): void;
@@ -201,3 +203,11 @@ export class Database implements Iterable<[Buffer, Buffer]> {
 
 /** Opens a directory, which is created if it is not there, or a database in memory without a path. */
 export function open(path?: string | null, options?: OpenOptions): Database;
+
+/** Runs until stop(), or until the database is closed. */
+export interface Server {
+  /** Of TCP; 0: none. */
+  readonly port: number;
+  stop(): void;
+  [Symbol.dispose](): void;
+}

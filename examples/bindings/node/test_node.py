@@ -7,6 +7,7 @@ Then the types are checked, the calls are tested, and the example is run. Exit s
 
 import fcntl
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -14,8 +15,9 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-BINDING = "package.json options.cjs library.cjs collections.cjs streams.cjs blitzdb.cjs blitzdb.mjs index.d.ts collections.d.ts".split()
-FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_types.ts", "example.mjs"]
+BINDING = """package.json options.cjs library.cjs collections.cjs streams.cjs server.cjs blitzdb.cjs blitzdb.mjs index.d.ts
+    collections.d.ts""".split()
+FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_serve.mjs", "test_types.ts", "example.mjs"]
 
 
 def run(folder, *command):
@@ -54,6 +56,8 @@ def main(folder):
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
     run(folder, "node", "--expose-gc", "test_blitzdb.mjs")
     run(folder, "node", "test_collections.mjs")
+    if Path(os.environ["BLITZDB_LIBRARY"]).with_name("libblitzdb-serve.so").exists():  # built with the server only
+        run(folder, "node", "test_serve.mjs")
     with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as place:
         command = ["node", str(folder / "example.mjs")]
         printed = subprocess.run(command, cwd=place, check=True, stdout=subprocess.PIPE, text=True, timeout=60).stdout

@@ -14,7 +14,7 @@ elseif(BLITZDB_REPOSITORY)
         GIT_TAG main)
     FetchContent_MakeAvailable(blitzdb)
 else()
-    find_package(blitzdb ${BLITZDB_WANTED} REQUIRED)
+    find_package(blitzdb ${BLITZDB_WANTED} REQUIRED OPTIONAL_COMPONENTS serve)
 endif()
 
 foreach(library IN ITEMS blitzdb blitzdb_static)
@@ -22,6 +22,11 @@ foreach(library IN ITEMS blitzdb blitzdb_static)
     target_link_libraries(consumer_${library} PRIVATE blitzdb::${library})
     install(TARGETS consumer_${library})
 endforeach()
+
+if(blitzdb_serve_FOUND)
+    add_executable(serve ../../../examples/serve.c)
+    target_link_libraries(serve PRIVATE blitzdb::serve)
+endif()
 
 # Taken in like this, BlitzDB is a library and nothing else.
 if(TARGET blitzdb-server OR TARGET blitzdb_test_support)

@@ -39,6 +39,7 @@ from .errors import (
 )
 from .library import __version__
 from .sequence import List
+from .server import Server
 from .stream import Stream
 from .terms import Aggregate, Combination, Condition, Durability, End, Eviction, FieldResult, Only
 from .together import Batch, Section, Transaction

@@ -11,6 +11,7 @@ import ctypes
 import os
 import threading
 import weakref
+from collections.abc import Callable
 
 from .errors import ClosedError, InvalidError
 from .library import Library
@@ -51,6 +52,7 @@ class Core:
     def __init__(self, library: Library, pointer: int) -> None:
         self.library = library
         self.closing = False
+        self.stops: dict[object, Callable[[], None]] = {}  # of its servers
         self._pointer: int | None = pointer
         self._process = os.getpid()
         self._changed = threading.Condition()
@@ -95,6 +97,8 @@ class Core:
             self.closing = True
             self._take_handles()
             self._changed.wait_for(lambda: not any(state.busy for state in self._states))
+            while self.stops:
+                self.stops.popitem()[1]()
             pointer, self._pointer = self._pointer, None
         return self.library.close(pointer) if pointer is not None else 0
 

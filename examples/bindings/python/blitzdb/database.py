@@ -16,6 +16,7 @@ from .core import LARGE, Core, ThreadState
 from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
 from .library import KeyInfo, Options, ScanOptions, StatsInfo
 from .place import Place
+from .server import Server
 from .terms import Bytes, Condition, Durability, Eviction, address, in_bits, no_such_option, pack, set_options, term
 from .terms import to_bytes, unpack, unpack_entries
 
@@ -508,6 +509,10 @@ class Database(Place, MutableMapping[bytes, bytes]):
         if not self._found(function, *arguments, byref(info)):
             raise KeyError(arguments[0])
         return {name: getattr(info, name) for name, _ in info._fields_ if name not in ("struct_size", "reserved")}
+
+    def serve(self, settings: str = "", *, read_only: bool = False) -> Server:
+        """Lets clients of Redis in. `settings` are lines of a configuration file, such as "port 0"."""
+        return Server(self, settings, read_only)
 
     def close(self) -> None:
         """Ends the database with all its keyspaces; what is written is on disk then. Waits for calls of others."""

@@ -1,0 +1,148 @@
+/* What the calls of a program lose while it serves its database to 50 clients. Takes 20 seconds.
+ *
+ * The program has one processor; the server and the clients share another. Both sides read nine times and
+ * write once, on the same 100,000 keys. Short phases without a server and with one take turns, and the median
+ * of their ratios is reported: of the time that passed, and of the program's processor time. */
+#include <pthread.h>
+#include <sched.h>
+#include <stdbool.h>
+#include <time.h>
+
+#include "rng.h"
+#include "served.h"
+
+enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, PAIRS = 41, PHASE_MS = 50 };
+
+struct load {
+    const char *name;
+    bool asks, blocks;
+    long pause_ns; /* between two commands of a client */
+};
+
+struct cost {
+    double elapsed, processor;
+};
+
+static blitzdb *db;
+static char keys[KEYS][KEY_SIZE + 1];
+static const char value[] = "a value of thirty-two bytes.....";
+static cpu_set_t allowed;
+static pthread_barrier_t begun;
+static _Atomic bool is_over;
+static double commands;
+
+static double seconds(clockid_t clock) {
+    struct timespec now;
+    clock_gettime(clock, &now);
+    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
+}
+
+static void keep_to_processor(int nth) {
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    for (size_t cpu = 0; cpu < CPU_SETSIZE; cpu++)
+        if (CPU_ISSET(cpu, &allowed) && nth-- == 0)
+            CPU_SET(cpu, &one);
+    expect(sched_setaffinity(0, sizeof(one), &one) == 0, "there are two processors");
+}
+
+/** Seconds for each call of one phase. */
+static struct cost work(void) {
+    static struct rng rng = {1};
+    char read[sizeof(value)];
+    size_t size;
+    double calls = 0, begin = seconds(CLOCK_MONOTONIC), used = seconds(CLOCK_THREAD_CPUTIME_ID);
+    for (; seconds(CLOCK_MONOTONIC) - begin < PHASE_MS / 1e3; calls += 1000)
+        for (int i = 0; i < 1000; i++) {
+            const char *key = keys[rng_below(&rng, KEYS)];
+            check(i % 10 == 0 ? blitzdb_set(db, key, KEY_SIZE, value, sizeof(value) - 1)
+                              : blitzdb_get(db, key, KEY_SIZE, read, sizeof(read), &size),
+                  "call");
+        }
+    return (struct cost){(seconds(CLOCK_MONOTONIC) - begin) / calls,
+                         (seconds(CLOCK_THREAD_CPUTIME_ID) - used) / calls};
+}
+
+static void ask_all(redisContext **clients) {
+    static struct rng rng = {2};
+    for (int i = 0; i < CLIENTS; i++) {
+        redisAppendCommand(clients[i], i % 10 == 0 ? "SET %s %s" : "GET %s", keys[rng_below(&rng, KEYS)],
+                           value);
+        send_appended(clients[i]);
+    }
+    for (int i = 0; i < CLIENTS; i++)
+        freeReplyObject(next_reply(clients[i]));
+    commands += CLIENTS;
+}
+
+static void *serve_clients(void *argument) {
+    const struct load *load = argument;
+    redisContext *clients[CLIENTS];
+    keep_to_processor(1);
+    blitzdb_server *server = serve(db, "port 0", 0);
+    for (int i = 0; i < CLIENTS; i++) {
+        clients[i] = connect_to(server);
+        if (load->blocks)
+            redisAppendCommand(clients[i], "BLPOP jobs%d 0", i);
+        send_appended(clients[i]);
+    }
+    pthread_barrier_wait(&begun);
+    while (!is_over) {
+        if (load->asks)
+            ask_all(clients);
+        if (load->pause_ns > 0)
+            nanosleep(&(struct timespec){.tv_nsec = load->pause_ns}, NULL);
+    }
+    for (int i = 0; i < CLIENTS; i++)
+        redisFree(clients[i]);
+    blitzdb_serve_stop(server);
+    return NULL;
+}
+
+static int compare(const void *a, const void *b) {
+    return (*(const double *)a > *(const double *)b) - (*(const double *)a < *(const double *)b);
+}
+
+static double median(double numbers[PAIRS]) {
+    qsort(numbers, PAIRS, sizeof(*numbers), compare);
+    return numbers[PAIRS / 2];
+}
+
+static void measure(struct load load) {
+    double alone_ns[PAIRS], elapsed[PAIRS], processor[PAIRS];
+    commands = 0;
+    for (int i = 0; i < PAIRS; i++) {
+        pthread_t thread;
+        struct cost alone = work();
+        is_over = false;
+        expect(pthread_create(&thread, NULL, serve_clients, &load) == 0, "start a thread");
+        pthread_barrier_wait(&begun);
+        struct cost served = work();
+        is_over = true;
+        pthread_join(thread, NULL);
+        alone_ns[i] = alone.processor * 1e9;
+        elapsed[i] = 100 * (1 - alone.elapsed / served.elapsed);
+        processor[i] = 100 * (1 - alone.processor / served.processor);
+    }
+    printf("| %s | %.0f | %.1f | %.1f %% | %.1f %% |\n", load.name, commands * 1000 / PAIRS / PHASE_MS,
+           median(alone_ns), median(elapsed), median(processor));
+}
+
+int main(void) {
+    sched_getaffinity(0, sizeof(allowed), &allowed);
+    keep_to_processor(0);
+    pthread_barrier_init(&begun, NULL, 2);
+    check(blitzdb_open(NULL, NULL, &db), "open");
+    for (unsigned i = 0; i < KEYS; i++) {
+        snprintf(keys[i], sizeof(keys[i]), "key:%08u", i);
+        check(blitzdb_set(db, keys[i], KEY_SIZE, value, sizeof(value) - 1), "fill");
+    }
+    puts("| 50 clients | commands/s | ns a call alone | calls/s lost | per processor second "
+         "|\n|---|---|---|---|---|");
+    measure((struct load){"silent", .pause_ns = 5000000});
+    measure((struct load){"blocked, each on a key", .blocks = true, .pause_ns = 5000000});
+    measure((struct load){"asking every 5 ms", .asks = true, .pause_ns = 5000000});
+    measure((struct load){"asking without a pause", .asks = true});
+    check(blitzdb_close(db), "close");
+    return 0;
+}
