@@ -96,9 +96,15 @@ class Header:
         self.enumerations = [m for m in compound.iter("memberdef") if m.get("kind") == "enum"]
 
 
+def origin(name: str) -> list[str]:
+    """The library and the header that have a name."""
+    library, header = ("blitzdb-serve", "serve") if name.startswith("blitzdb_serve") else ("blitzdb", "blitzdb")
+    return [".Sh LIBRARY", f"lib{library} (\\-l{library})", ".Sh SYNOPSIS", f".In blitzdb/{header}.h"]
+
+
 def synopsis(member: Element) -> list[str]:
     answer = roff(quoted(words(member.find("type"))))
-    out = [".In blitzdb/blitzdb.h", ".Ft " + answer, ".Fo " + member.findtext("name")]
+    out = [".Ft " + answer, ".Fo " + member.findtext("name")]
     for parameter in member.findall("param"):
         kind = words(parameter.find("type"))
         name = parameter.findtext("declname") or ""
@@ -161,9 +167,7 @@ def function_page(member: Element, header: Header, head: Head) -> list[str]:
         ".Sh NAME",
         ".Nm " + name,
         ".Nd " + roff(re.sub(r"\.$", "", brief)[:1].lower() + re.sub(r"\.$", "", brief)[1:]),
-        ".Sh LIBRARY",
-        "libblitzdb (\\-lblitzdb)",
-        ".Sh SYNOPSIS",
+        *origin(name),
         *synopsis(member),
         ".Sh DESCRIPTION",
         *lines(brief),
@@ -189,10 +193,7 @@ def list_page(name: str, element: Element, entries: list[tuple[str, str]], head:
         ".Sh NAME",
         ".Nm " + name,
         ".Nd " + roff(brief[:1].lower() + brief[1:]),
-        ".Sh LIBRARY",
-        "libblitzdb (\\-lblitzdb)",
-        ".Sh SYNOPSIS",
-        ".In blitzdb/blitzdb.h",
+        *origin(name),
         ".Sh DESCRIPTION",
         *lines(brief + "."),
         *paragraphs(element.find("detaileddescription")),
