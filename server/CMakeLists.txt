@@ -60,8 +60,9 @@ set(folders
     telemetry
     database
     push
-    engine
     catalog
+    access
+    engine
     session
     dispatch
     scripting

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "access/user_file.h"
 #include "base/heap.h"
 #include "base/streams.h"
 #include "catalog/lookup.h"
@@ -97,6 +98,8 @@ int main(int argc, char *argv[]) {
     bzs_heap_keep_nothing_large();
     enum bzs_config_result result =
         bzs_config_init(&config) ? bzs_config_read(&config, argc, argv, &error) : BZS_CONFIG_FAILED;
+    if (result == BZS_CONFIG_CHECKED && !bzs_user_file_check(&config, &error))
+        result = BZS_CONFIG_FAILED;
     if (result == BZS_CONFIG_HELP || result == BZS_CONFIG_VERSION) {
         result == BZS_CONFIG_HELP ? bzs_config_print_usage(stdout)
                                   : (void)printf("blitzdb-server %s\n", blitzdb_version());

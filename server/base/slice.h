@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 /** Borrowed bytes. */
 struct bzs_slice {
@@ -21,5 +22,27 @@ static inline char bzs_lower(char c) {
 
 /** True if the bytes are this word, case-insensitively. */
 bool bzs_slice_is(struct bzs_slice slice, const char *word);
+
+/** The bytes of a zero-terminated text. */
+static inline struct bzs_slice bzs_slice_of(const char *text) {
+    return (struct bzs_slice){text, strlen(text)};
+}
+
+/** What is left behind so many bytes; nothing if there are fewer. */
+static inline struct bzs_slice bzs_slice_from(struct bzs_slice slice, size_t at) {
+    at = at < slice.size ? at : slice.size;
+    return (struct bzs_slice){slice.data + at, slice.size - at};
+}
+
+/** True for the same bytes. */
+static inline bool bzs_slice_equals(struct bzs_slice one, struct bzs_slice other) {
+    return one.size == other.size && memcmp(one.data, other.data, one.size) == 0;
+}
+
+/** Takes off the first line, and returns it without its newline. */
+struct bzs_slice bzs_slice_next_line(struct bzs_slice *rest);
+
+/** Takes off the first word between blanks, where quotes mean nothing; false: there is none. */
+bool bzs_slice_next_word(struct bzs_slice *rest, struct bzs_slice *word_out);
 
 #endif

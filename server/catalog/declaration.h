@@ -157,6 +157,9 @@ struct bzs_key_spec {
     void (*look)(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range);
 };
 
+/** Which arguments are channels that a user needs the right to. */
+enum bzs_channel_arguments { BZS_CHANNELS_NONE, BZS_CHANNEL_FIRST, BZS_CHANNEL_NAMES, BZS_CHANNEL_PATTERNS };
+
 /** Most key specifications of one command. */
 enum { BZS_KEY_SPECS_MAX = 4 };
 
@@ -186,6 +189,7 @@ struct bzs_command {
     unsigned categories; /**< ::bzs_command_categories instead of the group's; those of the flags follow */
     struct bzs_key_spec keys[BZS_KEY_SPECS_MAX];
     const struct bzs_command *subcommands; /**< ends with a row without name; NULL: none */
+    enum bzs_channel_arguments channels;
     enum bzs_command_group group;
     const char *since;      /**< Redis version that brought it; for what Redis does not have, ours */
     const char *summary;    /**< one line, our own words */

@@ -18,6 +18,13 @@ const struct bzs_command *bzs_command_find_full(struct bzs_slice full_name);
 /** Finds a subcommand of a command that has some; NULL if there is none with this name. */
 const struct bzs_command *bzs_command_find_child(const struct bzs_command *parent, struct bzs_slice name);
 
+/** Finds the command or subcommand that these arguments call; NULL if there is none. */
+static inline const struct bzs_command *bzs_command_of_call(const struct bzs_slice *argv, size_t argc) {
+    const struct bzs_command *command = bzs_command_find(argv[0]);
+    bool has_child = command != NULL && command->subcommands != NULL && argc > 1;
+    return has_child ? bzs_command_find_child(command, argv[1]) : command;
+}
+
 /** All declarations, each command followed by its subcommands and a row without name. There is room for so
  * many. */
 enum { BZS_COMMAND_ROWS_MAX = 2048 };

@@ -24,4 +24,9 @@ bool bzs_long_count(const struct bzs_call *call);
 /** The arguments are that many, or have the bytes of that many small elements. */
 bool bzs_long_arguments(const struct bzs_call *call);
 
+/** Always, but while the database is being loaded: its placeholder may be closed under a side thread. */
+static inline bool bzs_long_once_loaded(const struct bzs_call *call) {
+    return !call->session->worker->loading;
+}
+
 #endif

@@ -7,6 +7,7 @@ target_sources(
             transaction.c
             write_stop.c
             stand_in.c
+            login.c
             serving.c
             scope.c
             attempt_pace.c

@@ -3,12 +3,13 @@
 #include "dispatch/serving.h"
 #include "dispatch/stand_in.h"
 
-/** Once the side threads stop, no worker is left who would answer. A write is done all the same. */
+/** Once the side threads stop, no worker is left who would answer. A change is done all the same. */
 static void run(struct bzs_job *job) {
     struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
     struct bzs_server *server = errand->worker->server;
     const struct bzs_queued *queued = errand->queued;
-    if ((queued->command->flags & BZS_WRITE) != 0 || (errand->session != NULL && !server->side.stopping))
+    if ((queued->command->flags & (BZS_WRITE | BZS_ADMIN)) != 0 ||
+        (errand->session != NULL && !server->side.stopping))
         bzs_stand_in_run(errand);
     if (!server->side.stopping)
         bzs_serving_follow(server, queued->command, queued->argv, queued->argc);
@@ -22,11 +23,5 @@ bool bzs_aside_takes(struct bzs_call *call) {
     if (errand == NULL)
         return false;
     errand->job.run = run;
-    if (!bzs_side_add(&call->server->side, &errand->job, call->server->worker_count)) {
-        bzs_errand_destroy(errand);
-        return false;
-    }
-    call->session->errand = errand;
-    call->session->wait = BZS_WAIT_FOR_ERRAND;
-    return true;
+    return bzs_stand_in_hand_over(errand, &call->server->side, call->server->worker_count);
 }

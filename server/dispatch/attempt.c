@@ -9,6 +9,7 @@
 #include "dispatch/serving.h"
 #include "dispatch/write_stop.h"
 #include "engine/effects.h"
+#include "session/rights.h"
 #include "session/status.h"
 
 enum { WRITE_BYTES = 64 }; /* what a write is charged beside its arguments */
@@ -173,14 +174,8 @@ void bzs_attempt_run_command(struct bzs_attempt *attempt, struct bzs_call *call)
 
 /* ---- What a script may call ---- */
 
-static const struct bzs_command *look_up(const struct bzs_slice *argv, size_t argc) {
-    const struct bzs_command *command = bzs_command_find(argv[0]);
-    bool has_child = command != NULL && command->subcommands != NULL && argc > 1;
-    return has_child ? bzs_command_find_child(command, argv[1]) : command;
-}
-
-/** Why a script may not make a call, or NULL. Every call passes here; the caller is `attempt->call`. */
-static const char *objection(const struct bzs_attempt *attempt, const struct bzs_call *call) {
+/** Why no script may make a call, or NULL. */
+static const char *objection(const struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     if (command == NULL)
         return "ERR Unknown Redis command called from script";
@@ -188,9 +183,6 @@ static const char *objection(const struct bzs_attempt *attempt, const struct bzs
         return "ERR Wrong number of args calling Redis command from script";
     if ((command->flags & BZS_NOSCRIPT) != 0)
         return "ERR This Redis command is not allowed from script";
-    if ((attempt->script.flags & BZS_ATTEMPT_NO_WRITES) != 0 &&
-        ((command->flags & BZS_WRITE) != 0 || (command->traits & BZS_PUBLISHES) != 0))
-        return "ERR Write commands are not allowed from read-only scripts.";
     return NULL;
 }
 
@@ -213,7 +205,12 @@ static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *ca
 
 /** False if the error has been answered. */
 static bool admits(struct bzs_attempt *attempt, struct bzs_call *call) {
-    const char *error = objection(attempt, call);
+    const char *error = objection(call);
+    if (error == NULL && bzs_rights_refuse(attempt->call->session, call, BZS_FROM_SCRIPT))
+        return false;
+    if (error == NULL && (attempt->script.flags & BZS_ATTEMPT_NO_WRITES) != 0 &&
+        ((call->command->flags & BZS_WRITE) != 0 || (call->command->traits & BZS_PUBLISHES) != 0))
+        error = "ERR Write commands are not allowed from read-only scripts.";
     if (error == NULL)
         error = charge(attempt, call);
     if (error != NULL) {
@@ -264,7 +261,7 @@ enum bzs_verdict bzs_attempt_call(struct bzs_attempt *attempt, const struct bzs_
                                   struct bzs_slice *answer_out) {
     struct bzs_call call = {.server = attempt->call->server,
                             .session = &attempt->session,
-                            .command = look_up(argv, argc),
+                            .command = bzs_command_of_call(argv, argc),
                             .argc = argc,
                             .argv = argv,
                             .reply = &attempt->buffers->answer};

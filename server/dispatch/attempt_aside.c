@@ -18,7 +18,7 @@ struct journey {
     struct bzs_multi *queue;
     struct bzs_peer *peer;
     uint8_t modes;
-    char address[BZS_ADDRESS_SIZE];
+    char address[BZS_ADDRESS_SIZE + 1]; /**< and an empty one for this side */
 };
 
 static void handle(struct bzs_call *call) {
@@ -66,7 +66,7 @@ static struct journey *create(const struct bzs_attempt *attempt, struct bzs_erra
                                 .queue = attempt->queue != NULL ? session->multi : NULL,
                                 .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
                                 .modes = session->modes};
-    snprintf(journey->address, sizeof(journey->address), "%s", session->address);
+    snprintf(journey->address, BZS_ADDRESS_SIZE, "%s", session->address);
     errand->user = journey;
     bzs_long_scripts_join(attempt->call->server, &journey->script);
     return journey;

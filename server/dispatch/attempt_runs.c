@@ -6,6 +6,7 @@
 #include "engine/effects.h"
 #include "engine/events.h"
 #include "session/errand.h"
+#include "session/rights.h"
 #include "session/status.h"
 
 /** Empties a buffer, and releases it if it has grown large. */
@@ -27,6 +28,7 @@ static void begin_run(struct bzs_attempt *attempt) {
     atomic_init(&attempt->worker.counters.misses, 0);
     attempt->session.worker = &attempt->worker;
     attempt->session.address = caller->address;
+    attempt->session.user = caller->user;
     attempt->session.id = caller->id;
     attempt->session.db = caller->db;
     attempt->session.in_exec = true;
@@ -47,7 +49,8 @@ static void run_queue(struct bzs_attempt *attempt, struct bzs_call *call) {
         call->command = queue->commands[i]->command;
         call->argv = queue->commands[i]->argv;
         call->argc = queue->commands[i]->argc;
-        bzs_attempt_run_command(attempt, call);
+        if (!bzs_rights_refuse(attempt->call->session, call, BZS_FROM_QUEUE))
+            bzs_attempt_run_command(attempt, call);
     }
 }
 

@@ -10,6 +10,7 @@
 #include "engine/worker.h"
 #include "session/changes.h"
 #include "session/multi.h"
+#include "session/rights.h"
 #include "session/session.h"
 
 /* A run ends when its answers take more than this: the share of a client in a turn is looked at between runs.
@@ -68,6 +69,17 @@ static bool is_plain(struct bzs_call *call) {
            bzs_group_takes(&session->worker->account->group, call);
 }
 
+/** How many of the first GETs the user may run; the next one is refused by itself. */
+static size_t count_permitted(const struct run *run) {
+    const struct bzs_user *user = run->call.session->user;
+    size_t count = 0;
+    while (count < run->count && !user->is_outdated &&
+           bzs_check_call(user, run->call.command, run->commands[count].argv, run->call.argc).denied ==
+               BZS_DENIED_NOTHING)
+        count++;
+    return count;
+}
+
 /** A guess by sizes alone: the second argument, or what follows the digest of a script and a number. */
 static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
     enum { DIGEST_SIZE = 40 };
@@ -113,6 +125,8 @@ size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *bat
         return 0;
     if (run.count > 0 && !is_plain(&run.call))
         run.count = 0;
+    if (!bzs_rights_are_all(session))
+        run.count = count_permitted(&run);
     const void *keys[BZS_BATCH_COMMANDS_MAX];
     size_t sizes[BZS_BATCH_COMMANDS_MAX];
     size_t end = from == 0 ? batch->count : from + run.count;

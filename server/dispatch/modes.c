@@ -226,18 +226,15 @@ bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state
     struct bzs_wait wait = session->wait;
     uint64_t output_begin = bzs_reply_stream_end(session->reply);
     enum bzs_session_blocked blocked = bzs_session_end_wait(session);
-    if (wait.kind == BZS_WAIT_PAUSE && !state->stopping)
+    if (session->postponed != NULL && !state->stopping)
         return false;
-    if (wait.kind == BZS_WAIT_PAUSE) { /* nobody ended the pause: the command never runs */
+    if (session->postponed != NULL) { /* nobody ended the pause: the command never runs */
         bzs_queued_destroy(session->postponed);
         session->postponed = NULL;
         session->close_when_sent = true;
         return true;
     }
-    if (wait.kind == BZS_WAIT_LOGIN)
-        wait.answer(session);
-    else
-        answer_wait(&wait, state, blocked, session->reply);
+    answer_wait(&wait, state, blocked, session->reply);
     if ((session->modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0)
         bzs_reply_truncate(session->reply, output_begin);
     bzs_session_set_mode(session, BZS_MODE_REPLY_SKIP, false);

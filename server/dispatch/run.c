@@ -7,6 +7,7 @@
 #include "dispatch/accounting.h"
 #include "dispatch/aside.h"
 #include "dispatch/intruder.h"
+#include "dispatch/login.h"
 #include "dispatch/modes.h"
 #include "dispatch/serving.h"
 #include "dispatch/transaction.h"
@@ -14,6 +15,7 @@
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "session/errand.h"
+#include "session/rights.h"
 #include "session/session.h"
 
 /** A browser that was tricked into talking to this port sends one of these; Redis closes at once, too. */
@@ -64,6 +66,22 @@ static const struct bzs_command *look_up(struct bzs_call *call) {
     return child;
 }
 
+/** Not inlined: its buffer would cost every command a guard of the stack. */
+__attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    char error[BZS_DENIAL_SIZE];
+    bzs_rights_refresh(session);
+    if (!session->authenticated && (call->command->flags & BZS_NOAUTH) == 0) {
+        bzs_transaction_refuse(call, "NOAUTH Authentication required.");
+        return false;
+    }
+    atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
+    if (!bzs_rights_deny(session, call, BZS_FROM_CLIENT, error))
+        return true;
+    bzs_transaction_refuse(call, "%s", error);
+    return false;
+}
+
 /** Checks what has to be right before a command may run; false if the error has been answered. */
 static bool may_run(struct bzs_call *call) {
     call->command = look_up(call);
@@ -73,10 +91,8 @@ static bool may_run(struct bzs_call *call) {
         bzs_transaction_refuse(call, "ERR wrong number of arguments for '%s' command", call->command->name);
         return false;
     }
-    if (!call->session->authenticated && (call->command->flags & BZS_NOAUTH) == 0) {
-        bzs_transaction_refuse(call, "NOAUTH Authentication required.");
+    if (!bzs_rights_are_all(call->session) && !is_permitted(call))
         return false;
-    }
     if (bzs_write_stop_refuses(call))
         return false;
     if (call->session->worker->loading && (call->command->flags & BZS_LOADING) == 0) {
@@ -153,23 +169,44 @@ static void account_for_errand(const struct bzs_call *call, const struct bzs_err
     bzs_account_close(call->session);
 }
 
+static struct bzs_call call_of(struct bzs_session *session, const struct bzs_queued *queued) {
+    return (struct bzs_call){.server = session->worker->server,
+                             .session = session,
+                             .command = queued->command,
+                             .argc = queued->argc,
+                             .argv = queued->argv,
+                             .reply = session->reply};
+}
+
+static void continue_login(struct bzs_call *call, uint8_t stage) {
+    call->session->login_stage = stage;
+    call->command->handler(call);
+    call->session->login_stage = BZS_LOGIN_NEW;
+}
+
+/** Unlike other commands that were put off, it has been admitted, shown and counted. */
+static void conclude_delayed_login(struct bzs_session *session, const struct bzs_queued *queued) {
+    struct bzs_call call = call_of(session, queued);
+    uint64_t output = bzs_reply_stream_end(session->reply);
+    continue_login(&call, BZS_LOGIN_DELAYED);
+    bzs_account_failed(&call, output);
+    bzs_modes_conclude(&call, output);
+}
+
 /** Ends the command of an errand as if it had just run here. */
 static void conclude_errand(struct bzs_session *session) {
     struct bzs_errand *errand = session->errand;
     struct bzs_reply behind = errand->behind;
     uint64_t output = bzs_reply_stream_end(session->reply);
-    struct bzs_call call = {.server = session->worker->server,
-                            .session = session,
-                            .command = errand->queued->command,
-                            .argc = errand->queued->argc,
-                            .argv = errand->queued->argv,
-                            .reply = session->reply};
+    struct bzs_call call = call_of(session, errand->queued);
     session->errand = NULL;
     bzs_reply_init(&errand->behind);
     bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
     bzs_session_select(session, errand->keyspace);
     bzs_modes_track(&call);
     account_for_errand(&call, errand);
+    if (errand->login_stage != BZS_LOGIN_NEW)
+        continue_login(&call, errand->login_stage);
     bzs_errand_answer(errand, session->reply);
     bzs_account_failed(&call, output);
     bzs_modes_conclude(&call, output);
@@ -184,7 +221,10 @@ void bzs_session_resume(struct bzs_session *session) {
         return;
     session->postponed = NULL;
     bzs_account_begin(session); /* the pause is nobody's time */
-    bzs_session_run(session, postponed->argv, postponed->argc);
+    if (session->login_stage == BZS_LOGIN_DELAYED)
+        conclude_delayed_login(session, postponed);
+    else
+        bzs_session_run(session, postponed->argv, postponed->argc);
     bzs_account_close(session);
     bzs_queued_destroy(postponed);
 }

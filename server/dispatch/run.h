@@ -2,7 +2,7 @@
  * @file
  * @brief The way of a command from its arguments to a reply.
  *
- *     look-up -> arity, login, writes stopped, loading -> modes.h -> multi.h: queued? -> handler
+ *     look-up -> arity, rights, write stop, loading    -> modes.h -> multi.h: queued? -> handler
  *                                                                    accounting.h: timed and counted
  *
  * Who has a session, with or without a connection, runs commands in it here.

@@ -3,6 +3,7 @@
 #include "catalog/key_search.h"
 #include "dispatch/stand_in.h"
 #include "engine/news.h"
+#include "session/rights.h"
 
 /** Makes the queues of a command's keys ready. Takes the mutex for the first of them, unless it is held, and
  * tells whether it is held then. */
@@ -66,11 +67,25 @@ static struct bzs_errand *claim_next(struct bzs_queue *queue, const struct bzs_e
     return NULL;
 }
 
+/** Its user may have lost the right while it waited. */
+static void run_if_permitted(struct bzs_call *call) {
+    struct bzs_session *stand_in = call->session;
+    struct bzs_errand *errand = stand_in->errand;
+    stand_in->address = errand->session->address;
+    if (errand->caller->is_outdated) {
+        stand_in->user = bzs_access_successor(&call->server->access, errand->caller);
+        bzs_user_release(errand->caller);
+        errand->caller = stand_in->user;
+    }
+    if (!bzs_rights_refuse(stand_in, call, BZS_FROM_CLIENT))
+        call->command->handler(call);
+}
+
 /** It waits on if another thread has taken what was there. The queue may be gone otherwise. */
 static void serve(struct bzs_waiters *waiters, const struct bzs_queue *queue, struct bzs_errand *errand) {
     const struct bzs_queued *queued = errand->queued;
     errand->offered = (struct bzs_slice){queue->key, queue->size};
-    bzs_stand_in_run(errand);
+    bzs_stand_in_run_with(errand, run_if_permitted);
     if (errand->reply.size == 0 && !errand->reply.failed) {
         atomic_store(&errand->session->blocked, BZS_BLOCKED);
         return;

@@ -9,6 +9,7 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
         return NULL;
     errand->session = session;
     errand->session_id = session->id;
+    errand->caller = bzs_user_hold(session->user);
     errand->db = call->db;
     errand->keyspace = session->keyspace;
     errand->reply.protocol = call->reply->protocol;
@@ -16,11 +17,27 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
     return errand;
 }
 
+bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_side *side, unsigned worker_count) {
+    struct bzs_session *session = errand->session;
+    if (!bzs_side_add(side, &errand->job, worker_count)) {
+        bzs_errand_destroy(errand);
+        return false;
+    }
+    session->errand = errand;
+    session->wait = BZS_WAIT_FOR_ERRAND;
+    return true;
+}
+
 void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
     struct bzs_worker worker = {.server = errand->worker->server, .owner = &bzs_worker_owner_none};
     struct bzs_session session = {.worker = &worker,
                                   .reply = &errand->reply,
+                                  .address = BZS_NO_ADDRESS,
                                   .id = errand->session_id,
+                                  .user = errand->caller,
+                                  .fd = -1,
+                                  .multi_commands = -1,
+                                  .command = errand->queued->command,
                                   .db = errand->db,
                                   .errand = errand,
                                   .keyspace = errand->keyspace,
@@ -34,6 +51,8 @@ void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
                             .reply = &errand->reply};
     int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     bzs_worker_read_clocks(&worker);
+    session.created_ms = worker.tick_ms;
+    atomic_init(&session.last_ms, worker.tick_ms);
     errand->log_begin = bzs_server_log_position(worker.server);
     handler(&call);
     errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;

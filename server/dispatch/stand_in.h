@@ -2,8 +2,8 @@
  * @file
  * @brief Runs an errand (session/errand.h) in whichever thread: its handler sees a stand-in for the session.
  *
- * The stand-in has the number, keyspace, durability and protocol of the session, and a worker with nothing
- * but a clock and counters: enough for commands about data.
+ * The stand-in has the number, user, keyspace, durability and protocol of the session, and a worker with
+ * nothing but a clock and counters: enough for commands about data.
  */
 #ifndef BLITZDB_SERVER_STAND_IN_H
 #define BLITZDB_SERVER_STAND_IN_H
@@ -19,6 +19,9 @@ static inline bool bzs_stand_in_is_possible(const struct bzs_call *call) {
 
 /** Makes an errand of a call; NULL: no memory. */
 struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call);
+
+/** Gives its job to bzs_side_add() and lets its session wait; false: there is no thread, and it is gone. */
+bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_side *side, unsigned worker_count);
 
 /** Runs a handler for it. */
 void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler);

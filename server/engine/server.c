@@ -8,6 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "access/user_file.h"
 #include "base/clock.h"
 #include "engine/events.h"
 #include "engine/long_scripts.h"
@@ -107,6 +108,7 @@ static void begin_parts(struct bzs_server *server) {
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
     bzs_side_init(&server->side);
+    bzs_side_init(&server->hasher);
     bzs_long_scripts_init(&server->long_scripts);
     bzs_waiters_init(&server->waiters);
     bzs_lookout_init(&server->waiters.lookout, server->config->host_db, call_for_keys, server);
@@ -129,8 +131,6 @@ static void fill_in(struct bzs_server *server) {
     server->loading = true;
     make_run_id(server->run_id);
     bzs_hash_key_init(&server->hash_key);
-    if (server->config->has_password && !server->is_guest)
-        bzs_password_protect();
 }
 
 static blitzdb_status close_database(blitzdb *db) {
@@ -141,6 +141,7 @@ static blitzdb_status close_database(blitzdb *db) {
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
     bool ready = bzs_opener_init(&server->loader, server->config, server->messages);
+    ready &= bzs_access_init(&server->access, !server->is_guest);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
@@ -164,9 +165,10 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
     server->messages = messages;
     fill_in(server);
     begin_parts(server);
-    if (prepare(server))
+    struct bzs_config_error error = {.text = "the system refused memory or descriptors"};
+    if (prepare(server) && bzs_user_file_load(&server->access, config, &error))
         return server;
-    bzs_say(messages, BZS_WARNING, "the system refused memory or descriptors");
+    bzs_say(messages, BZS_WARNING, "%s", error.text);
     (void)bzs_server_destroy(server);
     return NULL;
 }
@@ -260,6 +262,7 @@ bool bzs_server_save_rest(struct bzs_server *server) {
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
+    bzs_side_stop(&server->hasher);
     bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
     bzs_opener_deinit(&server->loader);
@@ -277,6 +280,8 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_syncer_deinit(&server->syncer);
     bzs_keeper_deinit(&server->keeper);
     bzs_side_deinit(&server->side);
+    bzs_side_deinit(&server->hasher);
+    bzs_access_deinit(&server->access);
     bzs_long_scripts_deinit(&server->long_scripts);
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);

@@ -49,11 +49,9 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
     return true;
 }
 
-/** From now on there is something to keep from debuggers and core dumps. */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
-    if (change->staged.has_password && !server->is_guest)
-        bzs_password_protect();
-    return true;
+    const struct bzs_password *password = change->staged.has_password ? &change->staged.password : NULL;
+    return bzs_access_require(&server->access, password) || refuse(change, "out of memory");
 }
 
 /** There has to be a place for snapshots. */

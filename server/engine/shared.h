@@ -5,6 +5,7 @@
  *
  *     worker 0 .. worker N-1   each: one thread that runs the commands of its sessions on the shared database
  *     side threads             up to N + 1, started when needed: long commands; up to 64 more: long scripts
+ *     hasher                   one thread, started when needed: slow hashes for logins
  *     syncer                   one thread: log syncs for held replies and WAITAOF
  *     keeper                   one thread: snapshots in the background, rates, memory peak
  *     loader                   one thread at the start: opens the database
@@ -26,6 +27,7 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "access/access.h"
 #include "base/clock.h"
 #include "base/keyed_hash.h"
 #include "database/keeper.h"
@@ -77,6 +79,8 @@ struct bzs_server {
     struct bzs_keeper keeper;
     struct bzs_opener loader;
     struct bzs_login_limit login_limit;
+    struct bzs_access access;
+    struct bzs_side hasher;
     struct bzs_side side;
     struct bzs_long_scripts long_scripts;
     struct bzs_waiters waiters;   /**< who is blocked on which key */

@@ -45,6 +45,8 @@ struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
 void bzs_totals_reset(struct bzs_server *server) {
     struct bzs_totals totals = bzs_totals_since_start(server);
     struct bzs_baseline *baseline = &server->baseline;
+    for (size_t i = 0; i < BZS_DENIED_KINDS; i++)
+        server->access.denials.totals[i] = 0;
     baseline->commands = totals.commands;
     baseline->hits = totals.hits;
     baseline->misses = totals.misses;

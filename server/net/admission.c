@@ -92,7 +92,7 @@ static struct bzs_loop *least_busy_loop(const struct bzs_entrance *entrance) {
 void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream, int address_fd) {
     struct bzs_server *server = loop->worker.server;
     struct bzs_config *config = server->config;
-    if (config->protected_mode && !config->has_password && !is_local(address_fd)) {
+    if (config->protected_mode && server->access.is_open && !is_local(address_fd)) {
         refuse(server, stream, protected_mode);
         return;
     }
@@ -102,7 +102,7 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, too_many);
         return;
     }
-    if (config->has_password && server->unauthenticated >= strangers_max(server)) {
+    if (!server->access.is_open && server->unauthenticated >= strangers_max(server)) {
         atomic_fetch_sub(&server->client_count, 1);
         refuse(server, stream, too_many_strangers);
         return;

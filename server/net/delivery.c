@@ -7,6 +7,7 @@
 #include "push/output_limit.h"
 #include "push/peer.h"
 #include "session/errand.h"
+#include "session/rights.h"
 
 static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,
@@ -135,7 +136,9 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
         atomic_fetch_sub_explicit(&peer->queued_bytes, envelope->message->size, memory_order_relaxed);
     if (envelope->via != NULL && (session == NULL || session->close_now || atomic_load(&peer->dropped)))
         report_broken(envelope->via, peer->id);
-    if (session == NULL || session->close_now || session->close_when_sent)
+    if (session != NULL)
+        bzs_rights_refresh(session);
+    if (session == NULL || bzs_session_is_over(session))
         return;
     if (envelope->message == NULL) {
         drop(session);

@@ -13,7 +13,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
 /** True if a client has not logged in for longer than that may take. */
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
-    return !session->authenticated && config->has_password &&
+    return !session->authenticated && !session->worker->server->access.is_open &&
            loop->turn_ms - session->stranger_since_ms > config->login_timeout_s * 1000;
 }
 

@@ -7,5 +7,5 @@ target_sources(
             errand.c
             session.c
             session_line.c
-            login.c
+            rights.c
             multi.c)

@@ -30,7 +30,9 @@ struct bzs_errand *bzs_errand_create(struct bzs_worker *worker, const struct bzs
     struct bzs_errand *errand = malloc(sizeof(*errand));
     if (errand == NULL)
         return NULL;
-    *errand = (struct bzs_errand){.worker = worker, .wants_input = fills_input(worker, argv, argc)};
+    bool is_wiped = (command->traits & BZS_PRIVATE) != 0; /* in the input, while the errand is under way */
+    *errand =
+        (struct bzs_errand){.worker = worker, .wants_input = !is_wiped && fills_input(worker, argv, argc)};
     bzs_reply_init(&errand->reply);
     bzs_reply_init(&errand->behind);
     errand->queued =
@@ -47,6 +49,7 @@ static void release(struct bzs_job *job) {
     bzs_reply_deinit(&errand->behind);
     bzs_reply_deinit(&errand->tally);
     bzs_queued_destroy(errand->queued);
+    bzs_user_release(errand->caller);
     free(errand->input);
     free(errand);
 }

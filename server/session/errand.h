@@ -27,7 +27,8 @@ struct bzs_errand {
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
-    void *user; /**< of who runs it */
+    struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
+    void *user;              /**< of who runs it */
 
     /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
     struct bzs_session *_Atomic session;
@@ -48,6 +49,7 @@ struct bzs_errand {
     uint64_t log_begin; /**< where the log ended before */
     uint64_t hits, misses;
     uint8_t keyspace;       /**< a transaction may change it */
+    uint8_t login_stage;    /**< of a login, see dispatch/login.h */
     bool wrote;             /**< a script did */
     struct bzs_reply tally; /**< of the commands of a script, see dispatch/accounting.h */
     int64_t taken_ns;

@@ -8,13 +8,14 @@
 #include "push/tracking.h"
 #include "session/errand.h"
 #include "session/multi.h"
+#include "session/rights.h"
 
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address) {
     struct bzs_server *server = worker->server;
     *session = (struct bzs_session){.worker = worker,
                                     .reply = reply,
-                                    .address = address != NULL ? address : "?:0\0?:0",
+                                    .address = address != NULL ? address : BZS_NO_ADDRESS,
                                     .id = atomic_fetch_add(&server->next_client_id, 1) + 1,
                                     .db = server->db,
                                     .fd = -1,
@@ -23,7 +24,7 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
                                     .multi_commands = -1};
     bzs_link_init(&session->waiting);
     bzs_link_init(&session->all);
-    bzs_session_set_authenticated(session, !server->config->has_password);
+    bzs_rights_follow(session);
 }
 
 void bzs_session_deinit(struct bzs_session *session) {
@@ -35,6 +36,7 @@ void bzs_session_deinit(struct bzs_session *session) {
     bzs_multi_destroy(session->multi);
     bzs_session_set_authenticated(session, true); /* nobody who is out any more */
     bzs_queued_destroy(session->postponed);
+    bzs_user_release(session->user);
     free(session->name);
     free(session->library_name);
     free(session->library_version);
@@ -59,7 +61,7 @@ void bzs_session_reset(struct bzs_session *session) {
     bzs_session_set_protocol(session, 2);
     bzs_session_set_text(session, &session->name, (struct bzs_slice){NULL, 0});
     session->stranger_since_ms = session->worker->tick_ms;
-    bzs_session_set_authenticated(session, !session->worker->server->config->has_password);
+    bzs_rights_assume(session, NULL);
 }
 
 bool bzs_session_select(struct bzs_session *session, unsigned keyspace) {
@@ -90,8 +92,7 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
 }
 
 void bzs_session_follow(struct bzs_session *session) {
-    if (!session->worker->server->config->has_password)
-        bzs_session_set_authenticated(session, true);
+    bzs_rights_follow(session);
     session->db = session->worker->server->db;
     bzs_session_select(session, session->keyspace);
     bzs_session_set_durability(session, session->durability);
@@ -148,6 +149,15 @@ struct bzs_peer *bzs_session_peer(struct bzs_session *session) {
         return made;
     bzs_peer_release(made);
     return peer;
+}
+
+void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own) {
+    if (session == own) {
+        session->close_when_sent = true;
+        return;
+    }
+    atomic_store_explicit(&session->killed, true, memory_order_relaxed);
+    bzs_worker_call(session->worker, BZS_CALL_KILL);
 }
 
 void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how) {

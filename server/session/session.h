@@ -32,6 +32,7 @@ struct bzs_multi;
 struct bzs_peer;
 struct bzs_queued;
 struct bzs_server;
+struct bzs_user;
 struct bzs_worker;
 
 /** When the writes of a session are safe: what CLIENT DURABILITY says. */
@@ -64,6 +65,9 @@ enum bzs_session_blocked {
     BZS_UNBLOCK_ERROR,   /**< CLIENT UNBLOCK ERROR */
 };
 
+/** The addresses of a session that has none. */
+#define BZS_NO_ADDRESS "?:0\0?:0"
+
 /** One session. */
 struct bzs_session {
     /* Constant after creation */
@@ -84,6 +88,7 @@ struct bzs_session {
     struct bzs_errand *errand;    /**< the command that another thread runs for it; NULL: none */
     int fd;                       /**< number of the socket, shown by CLIENT LIST; -1: none */
     uint8_t durability;           /**< ::bzs_durability */
+    uint8_t login_stage;          /**< see dispatch/login.h */
     bool holds_replies;           /**< writes are answered after their sync */
     bool authenticated;           /**< true from the start if no password is set; see below who sets it */
     bool in_exec;                 /**< the commands of a transaction or script run: none may wait */
@@ -102,6 +107,7 @@ struct bzs_session {
     _Atomic bool killed;          /**< others may say that it has to be closed */
     _Atomic uint32_t watch_count; /**< keys that WATCH watches, as of the end of the last turn */
     struct bzs_link all;          /**< in the worker's list of all sessions */
+    struct bzs_user *user;        /**< held; changed under the mutex, see rights.h */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
     _Atomic(struct bzs_peer *) peer; /**< how others reach it, made when first needed; see peer.h */
     _Atomic(const struct bzs_command *) command; /**< the last one run, NULL before the first */
@@ -134,13 +140,14 @@ bool bzs_session_select(struct bzs_session *session, unsigned keyspace);
 /** Chooses the durability of the writes to come. Without a log, all are the same. */
 void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability durability);
 
-/** Takes over what changed at the server: the database, once it is loaded, and the setting `appendfsync`. */
+/** Takes over what changed at the server: the database, once it is loaded, the setting `appendfsync` and its
+ * user. Under the sessions' mutex of the worker. */
 void bzs_session_follow(struct bzs_session *session);
 
 /** Where the log ended behind the last write of this session, or somewhat later. */
 uint64_t bzs_session_log_position(const struct bzs_session *session);
 
-/** Logs the session in or out; the server counts who is out. */
+/** Lets the server count the session as logged in or out; it gives no rights. */
 void bzs_session_set_authenticated(struct bzs_session *session, bool authenticated);
 
 /** Chooses protocol 2 or 3 for the replies. */
@@ -155,6 +162,9 @@ bool bzs_session_set_text(struct bzs_session *session, char **text, struct bzs_s
 /** The peer of a session, made if there is none; NULL: no memory. In the thread of its worker, or under that
  * worker's sessions' mutex. */
 struct bzs_peer *bzs_session_peer(struct bzs_session *session);
+
+/** Has a session closed before its next command; `own`, that of the caller, once it has its reply. */
+void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own);
 
 /** True once nothing more is to be run. */
 static inline bool bzs_session_is_over(const struct bzs_session *session) {

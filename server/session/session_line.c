@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "access/user.h"
 #include "catalog/declaration.h"
 #include "engine/worker.h"
 #include "push/peer.h"
@@ -75,7 +76,7 @@ void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, st
     snprintf(line, sizeof(line),
              " age=%lld idle=%lld flags=%s db=%u sub=%u psub=%u ssub=%u "
              "multi=%d watch=%u qbuf=%zu qbuf-free=%zu argv-mem=0 multi-mem=%zu rbs=%zu rbp=%zu obl=0 oll=0 "
-             "omem=%zu tot-mem=%zu events=%s cmd=%s user=default redir=%lld resp=%d lib-name=%.64s "
+             "omem=%zu tot-mem=%zu events=%s cmd=%s user=%.256s redir=%lld resp=%d lib-name=%.64s "
              "lib-ver=%.64s\n",
              (long long)((tick_ms - session->created_ms) / 1000),
              (long long)(idle_ms > 0 ? idle_ms / 1000 : 0), flags, session->keyspace,
@@ -83,8 +84,8 @@ void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, st
              multi_commands, atomic_load_explicit(&session->watch_count, memory_order_relaxed), input,
              input_room - input, multi_bytes, output_room, output_room, output,
              session->worker->owner->session_bytes + input_room + output_room + multi_bytes,
-             output > 0 ? "rw" : "r", command != NULL ? command->name : "NULL", (long long)redirect,
-             session->protocol, text_or_empty(session->library_name),
+             output > 0 ? "rw" : "r", command != NULL ? command->name : "NULL", session->user->name.data,
+             (long long)redirect, session->protocol, text_or_empty(session->library_name),
              text_or_empty(session->library_version));
     bzs_reply_raw(line_out, line, strlen(line));
 }

@@ -15,14 +15,12 @@
 
 #include "protocol/reply.h"
 
-struct bzs_session;
-
 /** Which command waits, and so what is answered. */
 enum bzs_wait_kind {
     BZS_WAIT_NONE = 0, /**< nobody waits */
     BZS_WAIT_REPLICAS, /**< WAIT: answered by the number of replicas */
     BZS_WAIT_LOG,      /**< WAITAOF: answered by two numbers, of logs here and at replicas */
-    BZS_WAIT_LOGIN,    /**< AUTH, HELLO: answered by `answer` */
+    BZS_WAIT_LOGIN,    /**< AUTH, HELLO: the handler runs again when it is over */
     BZS_WAIT_PAUSE,    /**< CLIENT PAUSE, or the claim of a script: the command runs when it is over */
     BZS_WAIT_KEYS,     /**< BLPOP and the like: until its errand is back, or the time is up */
     BZS_WAIT_ERRAND,   /**< until its errand is back, whatever happens */
@@ -35,13 +33,9 @@ struct bzs_wait {
     bool needs_replicas : 1; /**< nothing but time ends it */
     bool needs_time : 1;     /**< nothing but time ends it, or the end of the server */
     bool is_for_claim : 1;   /**< see engine/long_scripts.h */
-    bool granted : 1;        /**< the login was right */
-    bool bad_name : 1;       /**< but the name that HELLO gives is none */
-    int8_t protocol;         /**< that HELLO asks for; 0: AUTH */
     union {
-        uint64_t log_position;                       /**< the session has written up to here */
-        uint64_t releases;                           /**< of claims, when it began */
-        void (*answer)(struct bzs_session *session); /**< BZS_WAIT_LOGIN: writes the answer */
+        uint64_t log_position; /**< the session has written up to here */
+        uint64_t releases;     /**< of claims, when it began */
     };
     int64_t until_ms; /**< on the clock of the loop's `tick_ms`; INT64_MAX: forever */
 };

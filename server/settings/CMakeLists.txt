@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_server_core
     PRIVATE password.c
+            whole_file.c
             config_events.c
             config_inert.c
             config_table.c

@@ -54,21 +54,14 @@ static const char *nearest_name(const char *word) {
     return nearest;
 }
 
-/* Of Redis, and not among the settings that CONFIG GET shows there. */
-static const struct {
-    const char *name, *why;
-} absent[] = {{"user", "there is one, 'default', who may do everything; see 'requirepass'"},
-              {"loadmodule", "there are no modules"}};
-
 /** Shows the right form to who wrote `port=1234`, and the right name to who mistyped it. */
 static bool refuse_unknown(const struct bzs_config_place *place, const char *word) {
     char name[64];
     size_t size = strcspn(word, "=");
     snprintf(name, sizeof(name), "%.*s", (int)size, word);
     const char *nearest = nearest_name(word);
-    for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
-        if (strcasecmp(word, absent[i].name) == 0)
-            return bzs_config_refuse(place, "'%s' is not supported: %s", absent[i].name, absent[i].why);
+    if (strcasecmp(word, "loadmodule") == 0)
+        return bzs_config_refuse(place, "'loadmodule' is not supported: there are no modules");
     if (word[size] != '=' && nearest != NULL)
         return bzs_config_refuse(place, "unknown setting '%s'; is '%s' meant?", word, nearest);
     if (word[size] == '\0' || bzs_setting_find(name) == NULL)
@@ -88,9 +81,7 @@ static bool apply_inert(struct bzs_config *config, const struct bzs_inert *setti
     return true;
 }
 
-static bool note_place(struct bzs_config *config, const struct bzs_setting *setting,
-                       const struct bzs_config_place *place) {
-    char **said_at = &config->said_at[setting - bzs_settings];
+static bool note_place(char **said_at, const struct bzs_config_place *place) {
     free(*said_at);
     int size = place->line > 0 ? asprintf(said_at, "%s:%zu", place->source, place->line)
                                : asprintf(said_at, "%s", place->source);
@@ -106,19 +97,37 @@ struct bzs_config_place bzs_config_place_of(const struct bzs_config *config, con
                            : (struct bzs_config_place){.source = said_at, .error = otherwise->error};
 }
 
+/** Keeps a `user` for when the commands are known that its rules name. */
+static bool keep_user(struct bzs_config *config, const struct bzs_config_place *place,
+                      const struct bzs_config_line *line) {
+    struct bzs_user_line *users = realloc(config->users, (config->user_count + 1) * sizeof(*users));
+    size_t size = 0;
+    if (users == NULL)
+        return bzs_config_refuse(place, "out of memory");
+    config->users = users;
+    for (size_t i = 1; i < line->count; i++)
+        size += 1 + strlen(line->words[i]);
+    char *text = calloc(1, size + 1), *end = text;
+    if (text == NULL)
+        return bzs_config_refuse(place, "out of memory");
+    for (size_t i = 1; i < line->count; i++)
+        end = stpcpy(stpcpy(end, " "), line->words[i]);
+    users[config->user_count] = (struct bzs_user_line){.text = text, .size = size};
+    config->includes_users |= place->depth > 1;
+    return note_place(&users[config->user_count++].said_at, place);
+}
+
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,
                       const struct bzs_config_line *line) {
     const struct bzs_setting *setting = bzs_setting_find(line->words[0]);
     if (setting != NULL)
-        return note_place(config, setting, place) && bzs_config_apply_setting(config, setting, place, line);
+        return note_place(&config->said_at[setting - bzs_settings], place) &&
+               bzs_config_apply_setting(config, setting, place, line);
     const struct bzs_inert *inert = bzs_inert_find(line->words[0]);
     if (inert != NULL)
         return apply_inert(config, inert, place, line);
-    bool has_password;
-    if (bzs_inert_is_only_user(line, &has_password)) {
-        config->user_has_password |= has_password;
-        return true;
-    }
+    if (strcasecmp(line->words[0], "user") == 0)
+        return keep_user(config, place, line);
     return refuse_unknown(place, line->words[0]);
 }
 
@@ -161,6 +170,12 @@ void bzs_config_deinit(struct bzs_config *config) {
         free(config->renamed[i].to);
     }
     free(config->renamed);
+    for (size_t i = 0; i < config->user_count; i++) {
+        explicit_bzero(config->users[i].text, config->users[i].size);
+        free(config->users[i].text);
+        free(config->users[i].said_at);
+    }
+    free(config->users);
     pthread_mutex_destroy(&config->mutex);
     explicit_bzero(config, sizeof(*config));
 }
@@ -206,14 +221,6 @@ size_t bzs_config_percentiles(struct bzs_config *config, double percentiles_out[
     memcpy(percentiles_out, config->percentiles, count * sizeof(*percentiles_out));
     pthread_mutex_unlock(&config->mutex);
     return count;
-}
-
-bool bzs_config_password_is(struct bzs_config *config, const char *text, size_t size) {
-    pthread_mutex_lock(&config->mutex);
-    struct bzs_password password = config->password;
-    bool has_password = config->has_password;
-    pthread_mutex_unlock(&config->mutex);
-    return !has_password || bzs_password_is(&password, text, size);
 }
 
 void bzs_config_print_usage(FILE *stream) {

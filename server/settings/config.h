@@ -54,7 +54,7 @@
 #define BZS_CONFIG_INERT_MAX 256
 
 /** Room for the settings of the table. */
-#define BZS_CONFIG_OWN_MAX 64
+#define BZS_CONFIG_OWN_MAX 96
 
 /** When a write is answered; values of `appendfsync`. */
 enum bzs_appendfsync { BZS_APPENDFSYNC_ALWAYS = 0, BZS_APPENDFSYNC_EVERYSEC = 1, BZS_APPENDFSYNC_NO = 2 };
@@ -92,6 +92,13 @@ struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
 };
 
+/** A `user` line, which access/user_file.h understands. */
+struct bzs_user_line {
+    char *said_at; /**< "FILE:LINE" or another source */
+    char *text;    /**< name and rules, still quoted */
+    size_t size;
+};
+
 /** The settings. Numbers, sizes in bytes, yes/no (1/0) and choices are integers, the rest is text or NULL. */
 struct bzs_config {
     /* Atomic */
@@ -101,7 +108,9 @@ struct bzs_config {
     _Atomic int64_t log_format, syslog_enabled, syslog_facility, supervised;
     _Atomic int64_t login_timeout_s;
     _Atomic int64_t stops_writes;         /**< stop-writes-on-bgsave-error */
-    _Atomic int64_t has_password;         /**< clients have to log in */
+    _Atomic int64_t has_password;         /**< requirepass is set */
+    _Atomic int64_t opens_channels;       /**< acl-pubsub-default */
+    _Atomic int64_t denials_max;          /**< acllog-max-len */
     _Atomic int64_t notify_events;        /**< ::bzs_events */
     _Atomic int64_t slowlog_us;           /**< -1: off, 0: every command */
     _Atomic int64_t slowlog_max;          /**< entries */
@@ -138,8 +147,11 @@ struct bzs_config {
     char *said_at[BZS_CONFIG_OWN_MAX];        /**< by row: "FILE:LINE" or another source; NULL: by nobody */
     struct bzs_renamed_command *renamed;      /**< renamed_count of them */
     size_t renamed_count;
+    char *aclfile;
+    struct bzs_user_line *users; /**< user_count of them */
+    size_t user_count;
     unsigned files_read;      /**< `include` counts, too */
-    bool user_has_password;   /**< a `user` of Redis: only the setting for the password can tell it */
+    bool includes_users;      /**< some of them stand in an included file */
     bool password_in_file;    /**< or its hash ... */
     bool password_is_exposed; /**< ... which others than its owner may read */
 };
@@ -197,8 +209,5 @@ size_t bzs_config_save_points(struct bzs_config *config,
 
 /** Copies the percentages; returns how many there are. */
 size_t bzs_config_percentiles(struct bzs_config *config, double percentiles_out[BZS_PERCENTILES_MAX]);
-
-/** True if this is the password, or if there is none. */
-bool bzs_config_password_is(struct bzs_config *config, const char *text, size_t size);
 
 #endif

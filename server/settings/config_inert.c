@@ -4,9 +4,6 @@
 #include <strings.h>
 
 const struct bzs_inert bzs_inert_settings[] = {
-    {"acl-pubsub-default", "resetchannels", BZS_INERT},
-    {"aclfile", "", BZS_INERT_REFUSED},
-    {"acllog-max-len", "128", BZS_INERT},
     {"active-defrag-cycle-max", "25", BZS_INERT},
     {"active-defrag-cycle-min", "1", BZS_INERT},
     {"active-defrag-cycle-us", "500", BZS_INERT},
@@ -234,29 +231,4 @@ bool bzs_inert_is_default(const struct bzs_inert *setting, const struct bzs_conf
             return false;
     }
     return *rest == '\0';
-}
-
-/** What a rule gives, a bit each; 0: it limits nobody, -1: it may. */
-static int right_of(const char *rule) {
-    static const struct {
-        const char *rule;
-        int right;
-    } known[] = {{"on", 1},     {"nopass", 2},           {"~*", 4},     {"&*", 8},
-                 {"+@all", 16}, {"sanitize-payload", 0}, {"alldbs", 0}, {"skip-sanitize-payload", 0}};
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++)
-        if (strcasecmp(rule, known[i].rule) == 0)
-            return known[i].right;
-    return rule[0] == '#' ? 2 : -1;
-}
-
-bool bzs_inert_is_only_user(const struct bzs_config_line *line, bool *has_password_out) {
-    int rights = 0;
-    *has_password_out = false;
-    if (line->count < 2 || strcasecmp(line->words[0], "user") != 0 || strcmp(line->words[1], "default") != 0)
-        return false;
-    for (size_t i = 2; i < line->count && rights >= 0; i++) {
-        rights |= right_of(line->words[i]);
-        *has_password_out |= line->words[i][0] == '#';
-    }
-    return rights == 31;
 }

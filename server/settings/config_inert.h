@@ -39,10 +39,4 @@ const struct bzs_inert *bzs_inert_find(const char *name);
 /** True if a line sets the value that is shown. */
 bool bzs_inert_is_default(const struct bzs_inert *setting, const struct bzs_config_line *line);
 
-/**
- * True for the `user` that CONFIG REWRITE of Redis and Valkey leaves in every file if nobody was limited: the
- * one there is here, who may do everything. `has_password_out`: once logged in.
- */
-bool bzs_inert_is_only_user(const struct bzs_config_line *line, bool *has_password_out);
-
 #endif

@@ -39,7 +39,8 @@ bool bzs_config_check_encoding(const struct bzs_config_place *place, const char 
 /** The end of a zero-terminated line: the newline, the carriage return if none follows, or the zero. */
 char *bzs_config_line_end(char *line);
 
-/** Splits a text into words, which are zero-terminated where they stand; false: refused. */
+/** Splits a text into words, which are zero-terminated where they stand; all behind `user` is one. False:
+ * refused. */
 bool bzs_config_split(const struct bzs_config_place *place, char *text, char *end,
                       struct bzs_config_line *line_out);
 

@@ -1,15 +1,13 @@
 #include "settings/config_rewrite.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
+#include "base/utf8.h"
 #include "settings/config_place.h"
+#include "settings/whole_file.h"
 
 /** A rewriting under way. */
 struct rewriting {
@@ -18,6 +16,8 @@ struct rewriting {
     char *text;             /**< the file; every line ends with a zero */
     size_t size;
     size_t *last_lines; /**< of each setting, the number of its last line; 0: none */
+    char *users;
+    bool lacks_memory;
     FILE *out;
     const struct bzs_config_place *place; /**< for errors */
 };
@@ -48,8 +48,10 @@ static void put_secret(struct rewriting *rewriting) {
         fputs("requirepass \"\"\n", rewriting->out);
         return;
     }
-    bzs_password_show(&rewriting->config->password, text);
-    fprintf(rewriting->out, "requirepass-hash %s\n", text);
+    if (!bzs_password_show(&rewriting->config->password, text))
+        rewriting->lacks_memory = true;
+    else
+        fprintf(rewriting->out, "requirepass-hash %s\n", text);
 }
 
 /** Writes the line, or lines, of a setting. */
@@ -98,9 +100,8 @@ static const struct bzs_setting *setting_of(const struct rewriting *rewriting, c
     return setting != NULL && setting->kind == BZS_SECRET_HASH ? bzs_setting_find("requirepass") : setting;
 }
 
-/** True for a line that another file stands in for. */
-static bool is_include(const char *line) {
-    static const char word[] = "include";
+static bool begins_with(const char *line, const char *word) {
+    line += bzs_utf8_mark(line, strlen(line));
     line += strspn(line, " \t\r");
     return strncasecmp(line, word, strlen(word)) == 0 &&
            (line[strlen(word)] == ' ' || line[strlen(word)] == '\t');
@@ -115,7 +116,8 @@ static void find_lines(struct rewriting *rewriting) {
         const struct bzs_setting *setting = setting_of(rewriting, line);
         if (setting != NULL)
             rewriting->last_lines[setting - bzs_settings] = number;
-        if (is_include(line)) /* what stands above may not be the last word: new values go to the end */
+        if (begins_with(line,
+                        "include")) /* what stands above may not be the last word: new values go to the end */
             memset(rewriting->last_lines, 0, bzs_setting_count * sizeof(*rewriting->last_lines));
         line += strlen(line) + 1;
     }
@@ -126,6 +128,8 @@ static void put_lines(struct rewriting *rewriting) {
     for (char *line = rewriting->text; line < rewriting->text + rewriting->size; line += strlen(line) + 1) {
         number++;
         const struct bzs_setting *setting = setting_of(rewriting, line);
+        if (rewriting->users != NULL && begins_with(line, "user"))
+            continue;
         if (setting == NULL || !differs(rewriting, setting))
             fprintf(rewriting->out, "%s\n", line);
         else if (rewriting->last_lines[setting - bzs_settings] == number)
@@ -153,85 +157,46 @@ static void put_new_settings(struct rewriting *rewriting) {
     }
 }
 
-/** Makes the rename durable. The file is in place already, so that a failure is none of the rewriting. */
-static void sync_folder(const char *path) {
-    char folder[BZS_CONFIG_VALUE_SIZE];
-    const char *slash = strrchr(path, '/');
-    snprintf(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path + 1) : 1,
-             slash != NULL ? path : ".");
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0)
-        return;
-    (void)fsync(fd);
-    close(fd);
-}
-
-static bool refuse_errno(const struct rewriting *rewriting) {
-    return bzs_config_refuse(rewriting->place, "%s", strerror(errno));
-}
-
-/** Writes what belongs into the file to a new one beside it, with its mode and, if possible, its owner. */
-static bool write_beside(struct rewriting *rewriting, const char *path, const struct stat *status) {
-    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return refuse_errno(rewriting);
-    if (fchown(fd, status->st_uid, status->st_gid) != 0)
-        errno = 0; /* only root may give files away; the mode below decides who reads it */
-    char buffer[BUFSIZ];
-    rewriting->out = fdopen(fd, "w");
-    if (rewriting->out == NULL || fchmod(fd, status->st_mode & 0777) != 0) {
-        refuse_errno(rewriting);
-        rewriting->out != NULL ? (void)fclose(rewriting->out) : (void)close(fd);
-        return false;
+static void put_users(FILE *out, char *users) {
+    while (users != NULL && *users != '\0') {
+        size_t size = strcspn(users, " \n");
+        char behind = users[size];
+        users[size] = '\0';
+        put_word(out, users);
+        fputc(behind, out);
+        users += size + 1;
     }
-    setvbuf(rewriting->out, buffer, _IOFBF, sizeof(buffer)); /* the stream's own would keep a password */
+}
+
+static bool put_all(void *user, FILE *out) {
+    struct rewriting *rewriting = user;
+    rewriting->out = out;
     put_lines(rewriting);
     put_new_settings(rewriting);
-    bool written = fflush(rewriting->out) == 0 && ferror(rewriting->out) == 0 && fsync(fd) == 0;
-    if (!written)
-        refuse_errno(rewriting);
-    written = (fclose(rewriting->out) == 0 || (written && refuse_errno(rewriting))) && written;
-    explicit_bzero(buffer, sizeof(buffer));
-    return written;
+    put_users(out, rewriting->users);
+    if (rewriting->lacks_memory)
+        errno = ENOMEM;
+    return !rewriting->lacks_memory;
 }
 
-/** Behind a link, where it leads. */
 static bool replace(struct rewriting *rewriting, const char *name) {
-    char beside[BZS_CONFIG_VALUE_SIZE], path[PATH_MAX];
-    struct stat status;
-    if (realpath(name, path) == NULL)
-        return refuse_errno(rewriting);
-    snprintf(beside, sizeof(beside), "%s.rewrite-%ld", path, (long)getpid());
-    if (stat(path, &status) != 0)
-        return refuse_errno(rewriting);
-    bool done = write_beside(rewriting, beside, &status);
-    if (done && rename(beside, path) != 0)
-        done = refuse_errno(rewriting);
-    if (!done)
-        unlink(beside);
-    else
-        sync_folder(path);
-    return done;
+    if (rewriting->users != NULL && rewriting->file.includes_users)
+        return bzs_config_refuse(rewriting->place, "users have changed, and some stand in an included file");
+    int error = bzs_whole_file_replace(name, put_all, rewriting);
+    return error == 0 || bzs_config_refuse(rewriting->place, "%s", strerror(error));
 }
 
 static bool read_text(struct rewriting *rewriting, const char *path) {
-    FILE *stream = fopen(path, "re");
-    if (stream == NULL)
-        return refuse_errno(rewriting);
-    setvbuf(stream, NULL, _IONBF, 0); /* the same */
-    rewriting->text = bzs_config_read_stream(stream, &rewriting->size);
-    bool failed = rewriting->text == NULL || ferror(stream) != 0;
-    fclose(stream);
-    if (failed)
-        return bzs_config_refuse(rewriting->place, "the file cannot be read");
-    rewriting->text[rewriting->size] = '\0';
+    rewriting->text = bzs_whole_file_read(path, &rewriting->size);
+    if (rewriting->text == NULL)
+        return bzs_config_refuse(rewriting->place, "%s", strerror(errno));
     return memchr(rewriting->text, '\0', rewriting->size) == NULL ||
            bzs_config_refuse(rewriting->place, "there is a zero byte in the file");
 }
 
-bool bzs_config_rewrite(struct bzs_config *config, struct bzs_config_error *error_out) {
+bool bzs_config_rewrite(struct bzs_config *config, char *users, struct bzs_config_error *error_out) {
     const struct bzs_config_place place = {.error = error_out};
-    struct rewriting rewriting = {.config = config, .place = &place};
+    struct rewriting rewriting = {.config = config, .users = users, .place = &place};
     if (!bzs_config_init(&rewriting.file))
         return bzs_config_refuse(&place, "out of memory");
     rewriting.last_lines = calloc(bzs_setting_count, sizeof(*rewriting.last_lines));

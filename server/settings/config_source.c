@@ -40,7 +40,7 @@ static void name_variable(const char *setting, char *out, size_t size) {
 
 /** A password is a secret: nobody shall see it in the list of processes, or in a copy of the memory. */
 static void wipe_password(const char *name, char *value) {
-    if (strcasecmp(name, "requirepass") == 0)
+    if (strcasecmp(name, "requirepass") == 0 || strcasecmp(name, "user") == 0)
         memset(value, 'x', strlen(value));
 }
 
@@ -148,16 +148,10 @@ static bool read_options(struct bzs_config *config, int argc, char *const argv[]
         bool is_check = line.count == 1 && strcmp(line.words[0], "check-config") == 0;
         if (!is_check && !read_option(config, place, &line) && !bzs_config_goes_on(place))
             return false;
-        if (line.count == 2)
-            wipe_password(line.words[0], argv[i - 1]);
+        for (int back = 1; back < (int)line.count; back++)
+            wipe_password(line.words[0], argv[i - back]);
     }
     return true;
-}
-
-/** True if the password was set, or that there is none. */
-static bool says_password(const struct bzs_config *config) {
-    return config->said_at[bzs_setting_find("requirepass") - bzs_settings] != NULL ||
-           config->said_at[bzs_setting_find("requirepass-hash") - bzs_settings] != NULL;
 }
 
 /** What does not go together; NULL: all does. `name_out` is the setting that asks for too much. */
@@ -174,9 +168,9 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
     *name_out = "save";
     if (config->dir == NULL && config->save_point_count > 0)
         return "'save' needs a directory: set 'dir'";
-    *name_out = "requirepass";
-    if (config->user_has_password && !says_password(config))
-        return "'user default' has a password, which its hash does not tell: set 'requirepass'";
+    *name_out = "aclfile";
+    if (config->aclfile != NULL && config->user_count > 0)
+        return "users stand in the 'aclfile' or in 'user' lines, not in both";
     *name_out = "bind";
     return config->bind == NULL && config->unixsocket == NULL
                ? "nothing to listen on: set 'bind' or 'unixsocket'"

@@ -3,6 +3,7 @@
 #include <strings.h>
 
 static const char *const yes_no[] = {"no", "yes", NULL};
+static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const level_names[] = {"debug", "verbose", "notice", "warning", NULL};
@@ -53,6 +54,12 @@ const struct bzs_setting bzs_settings[] = {
      "password that clients have to give (default: none)", BZS_CHANGES},
     {"requirepass-hash", BZS_SECRET_HASH, AT(has_password), 0, 0, NULL, NULL, NULL, "SALT:HASH",
      "the same, as CONFIG REWRITE writes it: nobody can read the password in it", BZS_FIXED},
+    {"aclfile", BZS_TEXT, AT(aclfile), 0, 0, NULL, NULL, NULL, "PATH",
+     "file with the users, for ACL LOAD and ACL SAVE (default: none)", BZS_FIXED},
+    {"acl-pubsub-default", BZS_CHOICE, AT(opens_channels), 0, 0, channel_names, "resetchannels", NULL, "RULE",
+     "channels of a new user: resetchannels or allchannels", BZS_CHANGES},
+    {"acllog-max-len", BZS_NUMBER, AT(denials_max), 0, INT64_MAX, NULL, "128", NULL, "NUMBER",
+     "entries that ACL LOG keeps", BZS_CHANGES},
     {"login-timeout", BZS_NUMBER, AT(login_timeout_s), 1, INT32_MAX, NULL, "10", NULL, "SECONDS",
      "time a client has to log in, if there is a password", BZS_CHANGES},
     {"protected-mode", BZS_CHOICE, AT(protected_mode), 0, 0, yes_no, "yes", NULL, "yes|no",

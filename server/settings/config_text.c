@@ -113,6 +113,11 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
             cursor++;
         start[word.size] = '\0';
         line_out->words[line_out->count++] = start;
+        if (line_out->count == 1 && bzs_slice_is(word, "user")) { /* its rules may be any number */
+            *end = '\0';
+            line_out->words[line_out->count++] = cursor;
+            return true;
+        }
     }
     return result != BZS_WORDS_UNBALANCED || bzs_config_refuse(place, "unbalanced quotes");
 }

@@ -182,7 +182,7 @@ static bool set_secret(struct bzs_config *config, const char *word) {
 
 static bool set_secret_hash(struct bzs_config *config, const struct bzs_setting *setting,
                             const struct bzs_config_place *place, const char *word) {
-    if (!bzs_password_read(&config->password, word))
+    if (!bzs_password_read(&config->password, bzs_slice_of(word)))
         return bzs_config_refuse(place, "'%s' must be 32 hexadecimal digits, a colon and 64 more",
                                  setting->name);
     config->has_password = 1;

@@ -1,39 +1,78 @@
 /**
  * @file
- * @brief The password of the server, of which only a salted hash is kept.
+ * @brief A password, of which only salted hashes are kept: a quick one in memory, a slow one in files.
  *
- * HMAC-SHA-256 with a random salt as its key, by libsodium: fast, because every connection logs in, and of
- * fixed length, so that it is compared in constant time. Shown as 32 hexadecimal digits of salt, a colon and
- * 64 digits of hash, the value of the setting `requirepass-hash`.
+ *     text --SHA-256--> digest --HMAC-SHA-256, salt--> quick --Argon2id, salt--> slow
+ *
+ * The digest is what files of Redis hold. A password that was read as its slow hash is *sealed*: to compare
+ * anything with it takes 19 MiB and tens of milliseconds. The first comparison that succeeds leaves the quick
+ * hash behind, and from then on all are quick. As text, with 32 and 64 hexadecimal digits:
+ *
+ *     argon2id:SALT:SLOW
+ *     SALT:QUICK                   of the text instead of its digest; is read, never written
+ *     argon2id-direct:SALT:SLOW    how that one is written
+ *
+ * Threads: once made, from any. Those that find out a hash at the same time store the same bytes.
  */
 #ifndef BLITZDB_SERVER_PASSWORD_H
 #define BLITZDB_SERVER_PASSWORD_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include <stdatomic.h>
+
+#include "base/slice.h"
 
 /** Sizes in bytes. */
-enum { BZS_SALT_SIZE = 16, BZS_HASH_SIZE = 32, BZS_PASSWORD_TEXT_SIZE = 2 * (16 + 32) + 2 };
+enum { BZS_SALT_SIZE = 16, BZS_HASH_SIZE = 32, BZS_PASSWORD_TEXT_SIZE = 128 };
 
-/** A hashed password. */
-struct bzs_password {
-    unsigned char salt[BZS_SALT_SIZE];
-    unsigned char hash[BZS_HASH_SIZE];
+/** A hash that may be found out later. */
+struct bzs_password_hash {
+    _Atomic bool is_known;
+    _Atomic unsigned char bytes[BZS_HASH_SIZE];
 };
 
-/** Hashes with a new salt. */
-void bzs_password_set(struct bzs_password *password, const char *text, size_t size);
+/** A hashed password; one of its hashes at least is known. */
+struct bzs_password {
+    unsigned char salt[BZS_SALT_SIZE];
+    bool is_direct; /**< made without the digest */
+    struct bzs_password_hash quick, slow;
+};
 
-/** True if this is the password; takes the same time whatever is wrong with a text of this size. */
-bool bzs_password_is(const struct bzs_password *password, const char *text, size_t size);
+/** What somebody says a password is; to be wiped after use. */
+struct bzs_guess {
+    struct bzs_slice text; /**< borrowed; empty if only the digest is known */
+    unsigned char digest[BZS_HASH_SIZE];
+};
+
+/** How a comparison went. */
+enum bzs_match { BZS_MATCH_NO, BZS_MATCH_YES, BZS_MATCH_UNKNOWN };
+
+void bzs_guess_of_text(struct bzs_guess *guess, struct bzs_slice text);
+/** False unless these are 64 hexadecimal digits in lower case. */
+bool bzs_guess_of_digest(struct bzs_guess *guess, struct bzs_slice digits);
+
+/** Hashes with a new salt. */
+void bzs_password_init(struct bzs_password *password, const struct bzs_guess *guess);
+/** The same for a text. */
+void bzs_password_set(struct bzs_password *password, const char *text, size_t size);
+/** Copies one that other threads may use. */
+void bzs_password_copy(struct bzs_password *to, const struct bzs_password *from);
+/** True if one is a copy of the other. */
+bool bzs_password_is_copy(const struct bzs_password *one, const struct bzs_password *other);
+
+/** Compares in constant time. Unknown: it is sealed and the call must be quick, or there is no memory. */
+enum bzs_match bzs_password_match(struct bzs_password *password, const struct bzs_guess *guess,
+                                  bool may_be_slow);
 
 /** Keeps core dumps and other processes of the user away from the memory of this one. */
 void bzs_password_protect(void);
 
-/** Writes salt and hash as text. */
-void bzs_password_show(const struct bzs_password *password, char text_out[BZS_PASSWORD_TEXT_SIZE]);
+/** Makes the slow hash unless it is known; false: no memory. */
+bool bzs_password_harden(struct bzs_password *password);
 
-/** Reads what bzs_password_show() wrote; false if it is something else. */
-bool bzs_password_read(struct bzs_password *password, const char *text);
+/** Hardens it and writes it as text; false: no memory. */
+bool bzs_password_show(struct bzs_password *password, char text_out[BZS_PASSWORD_TEXT_SIZE]);
+
+/** Reads one of the texts above; false if it is something else. */
+bool bzs_password_read(struct bzs_password *password, struct bzs_slice text);
 
 #endif

@@ -18,7 +18,7 @@
 struct filter {
     uint64_t id;      /* 0: any */
     const char *type; /* of class_of(), NULL: any */
-    struct bzs_slice address, local_address;
+    struct bzs_slice user, address, local_address;
     int64_t created_by_ms; /* on the clock of the loops; 0: any time */
     bool skips_own;
 };
@@ -42,7 +42,7 @@ static bool fits(const struct filter *filter, const struct bzs_session *session,
     return (filter->id == 0 || session->id == filter->id) && !(filter->skips_own && session == own) &&
            (filter->created_by_ms == 0 || session->created_ms <= filter->created_by_ms) &&
            (filter->type == NULL || strcmp(filter->type, class_of(session)) == 0) &&
-           is_text(filter->address, session->address) &&
+           is_text(filter->user, session->user->name.data) && is_text(filter->address, session->address) &&
            is_text(filter->local_address, bzs_session_local_address(session));
 }
 
@@ -153,22 +153,17 @@ void bzs_run_client_list(struct bzs_call *call) {
 
 /* ---- KILL ---- */
 
-/** The own connection is closed once it has its reply; others by their loops, before they run another
- * command.
- */
-static void kill_one(void *user, struct bzs_session *session) {
-    struct bzs_session *own = user;
-    if (session == own) {
-        session->close_when_sent = true;
-        return;
-    }
-    atomic_store_explicit(&session->killed, true, memory_order_relaxed);
-    bzs_worker_call(session->worker, BZS_CALL_KILL);
+static void kill_one(void *own, struct bzs_session *session) {
+    bzs_session_kill(session, own);
 }
 
-static bool read_user(struct bzs_call *call, struct bzs_slice name) {
-    if (is_text(name, "default"))
+static bool read_user(struct bzs_call *call, struct bzs_slice name, struct filter *filter) {
+    struct bzs_user *user = bzs_access_find(&call->server->access, name);
+    filter->user = name;
+    if (user != NULL) {
+        bzs_user_release(user);
         return true;
+    }
     bzs_reply_error(call->reply, "ERR No such user '%.*s'", bzs_shown_size(name), name.data);
     return false;
 }
@@ -208,7 +203,7 @@ static bool read_filter(struct bzs_call *call, size_t index, struct filter *filt
     if (bzs_arg_is(name, "type"))
         return (filter->type = read_type(call, value)) != NULL;
     if (bzs_arg_is(name, "user"))
-        return read_user(call, value);
+        return read_user(call, value, filter);
     if (bzs_arg_is(name, "maxage"))
         return read_age(call, value, filter);
     if (bzs_arg_is(name, "addr")) {

@@ -2,25 +2,16 @@
  * @file
  * @brief AUTH and HELLO: how a session logs in and chooses its protocol.
  */
-#include "session/login.h"
+#include "dispatch/login.h"
 #include "commands/command.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 
-#define WRONGPASS "WRONGPASS invalid username-password pair or user is disabled."
-
-static void answer_later(struct bzs_session *session);
-
-/** Tries to log in; false: it is answered, or will be. */
-static bool log_in(struct bzs_call *call, struct bzs_slice user, struct bzs_slice password, int protocol) {
-    enum bzs_login login = bzs_login(call->session, user, password);
-    if (login == BZS_LOGIN_WRONG)
-        bzs_reply_error(call->reply, WRONGPASS);
-    if (login == BZS_LOGIN_LATER) {
-        call->session->wait.protocol = (int8_t)protocol;
-        call->session->wait.answer = answer_later;
-    }
-    return login == BZS_LOGIN_RIGHT;
+static bool default_needs_password(struct bzs_server *server) {
+    struct bzs_user *user = bzs_access_find(&server->access, BZS_DEFAULT_USER);
+    bool needs_one = !user->needs_no_password;
+    bzs_user_release(user);
+    return needs_one;
 }
 
 static void run_auth(struct bzs_call *call) {
@@ -28,30 +19,29 @@ static void run_auth(struct bzs_call *call) {
         bzs_reply_syntax_error(call);
         return;
     }
-    if (call->argc == 2 && !call->server->config->has_password) {
+    if (call->argc == 2 && !default_needs_password(call->server)) {
         bzs_reply_error(call->reply,
                         "ERR AUTH <password> called without any password configured for the default "
                         "user. Are you sure your configuration is correct?");
         return;
     }
-    struct bzs_slice user = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"default", 7};
-    if (log_in(call, user, call->argv[call->argc - 1], 0))
+    struct bzs_slice user = call->argc == 3 ? call->argv[1] : BZS_DEFAULT_USER;
+    if (bzs_login(call, user, call->argc - 1))
         bzs_reply_simple(call->reply, "OK");
 }
 
 /** What HELLO asks for beside the protocol. */
 struct hello_options {
-    bool has_login, has_name;
-    struct bzs_slice user, password, name;
+    size_t login_at; /**< the argument with the user; 0: none */
+    bool has_name;
+    struct bzs_slice name;
 };
 
 static bool parse_hello(struct bzs_call *call, struct hello_options *options) {
     for (size_t i = 2; i < call->argc;) {
         struct bzs_slice option = call->argv[i];
         if (bzs_arg_is(option, "auth") && i + 2 < call->argc) {
-            options->has_login = true;
-            options->user = call->argv[i + 1];
-            options->password = call->argv[i + 2];
+            options->login_at = i + 1;
             i += 3;
         } else if (bzs_arg_is(option, "setname") && i + 1 < call->argc) {
             options->has_name = true;
@@ -98,13 +88,8 @@ static void run_hello(struct bzs_call *call) {
     }
     if (!parse_hello(call, &options))
         return;
-    if (options.has_login && !log_in(call, options.user, options.password, (int)protocol)) {
-        if (options.has_name && bzs_session_is_waiting(call->session) && call->session->wait.granted)
-            call->session->wait.bad_name =
-                !bzs_name_is_valid(options.name) ||
-                !bzs_session_set_text(call->session, &call->session->name, options.name);
+    if (options.login_at != 0 && !bzs_login(call, call->argv[options.login_at], options.login_at + 1))
         return;
-    }
     if (!call->session->authenticated) {
         bzs_reply_error(
             call->reply,
@@ -117,25 +102,6 @@ static void run_hello(struct bzs_call *call) {
         return;
     bzs_session_set_protocol(call->session, (int)protocol);
     reply_hello(call->session);
-}
-
-/** Answers an attempt that had to wait. */
-static void answer_later(struct bzs_session *session) {
-    if (!session->wait.granted) {
-        bzs_reply_error(session->reply, WRONGPASS);
-        return;
-    }
-    bzs_session_set_authenticated(session, true);
-    if (session->wait.bad_name) {
-        bzs_reply_error(session->reply, BZS_BAD_NAME);
-        return;
-    }
-    if (session->wait.protocol == 0) {
-        bzs_reply_simple(session->reply, "OK");
-        return;
-    }
-    bzs_session_set_protocol(session, session->wait.protocol);
-    reply_hello(session);
 }
 
 enum { LOGIN = BZS_NOSCRIPT | BZS_LOADING | BZS_STALE | BZS_FAST | BZS_NOAUTH | BZS_ALLOW_BUSY };

@@ -3,6 +3,7 @@
  * @brief MULTI, EXEC, DISCARD, WATCH and UNWATCH; see multi.h.
  */
 #include "commands/command.h"
+#include "dispatch/accounting.h"
 #include "dispatch/attempt_aside.h"
 #include "dispatch/attempt_runs.h"
 #include "dispatch/run.h"
@@ -10,6 +11,7 @@
 #include "dispatch/serving.h"
 #include "dispatch/transaction.h"
 #include "engine/worker.h"
+#include "session/rights.h"
 
 static void run_multi(struct bzs_call *call) {
     if (bzs_multi_is_open(call->session->multi)) {
@@ -93,7 +95,13 @@ static void run_queued(struct bzs_call *exec, const struct bzs_queued *queued, b
     call.db = session->db;
     if (section != NULL && blitzdb_section_handle(section, keyspace, &call.db) != BLITZDB_OK)
         call.db = session->db;
-    bzs_command_execute(&call);
+    uint64_t output = bzs_reply_stream_end(call.reply);
+    if (bzs_rights_refuse(session, &call, BZS_FROM_QUEUE))
+        bzs_account_rejected(&call, output);
+    else
+        bzs_command_execute(&call);
+    if ((call.command->flags & BZS_ADMIN) != 0) /* otherwise no change of rights cuts a transaction in two */
+        bzs_rights_refresh(session);
 }
 
 /** Runs the queue and answers with the answers of its commands, or with why there are none. */

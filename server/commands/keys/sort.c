@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "access/check.h"
 #include "commands/collections/elements.h"
 #include "commands/keys/sorter.h"
 #include "commands/long.h"
@@ -39,8 +40,20 @@ static bool take_pair(struct bzs_sort *sort, size_t index) {
     return true;
 }
 
+/** Looks at the BY or GET that was just taken; false: the error reply has been written. */
+static bool may_follow_pattern(struct bzs_sort *sort, struct bzs_slice word) {
+    const struct bzs_call *call = sort->call;
+    if (bzs_check_unknown_keys(call->session->user, call->command, call->argv, call->argc))
+        return true;
+    bzs_reply_error(call->reply, "ERR %s option of SORT denied due to insufficient ACL permissions.",
+                    bzs_arg_is(word, "by") ? "BY" : "GET");
+    return false;
+}
+
 /** Reads the words behind the key; false: the error reply has been written. */
 static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
+    bool is_checked = false;
+
     for (size_t i = 2; i < call->argc; i++) {
         struct bzs_slice word = call->argv[i];
 
@@ -54,6 +67,10 @@ static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
             i += 2;
         } else if (i + 1 == call->argc || !take_pair(sort, i++)) {
             return bzs_refuse(call, "ERR syntax error");
+        } else if (!is_checked && (sort->reads_keys || sort->get_count > 0)) {
+            if (!may_follow_pattern(sort, word))
+                return false;
+            is_checked = true;
         }
     }
     if (sort->get_count == 0)

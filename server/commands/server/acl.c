@@ -1,76 +1,140 @@
 /**
  * @file
- * @brief ACL: there is one user, `default`, who may do everything once logged in; and who that is, is told.
+ * @brief ACL: shows, changes, loads and saves the users; see access/access.h.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 
+#include "access/user_file.h"
+#include "access/user_text.h"
 #include "catalog/catalog.h"
 #include "commands/command.h"
-#include "engine/shared.h"
+#include "commands/long.h"
+#include "engine/server.h"
+#include "session/rights.h"
 
-enum { PASSWORD_BITS_MAX = 4096, PASSWORD_BITS_DEFAULT = 256 };
+enum { PASSWORD_BITS_MAX = 4096, PASSWORD_BITS_DEFAULT = 256, LOG_ENTRIES_DEFAULT = 10 };
 
-static bool has_password(const struct bzs_call *call) {
-    return call->server->config->has_password != 0;
-}
-
-static bool is_default_user(struct bzs_slice name) {
-    return name.size == strlen("default") && memcmp(name.data, "default", name.size) == 0;
-}
-
-static void refuse_change(struct bzs_call *call) {
-    bzs_reply_error(call->reply,
-                    "ERR '%s' is not available: this server has one user, 'default', who may do everything. "
-                    "CONFIG SET requirepass changes the password.",
-                    call->command->name);
+static void reply_name(const struct bzs_user *user, struct bzs_reply *reply) {
+    bzs_reply_bulk(reply, user->name.data, user->name.size);
 }
 
 static void run_whoami(struct bzs_call *call) {
-    bzs_reply_text(call->reply, "default");
+    reply_name(call->session->user, call->reply);
+}
+
+static void reply_each(struct bzs_call *call,
+                       void (*reply_one)(const struct bzs_user *, struct bzs_reply *)) {
+    struct bzs_users users = {0};
+    if (bzs_access_list(&call->server->access, &users)) {
+        bzs_reply_array(call->reply, users.count);
+        for (size_t i = 0; i < users.count; i++)
+            reply_one(users.items[i], call->reply);
+    } else {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    }
+    bzs_users_deinit(&users);
 }
 
 static void run_users(struct bzs_call *call) {
-    bzs_reply_array(call->reply, 1);
-    bzs_reply_text(call->reply, "default");
+    reply_each(call, reply_name);
 }
 
-/** The password is told to nobody, not as a hash either. */
 static void run_list(struct bzs_call *call) {
-    bzs_reply_array(call->reply, 1);
-    bzs_reply_text(call->reply, has_password(call) ? "user default on #(hidden) ~* &* +@all"
-                                                   : "user default on nopass ~* &* +@all");
-}
-
-static void reply_rule(struct bzs_call *call, const char *field, const char *rule) {
-    bzs_reply_text(call->reply, field);
-    bzs_reply_text(call->reply, rule);
+    reply_each(call, bzs_user_reply_line);
 }
 
 static void run_getuser(struct bzs_call *call) {
-    struct bzs_slice name = call->argv[2];
-    if (!is_default_user(name)) {
+    struct bzs_user *user = bzs_access_find(&call->server->access, call->argv[2]);
+    if (user != NULL)
+        bzs_user_reply_fields(user, call->reply);
+    else
         bzs_reply_null(call->reply);
+    bzs_user_release(user);
+}
+
+static void reply_bad_rule(struct bzs_call *call, const struct bzs_user_change *change) {
+    char shown[512] = "";
+    size_t last = change->why != NULL ? change->last : change->first;
+    for (size_t i = change->first, used = 0; i <= last; i++, used = strlen(shown))
+        snprintf(shown + used, sizeof(shown) - used, "%s%.*s", used > 0 ? " " : "",
+                 bzs_shown_size(change->rules[i]), change->rules[i].data);
+    if (change->why != NULL)
+        bzs_reply_error(call->reply, "ERR Error in ACL SETUSER modifier '%s': %s", shown, change->why);
+    else
+        bzs_reply_error(call->reply, "ERR Unmatched parenthesis in acl selector starting at '%s'.", shown);
+}
+
+static void run_setuser(struct bzs_call *call) {
+    struct bzs_user_change change = {call->argv + 3, call->argc - 3,
+                                     .opens_channels = call->server->config->opens_channels != 0};
+    const char *why = bzs_user_check_name(call->argv[2]);
+    if (why != NULL) {
+        bzs_reply_error(call->reply, "ERR %s", why);
+    } else if (bzs_access_change(&call->server->access, call->argv[2], &change)) {
+        bzs_server_announce(call->server);
+        bzs_reply_simple(call->reply, "OK");
+    } else if (change.why != NULL && strcmp(change.why, BZS_RULE_NO_MEMORY) == 0) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    } else {
+        reply_bad_rule(call, &change);
+    }
+}
+
+static bool may_hash_slowly(const struct bzs_call *call) {
+    struct bzs_user *user = bzs_access_find(&call->server->access, call->argv[2]);
+    bool is_sealed = user != NULL && bzs_user_is_sealed(user);
+    bzs_user_release(user);
+    return is_sealed && bzs_long_once_loaded(call);
+}
+
+static bool has_file(struct bzs_call *call) {
+    return call->server->config->aclfile != NULL ||
+           bzs_refuse(call,
+                      "ERR This Redis instance is not configured to use an ACL file. You may want to specify "
+                      "users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have "
+                      "a Redis configuration file set) in order to store users in the Redis configuration.");
+}
+
+static void run_load(struct bzs_call *call) {
+    struct bzs_server *server = call->server;
+    struct bzs_config_error error = {.all_to = NULL};
+    if (!has_file(call))
+        return;
+    pthread_mutex_lock(&server->change_mutex);
+    bool is_done = bzs_user_file_load(&server->access, server->config, &error);
+    pthread_mutex_unlock(&server->change_mutex);
+    if (!is_done) {
+        bzs_reply_error(call->reply,
+                        "ERR %s. WARNING: ACL errors detected, no change to the previously active ACL rules "
+                        "was performed",
+                        error.text);
         return;
     }
-    bool is_open = !has_password(call);
-    bzs_reply_map(call->reply, 6);
-    bzs_reply_text(call->reply, "flags");
-    bzs_reply_set(call->reply, is_open ? 2 : 1);
-    bzs_reply_text(call->reply, "on");
-    if (is_open)
-        bzs_reply_text(call->reply, "nopass");
-    bzs_reply_text(call->reply, "passwords");
-    bzs_reply_array(call->reply, is_open ? 0 : 1);
-    if (!is_open)
-        bzs_reply_text(call->reply, "(hidden)");
-    reply_rule(call, "commands", "+@all");
-    reply_rule(call, "keys", "~*");
-    reply_rule(call, "channels", "&*");
-    bzs_reply_text(call->reply, "selectors");
-    bzs_reply_array(call->reply, 0);
+    bzs_rights_dismiss(call);
+    bzs_server_announce(server);
+    bzs_reply_simple(call->reply, "OK");
+}
+
+static void run_save(struct bzs_call *call) {
+    struct bzs_server *server = call->server;
+    struct bzs_config_error error = {.all_to = NULL};
+    if (!has_file(call))
+        return;
+    bzs_user_file_prepare(&server->access);
+    pthread_mutex_lock(&server->change_mutex);
+    bool is_done = bzs_user_file_save(&server->access, server->config, &error);
+    pthread_mutex_unlock(&server->change_mutex);
+    if (is_done) {
+        bzs_reply_simple(call->reply, "OK");
+        return;
+    }
+    bzs_say(server->messages, BZS_WARNING, "the users cannot be saved: %s", error.text);
+    bzs_reply_error(
+        call->reply,
+        "ERR There was an error trying to save the ACLs. Please check the server logs for more information");
 }
 
 static void run_cat(struct bzs_call *call) {
@@ -88,13 +152,17 @@ static void run_cat(struct bzs_call *call) {
 
 static void run_deluser(struct bzs_call *call) {
     for (size_t i = 2; i < call->argc; i++) {
-        struct bzs_slice name = call->argv[i];
-        if (is_default_user(name)) {
+        if (bzs_slice_equals(call->argv[i], BZS_DEFAULT_USER)) {
             bzs_reply_error(call->reply, "ERR The 'default' user cannot be removed");
             return;
         }
     }
-    bzs_reply_integer(call->reply, 0); /* there was nobody else */
+    int64_t count = 0;
+    for (size_t i = 2; i < call->argc; i++)
+        count += bzs_access_delete(&call->server->access, call->argv[i]);
+    bzs_rights_dismiss(call);
+    bzs_server_announce(call->server); /* for who has logged in at this moment */
+    bzs_reply_integer(call->reply, count);
 }
 
 /** Random hexadecimal digits that make a password. */
@@ -130,34 +198,54 @@ static void run_genpass(struct bzs_call *call) {
     explicit_bzero(bytes, sizeof(bytes));
 }
 
-/** Nothing is ever denied, so the log is empty. */
 static void run_log(struct bzs_call *call) {
-    int64_t count;
-    if (call->argc > 3)
+    struct bzs_denials *denials = &call->server->access.denials;
+    int64_t count = LOG_ENTRIES_DEFAULT;
+    if (call->argc > 3) {
         bzs_reply_subcommand_error(call);
-    else if (call->argc == 3 && bzs_arg_is(call->argv[2], "reset"))
+    } else if (call->argc == 3 && bzs_arg_is(call->argv[2], "reset")) {
+        bzs_denials_trim(denials, 0);
         bzs_reply_simple(call->reply, "OK");
-    else if (call->argc == 2 || bzs_arg_integer(call, 2, &count))
-        bzs_reply_array(call->reply, 0);
+    } else if (call->argc == 2 || bzs_arg_integer(call, 2, &count)) {
+        bzs_denials_reply(denials, count > 0 ? (size_t)count : 0, bzs_call_now_ms(call), call->reply);
+    }
+}
+
+static void reply_decision(struct bzs_call *call, const struct bzs_user *user,
+                           const struct bzs_command *command) {
+    struct bzs_decision decision = bzs_check_call(user, command, call->argv + 3, call->argc - 3);
+    bool is_command = decision.denied == BZS_DENIED_COMMAND;
+    struct bzs_slice object = is_command ? bzs_slice_of(command->name) : call->argv[3 + decision.argument];
+    char text[BZS_DENIAL_SIZE];
+    snprintf(text, sizeof(text), "User %.128s has no permissions to %s the '%.*s' %s", user->name.data,
+             is_command ? "run" : "access", bzs_shown_size(object), object.data,
+             bzs_denied_name(decision.denied));
+    if (decision.denied == BZS_DENIED_NOTHING)
+        bzs_reply_simple(call->reply, "OK");
+    else
+        bzs_reply_text(call->reply, text);
 }
 
 static void run_dryrun(struct bzs_call *call) {
-    struct bzs_slice user = call->argv[2];
-    struct bzs_slice name = call->argv[3];
-    const struct bzs_command *command = bzs_command_find(name);
-    if (!is_default_user(user))
-        bzs_reply_error(call->reply, "ERR User '%.*s' not found", bzs_shown_size(user), user.data);
+    struct bzs_slice who = call->argv[2], name = call->argv[3];
+    struct bzs_user *user = bzs_access_find(&call->server->access, who);
+    const struct bzs_command *command = bzs_command_of_call(call->argv + 3, call->argc - 3);
+    if (user == NULL)
+        bzs_reply_error(call->reply, "ERR User '%.*s' not found", bzs_shown_size(who), who.data);
     else if (command == NULL)
         bzs_reply_error(call->reply, "ERR Command '%.*s' not found", bzs_shown_size(name), name.data);
     else if (!bzs_command_fits_arity(command, call->argc - 3))
         bzs_reply_error(call->reply, "ERR wrong number of arguments for '%s' command", command->name);
     else
-        bzs_reply_simple(call->reply, "OK");
+        reply_decision(call, user, command);
+    bzs_user_release(user);
 }
 
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {"CAT [<category>]",
                                         "    The categories of commands, or the commands of one.",
+                                        "DELUSER <user> [<user> ...]",
+                                        "    Removes users and ends their connections.",
                                         "DRYRUN <user> <command> [<arg> ...]",
                                         "    Whether the user may run the command.",
                                         "GENPASS [<bits>]",
@@ -165,9 +253,13 @@ static void run_help(struct bzs_call *call) {
                                         "GETUSER <user>",
                                         "    What a user may do.",
                                         "LIST, USERS",
-                                        "    The one user there is.",
+                                        "    All users, with their rules or without.",
+                                        "LOAD, SAVE",
+                                        "    Reads or writes the aclfile.",
                                         "LOG [<count>|RESET]",
-                                        "    An empty list: nothing is ever denied.",
+                                        "    What was denied lately.",
+                                        "SETUSER <user> [<rule> ...]",
+                                        "    Makes or changes a user.",
                                         "WHOAMI",
                                         "    The user of this connection.",
                                         NULL};
@@ -188,13 +280,15 @@ static const struct bzs_command acl_commands[] = {
      .handler = run_deluser,
      .arity = -3,
      .flags = RULES,
+     .traits = BZS_ADMINISTERS,
      .since = "6.0.0",
-     .summary = "Removes users; there is only one, who stays.",
+     .summary = "Removes users and ends their connections.",
      .arguments = "*username"},
     {.name = "acl|dryrun",
      .handler = run_dryrun,
      .arity = -4,
      .flags = RULES,
+     .traits = BZS_PRIVATE,
      .since = "7.0.0",
      .summary = "Tells whether a user may run a command.",
      .arguments = "username command ?*arg"},
@@ -226,31 +320,35 @@ static const struct bzs_command acl_commands[] = {
      .since = "6.0.0",
      .summary = "Lists the users and their rights."},
     {.name = "acl|load",
-     .handler = refuse_change,
+     .handler = run_load,
      .arity = 2,
      .flags = RULES,
+     .traits = BZS_ADMINISTERS,
      .since = "6.0.0",
-     .summary = "Refused: there is one user only."},
+     .summary = "Replaces all users by those of the aclfile."},
     {.name = "acl|log",
      .handler = run_log,
      .arity = -2,
      .flags = RULES,
      .since = "6.0.0",
-     .summary = "Lists what was denied: nothing.",
+     .summary = "Lists what was denied lately.",
      .arguments = "?operation(count:integer reset=RESET)"},
     {.name = "acl|save",
-     .handler = refuse_change,
+     .handler = run_save,
+     .is_long = bzs_long_once_loaded,
      .arity = 2,
      .flags = RULES,
+     .traits = BZS_FOR_OWNER,
      .since = "6.0.0",
-     .summary = "Refused: there is one user only."},
+     .summary = "Writes all users to the aclfile."},
     {.name = "acl|setuser",
-     .handler = refuse_change,
+     .handler = run_setuser,
+     .is_long = may_hash_slowly,
      .arity = -3,
      .flags = RULES,
-     .traits = BZS_PRIVATE,
+     .traits = BZS_ADMINISTERS | BZS_PRIVATE,
      .since = "6.0.0",
-     .summary = "Refused: there is one user only.",
+     .summary = "Makes a user, or applies more rules to one.",
      .arguments = "username ?*rule",
      .history = "6.2.0 channel patterns|7.0.0 selectors"},
     {.name = "acl|users",

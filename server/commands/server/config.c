@@ -4,13 +4,14 @@
  */
 #include <string.h>
 
+#include "access/user_file.h"
 #include "commands/command.h"
+#include "commands/long.h"
 #include "engine/server.h"
 #include "engine/setting_effects.h"
 #include "engine/totals.h"
 #include "session/session.h"
 #include "settings/config_change.h"
-#include "settings/config_rewrite.h"
 
 static bool is_pattern(struct bzs_slice word) {
     return word.size > 0 &&
@@ -66,7 +67,9 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     bzs_server_announce(call->server);
     if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes)
         bzs_syncer_request(&call->server->syncer); /* for what was written when nobody synced */
-    bzs_session_follow(call->session);             /* the next command of the pipeline, too */
+    pthread_mutex_lock(&call->session->worker->sessions_mutex);
+    bzs_session_follow(call->session); /* the next command of the pipeline, too */
+    pthread_mutex_unlock(&call->session->worker->sessions_mutex);
     for (size_t i = 0; i < change->count; i++)
         bzs_say(call->server->messages, BZS_NOTICE, "a client changed the setting '%s'",
                 change->settings[i]->name);
@@ -108,8 +111,9 @@ static void run_config_rewrite(struct bzs_call *call) {
         bzs_reply_error(call->reply, "ERR The server is running without a config file");
         return;
     }
+    bzs_user_file_prepare(&server->access);
     pthread_mutex_lock(&server->change_mutex);
-    bool done = bzs_config_rewrite(server->config, &error);
+    bool done = bzs_user_file_rewrite(&server->access, server->config, &error);
     pthread_mutex_unlock(&server->change_mutex);
     if (done)
         bzs_say(server->messages, BZS_NOTICE, "the configuration file was rewritten for a client");
@@ -161,6 +165,7 @@ static const struct bzs_command config_commands[] = {
      .summary = "Lets the counters of INFO begin again at zero."},
     {.name = "config|rewrite",
      .handler = run_config_rewrite,
+     .is_long = bzs_long_once_loaded,
      .arity = 2,
      .flags = SETTINGS,
      .traits = BZS_FOR_OWNER,

@@ -50,6 +50,14 @@ static void put_hub_clients(struct report *report) {
     put_number(report, "blitzdb_monitor_clients", atomic_load(&hub->monitors.member_count));
 }
 
+static void put_denials(struct report *report) {
+    const _Atomic uint64_t *totals = report->server->access.denials.totals;
+    put_number(report, "acl_access_denied_auth", totals[BZS_DENIED_LOGIN]);
+    put_number(report, "acl_access_denied_cmd", totals[BZS_DENIED_COMMAND]);
+    put_number(report, "acl_access_denied_key", totals[BZS_DENIED_KEY]);
+    put_number(report, "acl_access_denied_channel", totals[BZS_DENIED_CHANNEL]);
+}
+
 static void put_hub_stats(struct report *report) {
     const struct bzs_hub *hub = &report->server->hub;
     put_number(report, "pubsub_channels", atomic_load(&hub->channels.topic_count));
@@ -182,6 +190,7 @@ static void put_stats(struct report *report) {
     put_number(report, "total_reads_processed", report->totals.reads);
     put_number(report, "total_writes_processed", report->totals.writes);
     put_hub_stats(report);
+    put_denials(report);
     bzs_info_put_absent_stats(&report->text);
 }
 

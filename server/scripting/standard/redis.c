@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "access/check.h"
 #include "base/decimal.h"
 #include "base/floating.h"
 #include "catalog/lookup.h"
@@ -99,18 +100,17 @@ static int redis_pcall(lua_State *lua) {
     return 1;
 }
 
-/** Who has logged in may call every command. */
 static int redis_acl_check_cmd(lua_State *lua) {
     struct words words;
     const char *error = read_words(lua, &words);
     if (error != NULL)
         return raise_error(lua, error);
-    const struct bzs_command *command = bzs_command_find(words.argv[0]);
-    if (command != NULL && command->subcommands != NULL && words.argc > 1)
-        command = bzs_command_find_child(command, words.argv[1]);
+    const struct bzs_command *command = bzs_command_of_call(words.argv, words.argc);
     if (command == NULL)
         return raise_error(lua, "ERR Invalid command passed to redis.acl_check_cmd()");
-    lua_pushboolean(lua, true);
+    const struct bzs_user *user = check_run(lua)->attempt->session.user;
+    size_t argc = bzs_command_fits_arity(command, words.argc) ? words.argc : 1; /* else no key can be told */
+    lua_pushboolean(lua, bzs_check_call(user, command, words.argv, argc).denied == BZS_DENIED_NOTHING);
     return 1;
 }
 

@@ -1,6 +1,5 @@
 /* Who may log in, at once or later, without a socket that could say from where. */
 #include "session/address.h"
-#include "session/login.h"
 #include "session_fixture.h"
 
 static void open_locked_worker(void) {
@@ -39,7 +38,8 @@ Test(login, waits_after_many_failures) {
     cr_assert_not(talk.session.authenticated);
     struct bzs_wait_state state = {.tick_ms = talk.session.wait.until_ms};
     cr_assert(bzs_wait_is_over(&talk.session.wait, &state));
-    cr_assert(bzs_modes_end_wait(&talk.session, &state));
+    cr_assert_not(bzs_modes_end_wait(&talk.session, &state));
+    bzs_session_resume(&talk.session);
     cr_assert(talk.session.authenticated);
     cr_assert_eq(talk.reply.data[talk.reply.sent], '%', "the map of HELLO in RESP3");
     cr_assert_str_eq(talk.session.name, "late");

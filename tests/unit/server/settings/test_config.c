@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "password_fixture.h"
 #include "settings/config_change.h"
 #include "settings/config_inert.h"
 #include "tmpdir.h"
@@ -95,8 +96,8 @@ Test(config, dialect) {
                     "timeout 5"),
               "%s", error.text);
     cr_assert_eq(config.port, 7000);
-    cr_assert(bzs_config_password_is(&config, "aA b\n", 5));
-    cr_assert_not(bzs_config_password_is(&config, "aA b", 4));
+    cr_assert(requirepass_is(&config, "aA b\n", 5));
+    cr_assert_not(requirepass_is(&config, "aA b", 4));
     cr_assert_str_eq(config.bind, "127.0.0.1 -::1");
     cr_assert_str_eq(config.dir, "my data");
     cr_assert_eq(config.timeout_s, 5);
@@ -106,10 +107,10 @@ Test(config, dialect) {
 Test(config, line_ends) {
     cr_assert(parse("# a comment\rport 7\r\rrequirepass secret\r"), "%s", error.text);
     cr_assert_eq(config.port, 7);
-    cr_assert(bzs_config_password_is(&config, "secret", 6));
-    cr_assert_not(bzs_config_password_is(&config, "", 0));
+    cr_assert(requirepass_is(&config, "secret", 6));
+    cr_assert_not(requirepass_is(&config, "", 0));
     cr_assert(parse("requirepass other\r\n"), "%s", error.text);
-    cr_assert(bzs_config_password_is(&config, "other", 5));
+    cr_assert(requirepass_is(&config, "other", 5));
     refused("port 1\r\n\r\nport x\r\n", "test.conf:3: 'port' must be a number, not 'x'");
     refused("port 1\r\rport x", "test.conf:3: 'port' must be a number, not 'x'");
 }
@@ -138,10 +139,10 @@ Test(config, look_alikes) {
 Test(config, characters_that_are_meant) {
     cr_assert(parse("#\u00A0\u201Ccomment\u201D\nrequirepass \"\\\"\u201Ca\u00A0b\u201D\""), "%s",
               error.text);
-    cr_assert(bzs_config_password_is(&config, "\"\u201Ca\u00A0b\u201D", 11));
+    cr_assert(requirepass_is(&config, "\"\u201Ca\u00A0b\u201D", 11));
     cr_assert(parse("requirepass gr\u00FC\u00DFe\u2019\u2014\u65E5\u672C"), "%s", error.text);
     cr_assert(parse("requirepass 'it\\'s \u201C'"), "%s", error.text);
-    cr_assert(bzs_config_password_is(&config, "it's \u201C", 8));
+    cr_assert(requirepass_is(&config, "it's \u201C", 8));
     cr_assert(parse("requirepass gr\xFC\xDF"), "%s", error.text);
 }
 
@@ -164,7 +165,7 @@ Test(config, continued_lines) {
     refused("requirepass \\\r\nsecret", "test.conf:1: a line does not go on behind a backslash");
     refused("bind 127.0.0.1 \\ \n  ::1", "test.conf:1: a line does not go on behind a backslash");
     cr_assert(parse("requirepass secret\\\n"), "%s", error.text);
-    cr_assert(bzs_config_password_is(&config, "secret\\", 7));
+    cr_assert(requirepass_is(&config, "secret\\", 7));
 }
 
 /* Units of sizes as in redis.conf. */
@@ -298,9 +299,6 @@ Test(config, without_effect) {
     cr_assert_not(config.inert_was_set[bzs_inert_find("repl-timeout") - bzs_inert_settings]);
     refused("tls-port 6380", "test.conf:1: 'tls-port' is not supported; leave it out");
     cr_assert(parse("replicaof no one\nSLAVEOF NO ONE"));
-    cr_assert_not(parse("user default on nopass ~cache:* &* +@all"));
-    cr_assert_not(parse("user default on ~* &* +@all"), "nobody can log in as this one");
-    cr_assert_not(parse("user alice on nopass ~* &* +@all"));
     refused("loadmodule x.so", "test.conf:1: 'loadmodule' is not supported: there are no modules");
     refused("bind", "test.conf:1: 'bind' takes one value or more");
     refused("http-bind localhost",
@@ -337,14 +335,12 @@ Test(config, rewritten_files) {
     refused("log-format logfmt", "test.conf:1: 'log-format' must be one of text, json, legacy, not 'logfmt'");
 }
 
-/* Of a user's password there is only a hash, so that the setting has to tell it, as it does in such a file.
- */
-Test(config, rewritten_file_with_password) {
-    cr_assert(parse("user default on sanitize-payload #d0c04f ~* &* +@all"), "%s", error.text);
-    cr_assert_eq(READ(ARG("--port"), ARG("0")), BZS_CONFIG_FAILED);
-    cr_assert_str_eq(error.text, "command line: 'user default' has a password, which its hash does not tell: "
-                                 "set 'requirepass'");
-    cr_assert_eq(READ(ARG("--requirepass"), ARG("sesame")), BZS_CONFIG_OK, "%s", error.text);
+/* Users have one home. */
+Test(config, users_or_aclfile) {
+    cr_assert(parse("user alice on nopass"), "%s", error.text);
+    cr_assert_eq(READ(ARG("--aclfile"), ARG("users.acl")), BZS_CONFIG_FAILED);
+    cr_assert_str_eq(error.text,
+                     "command line: users stand in the 'aclfile' or in 'user' lines, not in both");
 }
 
 /* Letters of events and limits of output, as Redis shows them. */
@@ -385,10 +381,10 @@ Test(config, password_is_hashed) {
     cr_assert_null(memmem(&config, sizeof(config), "correct-horse", 13));
     cr_assert_str_eq(shown("requirepass"), "(hidden)");
     bzs_password_show(&config.password, text);
-    cr_assert(bzs_password_read(&read, text));
-    cr_assert(bzs_password_is(&read, "correct-horse", 13));
-    cr_assert_not(bzs_password_is(&read, "correct-horsf", 13));
-    cr_assert_not(bzs_password_read(&read, "00:11"));
+    cr_assert(bzs_password_read(&read, bzs_slice_of(text)));
+    cr_assert(password_is(&read, "correct-horse", 13));
+    cr_assert_not(password_is(&read, "correct-horsf", 13));
+    cr_assert_not(bzs_password_read(&read, bzs_slice_of("00:11")));
     cr_assert(parse("requirepass \"\"\n"));
     cr_assert_eq(config.has_password, 0);
 }

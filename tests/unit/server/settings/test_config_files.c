@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "password_fixture.h"
 #include "settings/config_change.h"
 #include "settings/config_check.h"
 #include "settings/config_rewrite.h"
@@ -96,7 +97,7 @@ Test(config_files, include_in_a_folder_with_brackets) {
     char *const arguments[] = {strdup("blitzdb-server"), file};
     cr_assert_eq(bzs_config_read(&config, 2, arguments, &error), BZS_CONFIG_OK, "%s", error.text);
     free(arguments[0]);
-    cr_assert(bzs_config_password_is(&config, "hunter2", 7));
+    cr_assert(requirepass_is(&config, "hunter2", 7));
     cr_assert_str_eq(shown("timeout"), "5");
 }
 
@@ -187,8 +188,8 @@ Test(config_files, variables_of_linked_containers) {
 Test(config_files, environment_values) {
     setenv("BLITZDB_REQUIREPASS", "x_SERVICE_HOST=", 1);
     cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
-    cr_assert(bzs_config_password_is(&config, "x_SERVICE_HOST=", 15));
-    cr_assert_not(bzs_config_password_is(&config, "", 0));
+    cr_assert(requirepass_is(&config, "x_SERVICE_HOST=", 15));
+    cr_assert_not(requirepass_is(&config, "", 0));
 }
 
 /* A mistake in the environment is one. */
@@ -327,7 +328,7 @@ static void change(const char *name, const char *value) {
 
 static const char *rewritten(void) {
     static char text[4096];
-    cr_assert(bzs_config_rewrite(&config, &error), "%s", error.text);
+    cr_assert(bzs_config_rewrite(&config, NULL, &error), "%s", error.text);
     FILE *file = fopen(path, "r");
     text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
     fclose(file);
@@ -409,8 +410,8 @@ Test(config_files, rewrite_password) {
     bzs_config_deinit(&config);
     cr_assert(bzs_config_init(&config));
     cr_assert_eq(read_main(again, NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
-    cr_assert(bzs_config_password_is(&config, "new one", 7));
-    cr_assert_not(bzs_config_password_is(&config, "old one", 7));
+    cr_assert(requirepass_is(&config, "new one", 7));
+    cr_assert_not(requirepass_is(&config, "old one", 7));
 }
 
 /* What the new file says is what is in force, whatever the kind of setting. */
@@ -447,7 +448,7 @@ Test(config_files, rewrite_in_place) {
     cr_assert_eq(bzs_config_read(&config, 2, (char *const[]){path, link}, &error), BZS_CONFIG_OK, "%s",
                  error.text);
     change("timeout", "2");
-    cr_assert(bzs_config_rewrite(&config, &error), "%s", error.text);
+    cr_assert(bzs_config_rewrite(&config, NULL, &error), "%s", error.text);
 
     cr_assert_eq(lstat(link, &status), 0);
     cr_assert(S_ISLNK(status.st_mode));
@@ -464,10 +465,10 @@ Test(config_files, rewrite_fails) {
     char beside[TMPDIR_PATH_MAX + 64];
     snprintf(beside, sizeof(beside), "%s.rewrite-%ld", config.file, (long)getpid());
     cr_assert_eq(mkdir(beside, 0700), 0);
-    cr_assert_not(bzs_config_rewrite(&config, &error));
+    cr_assert_not(bzs_config_rewrite(&config, NULL, &error));
     cr_assert_str_eq(error.text, strerror(EEXIST));
     cr_assert_eq(rmdir(beside), 0);
     cr_assert_eq(access(path, F_OK), 0);
     cr_assert_eq(unlink(path), 0);
-    cr_assert_not(bzs_config_rewrite(&config, &error));
+    cr_assert_not(bzs_config_rewrite(&config, NULL, &error));
 }

@@ -1,0 +1,11 @@
+# Users, and what they may do.
+target_sources(
+    blitzdb_server_core
+    PRIVATE selector.c
+            user.c
+            user_text.c
+            check.c
+            users.c
+            user_file.c
+            denials.c
+            access.c)

@@ -1,0 +1,192 @@
+#include "access/user_file.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "access/user_text.h"
+#include "base/grow.h"
+#include "base/words.h"
+#include "settings/config_place.h"
+#include "settings/config_rewrite.h"
+#include "settings/whole_file.h"
+
+/** A reading under way. */
+struct reading {
+    struct bzs_config *config;
+    struct bzs_config_place place;
+    struct bzs_users users;
+    struct bzs_slice *words; /**< of one line: the name and the rules */
+    size_t count, capacity;
+};
+
+static bool refuse(const struct reading *reading, const char *why) {
+    bzs_config_refuse(&reading->place, "%s", why);
+    return false;
+}
+
+static bool add_word(struct reading *reading, struct bzs_slice word) {
+    struct bzs_slice *words = bzs_grow(reading->words, reading->count, &reading->capacity, sizeof(*words));
+    if (words == NULL)
+        return refuse(reading, BZS_RULE_NO_MEMORY);
+    reading->words = words;
+    words[reading->count++] = word;
+    return true;
+}
+
+/** A rule is named by its number: it may be a password that has lost its sign. */
+static bool apply_words(struct reading *reading, struct bzs_user *user) {
+    struct bzs_user_change change = {reading->words + 1, reading->count - 1,
+                                     .opens_channels = reading->config->opens_channels != 0};
+    return bzs_user_apply(user, &change) ||
+           bzs_config_refuse(&reading->place, "rule %zu: %s", change.first + 1,
+                             change.why != NULL ? change.why
+                                                : "Unmatched parenthesis in selector definition");
+}
+
+/** Makes a user of the words that were gathered. */
+static bool add_user(struct reading *reading) {
+    struct bzs_slice name = reading->count > 0 ? reading->words[0] : bzs_slice_of("");
+    const char *why = bzs_user_check_name(name);
+    if (why != NULL)
+        return refuse(reading, why);
+    if (bzs_users_find(&reading->users, name) != NULL)
+        return bzs_config_refuse(&reading->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
+    struct bzs_user *user = bzs_user_create(name, reading->config->opens_channels != 0);
+    bool is_added = user != NULL && bzs_users_put(&reading->users, user)
+                        ? apply_words(reading, user)
+                        : refuse(reading, BZS_RULE_NO_MEMORY);
+    bzs_user_release(user);
+    reading->count = 0;
+    return is_added;
+}
+
+/** As in Redis, the `aclfile` knows no quotes. */
+static bool read_file_line(struct reading *reading, struct bzs_slice line) {
+    struct bzs_slice word;
+    if (!bzs_slice_next_word(&line, &word) || word.data[0] == '#')
+        return true;
+    if (!bzs_slice_is(word, "user"))
+        return refuse(reading, "should start with user keyword followed by the username");
+    while (bzs_slice_next_word(&line, &word))
+        if (!add_word(reading, word))
+            return false;
+    return add_user(reading);
+}
+
+static bool read_file(struct reading *reading) {
+    size_t size;
+    char *text = bzs_whole_file_read(reading->config->aclfile, &size);
+    reading->place.source = reading->config->aclfile;
+    if (text == NULL)
+        return refuse(reading, strerror(errno));
+    bool is_read = true;
+    for (struct bzs_slice rest = {text, size}; is_read && rest.size > 0;) {
+        reading->place.line++;
+        is_read = read_file_line(reading, bzs_slice_next_line(&rest));
+    }
+    explicit_bzero(text, size);
+    free(text);
+    return is_read;
+}
+
+static bool read_config_line(struct reading *reading, const struct bzs_user_line *line) {
+    struct bzs_slice word;
+    enum bzs_words_result result;
+    char *cursor = line->text;
+    reading->place.source = line->said_at;
+    while ((result = bzs_words_next(&cursor, line->text + line->size, &word)) == BZS_WORDS_WORD)
+        if (!add_word(reading, word))
+            return false;
+    bool is_read = result == BZS_WORDS_END ? add_user(reading) : refuse(reading, "unbalanced quotes");
+    explicit_bzero(line->text, line->size);
+    return is_read;
+}
+
+/** Makes the default user unless a line has, and gives it `requirepass` unless the `aclfile` guards it. */
+static bool complete_default(struct reading *reading) {
+    const struct bzs_config *config = reading->config;
+    bool is_missing = bzs_users_find(&reading->users, BZS_DEFAULT_USER) == NULL;
+    if (is_missing && !read_file_line(reading, bzs_slice_of("user default on nopass ~* &* +@all")))
+        return false;
+    struct bzs_user *user = bzs_users_find(&reading->users, BZS_DEFAULT_USER);
+    if (!config->has_password || (config->aclfile != NULL && !user->needs_no_password))
+        return true;
+    return bzs_user_set_password(user, &config->password) || refuse(reading, BZS_RULE_NO_MEMORY);
+}
+
+bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
+                        struct bzs_config_error *error_out) {
+    struct reading reading = {.config = config, .place.error = error_out};
+    bool is_read = config->aclfile == NULL || read_file(&reading);
+    for (size_t i = 0; is_read && i < config->user_count; i++)
+        is_read = read_config_line(&reading, &config->users[i]);
+    is_read = is_read && complete_default(&reading);
+    if (is_read && access != NULL)
+        bzs_access_exchange(access, &reading.users);
+    bzs_users_deinit(&reading.users);
+    free(reading.words);
+    return is_read;
+}
+
+bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *error_out) {
+    return bzs_user_file_load(NULL, config, error_out);
+}
+
+/* ---- Writing ---- */
+
+/** The lines of all users, zero-terminated, to be freed; NULL: no memory. */
+static char *write_lines(struct bzs_access *access) {
+    struct bzs_users users = {0};
+    struct bzs_reply text = {.failed = !bzs_access_list(access, &users)};
+    for (size_t i = 0; i < users.count; i++)
+        bzs_user_write_line(users.items[i], &text);
+    char *lines = text.failed ? NULL : strndup(text.data, text.size);
+    bzs_reply_deinit(&text);
+    bzs_users_deinit(&users);
+    return lines;
+}
+
+void bzs_user_file_prepare(struct bzs_access *access) {
+    free(write_lines(access));
+}
+
+static bool put_lines(void *lines, FILE *out) {
+    return fputs(lines, out) >= 0;
+}
+
+bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
+                        struct bzs_config_error *error_out) {
+    const struct bzs_config_place place = {.source = config->aclfile, .error = error_out};
+    char *lines = write_lines(access);
+    int error = lines != NULL ? bzs_whole_file_replace(config->aclfile, put_lines, lines) : ENOMEM;
+    free(lines);
+    return error == 0 || bzs_config_refuse(&place, "%s", strerror(error));
+}
+
+/** `requirepass` wins over a `user` line at the next start, so it has to go once it tells something else. */
+static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
+    struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
+    pthread_mutex_lock(&config->mutex);
+    if (user->password_count == 1 && bzs_password_is_copy(user->passwords, &config->password)) {
+        bzs_password_copy(&config->password, user->passwords); /* that one is hardened */
+    } else if (config->has_password && writes_users) {
+        config->has_password = false;
+        config->password_was_changed = true;
+    }
+    pthread_mutex_unlock(&config->mutex);
+    bzs_user_release(user);
+}
+
+bool bzs_user_file_rewrite(struct bzs_access *access, struct bzs_config *config,
+                           struct bzs_config_error *error_out) {
+    const struct bzs_config_place place = {.error = error_out};
+    bool writes_users = config->aclfile == NULL &&
+                        (access->was_changed || (config->user_count > 0 && config->password_was_changed));
+    align_requirepass(access, config, writes_users);
+    char *lines = writes_users ? write_lines(access) : NULL;
+    if (writes_users && lines == NULL)
+        return bzs_config_refuse(&place, "out of memory");
+    bool is_done = bzs_config_rewrite(config, lines, error_out);
+    free(lines);
+    return is_done;
+}

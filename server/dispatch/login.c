@@ -1,0 +1,95 @@
+#include "dispatch/login.h"
+
+#include "dispatch/stand_in.h"
+#include "engine/shared.h"
+#include "session/address.h"
+#include "session/rights.h"
+
+/** Who may do everything has nothing to guess. */
+static bool is_suspect(const struct bzs_session *session) {
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(session->address, key);
+    return !bzs_rights_are_all(session) &&
+           !bzs_login_limit_allows(&session->worker->server->login_limit, key, session->worker->tick_ms);
+}
+
+static void delay(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    size_t size;
+    if (session->in_exec) {
+        bzs_reply_error(call->reply, "ERR too many wrong passwords: log in outside of a transaction");
+        return;
+    }
+    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
+    if (session->postponed == NULL) {
+        session->close_now = true;
+        return;
+    }
+    session->login_stage = BZS_LOGIN_DELAYED;
+    session->wait = (struct bzs_wait){.kind = BZS_WAIT_LOGIN,
+                                      .needs_time = true,
+                                      .until_ms = session->worker->tick_ms + BZS_LOGIN_DELAY_MS};
+}
+
+/** Counts a failure, and says once that somebody guesses. */
+static void fail(struct bzs_call *call, struct bzs_slice name) {
+    const struct bzs_session *session = call->session;
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(session->address, key);
+    if (bzs_login_limit_failed(&call->server->login_limit, key, session->worker->tick_ms))
+        bzs_say(call->server->messages, BZS_WARNING,
+                "%s gave a wrong password too often: logins from its address are answered a second later "
+                "from now on",
+                session->address);
+    bzs_rights_note_login(session, name);
+    bzs_reply_error(call->reply, "WRONGPASS invalid username-password pair or user is disabled.");
+}
+
+static void unseal(struct bzs_job *job) {
+    struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
+    const struct bzs_slice *password = errand->user;
+    bool is_awaited = errand->session != NULL && !errand->worker->server->hasher.stopping;
+    bool is_right = is_awaited && bzs_user_admits(errand->caller, *password, true) == BZS_MATCH_YES;
+    errand->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
+    bzs_errand_send_back(errand);
+}
+
+/** Lets the session wait for the slow hashes; false: they have to be made here. */
+static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
+    struct bzs_errand *errand = bzs_stand_in_is_possible(call) ? bzs_stand_in_prepare(call) : NULL;
+    if (errand == NULL)
+        return false;
+    bzs_user_release(errand->caller);
+    errand->caller = bzs_user_hold(user);
+    errand->user = &errand->queued->argv[password_at];
+    errand->job.run = unseal;
+    return bzs_stand_in_hand_over(errand, &call->server->hasher, 0);
+}
+
+/** After the wait the user is asked again, who may have changed meanwhile. Unknown: the session waits. */
+static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                            enum bzs_login_stage stage) {
+    if (user == NULL || stage == BZS_LOGIN_REFUTED)
+        return BZS_MATCH_NO;
+    enum bzs_match match = bzs_user_admits(user, call->argv[password_at], false);
+    if (match != BZS_MATCH_UNKNOWN || (stage != BZS_LOGIN_UNSEALED && go_aside(call, user, password_at)))
+        return match;
+    return bzs_user_admits(user, call->argv[password_at], true) == BZS_MATCH_YES ? BZS_MATCH_YES
+                                                                                 : BZS_MATCH_NO;
+}
+
+bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
+    enum bzs_login_stage stage = call->session->login_stage;
+    if (stage == BZS_LOGIN_NEW && is_suspect(call->session)) {
+        delay(call);
+        return false;
+    }
+    struct bzs_user *user = bzs_access_find(&call->server->access, name);
+    enum bzs_match match = judge(call, user, password_at, stage);
+    if (match == BZS_MATCH_YES)
+        bzs_rights_assume(call->session, bzs_user_hold(user));
+    else if (match == BZS_MATCH_NO)
+        fail(call, name);
+    bzs_user_release(user);
+    return match == BZS_MATCH_YES;
+}

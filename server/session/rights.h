@@ -1,0 +1,57 @@
+/**
+ * @file
+ * @brief The user of a session: how it gets one, follows its changes, and is told what it may not do.
+ *
+ * A change counts from the next command on, in whichever thread. A script or a long command that has begun
+ * ends with the rights that it began with.
+ */
+#ifndef BLITZDB_SERVER_RIGHTS_H
+#define BLITZDB_SERVER_RIGHTS_H
+
+#include "access/check.h"
+#include "session/call.h"
+
+/** True if the session is logged in and may do everything: all that its commands pay for access control. */
+static inline bool bzs_rights_are_all(const struct bzs_session *session) {
+    return __builtin_expect(atomic_load_explicit(&session->user->is_free, memory_order_relaxed), 1);
+}
+
+/** Logs the session in as a user that the caller has held for it; NULL: it is who a new one would be. */
+void bzs_rights_assume(struct bzs_session *session, struct bzs_user *user);
+
+/**
+ * Takes over what has become of its user, and ends the session if that is gone or has lost a channel that it
+ * listens to. Logs it in if no password is needed. Under the sessions' mutex, if others can see the session.
+ */
+void bzs_rights_follow(struct bzs_session *session);
+
+/** Takes that mutex and follows, if the user is outdated. */
+void bzs_rights_refresh(struct bzs_session *session);
+
+/** Ends the sessions of deleted users; that of the call once it has its answer. */
+void bzs_rights_dismiss(const struct bzs_call *call);
+
+/** Where a call comes from. */
+enum bzs_origin { BZS_FROM_CLIENT, BZS_FROM_QUEUE, BZS_FROM_SCRIPT };
+
+/** Room for the error of a denial. */
+enum { BZS_DENIAL_SIZE = 320 };
+
+/** True if the user of `caller` may not make a call; it is noted for ACL LOG then. */
+bool bzs_rights_deny(const struct bzs_session *caller, const struct bzs_call *call, enum bzs_origin origin,
+                     char error_out[BZS_DENIAL_SIZE]);
+
+/** The same, and the error is answered. */
+bool bzs_rights_answer_denial(const struct bzs_session *caller, const struct bzs_call *call,
+                              enum bzs_origin origin);
+
+/** The same, without a call for who may do everything. */
+static inline bool bzs_rights_refuse(const struct bzs_session *caller, const struct bzs_call *call,
+                                     enum bzs_origin origin) {
+    return !bzs_rights_are_all(caller) && bzs_rights_answer_denial(caller, call, origin);
+}
+
+/** Notes for ACL LOG that a login under this name has failed. */
+void bzs_rights_note_login(const struct bzs_session *session, struct bzs_slice name);
+
+#endif

@@ -1,0 +1,88 @@
+#include "settings/whole_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "settings/config_place.h"
+
+char *bzs_whole_file_read(const char *path, size_t *size_out) {
+    FILE *stream = fopen(path, "re");
+    if (stream == NULL)
+        return NULL;
+    setvbuf(stream, NULL, _IONBF, 0);
+    char *text = bzs_config_read_stream(stream, size_out);
+    int error = errno;
+    if (text != NULL && ferror(stream) != 0) {
+        explicit_bzero(text, *size_out);
+        free(text);
+        text = NULL;
+    }
+    if (text != NULL)
+        text[*size_out] = '\0';
+    fclose(stream);
+    errno = error;
+    return text;
+}
+
+/** Makes the rename durable. The file is in place already, so that a failure is none of the rewriting. */
+static void sync_folder(const char *path) {
+    char folder[BZS_CONFIG_VALUE_SIZE];
+    const char *slash = strrchr(path, '/');
+    snprintf(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path + 1) : 1,
+             slash != NULL ? path : ".");
+    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0)
+        return;
+    (void)fsync(fd);
+    close(fd);
+}
+
+static bool take_mode(int fd, const char *path) {
+    struct stat status;
+    if (stat(path, &status) != 0)
+        return errno == ENOENT;
+    if (fchown(fd, status.st_uid, status.st_gid) != 0)
+        errno = 0; /* only root may give files away; the mode decides who reads it */
+    return fchmod(fd, status.st_mode & 0777) == 0;
+}
+
+/** Fills the new file for a path and closes it; 0, or an errno. */
+static int fill(int fd, const char *path, bzs_file_writer *writer, void *user) {
+    char buffer[BUFSIZ];
+    int error = 0;
+    FILE *out = take_mode(fd, path) ? fdopen(fd, "w") : NULL;
+    if (out == NULL) {
+        error = errno;
+        close(fd);
+        return error;
+    }
+    setvbuf(out, buffer, _IOFBF, sizeof(buffer));
+    if (!writer(user, out) || fflush(out) != 0 || ferror(out) != 0 || fsync(fd) != 0)
+        error = errno != 0 ? errno : EIO;
+    if (fclose(out) != 0 && error == 0)
+        error = errno;
+    explicit_bzero(buffer, sizeof(buffer));
+    return error;
+}
+
+int bzs_whole_file_replace(const char *name, bzs_file_writer *writer, void *user) {
+    char beside[BZS_CONFIG_VALUE_SIZE], resolved[PATH_MAX];
+    const char *path = realpath(name, resolved) != NULL ? resolved : name;
+    if (path == name && errno != ENOENT)
+        return errno;
+    snprintf(beside, sizeof(beside), "%s.rewrite-%ld", path, (long)getpid());
+    int fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+    int error = fd >= 0 ? fill(fd, path, writer, user) : errno;
+    if (error == 0 && rename(beside, path) != 0)
+        error = errno;
+    if (error != 0)
+        unlink(beside);
+    else
+        sync_folder(path);
+    return error;
+}
