@@ -208,6 +208,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/catalog blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/lookup blitzdb_server_core)
     blitzdb_add_unit_test(server/net/metrics blitzdb_server_core)
+    blitzdb_add_unit_test(server/console/tunnels blitzdb_server_core
+                          -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)
     blitzdb_add_unit_test(server/engine/login_limit blitzdb_server_core)
     blitzdb_add_unit_test(server/settings/config blitzdb_server_core)
     blitzdb_add_unit_test(server/push/mailbox blitzdb_server_core)
@@ -463,6 +465,12 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
 
     blitzdb_add_script(integration 600 redis-benchmark ${client} redis-benchmark ${server})
     blitzdb_add_script(integration 600 http ${BLITZDB_PYTHON} ${scripts}/monitoring.py http ${server})
+    foreach(run requests stranger)
+        blitzdb_add_script(integration 600 console_${run} ${BLITZDB_PYTHON} ${scripts}/console_http.py ${run} ${server})
+    endforeach()
+    if(sanitizer_at EQUAL -1 AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+        blitzdb_add_script(integration 600 console_browser ${BLITZDB_PYTHON} ${scripts}/console_browser.py ${server})
+    endif()
     blitzdb_add_script(
         integration 600 benchmark_tool ${BLITZDB_PYTHON} ${scripts}/benchmark_tool.py ${server}
         --benchmark $<TARGET_FILE:blitzdb-benchmark>)

@@ -63,6 +63,10 @@ clang-tidy test -x /usr/bin/clang-tidy
 shellcheck test -x /usr/bin/shellcheck
 flake8 test -x /usr/bin/flake8
 mypy test -x /usr/bin/mypy
+node-typescript test -x /usr/bin/tsc
+chromium command -v chromium
+chromium-driver command -v chromedriver
+python3-selenium /usr/bin/python3 -c 'import selenium'
 doxygen command -v doxygen
 doxygen-awesome-css test -f /usr/share/doxygen-awesome-css/doxygen-awesome.css
 luajit command -v luajit

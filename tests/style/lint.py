@@ -2,8 +2,8 @@
 """The usual linters over the whole tree: lint.py BUILD_DIR
 
 clang-tidy reads every source that the build compiles (.clang-tidy), shellcheck the shell scripts, flake8 all Python
-(flake8.ini), and mypy the Python that is no test (mypy.ini). TypeScript is checked where its binding is tested. Exit
-status 1 if one of them finds something, 77 if one is missing.
+(flake8.ini), mypy the Python that is no test (mypy.ini), and tsc the console's page. TypeScript is checked where its
+binding is tested. Exit status 1 if one of them finds something, 77 if one is missing.
 """
 
 import json
@@ -18,7 +18,7 @@ from check_style import OTHERS, SKIPPED
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # Debian's, whatever else is first in the path: others know other rules.
-TOOLS = {name: shutil.which(name, path="/usr/bin") for name in ("clang-tidy", "shellcheck", "flake8", "mypy")}
+TOOLS = {name: shutil.which(name, path="/usr/bin") for name in ("clang-tidy", "shellcheck", "flake8", "mypy", "tsc")}
 SHELL = re.compile(rb"#!\s*\S*\b(env )?(ba)?sh\b|# shellcheck shell=")
 
 
@@ -51,6 +51,7 @@ def main(folder):
             *(TOOLS["mypy"], "--config-file", str(HERE / "mypy.ini")),
             *("--no-error-summary", "--cache-dir", str(build / "mypy")),
         ],
+        [TOOLS["tsc"], "--project", "server/console/page/jsconfig.json"],
         [TOOLS["clang-tidy"], "--quiet", "-p", str(build), *compiled(build)],
     )
     # What clang-tidy says beside its findings is how many it does not show.

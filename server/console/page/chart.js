@@ -42,7 +42,7 @@ export class Chart {
         plot.setAttribute("preserveAspectRatio", "none");
         plot.append(...Object.keys(now).map((_, index) => this.#curve(index, time - span, span, top)));
         return element("div",
-            element("p.axis.quiet", this.#format(top)),
+            element("p.scale.quiet", this.#format(top)),
             plot,
             element("p.axis.quiet", element("span", `${seconds(Math.round(span))} ago`), "now"),
             definitions("legend", Object.entries(now).map(([name, value]) => [name, this.#format(value)])));

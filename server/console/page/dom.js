@@ -68,6 +68,7 @@ export function pager(load) {
     /** @param {any[]} starts of the pages behind the first, up to the wanted one */
     async function turn(starts) {
         back.onclick = forth.onclick = null;
+        /** @type {Page} */
         const [content, next] = await load(starts.at(-1)).catch((error) => [notice(error), null]);
         body.replaceChildren(content);
         place.textContent = `Page ${starts.length + 1}`;

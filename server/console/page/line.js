@@ -28,13 +28,18 @@ function written(reply) {
 
 let scrolling = 0;
 
+/** Once a frame, however many messages come. */
+function scrollToEnd() {
+    cancelAnimationFrame(scrolling);
+    scrolling = requestAnimationFrame(() => byId("output").scrollTo(0, byId("output").scrollHeight));
+}
+
 /** @param {string} kind @param {string} text */
 function print(kind, text) {
     const output = byId("output");
     output.append(element(kind, text));
     if (output.childElementCount > ENTRIES_MAX) output.firstElementChild?.remove();
-    cancelAnimationFrame(scrolling);
-    scrolling = requestAnimationFrame(() => output.scrollTo(0, output.scrollHeight));
+    scrollToEnd();
 }
 
 /**
@@ -64,5 +69,8 @@ export function startLine(login) {
         event.preventDefault();
         input.value = history[(recalled += step)];
     };
-    return () => input.focus();
+    return () => {
+        input.focus();
+        scrollToEnd();
+    };
 }

@@ -3,7 +3,7 @@
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** @param {Uint8Array} array */
-export const fromArray = (array) => Array.from(array, (code) => String.fromCharCode(code)).join("");
+export const fromArray = (array) => new TextDecoder("utf-16le").decode(new Uint16Array(array));
 /** @param {string} bytes */
 export const toArray = (bytes) => Uint8Array.from(bytes, (byte) => byte.charCodeAt(0));
 /** @param {string} text */
@@ -58,7 +58,7 @@ function scaled(value, ...units) {
 }
 
 /** @param {number} value */
-export const count = (value) => scaled(value, [1, ""], [1e3, " k"], [1e6, " M"], [1e9, " G"]);
+export const count = (value) => scaled(Math.round(value), [1, ""], [1e3, " k"], [1e6, " M"], [1e9, " G"]);
 /** @param {number} bytes */
 export const size = (bytes) => scaled(bytes, [1, " B"], [1e3, " kB"], [1e6, " MB"], [1e9, " GB"]);
 /** @param {number} ratio */
