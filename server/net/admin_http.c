@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/plain_locale.h"
 #include "dispatch/write_stop.h"
 #include "engine/shared.h"
 #include "net/console_http.h"
@@ -72,6 +73,7 @@ static enum MHD_Result handle(void *user, struct MHD_Connection *connection, con
                               size_t *upload_size, void **state) {
     struct bzs_admin_http *http = user;
     (void)version;
+    bzs_locale_use_plain();
     if (http->tunnels == NULL || strcmp(method, MHD_HTTP_METHOD_POST) != 0)
         return answer_reader(http, connection, url, method);
     const struct bzs_http_request request = {connection, url, *state == NULL, upload, *upload_size};

@@ -6,7 +6,9 @@
 #include <pthread.h>
 #include <sched.h>
 #include <stdbool.h>
+#include <sys/timerfd.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "rng.h"
 #include "served.h"
@@ -16,7 +18,7 @@ enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, PAIRS = 41, PHASE_MS = 50 };
 struct load {
     const char *name;
     bool asks, blocks;
-    long pause_ns; /* between two commands of a client */
+    long period_ns; /* between two commands of a client */
 };
 
 struct cost {
@@ -49,14 +51,14 @@ static void keep_to_processor(int nth) {
 /** Seconds for each call of one phase. */
 static struct cost work(void) {
     static struct rng rng = {1};
-    char read[sizeof(value)];
+    char found[sizeof(value)];
     size_t size;
     double calls = 0, begin = seconds(CLOCK_MONOTONIC), used = seconds(CLOCK_THREAD_CPUTIME_ID);
     for (; seconds(CLOCK_MONOTONIC) - begin < PHASE_MS / 1e3; calls += 1000)
         for (int i = 0; i < 1000; i++) {
             const char *key = keys[rng_below(&rng, KEYS)];
             check(i % 10 == 0 ? blitzdb_set(db, key, KEY_SIZE, value, sizeof(value) - 1)
-                              : blitzdb_get(db, key, KEY_SIZE, read, sizeof(read), &size),
+                              : blitzdb_get(db, key, KEY_SIZE, found, sizeof(found), &size),
                   "call");
         }
     return (struct cost){(seconds(CLOCK_MONOTONIC) - begin) / calls,
@@ -86,13 +88,16 @@ static void *serve_clients(void *argument) {
             redisAppendCommand(clients[i], "BLPOP jobs%d 0", i);
         send_appended(clients[i]);
     }
+    int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+    timerfd_settime(timer, 0, &(struct itimerspec){{0, load->period_ns}, {0, load->period_ns}}, NULL);
     pthread_barrier_wait(&begun);
     while (!is_over) {
         if (load->asks)
             ask_all(clients);
-        if (load->pause_ns > 0)
-            nanosleep(&(struct timespec){.tv_nsec = load->pause_ns}, NULL);
+        if (load->period_ns > 0)
+            expect(read(timer, &(uint64_t){0}, sizeof(uint64_t)) > 0, "wait for the next period");
     }
+    close(timer);
     for (int i = 0; i < CLIENTS; i++)
         redisFree(clients[i]);
     blitzdb_serve_stop(server);
@@ -139,9 +144,9 @@ int main(void) {
     }
     puts("| 50 clients | commands/s | ns a call alone | calls/s lost | per processor second "
          "|\n|---|---|---|---|---|");
-    measure((struct load){"silent", .pause_ns = 5000000});
-    measure((struct load){"blocked, each on a key", .blocks = true, .pause_ns = 5000000});
-    measure((struct load){"asking every 5 ms", .asks = true, .pause_ns = 5000000});
+    measure((struct load){"silent", .period_ns = 5000000});
+    measure((struct load){"blocked, each on a key", .blocks = true, .period_ns = 5000000});
+    measure((struct load){"asking every 5 ms", .asks = true, .period_ns = 5000000});
     measure((struct load){"asking without a pause", .asks = true});
     check(blitzdb_close(db), "close");
     return 0;

@@ -89,6 +89,7 @@ static void test_database_stays_the_hosts(void) {
     ask("CONFIG SET maxmemory 1", "kept this setting");
     ask("CONFIG SET notify-keyspace-events KEA", "kept this setting");
     ask("SHUTDOWN", "belong to the program");
+    ask("ACL SAVE", "belong to the program");
     ask("BGSAVE", "belong to the program");
     ask("CLIENT TRACKING ON", "would go stale");
     ask("SET of-client 1", "OK");
@@ -111,7 +112,8 @@ static void test_named_settings_are_the_servers(void) {
 
 static void test_read_only(void) {
     static const char *const changes[] = {
-        "SET k v", "FLUSHALL", "BLPOP k 0", "FUNCTION FLUSH", "CONFIG SET timeout 1", "CLIENT PAUSE 1"};
+        "SET k v",        "FLUSHALL",        "BLPOP k 0",       "FUNCTION FLUSH", "CONFIG SET timeout 1",
+        "CLIENT PAUSE 1", "ACL SETUSER new", "ACL DELUSER new", "ACL LOAD"};
     uint64_t position = blitzdb_log_position(db);
     begin("port 0", BLITZDB_SERVE_READ_ONLY);
     ask("GET of-host", "seen");
