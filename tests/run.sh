@@ -58,6 +58,7 @@ libncurses-dev pkg-config --exists ncursesw
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
 clang command -v clang
+lld command -v ld.lld
 clang-format command -v clang-format
 clang-tidy test -x /usr/bin/clang-tidy
 shellcheck test -x /usr/bin/shellcheck
@@ -104,7 +105,7 @@ note() {
 build() {
     case $1 in
     docs) cmake --preset dev -B build/docs && cmake --build build/docs --target docs ;;
-    *) cmake --preset "$1" && cmake --build --preset "$1" --parallel "$jobs" ;;
+    *) cmake --preset "$1" -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld && cmake --build --preset "$1" --parallel "$jobs" ;;
     esac
 }
 
