@@ -3,7 +3,9 @@
 #include "catalog/key_search.h"
 
 /** A command that neither tells nor changes a value, such as EXISTS, is content with any pattern. */
-static unsigned rights_needed(unsigned key_flags) {
+static unsigned rights_needed(const struct bzs_command *command, unsigned key_flags) {
+    if ((command->traits & BZS_SHOWS_AND_CHANGES) != 0)
+        return BZS_MAY_BOTH;
     return ((key_flags & BZS_ACCESS) != 0 ? BZS_MAY_READ : 0U) |
            ((key_flags & (BZS_INSERT | BZS_UPDATE | BZS_DELETE)) != 0 ? BZS_MAY_WRITE : 0U);
 }
@@ -17,7 +19,7 @@ static struct bzs_decision decide(const struct bzs_selector *selector, const str
     size_t count = selector->keys.has_all || argc == 1 ? 0 : bzs_keys_find(command, argv, argc, ranges);
     for (size_t i = 0; i < count; i++)
         for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step)
-            if (!bzs_rules_match(&selector->keys, argv[key], rights_needed(ranges[i].flags), false))
+            if (!bzs_rules_match(&selector->keys, argv[key], rights_needed(command, ranges[i].flags), false))
                 return (struct bzs_decision){BZS_DENIED_KEY, key};
 
     size_t end = command->channels == BZS_CHANNEL_FIRST && argc > 2 ? 2 : argc;

@@ -196,18 +196,31 @@ static const char *apply_selector(struct bzs_user *user, const struct bzs_user_c
     return why;
 }
 
+static bool opens(struct bzs_slice rule) {
+    return rule.size > 0 && rule.data[0] == '(';
+}
+
+/** Finds where the rule at `first` ends; false: its parenthesis is not closed. */
+static bool find_last(struct bzs_user_change *change) {
+    change->last = change->first;
+    while (opens(change->rules[change->first]) && !closes(change->rules[change->last]))
+        if (++change->last == change->count)
+            return false;
+    return true;
+}
+
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change) {
     change->why = NULL;
-    for (change->last = 0; change->last < change->count; change->last++) {
-        struct bzs_slice rule = change->rules[change->last];
-        change->first = change->last;
-        if (rule.size == 0)
-            continue;
-        bool opens = rule.data[0] == '(';
-        while (opens && !closes(change->rules[change->last]))
-            if (++change->last == change->count)
-                return false;
-        change->why = opens ? apply_selector(user, change) : apply_rule(user, rule, change->opens_channels);
+    for (change->first = 0; change->first < change->count; change->first = change->last + 1)
+        if (!find_last(change)) /* told before any other mistake */
+            return false;
+    for (change->first = 0; change->first < change->count; change->first = change->last + 1) {
+        struct bzs_slice rule = change->rules[change->first];
+        find_last(change);
+        if (opens(rule))
+            change->why = apply_selector(user, change);
+        else if (rule.size > 0)
+            change->why = apply_rule(user, rule, change->opens_channels);
         if (change->why != NULL)
             return false;
     }

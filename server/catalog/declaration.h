@@ -73,6 +73,7 @@ enum bzs_command_traits {
     BZS_RUNS_SCRIPT = 1 << 13,         /**< its handler runs in an attempt, see dispatch/attempt.h */
     BZS_ADMINISTERS = 1 << 14, /**< changes settings, users or other clients: not in a read-only guest */
     BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
+    BZS_SHOWS_AND_CHANGES = 1 << 16, /**< its keys, though their flags, those of Redis, say less */
 };
 
 /** Categories of access rules, "@read" and so on. */

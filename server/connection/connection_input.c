@@ -113,8 +113,9 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
 
 /** Bytes that may wait to become commands, by the setting client-query-buffer-limit. */
 static size_t input_max(const struct bzs_session *session) {
-    return session->authenticated ? (size_t)session->worker->server->config->query_buffer_max
-                                  : STRANGER_INPUT_MAX;
+    return session->authenticated || bzs_session_awaits_hash(session)
+               ? (size_t)session->worker->server->config->query_buffer_max
+               : STRANGER_INPUT_MAX;
 }
 
 /** A stranger is not worth a warning: there may be many. */

@@ -21,7 +21,7 @@ enum {
  */
 static bool wants_input(const struct bzs_connection *connection) {
     return !connection->stream.has_ended && !connection->session.close_when_sent &&
-           !connection->session.close_now &&
+           !connection->session.close_now && !bzs_session_awaits_hash(&connection->session) &&
            !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
 }
 

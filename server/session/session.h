@@ -183,6 +183,12 @@ static inline bool bzs_session_is_waiting(const struct bzs_session *session) {
     return session->wait.kind != BZS_WAIT_NONE;
 }
 
+/** True while a stranger waits for the slow hash of its password. Nothing more is read from it meanwhile, and
+ * what came with the login is not held against it. */
+static inline bool bzs_session_awaits_hash(const struct bzs_session *session) {
+    return !session->authenticated && session->errand != NULL;
+}
+
 /** Shows and counts it as blocked. */
 void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how);
 

@@ -325,6 +325,7 @@ const struct bzs_command bzs_commands_stream_read[] = {
      .is_long = is_long,
      .arity = -7,
      .flags = BZS_WRITE | BZS_BLOCKING,
+     .traits = BZS_SHOWS_AND_CHANGES,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 4, .last = -1, .limit = 2, .keyword = "STREAMS",
                .look = find_keys}},
      .group = BZS_GROUP_STREAM,

@@ -299,6 +299,7 @@ const struct bzs_command bzs_commands_hyperloglog[] = {
      .handler = run_pfdebug,
      .arity = 3,
      .flags = BZS_WRITE | BZS_DENYOOM | BZS_ADMIN,
+     .traits = BZS_SHOWS_AND_CHANGES,
      .keys = {{BZS_RW | BZS_ACCESS, .first = 2}},
      .group = BZS_GROUP_HYPERLOGLOG,
      .since = "2.8.9",

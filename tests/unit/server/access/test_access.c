@@ -136,6 +136,7 @@ Test(users, survive_bad_files) {
     static const char *const cases[][2] = {{"user v\nuser w on secret", ":2: rule 2: Syntax error."},
                                            {"user v\nuser v", ":2: Duplicate user 'v'"},
                                            {"user v (+get", ":1: rule 1: Unmatched"},
+                                           {"user ann on #9f86", ":1: rule 2: The password hash"},
                                            {"user", ":1: Usernames"},
                                            {"secret", ":1: should start with"}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -173,8 +174,8 @@ static void seal(void) {
 /** The answer comes with that of the next command. */
 static void await(struct talk *talk) {
     cr_assert_not_null(talk->session.errand);
-    sem_wait(&is_back);
-    (void)bzs_errand_collect(&worker);
+    while (bzs_errand_collect(&worker) == NULL)
+        sem_wait(&is_back);
     (void)bzs_session_end_wait(&talk->session);
     bzs_session_resume(&talk->session);
 }

@@ -236,8 +236,6 @@ Test(config, refusals) {
     refused("port 1 2", "test.conf:1: 'port' takes exactly one value");
     refused("port 1 # one", "test.conf:1: 'port': a comment needs a line of its own");
     refused("bind ::1 #all", "test.conf:1: 'bind': a comment needs a line of its own");
-    refused("user ann on #9f86", "test.conf:1: 'user' is not supported: there is one, 'default', who may do "
-                                 "everything; see 'requirepass'");
     refused("databases 8", "test.conf:1: 'databases': there are always 16 databases");
     refused("appendonly maybe", "test.conf:1: 'appendonly' must be one of no, yes, not 'maybe'");
     refused("maxmemory-policy allkeys-fifo", "test.conf:1: 'maxmemory-policy' must be one of noeviction, "
