@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "access/check.h"
+#include "catalog/lookup.h"
 #include "commands/data.h"
 #include "commands/long.h"
 #include "commands/strings/hyperloglog_format.h"
@@ -112,6 +114,12 @@ static bool read_all(struct reading *reading, struct bzs_call *call, struct bzs_
            !reading->has_failed;
 }
 
+static bool may_add(const struct bzs_call *call) {
+    const struct bzs_command *pfadd = bzs_command_find(bzs_slice_of("pfadd")); /* NULL: renamed */
+    return !call->server->is_read_only && pfadd != NULL &&
+           bzs_check_call(call->session->user, pfadd, call->argv, call->argc).denied == BZS_DENIED_NOTHING;
+}
+
 /** Writes an estimate into the key, unless that has changed. If it fails, the next reader works it out again.
  */
 static void keep_estimate(struct bzs_call *call, struct bzs_hll *hll, int64_t estimate) {
@@ -121,7 +129,7 @@ static void keep_estimate(struct bzs_call *call, struct bzs_hll *hll, int64_t es
     size_t size = 0;
     int64_t expire_at_ms = 0;
 
-    if (call->server->is_read_only || blitzdb_txn_begin(call->db, &key, 1, &txn) != BLITZDB_OK)
+    if (!may_add(call) || blitzdb_txn_begin(call->db, &key, 1, &txn) != BLITZDB_OK)
         return;
     if (blitzdb_txn_get(txn, 0, &value, &size, &expire_at_ms) != BLITZDB_OK || size != hll->size ||
         memcmp(value, hll->bytes, size) != 0) {
