@@ -511,7 +511,12 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 script_differential ${BLITZDB_PYTHON} ${scripts}/script_differential.py ${server}
             --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server --count 1000)
+        blitzdb_add_script(integration 600 access_property ${BLITZDB_PYTHON} ${scripts}/access_property.py ${server})
+        blitzdb_add_script(
+            integration 600 access_differential ${BLITZDB_PYTHON} ${scripts}/access_differential.py ${server}
+            --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
     endif()
+    blitzdb_add_script(integration 600 access_cases ${BLITZDB_PYTHON} ${scripts}/access_cases.py ${server})
     if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
         blitzdb_add_script(
             integration 600 functions ${BLITZDB_PYTHON} ${scripts}/functions.py $<TARGET_FILE:blitzdb-server>
