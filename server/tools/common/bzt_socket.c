@@ -175,9 +175,12 @@ ssize_t bzt_socket_receive(struct bzt_socket *socket, void *data, size_t size) {
         socket->tls != NULL ? bzt_tls_receive(socket->tls, data, size) : recv(socket->fd, data, size, 0);
     if (received <= 0 || socket->has_answered)
         return received;
-    socket->has_answered =
-        *(const char *)data != TLS_ALERT; /* how some servers take leave of a plain client */
-    return socket->has_answered ? received : 0;
+    /* A TLS port takes leave of a plain client with an alert or an error: neither counts as an answer. */
+    char first = *(const char *)data;
+    if (first == TLS_ALERT)
+        return 0;
+    socket->has_answered = first != '-' || memmem(data, (size_t)received, "TLS", 3) == NULL;
+    return received;
 }
 
 void bzt_socket_end_sending(struct bzt_socket *socket) {
