@@ -58,6 +58,7 @@ set(folders
     protocol
     settings
     telemetry
+    tls
     database
     push
     catalog

@@ -71,8 +71,15 @@ static int run(struct bzs_config *config) {
     return code;
 }
 
-/** --check-config has found nothing wrong. */
-static int report_sound(void) {
+/** The end of --check-config, which has found nothing wrong in the settings themselves. */
+static int finish_check(const struct bzs_config *config) {
+    struct bzs_config_error error = {.text = ""};
+    if (config->tls.port != 0)
+        bzs_tls_context_release(bzs_tls_context_create(&config->tls, &error));
+    if (error.text[0] != '\0') {
+        fprintf(stderr, "blitzdb-server: %s\n", error.text);
+        return EXIT_CONFIG;
+    }
     return puts("OK: the configuration is in order") >= 0 && fflush(stdout) == 0 ? 0 : EXIT_CONFIG;
 }
 
@@ -108,7 +115,7 @@ int main(int argc, char *argv[]) {
         if (error.count == 0) /* else everything has been said */
             fprintf(stderr, "blitzdb-server: %s\n", error.text);
     } else if (rename_commands(&config)) {
-        code = result == BZS_CONFIG_CHECKED ? report_sound() : run(&config);
+        code = result == BZS_CONFIG_CHECKED ? finish_check(&config) : run(&config);
     }
     bzs_config_deinit(&config);
     return code;

@@ -225,6 +225,10 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/dispatch/modes blitzdb_server_core)
     blitzdb_add_unit_test(server/dispatch/attempt blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/settings/config_files blitzdb_server_core)
+    if(BLITZDB_HAS_TLS)
+        blitzdb_add_unit_test(
+            server/connection/transport_tls blitzdb_server_core PkgConfig::gnutls -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+    endif()
     blitzdb_add_unit_test(server/net/http_absent blitzdb_server_core)
     if(TARGET test_http_absent)
         target_sources(test_http_absent PRIVATE ${PROJECT_SOURCE_DIR}/server/settings/config_check.c)
@@ -524,6 +528,12 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     endif()
     blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
     blitzdb_add_script(integration 600 attacks ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory})
+    if(BLITZDB_HAS_TLS)
+        blitzdb_add_script(integration 600 tls ${BLITZDB_PYTHON} ${scripts}/tls.py ${server})
+        blitzdb_add_script(
+            integration 600 attacks_tls ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory} --tls slowloris
+            unfinished_values never_reading reset_in_a_reply unread_farewell terminated_under_attack)
+    endif()
     blitzdb_add_script(
         integration 600 crossfire ${BLITZDB_PYTHON} ${scripts}/crossfire.py ${server} --batches ${batches})
     # A script for hours, for a moment.

@@ -27,6 +27,8 @@ libsodium-dev pkg-config --exists libsodium
 libluajit-5.1-dev pkg-config --exists luajit
 libmd-dev pkg-config --exists libmd
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
+libgnutls28-dev pkg-config --exists gnutls
+openssl command -v openssl
 liburing-dev pkg-config --exists liburing
 libxxhash-dev pkg-config --exists libxxhash
 libedit-dev pkg-config --exists libedit

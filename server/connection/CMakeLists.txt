@@ -4,6 +4,7 @@ target_sources(
     PRIVATE listener.c
             transport.c
             transport_plain.c
+            transport_tls.c
             ring.c
             connection.c
             connection_input.c)

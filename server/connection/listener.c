@@ -15,10 +15,6 @@ static bool set_option(int fd, int level, int option, int value) {
     return setsockopt(fd, level, option, &value, sizeof(value)) == 0;
 }
 
-static void add_socket(struct bzs_listener *listener, int fd, bool is_local) {
-    listener->sockets[listener->count++] = (struct bzs_socket){fd, is_local, &bzs_transport_plain};
-}
-
 /** Makes a listening socket of one address; -1 with errno set if that fails. */
 static int listen_at(const struct addrinfo *address, int backlog) {
     int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -54,15 +50,15 @@ static const char *advice_for(int reason) {
 }
 
 /** Binds one word of the setting `bind`; a minus in front makes a missing address no failure. */
-static bool open_address(struct bzs_listener *listener, const char *word, const struct bzs_config *config,
-                         const struct bzs_messages *messages) {
+static bool open_address(struct bzs_listener *listener, const char *word, bool speaks_tls,
+                         const struct bzs_config *config, const struct bzs_messages *messages) {
     bool optional = word[0] == '-';
     const char *host = word + (optional ? 1 : 0);
     const char *node = strcmp(host, "*") == 0 ? "0.0.0.0" : strcmp(host, "::*") == 0 ? "::" : host;
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
     struct addrinfo *found = NULL;
     char port[16];
-    snprintf(port, sizeof(port), "%d", listener->port);
+    snprintf(port, sizeof(port), "%d", speaks_tls ? (int)config->tls.port : listener->port);
     int resolved = getaddrinfo(node, port, &hints, &found);
     if (resolved != 0) {
         bzs_say(messages, BZS_WARNING, "cannot bind %s: %s", host, gai_strerror(resolved));
@@ -78,22 +74,26 @@ static bool open_address(struct bzs_listener *listener, const char *word, const 
                 strerror(listen_errno), advice_for(listen_errno));
         return optional && (listen_errno == EADDRNOTAVAIL || listen_errno == EAFNOSUPPORT);
     }
-    add_socket(listener, fd, false);
-    listener->port = port_of(fd);
+    listener->sockets[listener->count++] = (struct bzs_socket){.fd = fd, .speaks_tls = speaks_tls};
+    if (!speaks_tls)
+        listener->port = port_of(fd);
     return true;
 }
 
 static bool open_addresses(struct bzs_listener *listener, const struct bzs_config *config,
                            const struct bzs_messages *messages) {
+    bool has_tls = config->tls.port != 0;
+    bool has_plain = config->port != 0 || !has_tls;
     char words[1024];
     snprintf(words, sizeof(words), "%s", config->bind != NULL ? config->bind : "");
     char *rest = NULL;
     for (char *word = strtok_r(words, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest)) {
-        if (listener->count == BZS_LISTENER_SOCKETS_MAX - 1) {
+        if (listener->count + 2 >= BZS_LISTENER_SOCKETS_MAX) {
             bzs_say(messages, BZS_WARNING, "too many addresses in 'bind'");
             return false;
         }
-        if (!open_address(listener, word, config, messages))
+        if ((has_plain && !open_address(listener, word, false, config, messages)) ||
+            (has_tls && !open_address(listener, word, true, config, messages)))
             return false;
     }
     return true;
@@ -161,7 +161,7 @@ static bool open_unix(struct bzs_listener *listener, const struct bzs_config *co
         listener->unix_device = status.st_dev;
         listener->unix_inode = status.st_ino;
     }
-    add_socket(listener, fd, true);
+    listener->sockets[listener->count++] = (struct bzs_socket){.fd = fd, .is_local = true};
     return true;
 }
 
@@ -218,6 +218,6 @@ enum bzs_accept_result bzs_listener_accept(const struct bzs_socket *socket, cons
     }
     if (!socket->is_local)
         tune(fd, config);
-    *stream_out = (struct bzs_stream){.transport = socket->transport, .fd = fd};
+    *stream_out = (struct bzs_stream){.transport = &bzs_transport_plain, .fd = fd};
     return BZS_ACCEPT_DONE;
 }

@@ -17,21 +17,21 @@
 #include "settings/config.h"
 #include "telemetry/messages.h"
 
-/** Most addresses that can be bound. */
-#define BZS_LISTENER_SOCKETS_MAX 16
+/** Most sockets: 15 addresses with two ports each, and one in the file system. */
+#define BZS_LISTENER_SOCKETS_MAX 31
 
 /** One listening socket. */
 struct bzs_socket {
     int fd;
-    bool is_local;                         /**< a socket in the file system */
-    const struct bzs_transport *transport; /**< what its connections speak */
+    bool is_local; /**< a socket in the file system */
+    bool speaks_tls;
 };
 
 /** All of them. */
 struct bzs_listener {
     struct bzs_socket sockets[BZS_LISTENER_SOCKETS_MAX];
     size_t count;
-    int port;              /**< the TCP port in use, 0: none */
+    int port;              /**< the plain TCP port in use, 0: none */
     const char *unix_path; /**< borrowed from the configuration; removed when closed */
     dev_t unix_device;     /**< with the inode: which file `unix_path` was when it was made */
     ino_t unix_inode;
@@ -55,7 +55,8 @@ bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *c
 /** Closes the sockets and removes the one in the file system. */
 void bzs_listener_close(struct bzs_listener *listener);
 
-/** Accepts one connection: not blocking, without Nagle's delay, with keep-alive as configured. */
+/** Accepts one connection: plain so far, not blocking, without Nagle's delay, with keep-alive as configured.
+ */
 enum bzs_accept_result bzs_listener_accept(const struct bzs_socket *socket, const struct bzs_config *config,
                                            struct bzs_stream *stream_out);
 

@@ -32,11 +32,22 @@ static void prepare(struct io_uring_sqe *request, enum bzs_direction direction,
                     struct bzs_transfer *transfer) {
     int fd = transfer->stream->fd;
     struct iovec bytes = transfer->bytes;
+    if (direction == BZS_SEND && transfer->stream->transport->encode != NULL)
+        bytes = transfer->stream->transport->encode(transfer->stream, &transfer->bytes, 1);
     if (direction == BZS_RECEIVE)
         io_uring_prep_recv(request, fd, bytes.iov_base, bytes.iov_len, MSG_DONTWAIT);
     else
         io_uring_prep_send(request, fd, bytes.iov_base, bytes.iov_len, MSG_DONTWAIT | MSG_NOSIGNAL);
     io_uring_sqe_set_data(request, transfer);
+}
+
+static void complete(struct bzs_transfer *transfer, enum bzs_direction direction, ssize_t result) {
+    const struct bzs_transport *transport = transfer->stream->transport;
+    if (direction == BZS_RECEIVE && transport->decode != NULL && result > 0)
+        result = transport->decode(transfer->stream, transfer->bytes.iov_base, (size_t)result);
+    else if (direction == BZS_SEND && transport->note_sent != NULL && result >= 0)
+        result = transport->note_sent(transfer->stream, (size_t)result);
+    transfer->result = result;
 }
 
 /** Returns how many of the first transfers were made. */
@@ -52,7 +63,7 @@ static size_t transfer_together(struct bzs_ring *ring, enum bzs_direction direct
         struct io_uring_cqe *completion;
         while (io_uring_wait_cqe(&ring->queues, &completion) != 0)
             continue; /* the bytes are the kernel's until it has answered */
-        ((struct bzs_transfer *)io_uring_cqe_get_data(completion))->result = completion->res;
+        complete(io_uring_cqe_get_data(completion), direction, completion->res);
         io_uring_cqe_seen(&ring->queues, completion);
     }
     return submitted > 0 ? (size_t)submitted : 0;

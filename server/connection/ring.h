@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Receives from many plain sockets, or sends to them, in one system call: io_uring(7).
+ * @brief Receives from many sockets, or sends to them, in one system call: io_uring(7).
  *
  * Nothing stays in the ring: no transfer waits for its socket, and all are over when the call returns. So a
  * loop works the same with it and without. A ring belongs to one thread at a time.
@@ -28,12 +28,8 @@ struct bzs_ring;
 struct bzs_ring *bzs_ring_create(void);
 void bzs_ring_destroy(struct bzs_ring *ring);
 
-/** Whether a stream's bytes can go through a ring. */
-static inline bool bzs_ring_takes(const struct bzs_stream *stream) {
-    return stream->transport == &bzs_transport_plain;
-}
-
-/** Makes all transfers; one by one if they are few, or if the ring is NULL or has failed. */
+/** Makes all transfers; one by one if they are few, or if the ring is NULL or has failed. A stream with a
+ * fragment receives alone. */
 void bzs_ring_transfer(struct bzs_ring *ring, enum bzs_direction direction, struct bzs_transfer *transfers,
                        size_t count);
 

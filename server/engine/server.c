@@ -107,6 +107,7 @@ static void begin_parts(struct bzs_server *server) {
                                            .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
+    bzs_tls_init(&server->tls, server->messages);
     bzs_side_init(&server->side);
     bzs_side_init(&server->hasher);
     bzs_long_scripts_init(&server->long_scripts);
@@ -286,6 +287,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);
     bzs_hub_deinit(&server->hub);
+    bzs_tls_deinit(&server->tls);
     if (server->stopped_fd >= 0)
         close(server->stopped_fd);
     if (server->ready_fd >= 0)

@@ -97,11 +97,26 @@ static const struct {
     {"latency-tracking", change_telemetry},
 };
 
-bool bzs_setting_effects(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {
+static bool follow_each(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {
     for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
         *name_out = effects[i].name;
         if (bzs_config_change_has(change, effects[i].name) && !effects[i].follow(server, change))
             return false;
     }
+    return true;
+}
+
+/** The settings for TLS take effect together, and last: until then the others may still fail. */
+bool bzs_setting_effects(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {
+    struct bzs_tls_settings settings;
+    *name_out = bzs_config_change_tls(change, &settings);
+    if (*name_out == NULL || settings.port == 0)
+        return follow_each(server, change, name_out);
+    struct bzs_tls_context *context = bzs_tls_context_create(&settings, &change->error);
+    if (context == NULL || !follow_each(server, change, name_out)) {
+        bzs_tls_context_release(context);
+        return false;
+    }
+    bzs_tls_adopt(&server->tls, context);
     return true;
 }

@@ -40,6 +40,7 @@
 #include "push/hub.h"
 #include "settings/config.h"
 #include "telemetry/messages.h"
+#include "tls/tls.h"
 
 struct bzs_scripts;
 struct bzs_worker;
@@ -88,6 +89,7 @@ struct bzs_server {
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
     struct bzs_baseline baseline;
     struct bzs_rates rates;
+    struct bzs_tls tls;
     struct bzs_telemetry *telemetry; /**< slow commands, error codes and the like */
 
     /* Atomic */

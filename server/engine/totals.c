@@ -63,6 +63,9 @@ void bzs_totals_reset(struct bzs_server *server) {
     bzs_telemetry_reset(server->telemetry);
     server->connections_total = 0;
     server->connections_rejected = 0;
+    server->tls.handshakes = 0;
+    server->tls.resumed = 0;
+    server->tls.failures = 0;
 }
 
 /** Memory of the process that is in RAM, 0 if the system does not tell. */

@@ -62,8 +62,13 @@ void bzs_admission_end_rest(struct bzs_loop *loop) {
 /** Refuses before there is a session. The socket does not block and is new: the text fits its buffer. */
 static void refuse(struct bzs_server *server, struct bzs_stream *stream, const char *text) {
     const struct iovec part = {(char *)text, strlen(text)};
-    ssize_t sent = stream->transport->send(stream, &part, 1);
-    (void)sent; /* who cannot be told finds out by the close */
+    if (stream->is_greeting) { /* to tell it would take a handshake, which is what the limits are to spare */
+        char why[sizeof(protected_mode)];
+        snprintf(why, sizeof(why), "%.*s", (int)strcspn(text + 1, "\r"), text + 1);
+        bzs_stream_note_failure(stream, &server->tls, why);
+    } else {
+        (void)stream->transport->send(stream, &part, 1); /* who cannot be told finds out by the close */
+    }
     stream->transport->close(stream);
     atomic_fetch_add(&server->connections_rejected, 1);
 }
@@ -96,6 +101,10 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, protected_mode);
         return;
     }
+    if (stream->is_greeting && server->tls.greeting > strangers_max(server)) {
+        refuse(server, stream, too_many_strangers);
+        return;
+    }
     /* Counted first and given back on refusal: two threads cannot both take the last place. */
     if (atomic_fetch_add(&server->client_count, 1) >= server->clients_max) {
         atomic_fetch_sub(&server->client_count, 1);
@@ -117,7 +126,10 @@ void bzs_admission_accept(struct bzs_loop *loop, const struct bzs_socket *socket
     for (int i = 0; i < ACCEPTS_MAX && result == BZS_ACCEPT_DONE; i++) {
         struct bzs_stream stream;
         result = bzs_listener_accept(socket, loop->worker.server->config, &stream);
-        if (result == BZS_ACCEPT_DONE)
+        if (result == BZS_ACCEPT_DONE && socket->speaks_tls &&
+            !bzs_stream_accept_tls(&stream, &loop->worker.server->tls))
+            stream.transport->close(&stream);
+        else if (result == BZS_ACCEPT_DONE)
             bzs_admission_admit(loop, &stream, stream.fd);
         else if (result == BZS_ACCEPT_EXHAUSTED)
             rest(loop);

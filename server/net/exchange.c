@@ -57,7 +57,9 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
     struct iovec parts[SENT_PARTS_MAX];
     size_t count = 1;
     size_t left = SEND_SIZE;
-    if (reply->values == NULL)
+    if (sendable == 0) /* the transport has something of its own */
+        count = 0;
+    else if (reply->values == NULL)
         parts[0] = (struct iovec){reply->data + reply->sent, sendable};
     else
         count = bzs_reply_parts(reply, reply->discarded + reply->sent + sendable, parts, SENT_PARTS_MAX);
@@ -97,9 +99,9 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
         const struct bzs_reply *reply = &connection->reply;
         bzs_connection_publish(connection); /* who has read an answer finds what it says in CLIENT LIST */
         size_t sendable = bzs_connection_sendable(connection);
-        if (sendable == 0 || connection->session.close_now)
+        if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now)
             continue;
-        if (reply->values == NULL && sendable <= SEND_SIZE && bzs_ring_takes(&connection->stream))
+        if (reply->values == NULL && sendable > 0 && sendable <= SEND_SIZE)
             transfers[together++] =
                 (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
         else
@@ -147,8 +149,8 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
 }
 
 static void update_interest(struct bzs_loop *loop, struct bzs_connection *connection) {
-    uint32_t interest =
-        (wants_input(connection) ? EPOLLIN : 0u) | (bzs_connection_sendable(connection) > 0 ? EPOLLOUT : 0u);
+    bool has_output = bzs_connection_sendable(connection) > 0 || connection->stream.has_unsent;
+    uint32_t interest = (wants_input(connection) ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
     if (interest == connection->stream.interest)
         return;
     struct epoll_event event = {.events = interest, .data.ptr = connection};

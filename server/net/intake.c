@@ -53,6 +53,8 @@ void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connec
     struct bzs_transfer transfer = {&connection->stream, {loop->read_buffer, BZS_READ_SIZE}, 0};
     size_t room_size;
     char *room = bzs_connection_room(connection, &room_size);
+    if (room != NULL && connection->stream.has_fragment && room_size < BZS_STREAM_ROOM_MIN)
+        room = NULL;
     if (room != NULL)
         transfer.bytes = (struct iovec){room, room_size};
     bzs_ring_transfer(NULL, BZS_RECEIVE, &transfer, 1);
@@ -69,7 +71,7 @@ void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connec
 void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_intake *intake = &loop->intake;
     struct bzs_stream *stream = &connection->stream;
-    if (stream->sends_much || !bzs_ring_takes(stream)) {
+    if (stream->sends_much || stream->has_fragment) {
         bzs_intake_receive_now(loop, connection);
         return;
     }

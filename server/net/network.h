@@ -18,7 +18,7 @@ struct bzs_network {
 /** How an attempt to open it ended. */
 enum bzs_network_result {
     BZS_NETWORK_OK = 0,
-    BZS_NETWORK_FAILED,      /**< memory or descriptors ran out */
+    BZS_NETWORK_FAILED,      /**< memory or descriptors ran out, or the settings for TLS cannot be used */
     BZS_NETWORK_BIND_FAILED, /**< an address could not be bound */
 };
 

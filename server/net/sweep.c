@@ -4,10 +4,13 @@
 #include "engine/shared.h"
 #include "net/delivery.h"
 
+static bool may_be_late(const struct bzs_server *server) {
+    return server->config->timeout_s > 0 || server->tls.greeting > 0 || server->unauthenticated > 0;
+}
+
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
-    return loop->watches_soft_limits || server->config->timeout_s > 0 || server->unauthenticated > 0 ||
-           !bzs_link_is_alone(&loop->worker.waiting);
+    return loop->watches_soft_limits || may_be_late(server) || !bzs_link_is_alone(&loop->worker.waiting);
 }
 
 /** True if a client has not logged in for longer than that may take. */
@@ -27,7 +30,13 @@ static bool is_idle(const struct bzs_loop *loop, const struct bzs_session *sessi
 
 static void close_if_late(void *user, struct bzs_session *session) {
     struct bzs_loop *loop = user;
-    if (is_idle(loop, session) || is_overdue(loop, session)) {
+    struct bzs_server *server = loop->worker.server;
+    const struct bzs_stream *stream = &bzs_connection_of(session)->stream;
+    bool greets_too_long =
+        stream->is_greeting && loop->turn_ms - session->created_ms > server->config->login_timeout_s * 1000;
+    if (greets_too_long)
+        bzs_stream_note_failure(stream, &server->tls, "the handshake took longer than 'login-timeout'");
+    if (greets_too_long || is_idle(loop, session) || is_overdue(loop, session)) {
         session->close_now = true;
         bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
     }
@@ -38,7 +47,7 @@ void bzs_sweep(struct bzs_loop *loop) {
     if (loop->turn_ms - loop->swept_ms < BZS_SWEEP_MS)
         return;
     loop->swept_ms = loop->turn_ms;
-    if (server->config->timeout_s > 0 || server->unauthenticated > 0)
+    if (may_be_late(server))
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
     for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
         bzs_serving_review(BZS_LINK_OWNER(link, struct bzs_session, waiting));

@@ -73,14 +73,24 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     set_interruptible(false);
 }
 
-/** SIGHUP: somebody has moved the log file away. While it loads, the service manager hears nothing of that:
- * the end of a reload would tell it that the server is ready. */
-static void reopen_log(struct supervisor *supervisor) {
+static void reload_tls(struct bzs_server *server) {
+    pthread_mutex_lock(&server->change_mutex);
+    bool is_loaded = bzs_tls_load(&server->tls, &server->config->tls);
+    pthread_mutex_unlock(&server->change_mutex);
+    bzs_say(server->messages, is_loaded ? BZS_NOTICE : BZS_WARNING, "signal %d: %s", SIGHUP,
+            is_loaded ? "the certificates were read again" : "the certificates from before stay in use");
+}
+
+/** SIGHUP: the log file was moved, or a certificate renewed. While it loads, the service manager hears
+ * nothing of that: the end of a reload would tell it that the server is ready. */
+static void reload(struct supervisor *supervisor) {
     if (supervisor->is_ready)
         bzs_service_tell(&supervisor->service, "RELOADING=1\nMONOTONIC_USEC=%lld",
                          (long long)bzs_clock_ms(CLOCK_MONOTONIC) * 1000);
     bzs_messages_reopen(supervisor->server->messages);
     bzs_say(supervisor->server->messages, BZS_NOTICE, "signal %d: the log file was opened again", SIGHUP);
+    if (supervisor->server->config->tls.port != 0)
+        reload_tls(supervisor->server);
     if (supervisor->is_ready)
         bzs_service_tell(&supervisor->service, "READY=1");
 }
@@ -90,7 +100,7 @@ static void take_signal(struct supervisor *supervisor) {
     if (read(supervisor->signal_fd, &signal, sizeof(signal)) != sizeof(signal))
         return;
     if (signal.ssi_signo == SIGHUP)
-        reopen_log(supervisor);
+        reload(supervisor);
     else
         stop_by_signal(supervisor, signal.ssi_signo);
 }
@@ -110,11 +120,15 @@ static void write_place(const struct bzs_instance *instance, char place_out[PLAC
     const struct bzs_listener *listener = &instance->network.entrance.listener;
     const char *path = listener->unix_path;
     bool has_port = listener->count > (path != NULL ? 1 : 0);
-    if (!has_port)
-        snprintf(place_out, PLACE_SIZE, "%s", path);
-    else
-        snprintf(place_out, PLACE_SIZE, "port %d%s%s", listener->port, path != NULL ? " and " : "",
-                 path != NULL ? path : "");
+    int tls_port = (int)instance->server->config->tls.port;
+    char plain[32] = "";
+    char tls[32] = "";
+    if (has_port && listener->port != 0)
+        snprintf(plain, sizeof(plain), "port %d%s", listener->port, tls_port != 0 ? ", " : "");
+    if (tls_port != 0)
+        snprintf(tls, sizeof(tls), "TLS port %d", tls_port);
+    snprintf(place_out, PLACE_SIZE, "%s%s%s%s", plain, tls, has_port && path != NULL ? " and " : "",
+             path != NULL ? path : "");
 }
 
 static void say_started(const struct bzs_instance *instance) {

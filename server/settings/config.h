@@ -21,7 +21,7 @@
  *
  * Threads: one thread fills the configuration. From then on numbers are atomic, and read without a lock
  * wherever they are needed; save points, percentiles and password are guarded by `mutex`; the texts are
- * constant.
+ * constant, but for those in `tls`.
  */
 #ifndef BLITZDB_SERVER_CONFIG_H
 #define BLITZDB_SERVER_CONFIG_H
@@ -87,6 +87,16 @@ struct bzs_packed_limit {
     _Atomic int64_t size_max;   /**< bytes of each */
 };
 
+/** Whether clients have to show a certificate; values of `tls-auth-clients`. */
+enum bzs_auth_clients { BZS_AUTH_CLIENTS_NO = 0, BZS_AUTH_CLIENTS_YES = 1, BZS_AUTH_CLIENTS_OPTIONAL = 2 };
+
+/** The settings `tls-*`. Who reads the texts holds `mutex`, or keeps CONFIG SET out. */
+struct bzs_tls_settings {
+    _Atomic int64_t port; /**< 0: no TLS */
+    _Atomic int64_t auth_clients, prefers_own_ciphers, caches_sessions, cache_size, cache_timeout_s;
+    char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
+};
+
 /** A command that answers to another name, from the setting `rename-command`. */
 struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
@@ -133,6 +143,7 @@ struct bzs_config {
     size_t save_point_count;
     double percentiles[BZS_PERCENTILES_MAX]; /**< latency-tracking-info-percentiles */
     size_t percentile_count;
+    struct bzs_tls_settings tls;
 
     /* Constant after the start */
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;

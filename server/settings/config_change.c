@@ -6,7 +6,14 @@
 #include "settings/config_guest.h"
 #include "settings/config_inert.h"
 
-/** Copies the value of a changeable setting. Only kinds that a change can have need a case. */
+static void swap_texts(char **one, char **other) {
+    char *text = *one;
+    *one = *other;
+    *other = text;
+}
+
+/** Copies the value of a changeable setting; a text is moved. Only kinds that a change can have need a case.
+ */
 static void copy_value(struct bzs_config *to, struct bzs_config *from, const struct bzs_setting *setting) {
     switch (setting->kind) {
     case BZS_SAVE:
@@ -28,6 +35,10 @@ static void copy_value(struct bzs_config *to, struct bzs_config *from, const str
     case BZS_SECRET:
         to->password = from->password;
         to->has_password = from->has_password;
+        break;
+    case BZS_TEXT:
+    case BZS_WORDS:
+        swap_texts(bzs_setting_text(to, setting), bzs_setting_text(from, setting));
         break;
     default:
         *bzs_setting_number(to, setting) = *bzs_setting_number(from, setting);
@@ -55,7 +66,7 @@ static enum bzs_change_result check_inert(struct bzs_config_change *change, cons
 /** Notes the setting of one pair if it may be changed. */
 static enum bzs_change_result note_setting(struct bzs_config_change *change,
                                            const struct bzs_setting *setting) {
-    if (setting->change != BZS_CHANGES)
+    if (setting->change != BZS_CHANGES && setting->change != BZS_RELOADS)
         return refuse(change, setting->change == BZS_FIXED ? "can't set immutable config"
                                                            : "can't set protected config");
     if (bzs_config_guest_leaves(change->config, setting->name))
@@ -76,7 +87,12 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
                                     char *value) {
     const struct bzs_config_place place = {.error = &change->error};
     struct bzs_config_line line = {2, {setting->name, value}};
-    if (bzs_config_takes_list(setting->name)) {
+    if (setting->change == BZS_RELOADS) {
+        const char *path = *bzs_setting_text(change->config, setting);
+        if (strcmp(value, path != NULL ? path : "") != 0)
+            return refuse(change, "a client can only name the configured path, to have it read again");
+    }
+    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS) {
         char *rest = NULL;
         line.count = 1;
         for (char *word = strtok_r(value, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
@@ -147,6 +163,22 @@ bool bzs_config_change_has(const struct bzs_config_change *change, const char *n
         if (strcmp(change->settings[i]->name, name) == 0)
             return true;
     return false;
+}
+
+const char *bzs_config_change_tls(struct bzs_config_change *change, struct bzs_tls_settings *settings_out) {
+    const char *name = NULL;
+    *settings_out = change->config->tls;
+    for (size_t i = 0; i < change->count; i++) {
+        const struct bzs_setting *setting = change->settings[i];
+        size_t offset = setting->offset - offsetof(struct bzs_config, tls);
+        if (offset >= sizeof(*settings_out))
+            continue;
+        bool is_text = setting->kind == BZS_TEXT || setting->kind == BZS_WORDS;
+        memcpy((char *)settings_out + offset, (char *)&change->staged.tls + offset,
+               is_text ? sizeof(char *) : sizeof(int64_t));
+        name = setting->name;
+    }
+    return name;
 }
 
 void bzs_config_change_commit(struct bzs_config_change *change) {

@@ -4,7 +4,7 @@
  *        shows their default there, and the log names those that were set.
  *
  * Most are about things that are not here: replicas, clusters, defragmentation. Some would change what is
- * allowed or who is believed, such as `tls-port`: these are refused unless they have their default.
+ * allowed or who is believed, such as `tls-cluster`: these are refused unless they have their default.
  */
 #ifndef BLITZDB_SERVER_CONFIG_INERT_H
 #define BLITZDB_SERVER_CONFIG_INERT_H

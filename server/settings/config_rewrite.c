@@ -63,7 +63,7 @@ static void put_setting(struct rewriting *rewriting, const struct bzs_setting *s
     }
     bzs_config_show(rewriting->config, setting, value, sizeof(value));
     fprintf(rewriting->out, "%s ", setting->name);
-    if (bzs_config_takes_list(setting->name) && value[0] != '\0')
+    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS && value[0] != '\0')
         fputs(value, rewriting->out); /* numbers and names: nothing to quote */
     else
         put_word(rewriting->out, value);

@@ -40,7 +40,8 @@ static void name_variable(const char *setting, char *out, size_t size) {
 
 /** A password is a secret: nobody shall see it in the list of processes, or in a copy of the memory. */
 static void wipe_password(const char *name, char *value) {
-    if (strcasecmp(name, "requirepass") == 0 || strcasecmp(name, "user") == 0)
+    if (strcasecmp(name, "requirepass") == 0 || strcasecmp(name, "user") == 0 ||
+        strcasecmp(name, "tls-key-file-pass") == 0)
         memset(value, 'x', strlen(value));
 }
 
@@ -171,6 +172,11 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
     *name_out = "aclfile";
     if (config->aclfile != NULL && config->user_count > 0)
         return "users stand in the 'aclfile' or in 'user' lines, not in both";
+    *name_out = "tls-port";
+    if (config->tls.port != 0 && config->tls.port == config->port)
+        return "'tls-port' and 'port' are the same; 'port 0' leaves only TLS";
+    if (config->tls.port != 0 && config->bind == NULL)
+        return "'tls-port' needs an address: set 'bind'";
     *name_out = "bind";
     return config->bind == NULL && config->unixsocket == NULL
                ? "nothing to listen on: set 'bind' or 'unixsocket'"

@@ -4,6 +4,7 @@
 
 static const char *const yes_no[] = {"no", "yes", NULL};
 static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
+static const char *const auth_names[] = {"no", "yes", "optional", NULL};
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const level_names[] = {"debug", "verbose", "notice", "warning", NULL};
@@ -24,6 +25,34 @@ const struct bzs_setting bzs_settings[] = {
      "addresses to listen on; * is all of IPv4, ::* all of IPv6", BZS_FIXED},
     {"port", BZS_NUMBER, AT(port), 0, 65535, NULL, "6379", NULL, "PORT",
      "TCP port; 0: one the system chooses", BZS_FIXED},
+    {"tls-port", BZS_NUMBER, AT(tls.port), 0, 65535, NULL, "0", NULL, "PORT",
+     "TCP port for TLS, with which port 0 opens no plain one; 0: none", BZS_FIXED},
+    {"tls-cert-file", BZS_TEXT, AT(tls.cert_file), 0, 0, NULL, NULL, NULL, "PATH",
+     "certificate of the server and its chain, in PEM", BZS_RELOADS},
+    {"tls-key-file", BZS_TEXT, AT(tls.key_file), 0, 0, NULL, NULL, NULL, "PATH",
+     "private key of that certificate, in PEM", BZS_RELOADS},
+    {"tls-key-file-pass", BZS_TEXT, AT(tls.key_password), 0, 0, NULL, NULL, NULL, "PASSWORD",
+     "password of that key, if it is encrypted", BZS_FIXED},
+    {"tls-ca-cert-file", BZS_TEXT, AT(tls.ca_file), 0, 0, NULL, NULL, NULL, "PATH",
+     "authorities that sign the certificates of clients, in PEM", BZS_RELOADS},
+    {"tls-ca-cert-dir", BZS_TEXT, AT(tls.ca_folder), 0, 0, NULL, NULL, NULL, "DIRECTORY",
+     "folder of such files", BZS_RELOADS},
+    {"tls-auth-clients", BZS_CHOICE, AT(tls.auth_clients), 0, 0, auth_names, "yes", NULL, "yes|no|optional",
+     "whether clients have to show a certificate", BZS_CHANGES},
+    {"tls-protocols", BZS_WORDS, AT(tls.protocols), 0, 0, NULL, NULL, NULL, "VERSION...",
+     "TLSv1.2, TLSv1.3 or both, which is the default", BZS_CHANGES},
+    {"tls-ciphers", BZS_TEXT, AT(tls.ciphers), 0, 0, NULL, NULL, NULL, "LIST",
+     "ciphers of TLS 1.2, as OpenSSL writes them", BZS_CHANGES},
+    {"tls-ciphersuites", BZS_TEXT, AT(tls.ciphersuites), 0, 0, NULL, NULL, NULL, "LIST",
+     "ciphers of TLS 1.3, with colons between them", BZS_CHANGES},
+    {"tls-prefer-server-ciphers", BZS_CHOICE, AT(tls.prefers_own_ciphers), 0, 0, yes_no, "no", NULL, "yes|no",
+     "choose by the order of these lists, not by the client's", BZS_CHANGES},
+    {"tls-session-caching", BZS_CHOICE, AT(tls.caches_sessions), 0, 0, yes_no, "yes", NULL, "yes|no",
+     "let clients resume a session without a full handshake", BZS_CHANGES},
+    {"tls-session-cache-size", BZS_NUMBER, AT(tls.cache_size), 0, INT32_MAX, NULL, "20480", NULL, "NUMBER",
+     "sessions kept for clients that take no ticket; 0: the most, 1048576", BZS_CHANGES},
+    {"tls-session-cache-timeout", BZS_NUMBER, AT(tls.cache_timeout_s), 0, INT32_MAX, NULL, "300", NULL,
+     "SECONDS", "time in which a session can be resumed, a week at most", BZS_CHANGES},
     {"unixsocket", BZS_TEXT, AT(unixsocket), 0, 0, NULL, NULL, NULL, "PATH",
      "socket in the file system to listen on as well (default: none)", BZS_FIXED},
     {"unixsocketperm", BZS_OCTAL, AT(unixsocket_mode), 0, 0777, NULL, "0", NULL, "MODE",

@@ -28,6 +28,7 @@ enum bzs_setting_change {
     BZS_CHANGES = 0, /**< CONFIG SET */
     BZS_FIXED,       /**< nobody: Redis calls that immutable */
     BZS_PROTECTED,   /**< nobody: Redis calls it protected */
+    BZS_RELOADS,     /**< nobody; CONFIG SET to the path that it is reads the file again */
 };
 
 /** One row of the table. */

@@ -142,6 +142,9 @@ static bool set_text(struct bzs_config *config, const struct bzs_setting *settin
     if (setting->offset == offsetof(struct bzs_config, reported_version) && !is_version(word))
         return bzs_config_refuse(place, "'%s' must be a version such as 7.4.0, not '%s'", setting->name,
                                  word);
+    if (setting->change == BZS_CHANGES &&
+        strlen(word) >= BZS_CONFIG_VALUE_SIZE) /* CONFIG REWRITE would cut it */
+        return bzs_config_refuse(place, "'%s' is too long", setting->name);
     return bzs_config_set_text(place, bzs_setting_text(config, setting), word);
 }
 
@@ -221,17 +224,26 @@ static void show_secret(struct bzs_config *config, char *buffer, size_t buffer_s
     snprintf(buffer, buffer_size, "%s", config->has_password ? "(hidden)" : "");
 }
 
+static void show_text(struct bzs_config *config, const struct bzs_setting *setting, char *buffer,
+                      size_t buffer_size) {
+    pthread_mutex_lock(&config->mutex);
+    const char *text = *bzs_setting_text(config, setting);
+    snprintf(buffer, buffer_size, "%s",
+             text == NULL                       ? ""
+             : text == config->tls.key_password ? "(hidden)"
+                                                : text);
+    pthread_mutex_unlock(&config->mutex);
+}
+
 void bzs_config_show(struct bzs_config *config, const struct bzs_setting *setting, char *buffer,
                      size_t buffer_size) {
     char letters[BZS_EVENTS_TEXT_SIZE];
-    const char *text;
     int64_t number;
     buffer[0] = '\0';
     switch (setting->kind) {
     case BZS_TEXT:
     case BZS_WORDS:
-        text = *bzs_setting_text(config, setting);
-        snprintf(buffer, buffer_size, "%s", text != NULL ? text : "");
+        show_text(config, setting, buffer, buffer_size);
         break;
     case BZS_SAVE:
     case BZS_LIMITS:

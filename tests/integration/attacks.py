@@ -4,6 +4,7 @@
     attacks.py --server build/dev/bin/blitzdb-server [CASE...]             a gate: facts that no clock decides
     attacks.py --server build/release/bin/blitzdb-server --figures [--realtime] [--seconds N] [CASE...]
 
+With --tls the connections that a case keeps open speak TLS.
 Each case attacks a server of its own and then looks: it lives, others are served, memory and descriptors are back.
 With --figures the attacks are larger, and a client that behaves measures its latency with each of them, and beside a
 load that only takes as much of the processor as the attackers do. The server has a processor for itself, the client and
@@ -18,6 +19,7 @@ import select
 import shutil
 import signal
 import socket
+import ssl
 import sys
 import time
 
@@ -26,10 +28,12 @@ from attack_tools import (  # noqa: E402
     Attackers, GoodClient, Places, a_moment, burn, cpu_seconds, descriptors, expect_running, memory, percentile, reset,
     storm_once, wait_until
 )
-from server_process import ServerProcess  # noqa: E402
+from certificates import Certificates  # noqa: E402
+from server_process import TIMEOUT_S, ServerProcess, free_port  # noqa: E402
 from wire import Client, ask, connect, encode, expect, receive, receive_rest  # noqa: E402
 
 PER_CONNECTION = 4096  # bytes an attacking connection may take beside twice what it sent
+PER_TLS = 12 << 10  # bytes more with TLS
 BACK = 24 << 20  # bytes that may stay with the C library afterwards
 RUNS = 5  # of a measurement
 SLACK = 2 << 20  # bytes that a process may gain for reasons of its own: arenas of the C library
@@ -39,15 +43,21 @@ class Scene:
     """One server under attack: what it was before, and whether it is so again."""
 
     checks_memory = True
+    certificates = None  # with --tls
     all = []
 
     def __init__(self, program, options, *arguments, **popen):
         self.options = options
         popen.setdefault("preexec_fn", Places.of_a_server)
+        self.tls_port = free_port()
+        if self.certificates:
+            port = next(port for port in iter(free_port, None) if port != self.tls_port)
+            arguments += ("--port", str(port), *self.certificates.server_arguments(self.tls_port, "no"))
+            self.context = self.certificates.context()
         self.server = ServerProcess(program, *arguments, **popen)
         self.calm = ServerProcess(program, **popen) if options.figures else None  # nobody attacks this one
         self.all.append(self)
-        ask(connect(self.server), "PING", answer=b"+PONG\r\n")
+        ask(self.connect(), "PING", answer=b"+PONG\r\n")
         self.connections = []
         wait_until(lambda: self.clients() == 1, "the connections before are gone")
         self.descriptors = descriptors(self.server)
@@ -78,8 +88,14 @@ class Scene:
         client.close()
         return count
 
+    def connect(self):
+        if not self.certificates:
+            return connect(self.server)
+        plain = socket.create_connection(("127.0.0.1", self.tls_port), TIMEOUT_S)
+        return self.context.wrap_socket(plain, server_hostname="localhost")
+
     def open(self, count):
-        self.connections += [connect(self.server) for _ in range(count)]
+        self.connections += [self.connect() for _ in range(count)]
         return self.connections
 
     def figures(self, name, sent=None, count=None, attackers=None):
@@ -105,7 +121,7 @@ class Scene:
     def expect_memory(self, sent, count):
         """The attacking connections take at most twice what they sent and a little."""
         gained = memory(self.server) - self.memory if self.checks_memory else 0
-        limit = count * (2 * sent + PER_CONNECTION) + SLACK
+        limit = count * (2 * sent + PER_CONNECTION + (PER_TLS if self.certificates else 0)) + SLACK
         expect(gained <= limit, "%d connections that sent %d bytes each take %d bytes" % (count, sent, gained))
 
     def end(self):
@@ -242,7 +258,7 @@ def fill_pipeline(connection, request, limit):
             if not writable:
                 break
             sent += connection.send(data)
-    except (BrokenPipeError, ConnectionResetError):
+    except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
         pass
     return sent
 
@@ -352,7 +368,7 @@ def case_reset_in_a_reply(program, options):
     client = Client(scene.server)
     client.ask("SET", "large", b"x" * (4 << 20))
     for _ in range(50):
-        connection = connect(scene.server)
+        connection = scene.connect()
         connection.sendall(encode("GET", "large") * 4)
         receive(connection, 100_000)
         reset(connection)
@@ -445,6 +461,7 @@ def main():
     parser.add_argument("--realtime", action="store_true", help="with --figures on a busy machine; needs root")
     parser.add_argument("--seconds", type=float, default=5, help="of each measurement")
     parser.add_argument("--without-memory", action="store_true", help="for sanitizers, whose memory is their own")
+    parser.add_argument("--tls", action="store_true")
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     chosen = [case for case in CASES if not options.cases or case.__name__[5:] in options.cases]
@@ -455,10 +472,11 @@ def main():
         Places.realtime = options.realtime
         Places.divide()
     try:
-        for case in chosen:
-            case(options.server, options)
-            if not options.figures:
-                print("ok", case.__name__[5:], flush=True)
+        with Certificates() if options.tls else contextlib.nullcontext() as Scene.certificates:
+            for case in chosen:
+                case(options.server, options)
+                if not options.figures:
+                    print("ok", case.__name__[5:], flush=True)
     finally:
         for scene in Scene.all:
             scene.kill()

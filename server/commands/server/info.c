@@ -171,6 +171,16 @@ static void put_rate(struct report *report, const char *name, uint64_t bytes_per
     bzs_info_put(&report->text, "%s:%.2f\r\n", name, (double)bytes_per_second / 1024);
 }
 
+static void put_tls(struct report *report) {
+    const struct bzs_tls *tls = &report->server->tls;
+    if (report->server->config->tls.port == 0)
+        return;
+    put_number(report, "tls_handshakes", tls->handshakes);
+    put_number(report, "tls_handshakes_resumed", tls->resumed);
+    put_number(report, "tls_handshakes_pending", tls->greeting);
+    put_number(report, "tls_failures", tls->failures);
+}
+
 static void put_stats(struct report *report) {
     struct bzs_rates *rates = &report->server->rates;
     put_number(report, "total_connections_received", atomic_load(&report->server->connections_total));
@@ -181,6 +191,7 @@ static void put_stats(struct report *report) {
     put_rate(report, "instantaneous_input_kbps", atomic_load(&rates->input_bytes_per_second));
     put_rate(report, "instantaneous_output_kbps", atomic_load(&rates->output_bytes_per_second));
     put_number(report, "rejected_connections", atomic_load(&report->server->connections_rejected));
+    put_tls(report);
     put_number(report, "expired_keys", excess(report->stats.expired, report->server->baseline.expired));
     put_number(report, "evicted_keys", excess(report->stats.evicted, report->server->baseline.evicted));
     put_number(report, "evicted_scripts", bzs_scripts_numbers(report->server).evicted);

@@ -18,6 +18,7 @@ static void find_program(char *path_out, size_t size) {
 
 void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struct bzs_reply *text) {
     char program[512];
+    int tls_port = (int)server->config->tls.port;
     int64_t uptime_s = bzs_server_uptime_s(server);
     find_program(program, sizeof(program));
     bzs_info_put(text, "redis_git_sha1:00000000\r\nredis_git_dirty:0\r\nredis_build_id:0\r\n");
@@ -27,7 +28,11 @@ void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struc
     bzs_info_put(text, "process_id:%lld\r\nprocess_supervised:%s\r\nrun_id:%s\r\n", (long long)getpid(),
                  getenv("NOTIFY_SOCKET") != NULL ? "systemd" : "no", server->run_id);
     bzs_info_put(text, "tcp_port:%d\r\nserver_time_usec:%lld\r\n",
-                 server->config->bind != NULL ? server->port : 0, (long long)now_ms * 1000);
+                 server->config->bind != NULL && server->port != 0 ? server->port : tls_port,
+                 (long long)now_ms * 1000);
+    if (tls_port != 0)
+        bzs_info_put(text, "tls_port:%d\r\ntls_server_cert_expires_in_seconds:%lld\r\n", tls_port,
+                     (long long)(server->tls.expires_s - now_ms / 1000));
     bzs_info_put(text, "uptime_in_seconds:%lld\r\nuptime_in_days:%lld\r\n", (long long)uptime_s,
                  (long long)uptime_s / 86400);
     bzs_info_put(text, "hz:10\r\nconfigured_hz:10\r\nlru_clock:%lld\r\n",

@@ -295,7 +295,7 @@ Test(config, without_effect) {
               error.text);
     cr_assert(config.inert_was_set[bzs_inert_find("hz") - bzs_inert_settings]);
     cr_assert_not(config.inert_was_set[bzs_inert_find("repl-timeout") - bzs_inert_settings]);
-    refused("tls-port 6380", "test.conf:1: 'tls-port' is not supported; leave it out");
+    refused("tls-cluster yes", "test.conf:1: 'tls-cluster' is not supported; leave it out");
     cr_assert(parse("replicaof no one\nSLAVEOF NO ONE"));
     refused("loadmodule x.so", "test.conf:1: 'loadmodule' is not supported: there are no modules");
     refused("bind", "test.conf:1: 'bind' takes one value or more");

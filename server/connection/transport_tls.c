@@ -1,0 +1,285 @@
+/**
+ * @file
+ * @brief TLS over a plain stream. GnuTLS never sees the socket, so a ring can serve that like any other.
+ *
+ *     socket --> the caller's room --> whole records, opened in place; the rest waits in `fragment`
+ *     socket <-- `unsent`          <-- sealed replies, handshake, alerts
+ *
+ * So no command hides in the library while the loop waits for the socket, and an idle connection has no
+ * buffer.
+ */
+#include "connection/transport.h"
+
+#include "session/address.h"
+#include "tls/tls.h"
+
+void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tls, const char *why) {
+    char address[BZS_ADDRESS_SIZE];
+    bzs_stream_describe(stream->fd, true, address, sizeof(address));
+    bzs_tls_note_failure(tls, address, why);
+}
+
+#if BZS_HAS_TLS
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/input.h"
+#include "tls/context.h"
+
+/* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
+enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
+enum { SEALED_MAX = 64 * 1024 }; /* of the caller's bytes, at a time */
+
+_Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
+
+struct channel {
+    struct bzs_transport transport; /**< what the stream points to: plain ones need no room for a channel */
+    struct bzs_tls *tls;
+    struct bzs_tls_peer peer;
+    struct iovec record; /**< what GnuTLS has not yet taken of the one being opened */
+    struct bzs_input fragment, unsent;
+    size_t sealed;     /**< the caller's bytes in `unsent`; they count as taken once all of it has left */
+    int fd;            /**< its own, also if the stream has given it away */
+    bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
+    bool is_over;      /**< it has failed or said farewell: nothing more is sealed or opened */
+};
+
+static struct channel *channel_of(const struct bzs_stream *stream) {
+    return (struct channel *)stream->transport;
+}
+
+/** From a size or an errno below 0 to the words of the system. */
+static ssize_t with_errno(ssize_t result) {
+    if (result >= 0)
+        return result;
+    errno = (int)-result;
+    return -1;
+}
+
+static ssize_t pull(void *user, void *room, size_t size) {
+    struct iovec *record = &((struct channel *)user)->record;
+    size = size < record->iov_len ? size : record->iov_len;
+    if (size == 0)
+        return with_errno(-EAGAIN);
+    memcpy(room, record->iov_base, size);
+    *record = (struct iovec){(char *)record->iov_base + size, record->iov_len - size};
+    return (ssize_t)size;
+}
+
+static ssize_t push(void *user, const void *data, size_t size) {
+    struct channel *channel = user;
+    channel->lacks_memory |= !bzs_input_append(&channel->unsent, data, size);
+    return with_errno(channel->lacks_memory ? -ENOMEM : (ssize_t)size);
+}
+
+/** Ends the stream as the peer could, so that the last words reach it. */
+static void fail(struct bzs_stream *stream, const char *why) {
+    bzs_stream_note_failure(stream, channel_of(stream)->tls, why);
+    channel_of(stream)->is_over = true;
+    stream->has_ended = true;
+}
+
+static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t alert) {
+    const char *name = bzs_gnutls.alert_get_name(alert);
+    char why[128];
+    snprintf(why, sizeof(why), "the client says: %s", name != NULL ? name : "an unknown alert");
+    fail(stream, why);
+}
+
+static void fail_by_code(struct bzs_stream *stream, int code) {
+    const struct bzs_tls_peer *peer = &channel_of(stream)->peer;
+    if (code == GNUTLS_E_FATAL_ALERT_RECEIVED) {
+        fail_by_alert(stream, bzs_gnutls.alert_get(peer->session));
+        return;
+    }
+    if (peer->session != NULL)
+        bzs_gnutls.alert_send_appropriate(peer->session, code);
+    fail(stream, peer->doubt != NULL ? peer->doubt : bzs_gnutls.strerror(code));
+}
+
+/* ---- Receiving ---- */
+
+static int shake_hands(struct bzs_stream *stream) {
+    struct channel *channel = channel_of(stream);
+    struct bzs_tls_peer *peer = &channel->peer;
+    int code = peer->session == NULL ? bzs_tls_peer_begin(peer, channel->tls) : 0;
+    if (peer->session == NULL)
+        return code;
+    bzs_gnutls.transport_set_ptr(peer->session, channel);
+    bzs_gnutls.transport_set_pull_function(peer->session, pull);
+    bzs_gnutls.transport_set_push_function(peer->session, push);
+    if (code >= 0)
+        code = bzs_gnutls.handshake(peer->session);
+    if (code < 0)
+        return code;
+    stream->is_greeting = false;
+    atomic_fetch_sub(&channel->tls->greeting, 1);
+    atomic_fetch_add(&channel->tls->handshakes, 1);
+    atomic_fetch_add(&channel->tls->resumed, bzs_gnutls.session_is_resumed(peer->session) != 0);
+    return GNUTLS_E_AGAIN;
+}
+
+/** Returns the size of the content, which is less than that of the record and may take its place. */
+static size_t open_record(struct bzs_stream *stream, struct iovec record, char *content_out) {
+    struct channel *channel = channel_of(stream);
+    channel->record = record;
+    ssize_t result = stream->is_greeting
+                         ? shake_hands(stream)
+                         : bzs_gnutls.record_recv(channel->peer.session, content_out, record.iov_len);
+    if (channel->lacks_memory)
+        fail_by_code(stream, GNUTLS_E_MEMORY_ERROR);
+    else if (result == 0)
+        stream->has_ended = true;
+    else if (result < 0 && result != GNUTLS_E_AGAIN)
+        fail_by_code(stream, (int)result);
+    else if (channel->record.iov_len > 0)
+        fail_by_code(stream, GNUTLS_E_UNEXPECTED_PACKET);
+    channel->record.iov_len = 0;
+    return result > 0 && !channel->is_over ? (size_t)result : 0;
+}
+
+/** The size of the record that these bytes begin with; 0: it is not whole, or it is none. */
+static size_t find_record(struct bzs_stream *stream, const unsigned char *bytes, size_t size) {
+    static const char advice[] = "-ERR this port speaks TLS\r\n";
+    size_t needed = HEAD_SIZE + (size < HEAD_SIZE ? 0 : (size_t)bytes[3] << 8 | bytes[4]);
+    if (channel_of(stream)->peer.session == NULL && bytes[0] != HANDSHAKE_TYPE) {
+        push(channel_of(stream), advice, strlen(advice));
+        fail(stream, "the client does not speak TLS");
+    } else if (needed > RECORD_SIZE_MAX) {
+        fail_by_code(stream, GNUTLS_E_RECORD_OVERFLOW);
+    } else if (stream->is_greeting && bytes[0] == ALERT_TYPE && needed == HEAD_SIZE + 2 && needed <= size) {
+        /* OpenSSL 3.0 refuses a certificate in the clear, which GnuTLS would call a damaged record. */
+        fail_by_alert(stream, bytes[HEAD_SIZE + 1]);
+    }
+    return needed <= size && !stream->has_ended ? needed : 0;
+}
+
+static ssize_t open_records(struct bzs_stream *stream, char *bytes, size_t size) {
+    struct channel *channel = channel_of(stream);
+    size_t used = 0;
+    size_t opened = 0;
+    while (used < size && !stream->has_ended) {
+        size_t record_size = find_record(stream, (unsigned char *)bytes + used, size - used);
+        if (record_size == 0)
+            break;
+        opened += open_record(stream, (struct iovec){bytes + used, record_size}, bytes + opened);
+        used += record_size;
+    }
+    bzs_input_deinit(&channel->fragment);
+    if (!stream->has_ended && !bzs_input_append(&channel->fragment, bytes + used, size - used))
+        fail_by_code(stream, GNUTLS_E_MEMORY_ERROR);
+    stream->has_fragment = bzs_input_size(&channel->fragment) > 0;
+    stream->has_unsent = bzs_input_size(&channel->unsent) > 0;
+    return opened > 0 ? (ssize_t)opened : -EAGAIN;
+}
+
+static ssize_t receive_tls(struct bzs_stream *stream, void *room, size_t size) {
+    const struct channel *channel = channel_of(stream);
+    size_t kept = bzs_input_size(&channel->fragment);
+    assert(kept < size);
+    ssize_t received = bzs_transport_plain.receive(stream, (char *)room + kept, size - kept);
+    if (received <= 0 || channel->is_over) /* then it is read only to be thrown away */
+        return received;
+    if (kept > 0)
+        memcpy(room, channel->fragment.data, kept);
+    return with_errno(open_records(stream, room, kept + (size_t)received));
+}
+
+/* ---- Sending ---- */
+
+static void seal_part(struct bzs_stream *stream, const struct iovec *part) {
+    struct channel *channel = channel_of(stream);
+    for (size_t done = 0; done < part->iov_len && channel->sealed < SEALED_MAX && !channel->is_over;) {
+        ssize_t size = bzs_gnutls.record_send(channel->peer.session, (char *)part->iov_base + done,
+                                              part->iov_len - done);
+        if (size < 0) {
+            fail_by_code(stream, (int)size);
+            return;
+        }
+        done += (size_t)size;
+        channel->sealed += (size_t)size;
+    }
+}
+
+static struct iovec seal(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
+    const struct bzs_input *unsent = &channel_of(stream)->unsent;
+    bool takes_more = channel_of(stream)->sealed == 0 && !stream->is_greeting;
+    for (size_t i = 0; takes_more && i < count; i++)
+        seal_part(stream, &parts[i]);
+    return (struct iovec){unsent->data != NULL ? unsent->data + unsent->begin : NULL, bzs_input_size(unsent)};
+}
+
+static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
+    struct channel *channel = channel_of(stream);
+    size_t sealed = channel->sealed;
+    if (size == 0 && channel->is_over)
+        return -EPIPE;
+    bzs_input_consume(&channel->unsent, size);
+    stream->has_unsent = bzs_input_size(&channel->unsent) > 0;
+    if (stream->has_unsent)
+        return -EAGAIN;
+    channel->sealed = 0;
+    return (ssize_t)sealed;
+}
+
+static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
+    const struct iovec bytes = seal(stream, parts, count);
+    ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
+    return sent < 0 ? sent : with_errno(note_sent(stream, (size_t)sent));
+}
+
+/* ---- Beginning and end ---- */
+
+/** Nobody waits for room for it: replies tell their own length. */
+static void say_farewell(struct bzs_stream *stream) {
+    struct channel *channel = channel_of(stream);
+    if (!channel->is_over && !stream->is_greeting && stream->fd == channel->fd &&
+        bzs_gnutls.bye(channel->peer.session, GNUTLS_SHUT_WR) >= 0)
+        send_tls(stream, NULL, 0);
+    channel->is_over = true;
+}
+
+static void finish_tls(struct bzs_stream *stream) {
+    say_farewell(stream);
+    bzs_transport_plain.finish(stream);
+}
+
+static void close_tls(struct bzs_stream *stream) {
+    struct channel *channel = channel_of(stream);
+    say_farewell(stream);
+    if (stream->is_greeting)
+        atomic_fetch_sub(&channel->tls->greeting, 1);
+    bzs_tls_peer_end(&channel->peer);
+    bzs_input_deinit(&channel->fragment);
+    bzs_input_deinit(&channel->unsent);
+    free(channel);
+    stream->transport = &bzs_transport_plain;
+    bzs_transport_plain.close(stream);
+}
+
+bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
+    struct channel *channel = malloc(sizeof(*channel));
+    if (channel == NULL)
+        return false;
+    *channel = (struct channel){
+        .transport = {receive_tls, send_tls, finish_tls, close_tls, open_records, seal, note_sent},
+        .tls = tls,
+        .fd = stream->fd};
+    stream->transport = &channel->transport;
+    stream->is_greeting = true;
+    atomic_fetch_add(&tls->greeting, 1);
+    return true;
+}
+
+#else
+
+bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
+    (void)stream;
+    (void)tls;
+    return false;
+}
+
+#endif

@@ -1,0 +1,110 @@
+#include "tls/credentials.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/** GnuTLS would not say which file it cannot read or why, and would wait for a pipe. */
+static bool check_file(const char *setting, const char *path, const struct bzs_config_place *place) {
+    struct stat status;
+    if (path == NULL)
+        return bzs_config_refuse(place, "'tls-port' needs '%s'", setting);
+    if (stat(path, &status) != 0 || faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0)
+        return bzs_config_refuse(place, "'%s' %s: %s", setting, path, strerror(errno));
+    return S_ISREG(status.st_mode) || bzs_config_refuse(place, "'%s' %s is no regular file", setting, path);
+}
+
+static bool read_identity(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
+                          const struct bzs_config_place *place) {
+    if (!check_file("tls-cert-file", settings->cert_file, place) ||
+        !check_file("tls-key-file", settings->key_file, place))
+        return false;
+    int code =
+        bzs_gnutls.certificate_set_x509_key_file2(credentials->all, settings->cert_file, settings->key_file,
+                                                  GNUTLS_X509_FMT_PEM, settings->key_password, 0);
+    return code >= 0 ||
+           bzs_config_refuse(place, "'tls-cert-file' %s with 'tls-key-file' %s: %s", settings->cert_file,
+                             settings->key_file,
+                             code == GNUTLS_E_DECRYPTION_FAILED ? "'tls-key-file-pass' does not open the key"
+                                                                : bzs_gnutls.strerror(code));
+}
+
+/** Takes note of the own certificate; NULL, or why no client would accept it. */
+static const char *examine(struct bzs_credentials *credentials) {
+    gnutls_datum_t bytes;
+    gnutls_x509_crt_t own = NULL;
+    const char *flaw = "cannot be examined";
+    if (bzs_gnutls.certificate_get_crt_raw(credentials->all, 0, 0, &bytes) >= 0 &&
+        bzs_gnutls.x509_crt_init(&own) >= 0 &&
+        bzs_gnutls.x509_crt_import(own, &bytes, GNUTLS_X509_FMT_DER) >= 0) {
+        int algorithm = bzs_gnutls.x509_crt_get_pk_algorithm(own, NULL);
+        credentials->has_rsa_key = algorithm == GNUTLS_PK_RSA || algorithm == GNUTLS_PK_RSA_PSS;
+        credentials->expires_s = bzs_gnutls.x509_crt_get_expiration_time(own);
+        flaw = credentials->expires_s < time(NULL)                         ? "has expired"
+               : bzs_gnutls.x509_crt_get_activation_time(own) > time(NULL) ? "is not valid yet"
+                                                                           : NULL;
+    }
+    bzs_gnutls.x509_crt_deinit(own);
+    return flaw;
+}
+
+static bool read_authorities(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
+                             const struct bzs_config_place *place) {
+    const char *file = settings->ca_file;
+    const char *folder = settings->ca_folder;
+    if (file == NULL && folder == NULL && settings->auth_clients != BZS_AUTH_CLIENTS_NO)
+        return bzs_config_refuse(place, "set 'tls-ca-cert-file' or 'tls-ca-cert-dir' to check the "
+                                        "certificates of clients, or 'tls-auth-clients no'");
+    if (file != NULL && !check_file("tls-ca-cert-file", file, place))
+        return false;
+    if (file != NULL &&
+        bzs_gnutls.certificate_set_x509_trust_file(credentials->all, file, GNUTLS_X509_FMT_PEM) <= 0)
+        return bzs_config_refuse(place, "'tls-ca-cert-file' %s holds no certificate", file);
+    if (folder != NULL &&
+        bzs_gnutls.certificate_set_x509_trust_dir(credentials->all, folder, GNUTLS_X509_FMT_PEM) <= 0)
+        return bzs_config_refuse(place, "'tls-ca-cert-dir' %s holds no certificate that can be read", folder);
+    return true;
+}
+
+bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
+                          const struct bzs_config_place *place) {
+    gnutls_certificate_credentials_t all;
+    if (bzs_gnutls.certificate_allocate_credentials(&all) < 0)
+        return bzs_config_refuse(place, "out of memory");
+    credentials->all = all;
+    if (!read_identity(credentials, settings, place))
+        return false;
+    const char *flaw = examine(credentials);
+    if (flaw != NULL)
+        return bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, flaw);
+    return read_authorities(credentials, settings, place);
+}
+
+void bzs_credentials_deinit(struct bzs_credentials *credentials) {
+    if (credentials->all != NULL)
+        bzs_gnutls.certificate_free_credentials(credentials->all);
+}
+
+const char *bzs_credentials_doubt(gnutls_session_t session) {
+    static const struct {
+        unsigned status;
+        const char *text;
+    } doubts[] = {{GNUTLS_CERT_SIGNER_NOT_FOUND, "its certificate is from an unknown authority"},
+                  {GNUTLS_CERT_EXPIRED, "its certificate has expired"},
+                  {GNUTLS_CERT_NOT_ACTIVATED, "its certificate is not valid yet"},
+                  {GNUTLS_CERT_PURPOSE_MISMATCH, "its certificate is not meant for a client"},
+                  {GNUTLS_CERT_INSECURE_ALGORITHM, "its certificate has a weak key or signature"},
+                  {~0U, "its certificate is not valid"}};
+    unsigned char client[] = GNUTLS_KP_TLS_WWW_CLIENT;
+    gnutls_typed_vdata_st purpose = {GNUTLS_DT_KEY_PURPOSE_OID, client, 0};
+    unsigned status = 0;
+    int code = bzs_gnutls.certificate_verify_peers(session, &purpose, 1, &status);
+    if (code < 0)
+        return bzs_gnutls.strerror(code);
+    for (size_t i = 0; i < sizeof(doubts) / sizeof(doubts[0]); i++)
+        if ((status & doubts[i].status) != 0)
+            return doubts[i].text;
+    return NULL;
+}

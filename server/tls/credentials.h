@@ -1,0 +1,27 @@
+/**
+ * @file
+ * @brief Who this server is and whom it believes: its certificate, its key and the authorities, read from
+ *        their files. They serve either side of a connection.
+ */
+#ifndef BLITZDB_SERVER_TLS_CREDENTIALS_H
+#define BLITZDB_SERVER_TLS_CREDENTIALS_H
+
+#include "settings/config_place.h"
+#include "tls/library.h"
+
+/** Constant once read. Zeroed is initialized. */
+struct bzs_credentials {
+    gnutls_certificate_credentials_t all;
+    int64_t expires_s; /**< Unix time at which the own certificate does */
+    bool has_rsa_key;
+};
+
+/** Reads the files, or refuses them at that place. Then, too, they have to be released. */
+bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
+                          const struct bzs_config_place *place);
+void bzs_credentials_deinit(struct bzs_credentials *credentials);
+
+/** Why the certificate that a client has shown is not believed; NULL: it is. */
+const char *bzs_credentials_doubt(gnutls_session_t session);
+
+#endif

@@ -1,0 +1,76 @@
+/**
+ * @file
+ * @brief GnuTLS, loaded when it is needed: it takes more memory than the rest of an idle server.
+ */
+#ifndef BLITZDB_SERVER_TLS_LIBRARY_H
+#define BLITZDB_SERVER_TLS_LIBRARY_H
+
+#include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
+
+/** What is used, without `gnutls_`. `malloc` and `free` are variables that point to functions. */
+#define BZS_GNUTLS_NAMES(X)                                                                                  \
+    X(alert_get)                                                                                             \
+    X(alert_get_name)                                                                                        \
+    X(alert_send_appropriate)                                                                                \
+    X(bye)                                                                                                   \
+    X(certificate_allocate_credentials)                                                                      \
+    X(certificate_free_credentials)                                                                          \
+    X(certificate_get_crt_raw)                                                                               \
+    X(certificate_get_peers)                                                                                 \
+    X(certificate_send_x509_rdn_sequence)                                                                    \
+    X(certificate_server_set_request)                                                                        \
+    X(certificate_set_x509_key_file2)                                                                        \
+    X(certificate_set_x509_trust_dir)                                                                        \
+    X(certificate_set_x509_trust_file)                                                                       \
+    X(certificate_verify_peers)                                                                              \
+    X(credentials_set)                                                                                       \
+    X(db_set_cache_expiration)                                                                               \
+    X(db_set_ptr)                                                                                            \
+    X(db_set_remove_function)                                                                                \
+    X(db_set_retrieve_function)                                                                              \
+    X(db_set_store_function)                                                                                 \
+    X(deinit)                                                                                                \
+    X(free)                                                                                                  \
+    X(handshake)                                                                                             \
+    X(handshake_set_post_client_hello_function)                                                              \
+    X(handshake_set_timeout)                                                                                 \
+    X(init)                                                                                                  \
+    X(malloc)                                                                                                \
+    X(priority_deinit)                                                                                       \
+    X(priority_init)                                                                                         \
+    X(priority_set)                                                                                          \
+    X(protocol_get_version)                                                                                  \
+    X(record_recv)                                                                                           \
+    X(record_send)                                                                                           \
+    X(session_get_ptr)                                                                                       \
+    X(session_is_resumed)                                                                                    \
+    X(session_set_keylog_function)                                                                           \
+    X(session_set_ptr)                                                                                       \
+    X(session_set_verify_function)                                                                           \
+    X(session_ticket_enable_server)                                                                          \
+    X(session_ticket_key_generate)                                                                           \
+    X(strerror)                                                                                              \
+    X(transport_set_ptr)                                                                                     \
+    X(transport_set_pull_function)                                                                           \
+    X(transport_set_push_function)                                                                           \
+    X(x509_crt_deinit)                                                                                       \
+    X(x509_crt_get_activation_time)                                                                          \
+    X(x509_crt_get_expiration_time)                                                                          \
+    X(x509_crt_get_pk_algorithm)                                                                             \
+    X(x509_crt_import)                                                                                       \
+    X(x509_crt_init)
+
+/** Their addresses. */
+struct bzs_gnutls {
+#define BZS_GNUTLS_MEMBER(name) __typeof__(gnutls_##name) *(name);
+    BZS_GNUTLS_NAMES(BZS_GNUTLS_MEMBER)
+};
+
+/** Filled in once the library is loaded. */
+extern struct bzs_gnutls bzs_gnutls;
+
+/** Loads the library for good; NULL, or why it cannot. */
+const char *bzs_gnutls_load(void);
+
+#endif

@@ -1,0 +1,55 @@
+#include "tls/tls.h"
+
+#include "base/clock.h"
+
+enum { WARNING_MS = 1000, BURST_MS = 20 * WARNING_MS }; /* twenty at once, then one a second */
+
+#if !BZS_HAS_TLS
+
+struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,
+                                               struct bzs_config_error *error_out) {
+    (void)settings;
+    snprintf(error_out->text, sizeof(error_out->text),
+             "'tls-port': this program was built without GnuTLS (libgnutls28-dev)");
+    return NULL;
+}
+
+void bzs_tls_context_release(struct bzs_tls_context *context) {
+    (void)context;
+}
+
+void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context) {
+    tls->context = context;
+}
+
+#endif
+
+void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages) {
+    *tls = (struct bzs_tls){.messages = messages};
+    pthread_mutex_init(&tls->mutex, NULL);
+}
+
+void bzs_tls_deinit(struct bzs_tls *tls) {
+    bzs_tls_context_release(tls->context);
+    pthread_mutex_destroy(&tls->mutex);
+}
+
+bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings) {
+    struct bzs_config_error error = {.all_to = NULL};
+    struct bzs_tls_context *context = bzs_tls_context_create(settings, &error);
+    if (context != NULL)
+        bzs_tls_adopt(tls, context);
+    else
+        bzs_say(tls->messages, BZS_WARNING, "%s", error.text);
+    return context != NULL;
+}
+
+void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *why) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    int64_t quiet_ms = tls->quiet_ms;
+    bool warns = quiet_ms - now_ms < BURST_MS;
+    if (warns) /* two threads at once may count as one */
+        tls->quiet_ms = (quiet_ms > now_ms ? quiet_ms : now_ms) + WARNING_MS;
+    atomic_fetch_add(&tls->failures, 1);
+    bzs_say(tls->messages, warns ? BZS_WARNING : BZS_VERBOSE, "TLS with %s failed: %s", address, why);
+}

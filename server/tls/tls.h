@@ -1,0 +1,47 @@
+/**
+ * @file
+ * @brief The TLS of one server: the context that new connections get, and what is counted.
+ *
+ * A context is what the settings and their files said at one moment. It never changes; a connection keeps the
+ * one that it began with, so reading the files again drops nobody. For any thread.
+ */
+#ifndef BLITZDB_SERVER_TLS_H
+#define BLITZDB_SERVER_TLS_H
+
+#include "telemetry/messages.h"
+
+struct bzs_tls_context;
+
+/** See above. */
+struct bzs_tls {
+    const struct bzs_messages *messages;
+    pthread_mutex_t mutex;           /**< a leaf */
+    struct bzs_tls_context *context; /**< guarded by it; NULL: there is no tls-port */
+
+    /* Atomic */
+    _Atomic unsigned greeting; /**< connections that are not through their handshake */
+    _Atomic uint64_t handshakes, resumed, failures;
+    _Atomic int64_t expires_s; /**< Unix time at which the certificate does */
+    _Atomic int64_t quiet_ms;  /**< from when on the warnings so far count no more */
+};
+
+void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages);
+void bzs_tls_deinit(struct bzs_tls *tls);
+
+/** Reads the files of these settings; NULL, with the reason, if they cannot be used. */
+struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,
+                                               struct bzs_config_error *error_out);
+
+/** The last one who does so destroys it. NULL is allowed. */
+void bzs_tls_context_release(struct bzs_tls_context *context);
+
+/** Takes a context over, for all connections from now on. */
+void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context);
+
+/** Creates and adopts one; if that fails, the log says why and the one before stays. */
+bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
+
+/** Counts a connection that has failed, and tells the log; of a flood only some are warnings. */
+void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *why);
+
+#endif

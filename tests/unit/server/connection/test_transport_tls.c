@@ -1,0 +1,111 @@
+/* TLS while memory runs out; what clients see otherwise is in integration/tls.py. */
+#include <criterion/criterion.h>
+#include <gnutls/x509.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "connection/transport.h"
+#include "refuse_allocations.h"
+#include "tls/tls.h"
+
+static void put(FILE *file, gnutls_datum_t text) {
+    fwrite(text.data, 1, text.size, file);
+    fflush(file);
+    gnutls_free(text.data);
+}
+
+/** A key, and a certificate that it has signed itself. */
+static void write_identity(FILE *file) {
+    gnutls_x509_privkey_t key;
+    gnutls_x509_crt_t certificate;
+    gnutls_datum_t text;
+    gnutls_x509_privkey_init(&key);
+    gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA, 256, 0);
+    gnutls_x509_crt_init(&certificate);
+    gnutls_x509_crt_set_key(certificate, key);
+    gnutls_x509_crt_set_serial(certificate, "1", 1);
+    gnutls_x509_crt_set_dn(certificate, "CN=test", NULL);
+    gnutls_x509_crt_set_activation_time(certificate, 1);
+    gnutls_x509_crt_set_expiration_time(certificate, time(NULL) + 86400);
+    cr_assert_eq(gnutls_x509_crt_sign(certificate, certificate, key), 0);
+    cr_assert_eq(gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &text), 0);
+    put(file, text);
+    cr_assert_eq(gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &text), 0);
+    put(file, text);
+    gnutls_x509_crt_deinit(certificate);
+    gnutls_x509_privkey_deinit(key);
+}
+
+/** One turn of a server that sends back what it gets. */
+static void echo(struct bzs_stream *stream) {
+    static int turns;
+    cr_assert_lt(turns++, 10000, "no progress; greeting: %d, allocations left: %d", stream->is_greeting,
+                 allocations_left);
+    char room[BZS_STREAM_ROOM_MIN];
+    ssize_t size = stream->transport->receive(stream, room, stream->has_fragment ? sizeof(room) : 3);
+    const struct iovec part = {room, size > 0 ? (size_t)size : 0};
+    stream->transport->send(stream, &part, 1);
+}
+
+/** True if a client hears its word again; else the stream has ended. */
+static bool is_echoed(struct bzs_stream *stream, int fd, const char *priority) {
+    gnutls_session_t client;
+    gnutls_certificate_credentials_t credentials;
+    char heard[5] = "";
+    gnutls_init(&client, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS);
+    gnutls_certificate_allocate_credentials(&credentials);
+    gnutls_credentials_set(client, GNUTLS_CRD_CERTIFICATE, credentials);
+    gnutls_priority_set_direct(client, priority, NULL);
+    gnutls_transport_set_int(client, fd);
+    while (!stream->has_ended && gnutls_handshake(client) == GNUTLS_E_AGAIN)
+        echo(stream);
+    if (!stream->has_ended && gnutls_protocol_get_version(client) == GNUTLS_TLS1_3)
+        cr_assert_eq(gnutls_session_key_update(client, GNUTLS_KU_PEER), 0);
+    if (!stream->has_ended)
+        gnutls_record_send(client, "word", 4);
+    while (!stream->has_ended && gnutls_record_recv(client, heard, 4) == GNUTLS_E_AGAIN)
+        echo(stream);
+    gnutls_deinit(client);
+    gnutls_certificate_free_credentials(credentials);
+    cr_assert_neq(strcmp(heard, "word") == 0, (bool)stream->has_ended);
+    return !stream->has_ended;
+}
+
+static bool serves(const struct bzs_tls_settings *settings, const char *priority) {
+    static struct bzs_messages silence = {.level = BZS_ALWAYS};
+    struct bzs_tls tls;
+    int fds[2];
+    cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
+    struct bzs_stream stream = {.transport = &bzs_transport_plain, .fd = fds[0]};
+    bzs_tls_init(&tls, &silence);
+
+    bool served = bzs_tls_load(&tls, settings) && bzs_stream_accept_tls(&stream, &tls) &&
+                  is_echoed(&stream, fds[1], priority);
+
+    stream.transport->close(&stream);
+    cr_assert_eq(tls.greeting, 0);
+    bzs_tls_deinit(&tls);
+    close(fds[1]);
+    return served;
+}
+
+/* Whichever allocation is refused, the stream ends and gives everything back. */
+Test(transport_tls, ends_without_memory) {
+    static const char *const priorities[] = {"NORMAL", "NORMAL:-VERS-TLS1.3"};
+    char path[32];
+    FILE *file = tmpfile();
+    write_identity(file);
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
+    const struct bzs_tls_settings settings = {
+        .cert_file = path, .key_file = path, .caches_sessions = 1, .cache_size = 1, .cache_timeout_s = 300};
+
+    for (size_t i = 0; i < 2; i++) {
+        int allowed = 0;
+        for (allocations_left = 0; !serves(&settings, priorities[i]); allocations_left = ++allowed)
+            cr_assert_lt(allowed, 100);
+        cr_assert_gt(allowed, 5);
+    }
+    allocations_left = -1;
+    fclose(file);
+}
