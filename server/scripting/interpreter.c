@@ -133,16 +133,23 @@ static void *allocate(void *context, void *block, size_t old_size, size_t size) 
 #endif
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || __has_feature(address_sanitizer) ||     \
     __has_feature(thread_sanitizer)
-/** Sanitizers know the blocks of malloc() only. */
-static void *allocate_visibly(void *context, void *block, size_t old_size, size_t size) {
-    (void)context;
+/** Sanitizers know the blocks of malloc() only. Tests make realloc() fail, which lua_newstate() does not
+ * survive. */
+static void *allocate_visibly(void *lua, void *block, size_t old_size, size_t size) {
     (void)old_size;
     if (size > 0)
-        return realloc(block, size);
+        return lua != NULL ? realloc(block, size) : reallocarray(block, 1, size);
     free(block);
     return NULL;
 }
-#define NEW_STATE() lua_newstate(allocate_visibly, NULL)
+
+static lua_State *new_visible_state(void) {
+    lua_State *lua = lua_newstate(allocate_visibly, NULL);
+    if (lua != NULL)
+        lua_setallocf(lua, allocate_visibly, lua);
+    return lua;
+}
+#define NEW_STATE() new_visible_state()
 #else
 #define NEW_STATE() luaL_newstate()
 #endif
