@@ -87,7 +87,7 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
     struct bzs_user *user = bzs_access_find(&call->server->access, name);
     enum bzs_match match = judge(call, user, password_at, stage);
     if (match == BZS_MATCH_YES)
-        bzs_rights_assume(call->session, bzs_user_hold(user));
+        bzs_session_set_user(call->session, bzs_user_hold(user));
     else if (match == BZS_MATCH_NO)
         fail(call, name);
     bzs_user_release(user);

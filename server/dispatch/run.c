@@ -70,7 +70,7 @@ static const struct bzs_command *look_up(struct bzs_call *call) {
 __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     char error[BZS_DENIAL_SIZE];
-    bzs_rights_refresh(session);
+    bzs_session_renew_user(session);
     if (!session->authenticated && (call->command->flags & BZS_NOAUTH) == 0) {
         bzs_transaction_refuse(call, "NOAUTH Authentication required.");
         return false;

@@ -7,7 +7,6 @@
 #include "push/output_limit.h"
 #include "push/peer.h"
 #include "session/errand.h"
-#include "session/rights.h"
 
 static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,
@@ -137,7 +136,7 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
     if (envelope->via != NULL && (session == NULL || session->close_now || atomic_load(&peer->dropped)))
         report_broken(envelope->via, peer->id);
     if (session != NULL)
-        bzs_rights_refresh(session);
+        bzs_session_renew_user(session);
     if (session == NULL || bzs_session_is_over(session))
         return;
     if (envelope->message == NULL) {

@@ -4,73 +4,7 @@
 
 #include "engine/effects.h"
 #include "engine/shared.h"
-#include "push/peer.h"
 #include "session/multi.h"
-
-static void become(struct bzs_session *session, struct bzs_user *user) {
-    bzs_user_release(session->user);
-    session->user = user;
-}
-
-static void log_in(struct bzs_session *session, struct bzs_user *user) {
-    become(session, user);
-    bzs_session_set_authenticated(session, user != session->worker->server->access.nobody);
-}
-
-/** Who a session is without a login, held for the caller. */
-static struct bzs_user *first_user(struct bzs_access *access) {
-    struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
-    if (user->is_on && user->needs_no_password)
-        return user;
-    bzs_user_release(user);
-    return bzs_user_hold(access->nobody);
-}
-
-void bzs_rights_assume(struct bzs_session *session, struct bzs_user *user) {
-    pthread_mutex_lock(&session->worker->sessions_mutex);
-    log_in(session, user != NULL ? user : first_user(&session->worker->server->access));
-    pthread_mutex_unlock(&session->worker->sessions_mutex);
-}
-
-/** A look at the subscriptions of a session. */
-struct review {
-    const struct bzs_user *user;
-    bool is_pattern, has_lost;
-};
-
-static void review_one(void *user, struct bzs_slice name) {
-    struct review *review = user;
-    review->has_lost |= !bzs_check_subscription(review->user, name, review->is_pattern);
-}
-
-static bool has_lost_channel(const struct bzs_session *session) {
-    const struct bzs_peer *peer = session->peer;
-    struct review review = {.user = session->user};
-    for (unsigned kind = 0; peer != NULL && kind <= BZS_SUBSCRIPTION_SHARD; kind++) {
-        review.is_pattern = kind == BZS_SUBSCRIPTION_PATTERN;
-        bzs_topics_of(&peer->subscriptions[kind], review_one, &review);
-    }
-    return review.has_lost;
-}
-
-void bzs_rights_follow(struct bzs_session *session) {
-    struct bzs_access *access = &session->worker->server->access;
-    if (session->user == NULL || (!session->authenticated && access->is_open))
-        log_in(session, first_user(access));
-    if (!session->user->is_outdated)
-        return;
-    become(session, bzs_access_successor(access, session->user));
-    if (has_lost_channel(session) || (session->user == access->nobody && !session->close_when_sent))
-        bzs_session_kill(session, NULL);
-}
-
-void bzs_rights_refresh(struct bzs_session *session) {
-    if (!session->user->is_outdated)
-        return;
-    pthread_mutex_lock(&session->worker->sessions_mutex);
-    bzs_rights_follow(session);
-    pthread_mutex_unlock(&session->worker->sessions_mutex);
-}
 
 static void dismiss_one(void *own, struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The user of a session: how it gets one, follows its changes, and is told what it may not do.
+ * @brief Holds a session to the rights of its user, and tells it and ACL LOG what it may not do.
  *
  * A change counts from the next command on, in whichever thread. A script or a long command that has begun
  * ends with the rights that it began with.
@@ -15,18 +15,6 @@
 static inline bool bzs_rights_are_all(const struct bzs_session *session) {
     return __builtin_expect(atomic_load_explicit(&session->user->is_free, memory_order_relaxed), 1);
 }
-
-/** Logs the session in as a user that the caller has held for it; NULL: it is who a new one would be. */
-void bzs_rights_assume(struct bzs_session *session, struct bzs_user *user);
-
-/**
- * Takes over what has become of its user, and ends the session if that is gone or has lost a channel that it
- * listens to. Logs it in if no password is needed. Under the sessions' mutex, if others can see the session.
- */
-void bzs_rights_follow(struct bzs_session *session);
-
-/** Takes that mutex and follows, if the user is outdated. */
-void bzs_rights_refresh(struct bzs_session *session);
 
 /** Ends the sessions of deleted users; that of the call once it has its answer. */
 void bzs_rights_dismiss(const struct bzs_call *call);

@@ -2,13 +2,83 @@
 
 #include <stdlib.h>
 
+#include "access/check.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "push/peer.h"
 #include "push/tracking.h"
 #include "session/errand.h"
 #include "session/multi.h"
-#include "session/rights.h"
+
+/* ---- Its user ---- */
+
+static void become(struct bzs_session *session, struct bzs_user *user) {
+    bzs_user_release(session->user);
+    session->user = user;
+}
+
+static void log_in(struct bzs_session *session, struct bzs_user *user) {
+    become(session, user);
+    bzs_session_set_authenticated(session, user != session->worker->server->access.nobody);
+}
+
+/** Who a session is without a login, held for the caller. */
+static struct bzs_user *first_user(struct bzs_access *access) {
+    struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
+    if (user->is_on && user->needs_no_password)
+        return user;
+    bzs_user_release(user);
+    return bzs_user_hold(access->nobody);
+}
+
+void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user) {
+    pthread_mutex_lock(&session->worker->sessions_mutex);
+    log_in(session, user != NULL ? user : first_user(&session->worker->server->access));
+    pthread_mutex_unlock(&session->worker->sessions_mutex);
+}
+
+/** A look at the subscriptions of a session. */
+struct review {
+    const struct bzs_user *user;
+    bool is_pattern, has_lost;
+};
+
+static void review_one(void *user, struct bzs_slice name) {
+    struct review *review = user;
+    review->has_lost |= !bzs_check_subscription(review->user, name, review->is_pattern);
+}
+
+static bool has_lost_channel(const struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    struct review review = {.user = session->user};
+    for (unsigned kind = 0; peer != NULL && kind <= BZS_SUBSCRIPTION_SHARD; kind++) {
+        review.is_pattern = kind == BZS_SUBSCRIPTION_PATTERN;
+        bzs_topics_of(&peer->subscriptions[kind], review_one, &review);
+    }
+    return review.has_lost;
+}
+
+/** Also logs a stranger in if no password is needed. */
+static void follow_user(struct bzs_session *session) {
+    struct bzs_access *access = &session->worker->server->access;
+    if (session->user == NULL || (!session->authenticated && access->is_open))
+        log_in(session, first_user(access));
+    if (!session->user->is_outdated)
+        return;
+    become(session, bzs_access_successor(access, session->user));
+    if (has_lost_channel(session) || (session->user == access->nobody && !session->close_when_sent))
+        bzs_session_kill(session, NULL);
+}
+
+void bzs_session_renew_user(struct bzs_session *session) {
+    if (!session->user->is_outdated)
+        return;
+    pthread_mutex_lock(&session->worker->sessions_mutex);
+    follow_user(session);
+    pthread_mutex_unlock(&session->worker->sessions_mutex);
+}
+
+/* ---- Its life and its state ---- */
 
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address) {
@@ -24,7 +94,7 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
                                     .multi_commands = -1};
     bzs_link_init(&session->waiting);
     bzs_link_init(&session->all);
-    bzs_rights_follow(session);
+    follow_user(session);
 }
 
 void bzs_session_deinit(struct bzs_session *session) {
@@ -61,7 +131,7 @@ void bzs_session_reset(struct bzs_session *session) {
     bzs_session_set_protocol(session, 2);
     bzs_session_set_text(session, &session->name, (struct bzs_slice){NULL, 0});
     session->stranger_since_ms = session->worker->tick_ms;
-    bzs_rights_assume(session, NULL);
+    bzs_session_set_user(session, NULL);
 }
 
 bool bzs_session_select(struct bzs_session *session, unsigned keyspace) {
@@ -92,7 +162,7 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
 }
 
 void bzs_session_follow(struct bzs_session *session) {
-    bzs_rights_follow(session);
+    follow_user(session);
     session->db = session->worker->server->db;
     bzs_session_select(session, session->keyspace);
     bzs_session_set_durability(session, session->durability);

@@ -147,6 +147,13 @@ void bzs_session_follow(struct bzs_session *session);
 /** Where the log ended behind the last write of this session, or somewhat later. */
 uint64_t bzs_session_log_position(const struct bzs_session *session);
 
+/** Logs the session in as a user that the caller has held for it; NULL: it is who a new one would be. */
+void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user);
+
+/** Takes over what has become of its user; the session ends if that is gone, or has lost a channel that it
+ * listens to. */
+void bzs_session_renew_user(struct bzs_session *session);
+
 /** Lets the server count the session as logged in or out; it gives no rights. */
 void bzs_session_set_authenticated(struct bzs_session *session, bool authenticated);
 

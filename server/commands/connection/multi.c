@@ -101,7 +101,7 @@ static void run_queued(struct bzs_call *exec, const struct bzs_queued *queued, b
     else
         bzs_command_execute(&call);
     if ((call.command->flags & BZS_ADMIN) != 0) /* otherwise no change of rights cuts a transaction in two */
-        bzs_rights_refresh(session);
+        bzs_session_renew_user(session);
 }
 
 /** Runs the queue and answers with the answers of its commands, or with why there are none. */
