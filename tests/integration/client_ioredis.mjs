@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import Redis from 'ioredis';
 
-const client = new Redis({ host: '127.0.0.1', port: Number(process.argv[2]), db: 1 });
+const tls = JSON.parse(process.argv[3]) ?? undefined;
+const client = new Redis({ host: '127.0.0.1', port: Number(process.argv[2]), db: 1, tls });
 const errors = [];
 client.on('error', (error) => errors.push(error));
 await new Promise((resolve) => client.once('ready', resolve));

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { createClient } from 'redis';
 
-const client = createClient({ url: `redis://127.0.0.1:${process.argv[2]}/1` });
+const socket = JSON.parse(process.argv[3]) ?? undefined; // for TLS
+const client = createClient({ url: `${socket ? 'rediss' : 'redis'}://127.0.0.1:${process.argv[2]}/1`, socket });
 const errors = [];
 client.on('error', (error) => errors.push(error));
 await client.connect();

@@ -1,6 +1,6 @@
 <?php
 // The PHP extension redis, with its default settings: what a web application does with it.
-// php client_php.php PORT SOCKET
+// php client_php.php PORT SOCKET [AUTHORITY [CERTIFICATE KEY]]
 
 function expect(bool $fact, string $what): void
 {
@@ -12,7 +12,12 @@ function expect(bool $fact, string $what): void
 
 [, $port, $socket] = $argv;
 $redis = new Redis();
-expect($redis->connect('127.0.0.1', (int)$port), 'connect');
+if ($argc > 3) {
+    $tls = ['cafile' => $argv[3]] + ($argc > 4 ? ['local_cert' => $argv[4], 'local_pk' => $argv[5]] : []);
+    expect($redis->connect('tls://127.0.0.1', (int)$port, 0, null, 0, 0, ['stream' => $tls]), 'connect with TLS');
+} else {
+    expect($redis->connect('127.0.0.1', (int)$port), 'connect');
+}
 expect($redis->ping() === true, 'ping');
 expect($redis->set('session', 'data', ['nx', 'ex' => 100]), 'set with nx and ex');
 expect($redis->set('session', 'other', ['nx']) === false, 'set nx on a key that exists');

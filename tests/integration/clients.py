@@ -1,23 +1,51 @@
 #!/usr/bin/python3
 """Unmodified clients against blitzdb-server: connect, work, disconnect, each with its default settings.
 
-    clients.py CLIENT --server build/dev/bin/blitzdb-server [--program HIREDIS_PROGRAM] [--modules FOLDER]
+    clients.py CLIENT --server build/dev/bin/blitzdb-server [--program HIREDIS_PROGRAM] [--modules FOLDER] [--tls]
 
 CLIENT is redis-cli, redis-benchmark, hiredis, python3-redis, php, ruby, perl, lua, ioredis or node-redis. The two from npm are installed
 into FOLDER, which is part of a build, not of the tree. Exit status 77: the client is not on this machine.
+With --tls the client works through TLS, once without and once with a certificate of its own; that is for redis-cli,
+redis-benchmark, python3-redis, php, ioredis, node-redis and redigo.
 """
 
 import argparse
 import fcntl
+import http.client
+import json
 import os
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
-from server_process import TIMEOUT_S, ServerProcess
+from certificates import Certificates
+from monitoring import start_exporter
+from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end
 
 SKIPPED = 77
 HERE = os.path.dirname(os.path.abspath(__file__))
+
+
+class Server(ServerProcess):
+    """`files` is what a client needs for `port`: nothing, the authority, or that with a certificate and its key."""
+
+    def __init__(self, program, certificates=None, identity=()):
+        self.files = (certificates.ca, *identity) if certificates else ()
+        if certificates:
+            port = free_port()
+            super().__init__(program, *certificates.server_arguments(port, "yes" if identity else "no"))
+            self.port = port
+        else:
+            super().__init__(program)
+
+    def named(self, *names):
+        """The files, each behind the name of its option."""
+        return [word for pair in zip(names, self.files) for word in pair]
+
+    def options(self):
+        """For the programs of Redis."""
+        return ["-p", str(self.port), *(["--tls"] if self.files else []), *self.named("--cacert", "--cert", "--key")]
 
 
 def expect(fact, what):
@@ -55,7 +83,7 @@ def redis_cli(server, _):
     need("redis-cli")
 
     def cli(*words):
-        return run("redis-cli", "-p", str(server.port), *words).strip()
+        return run("redis-cli", *server.options(), *words).strip()
 
     expect(cli("SET", "key", "value") == "OK", "SET")
     expect(cli("GET", "key") == "value", "GET")
@@ -74,18 +102,19 @@ def redis_cli(server, _):
     expect('hot key found with counter: ' in cli("--hotkeys"), "--hotkeys")
     latency = cli("--raw", "--latency", "-i", "1").split()
     expect(len(latency) == 4 and int(latency[3]) > 10 and float(latency[2]) >= 0, "--latency: %r" % latency)
-    stat = first_lines(4, "redis-cli", "-p", str(server.port), "--stat", "-i", "0.1")
+    stat = first_lines(4, "redis-cli", *server.options(), "--stat", "-i", "0.1")
     expect("keys" in stat[1] and stat[2].split()[0] == "2" and "(+" in stat[3], "--stat: %r" % stat)
     piped = "".join("*3\r\n$3\r\nSET\r\n$6\r\npipe%02d\r\n$1\r\nv\r\n" % i for i in range(50))
     done = subprocess.run(
-        ["redis-cli", "-p", str(server.port), "--pipe"], input=piped.encode(), stdout=subprocess.PIPE, timeout=TIMEOUT_S
+        ["redis-cli", *server.options(), "--pipe"], input=piped.encode(), stdout=subprocess.PIPE, timeout=TIMEOUT_S
     )
     expect(b"errors: 0, replies: 50" in done.stdout, "--pipe: %r" % done.stdout)
 
 
 def redis_benchmark(server, _):
     need("redis-benchmark")
-    output = run("redis-benchmark", "-p", str(server.port), "-P", "16", "-n", "3000", "-r", "1000", "-q")
+    load = ("-n", "128", "-c", "2") if server.files else ("-n", "3000")  # it connects anew for each command
+    output = run("redis-benchmark", *server.options(), "-P", "16", *load, "-r", "1000", "-q")
     names = "PING_INLINE PING_MBULK SET GET INCR LPUSH RPUSH LPOP RPOP SADD HSET SPOP ZADD ZPOPMIN LRANGE_600 MSET"
     for name in names.split():
         expect(name in output, name + " in the output of redis-benchmark:\n" + output)
@@ -105,7 +134,8 @@ def python3_redis(server, _):
     except ImportError:
         print("python3-redis is not on this machine")
         sys.exit(SKIPPED)
-    client = redis.Redis(port=server.port, client_name="test", db=2, decode_responses=True)
+    tls = dict(zip(("ssl_ca_certs", "ssl_certfile", "ssl_keyfile"), server.files))
+    client = redis.Redis(port=server.port, client_name="test", db=2, decode_responses=True, ssl=bool(tls), **tls)
     expect(client.ping(), "ping")
     expect(client.set("key", "value", ex=100, nx=True), "set with ex and nx")
     expect(client.set("key", "other", nx=True) is None, "set nx on a key that exists")
@@ -128,6 +158,23 @@ def python3_redis(server, _):
     client.close()
 
 
+def redigo(server, _):
+    """The client for Go, as it is built into the exporter for Prometheus: that needs no compiler."""
+    need("prometheus-redis-exporter")
+    run("redis-cli", "-s", server.socket, "SET", "key", "42")
+    port = free_port()
+    files = server.named("-tls-ca-cert-file", "-tls-client-cert-file", "-tls-client-key-file")
+    url = "%s://127.0.0.1:%d" % ("rediss" if files else "redis", server.port)
+    with start_exporter(url, port, None, "-check-single-keys", "key", *files) as exporter:
+        try:
+            connection = http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
+            connection.request("GET", "/metrics")
+            text = connection.getresponse().read().decode()
+        finally:
+            exporter.kill()
+    expect("redis_up 1" in text and 'redis_key_value{db="db0",key="key"} 42' in text, "it has read the key")
+
+
 def node_packages():
     """The newest versions of the clients that run on this node: Debian 12 has node 18, the newest need 20."""
     major = int(run("node", "--version").strip().lstrip("v").split(".")[0])
@@ -143,9 +190,10 @@ def node_client(server, options, package):
         if not os.path.isdir(os.path.join(modules, "ioredis")) or not os.path.isdir(os.path.join(modules, "redis")):
             packages = node_packages()
             run("npm", "install", "--no-audit", "--no-fund", "--prefix", options.modules, *packages)
-    script = os.path.join(options.modules, package + ".mjs")
+    script = os.path.join(options.modules, package + ("_tls.mjs" if server.files else ".mjs"))
     shutil.copyfile(os.path.join(HERE, "client_%s.mjs" % package), script)  # beside its modules, where node looks
-    print(run("node", script, str(server.port)).strip())
+    tls = {name: Path(path).read_text() for name, path in zip(("ca", "cert", "key"), server.files)}
+    print(run("node", script, str(server.port), json.dumps(tls or None)).strip())
 
 
 def script_client(server, interpreter, script, probe):
@@ -154,7 +202,7 @@ def script_client(server, interpreter, script, probe):
     if subprocess.run([interpreter, *probe], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode != 0:
         print("the client for %s is not on this machine" % interpreter)
         sys.exit(SKIPPED)
-    print(run(interpreter, os.path.join(HERE, script), str(server.port), server.socket).strip())
+    print(run(interpreter, os.path.join(HERE, script), str(server.port), server.socket, *server.files).strip())
 
 
 SCRIPTS = {
@@ -168,10 +216,16 @@ CLIENTS = {
     "redis-cli": redis_cli,
     "redis-benchmark": redis_benchmark,
     "hiredis": hiredis,
+    "redigo": redigo,
     "python3-redis": python3_redis,
     "ioredis": lambda server, options: node_client(server, options, "ioredis"),
     "node-redis": lambda server, options: node_client(server, options, "node_redis"),
 }
+
+
+def work(options, *tls):
+    with stopped_at_end(Server(options.server, *tls)) as server:
+        CLIENTS[options.client](server, options)
 
 
 def main():
@@ -180,12 +234,14 @@ def main():
     parser.add_argument("--server", required=True)
     parser.add_argument("--program")
     parser.add_argument("--modules")
+    parser.add_argument("--tls", action="store_true")
     options = parser.parse_args()
-    server = ServerProcess(options.server)
-    try:
-        CLIENTS[options.client](server, options)
-    finally:
-        server.stop()
+    if options.tls:
+        with Certificates() as certificates:
+            work(options, certificates)
+            work(options, certificates, certificates.client)
+    else:
+        work(options)
     print(options.client + ": works")
 
 

@@ -155,10 +155,10 @@ redis_cpu_user_seconds_total redis_cpu_sys_seconds_total redis_slowlog_length re
 """.split()
 
 
-def start_exporter(server, port, log):
+def start_exporter(url, port, log, *arguments):
     """The exporter, once it has answered; it says nothing when it begins to listen."""
     process = subprocess.Popen(
-        ["prometheus-redis-exporter", "-redis.addr", "redis://127.0.0.1:%d" % server.port]
+        ["prometheus-redis-exporter", "-redis.addr", url, *arguments]
         + ["-web.listen-address", "127.0.0.1:%d" % port],
         stdout=log,
         stderr=log,
@@ -181,7 +181,7 @@ def case_exporter(program):
         try:
             client = some_load(server)
             port = free_port()
-            exporter = start_exporter(server, port, log)
+            exporter = start_exporter("redis://127.0.0.1:%d" % server.port, port, log)
             connection = http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
             connection.request("GET", "/metrics")
             text = connection.getresponse().read().decode()  # comes in chunks, which may end within a line
