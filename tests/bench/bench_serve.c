@@ -1,8 +1,9 @@
-/* What the calls of a program lose while it serves its database to 50 clients. Takes 20 seconds.
+/* What the calls of a program lose while it serves its database to 50 clients. Takes 25 seconds.
  *
  * The program has one processor; the server and the clients share another. Both sides read nine times and
- * write once, on the same 100,000 keys. Short phases without a server and with one take turns, and the median
- * of their ratios is reported: of the time that passed, and of the program's processor time. */
+ * write once, on the same 100,000 keys. Short phases take turns, and the median of their ratios is reported:
+ * against no server, and against the same load on another database, which leaves out what any busy neighbour
+ * costs. */
 #include <pthread.h>
 #include <sched.h>
 #include <stdbool.h>
@@ -13,19 +14,20 @@
 #include "rng.h"
 #include "served.h"
 
-enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, PAIRS = 41, PHASE_MS = 50 };
+enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, TURNS = 33, WARMING_MS = 15, PHASE_MS = 40 };
 
 struct load {
     const char *name;
     bool asks, blocks;
     long period_ns; /* between two commands of a client */
+    blitzdb *db;
 };
 
 struct cost {
     double elapsed, processor;
 };
 
-static blitzdb *db;
+static blitzdb *db, *other_db;
 static char keys[KEYS][KEY_SIZE + 1];
 static const char value[] = "a value of thirty-two bytes.....";
 static cpu_set_t allowed;
@@ -49,12 +51,12 @@ static void keep_to_processor(int nth) {
 }
 
 /** Seconds for each call of one phase. */
-static struct cost work(void) {
+static struct cost work(int phase_ms) {
     static struct rng rng = {1};
     char found[sizeof(value)];
     size_t size;
     double calls = 0, begin = seconds(CLOCK_MONOTONIC), used = seconds(CLOCK_THREAD_CPUTIME_ID);
-    for (; seconds(CLOCK_MONOTONIC) - begin < PHASE_MS / 1e3; calls += 1000)
+    for (; seconds(CLOCK_MONOTONIC) - begin < phase_ms / 1e3; calls += 1000)
         for (int i = 0; i < 1000; i++) {
             const char *key = keys[rng_below(&rng, KEYS)];
             check(i % 10 == 0 ? blitzdb_set(db, key, KEY_SIZE, value, sizeof(value) - 1)
@@ -81,7 +83,7 @@ static void *serve_clients(void *argument) {
     const struct load *load = argument;
     redisContext *clients[CLIENTS];
     keep_to_processor(1);
-    blitzdb_server *server = serve(db, "port 0", 0);
+    blitzdb_server *server = serve(load->db, "port 0", 0);
     for (int i = 0; i < CLIENTS; i++) {
         clients[i] = connect_to(server);
         if (load->blocks)
@@ -108,46 +110,69 @@ static int compare(const void *a, const void *b) {
     return (*(const double *)a > *(const double *)b) - (*(const double *)a < *(const double *)b);
 }
 
-static double median(double numbers[PAIRS]) {
-    qsort(numbers, PAIRS, sizeof(*numbers), compare);
-    return numbers[PAIRS / 2];
+static double median(double numbers[TURNS]) {
+    qsort(numbers, TURNS, sizeof(*numbers), compare);
+    return numbers[TURNS / 2];
+}
+
+static struct cost work_warm(void) {
+    work(WARMING_MS);
+    return work(PHASE_MS);
+}
+
+static struct cost work_beside(struct load load, blitzdb *served) {
+    pthread_t thread;
+    load.db = served;
+    commands = 0;
+    is_over = false;
+    expect(pthread_create(&thread, NULL, serve_clients, &load) == 0, "start a thread");
+    pthread_barrier_wait(&begun);
+    struct cost cost = work_warm();
+    is_over = true;
+    pthread_join(thread, NULL);
+    return cost;
 }
 
 static void measure(struct load load) {
-    double alone_ns[PAIRS], elapsed[PAIRS], processor[PAIRS];
-    commands = 0;
-    for (int i = 0; i < PAIRS; i++) {
-        pthread_t thread;
-        struct cost alone = work();
-        is_over = false;
-        expect(pthread_create(&thread, NULL, serve_clients, &load) == 0, "start a thread");
-        pthread_barrier_wait(&begun);
-        struct cost served = work();
-        is_over = true;
-        pthread_join(thread, NULL);
+    double rate[TURNS], alone_ns[TURNS], lost[4][TURNS];
+    for (int i = 0; i < TURNS; i++) {
+        struct cost alone = work_warm(), apart = work_beside(load, other_db), served = work_beside(load, db);
+        rate[i] = commands * 1000 / (WARMING_MS + PHASE_MS);
         alone_ns[i] = alone.processor * 1e9;
-        elapsed[i] = 100 * (1 - alone.elapsed / served.elapsed);
-        processor[i] = 100 * (1 - alone.processor / served.processor);
+        lost[0][i] = 1 - alone.elapsed / served.elapsed;
+        lost[1][i] = 1 - alone.processor / served.processor;
+        lost[2][i] = 1 - apart.elapsed / served.elapsed;
+        lost[3][i] = 1 - apart.processor / served.processor;
     }
-    printf("| %s | %.0f | %.1f | %.1f %% | %.1f %% |\n", load.name, commands * 1000 / PAIRS / PHASE_MS,
-           median(alone_ns), median(elapsed), median(processor));
+    printf("| %s | %.0f | %.1f |", load.name, median(rate), median(alone_ns));
+    for (int i = 0; i < 4; i++)
+        printf(" %.1f %% |", 100 * median(lost[i]));
+    puts("");
+}
+
+static blitzdb *open_filled(void) {
+    blitzdb *filled = NULL;
+    check(blitzdb_open(NULL, NULL, &filled), "open");
+    for (unsigned i = 0; i < KEYS; i++) {
+        snprintf(keys[i], sizeof(keys[i]), "key:%08u", i);
+        check(blitzdb_set(filled, keys[i], KEY_SIZE, value, sizeof(value) - 1), "fill");
+    }
+    return filled;
 }
 
 int main(void) {
     sched_getaffinity(0, sizeof(allowed), &allowed);
     keep_to_processor(0);
     pthread_barrier_init(&begun, NULL, 2);
-    check(blitzdb_open(NULL, NULL, &db), "open");
-    for (unsigned i = 0; i < KEYS; i++) {
-        snprintf(keys[i], sizeof(keys[i]), "key:%08u", i);
-        check(blitzdb_set(db, keys[i], KEY_SIZE, value, sizeof(value) - 1), "fill");
-    }
-    puts("| 50 clients | commands/s | ns a call alone | calls/s lost | per processor second "
-         "|\n|---|---|---|---|---|");
+    db = open_filled();
+    other_db = open_filled();
+    puts("| 50 clients | commands/s | ns a call alone | calls/s lost against no server | by processor time "
+         "| against another database | by processor time |\n|---|---|---|---|---|---|---|");
     measure((struct load){"silent", .period_ns = 5000000});
     measure((struct load){"blocked, each on a key", .blocks = true, .period_ns = 5000000});
     measure((struct load){"asking every 5 ms", .asks = true, .period_ns = 5000000});
     measure((struct load){"asking without a pause", .asks = true});
     check(blitzdb_close(db), "close");
+    check(blitzdb_close(other_db), "close");
     return 0;
 }

@@ -1,0 +1,89 @@
+#!/usr/bin/python3
+"""Users, HTTP, TLS and scripts of a server inside a program in a German locale: serving_doors.py LIBRARY DOOR..."""
+
+import locale
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+from http.client import HTTPConnection
+from pathlib import Path
+
+import redis
+from certificates import Certificates
+from server_process import free_port
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples/bindings/python"))
+
+import blitzdb  # noqa: E402
+
+
+def refusal(call, *arguments):
+    try:
+        call(*arguments)
+    except (redis.RedisError, blitzdb.Error) as error:
+        return str(error)
+    return ""
+
+
+def users(db):
+    with db.serve("port 0\nuser default off\nuser ann on >secret ~k +get") as server, db.serve("port 0") as other:
+        ann = redis.Redis("127.0.0.1", server.port, username="ann", password="secret")
+        assert ann.get("k") == b"v"
+        assert "permissions" in refusal(ann.set, "k", "w")
+        assert "Authentication" in refusal(redis.Redis("127.0.0.1", server.port).ping)
+        assert redis.Redis("127.0.0.1", other.port).acl_users() == ["default"]
+    for wrong in ("user ann +absent", "aclfile absent"):
+        said = refusal(db.serve, "port 0\n" + wrong)
+        assert "absent" in said and "memory" not in said, said
+
+
+def http(db):
+    port = free_port()
+    with db.serve(f"port 0\nhttp-port {port}\nhttp-console yes") as server:
+        redis.Redis("127.0.0.1", server.port).get("k")
+        pages = {}
+        for path in ("/", "/metrics"):
+            connection = HTTPConnection("127.0.0.1", port)
+            connection.request("GET", path)
+            pages[path] = connection.getresponse().read()
+        assert b"<html" in pages["/"]
+        assert re.search(rb" \d+\.\d+\n", pages["/metrics"]) and not re.search(rb"\d,\d", pages["/metrics"])
+
+
+def tls(db):
+    port = free_port()
+    with Certificates() as made:
+        settings = " ".join(made.server_arguments(port, "no")).replace("--tls", "\ntls")
+        with db.serve(settings) as server:
+            assert server.port == 0
+            assert redis.Redis("127.0.0.1", port, ssl=True, ssl_ca_certs=made.ca).get("k") == b"v"
+        said = refusal(db.serve, settings + "\ntls-key-file absent")
+        assert "absent" in said and "memory" not in said, said
+
+
+def scripts(db):
+    """The program works beside a script that never ends, and can stop the server."""
+    with db.serve("port 0\nbusy-reply-threshold 1") as server, socket.create_connection(("127.0.0.1", server.port)) as client:
+        client.sendall(b"""EVAL "redis.call('set', 'k', 'w') while true do end" 0\r\n""")
+        other = redis.Redis("127.0.0.1", server.port)
+        while not any(row["cmd"] == "eval" for row in other.client_list()):
+            pass
+        db[b"beside"] = db[b"k"]
+    assert db[b"beside"] == db[b"k"] == b"v"
+
+
+def main(library, *doors):
+    with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as folder, blitzdb.open(library=library) as db:
+        subprocess.run(["localedef", "-i", "de_DE", "-f", "ISO-8859-1", folder + "/de_DE"], check=True)
+        os.environ["LOCPATH"] = folder
+        locale.setlocale(locale.LC_NUMERIC, "de_DE")
+        db[b"k"] = b"v"
+        for door in filter(None, doors):
+            globals()[door](db)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
