@@ -46,13 +46,20 @@ static void hear(void *user, enum bzs_message_level level, const char *text) {
         options->log(options->log_user, told, "server", text);
 }
 
+/** Settings and users are refused by a text alone, whether they are wrong or the system lacks something. */
+static blitzdb_status status_of(const struct bzs_config_error *error) {
+    bool lacks = error->text[0] == '\0' || strcasestr(error->text, "out of memory") != NULL ||
+                 strstr(error->text, "the system refused") != NULL;
+    return lacks ? BLITZDB_NO_MEMORY : BLITZDB_INVALID;
+}
+
 static blitzdb_status start(blitzdb_server *server) {
     if (!bzs_config_init(&server->config))
         return BLITZDB_NO_MEMORY;
     server->config.host_db = server->db;
     server->config.is_read_only = (server->options.flags & BLITZDB_SERVE_READ_ONLY) != 0;
     if (!bzs_config_guest_read(&server->config, server->settings, &server->error))
-        return strstr(server->error.text, ": out of memory") != NULL ? BLITZDB_NO_MEMORY : BLITZDB_INVALID;
+        return status_of(&server->error);
     if (!bzs_messages_open(&server->messages, &server->config)) {
         snprintf(server->error.text, sizeof(server->error.text), "'logfile' %s cannot be opened: %s",
                  server->config.logfile, strerror(errno));
@@ -63,7 +70,7 @@ static blitzdb_status start(blitzdb_server *server) {
     enum bzs_instance_result result =
         bzs_instance_open(&server->instance, &server->config, &server->messages);
     if (result != BZS_INSTANCE_OK)
-        return result == BZS_INSTANCE_FAILED ? BLITZDB_NO_MEMORY : BLITZDB_IO;
+        return result == BZS_INSTANCE_FAILED ? status_of(&server->error) : BLITZDB_IO;
     return bzs_instance_start(&server->instance) ? bzs_instance_attach(&server->instance) : BLITZDB_NO_MEMORY;
 }
 

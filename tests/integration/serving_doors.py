@@ -35,9 +35,9 @@ def users(db):
         assert "permissions" in refusal(ann.set, "k", "w")
         assert "Authentication" in refusal(redis.Redis("127.0.0.1", server.port).ping)
         assert redis.Redis("127.0.0.1", other.port).acl_users() == ["default"]
-    for wrong in ("user ann +absent", "aclfile absent"):
+    for wrong, reason in (("user ann +absent", "settings:2: rule 1: Unknown command"), ("aclfile absent", "absent")):
         said = refusal(db.serve, "port 0\n" + wrong)
-        assert "absent" in said and "memory" not in said, said
+        assert reason in said and "memory" not in said, said
 
 
 def http(db):
