@@ -312,9 +312,10 @@ blitzdb_add_program(stress 600 stress/recovery_stress)
 if(TARGET blitzdb::serve AND hiredis_FOUND)
     blitzdb_add_program(stress 600 stress/serve_stress)
     blitzdb_add_program(integration 300 integration/serving_host)
+    add_executable(bench_serve bench/bench_serve.c) # the project in bench/ has no shared libraries
     target_compile_definitions(serving_host PRIVATE HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
     set_property(
-        TARGET serve_stress serving_host
+        TARGET serve_stress serving_host bench_serve
         PROPERTY LINK_LIBRARIES blitzdb::serve blitzdb::blitzdb blitzdb_test_support PkgConfig::hiredis blitzdb_warnings)
 endif()
 

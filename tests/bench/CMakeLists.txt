@@ -113,13 +113,6 @@ target_compile_features(bench_doors PRIVATE c_std_11)
 target_compile_definitions(bench_doors PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_doors PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
-# What a program loses by serving its database.
-if(TARGET blitzdb::serve AND TARGET PkgConfig::hiredis)
-    add_executable(bench_serve bench_serve.c)
-    target_include_directories(bench_serve PRIVATE ../support)
-    target_link_libraries(bench_serve PRIVATE blitzdb::serve PkgConfig::hiredis Threads::Threads blitzdb_warnings)
-endif()
-
 # What misses.sh counts the cache misses of.
 add_executable(bench_misses bench_misses.c)
 target_compile_features(bench_misses PRIVATE c_std_11)
