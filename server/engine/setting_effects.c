@@ -49,9 +49,17 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
     return true;
 }
 
+/** The only one that may fail after the limits have changed: it puts them back. */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
-    const struct bzs_password *password = change->staged.has_password ? &change->staged.password : NULL;
-    return bzs_access_require(&server->access, password) || refuse(change, "out of memory");
+    const struct bzs_config *config = server->config;
+    if (bzs_access_require(&server->access, change->staged.has_password ? &change->staged.password : NULL))
+        return true;
+    blitzdb_status status = BLITZDB_OK;
+    server->clients_max = (unsigned)config->clients_max;
+    if (bzs_config_change_has(change, "maxmemory") || bzs_config_change_has(change, "maxmemory-policy"))
+        status =
+            blitzdb_set_memory_limit(server->db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
+    return refuse(change, status == BLITZDB_OK ? "" : blitzdb_status_text(status));
 }
 
 /** There has to be a place for snapshots. */
@@ -83,7 +91,7 @@ static bool change_events(struct bzs_server *server, struct bzs_config_change *c
     return true;
 }
 
-/* Those that can fail come first, so that nothing has to be undone. */
+/* Those that can fail come first, so that little has to be undone. */
 static const struct {
     const char *name;
     bool (*follow)(struct bzs_server *server, struct bzs_config_change *change);

@@ -60,7 +60,10 @@ static void reply_refusal(struct bzs_call *call, struct bzs_slice name, const ch
 static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     const char *name;
     if (!bzs_setting_effects(call->server, change, &name)) {
-        reply_refusal(call, (struct bzs_slice){name, strlen(name)}, change->error.text);
+        if (change->error.text[0] == '\0')
+            bzs_reply_status(call, BLITZDB_NO_MEMORY);
+        else
+            reply_refusal(call, (struct bzs_slice){name, strlen(name)}, change->error.text);
         return;
     }
     bzs_config_change_commit(change);

@@ -265,6 +265,7 @@ static void sweep(const char *words) {
         cr_assert_lt(granted, 200, "%s: %s", words, answer);
         cr_assert_str_eq(ask(&admin, "ACL LIST"), listed);
         cr_assert_str_eq(file_text(), saved);
+        cr_assert_eq(server->clients_max, config.clients_max);
     }
     free(listed);
     free(saved);
@@ -274,7 +275,7 @@ static void sweep(const char *words) {
 Test(users, change_wholly_or_not_at_all) {
     sweep("ACL SETUSER u >y ~k &d -get (+get ~z)");
     sweep("ACL SETUSER v reset on >y +select|1");
-    sweep("CONFIG SET requirepass z");
+    sweep("CONFIG SET maxclients 9 maxmemory 1gb requirepass z");
     says(&guest, "AUTH v y", "+OK");
     sweep("ACL SAVE");
     says(&admin, "ACL DELUSER u", ":1");
