@@ -213,6 +213,15 @@ def case_file(place):
     must(place.login(), "SET b 1", "GET a", "AUTH v other")
 
 
+def case_first_logins(place):
+    """What follows AUTH waits for the slow hash, and does not count against the limits before a login."""
+    must(place.start("aclfile " + place.files.write("users", "")), "ACL SETUSER u on +set ~* >" + PASSWORD, "ACL SAVE")
+    place.restart()
+    commands = [("AUTH", "u", PASSWORD)] + [("SET", "k", bytes(20000))] * 50
+    with concurrent.futures.ThreadPoolExecutor(30) as pool:
+        list(pool.map(lambda client: must(client, *commands), [client_of(place.server) for _ in range(30)]))
+
+
 def case_configuration(place):
     admin = place.start("user u on #%s +publish (+get ~a)" % SHA256, "user gone on", "acl-pubsub-default allchannels")
     must(place.login(), "PUBLISH c m", "GET a")
