@@ -62,7 +62,7 @@ static const char *const command_lines[] = {
     "CONFIG SET maxmemory 10mb", "CONFIG SET timeout 3 notify-keyspace-events g",
     "CONFIG SET latency-tracking-info-percentiles 1", "CONFIG SET requirepass secret", "CONFIG SET save 1",
     "CONFIG SET client-output-buffer-limit pubsub", "DBSIZE", "DEBUG SLEEP 0", "FLUSHALL", "FLUSHALL ASYNC",
-    "FLUSHDB", "~INFO", "~INFO everything", "~INFO commandstats", "LASTSAVE", "LATENCY DOCTOR",
+    "FLUSHDB", "~INFO", "~INFO everything", "~INFO commandstats", "~LASTSAVE", "LATENCY DOCTOR",
     "LATENCY GRAPH command", "LATENCY HELP", "~LATENCY HISTOGRAM", "~GET a|LATENCY HISTOGRAM get",
     "LATENCY HISTORY command", "LATENCY LATEST", "LATENCY RESET", "LOLWUT", "~LOLWUT 20 5 5",
     "~MEMORY DOCTOR", "MEMORY HELP", "~MEMORY MALLOC-STATS", "MEMORY PURGE", "~MEMORY STATS",
