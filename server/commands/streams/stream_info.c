@@ -59,7 +59,6 @@ static void note(struct report *report, blitzdb_status status) {
 
 static void begin_list(struct list *list, struct report *report, unsigned shape) {
     list->report = report;
-    list->count = 0;
     bzs_listing_begin(&list->listing, report->call, shape, shape == BZS_AS_ONE ? NULL : &list->count);
 }
 
@@ -74,27 +73,27 @@ static struct report *next_item(struct list *list) {
 }
 
 static void list_entries(struct report *report, unsigned shape) {
-    struct list list;
+    struct list list = {0};
     begin_list(&list, report, shape);
     end_list(&list, blitzdb_stream_range(report->db, NULL, 0, &report->span, bzs_stream_show_entry,
                                          &list.listing, &list.count));
 }
 
 static void list_groups(struct report *report, blitzdb_stream_group_fn show) {
-    struct list list;
+    struct list list = {0};
     begin_list(&list, report, 0);
     end_list(&list, blitzdb_stream_list_groups(report->db, NULL, 0, NULL, 0, show, &list, &list.count));
 }
 
 static void list_consumers(struct report *report, blitzdb_stream_consumer_fn show) {
     blitzdb_stream_reader group = report->reader;
-    struct list list;
+    struct list list = {0};
     begin_list(&list, report, 0);
     end_list(&list, blitzdb_stream_list_consumers(report->db, NULL, 0, &group, show, &list, &list.count));
 }
 
 static void list_pending(struct report *report, unsigned shape, blitzdb_stream_pending_fn show) {
-    struct list list;
+    struct list list = {0};
     begin_list(&list, report, shape);
     end_list(&list, blitzdb_stream_list_pending(report->db, NULL, 0, &report->reader, &report->span, show,
                                                 &list, &list.count));
