@@ -25,6 +25,8 @@ static int code_of(blitzdb_status loaded, bool saved, blitzdb_status closed) {
 static int run_server(struct bzs_config *config, struct bzs_messages *messages, int signal_fd,
                       struct bzs_daemon *background) {
     struct bzs_instance instance;
+    if (config->tls.port != 0)
+        bzs_password_protect(); /* a private key is as secret */
     enum bzs_instance_result result = bzs_instance_open(&instance, config, messages);
     if (result != BZS_INSTANCE_OK)
         return result == BZS_INSTANCE_BIND_FAILED ? EXIT_BIND : EXIT_CONFIG;

@@ -226,8 +226,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/dispatch/attempt blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/settings/config_files blitzdb_server_core)
     if(BLITZDB_HAS_TLS)
-        blitzdb_add_unit_test(
-            server/connection/transport_tls blitzdb_server_core PkgConfig::gnutls -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+        blitzdb_add_unit_test(server/connection/transport_tls blitzdb_server_core PkgConfig::gnutls
+                              -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     endif()
     blitzdb_add_unit_test(server/net/http_absent blitzdb_server_core)
     if(TARGET test_http_absent)

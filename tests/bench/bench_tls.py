@@ -19,8 +19,8 @@ sys.path.append(str(Path(__file__).parent.parent / "integration"))
 from certificates import CURVE, RSA, Certificates  # noqa: E402
 from server_process import free_port  # noqa: E402
 
-ROUNDS = 5
-CONNECTIONS = 80  # of a round
+ROUNDS = 3
+CONNECTIONS = 50  # of a round
 
 
 class Server:
@@ -64,7 +64,8 @@ def running(options, *how):
 
 
 def operation_us(server, command, pipeline):
-    count, before = 50000 if pipeline == 1 else 500000, server.cpu_us()
+    """With the handshakes of its 50 connections."""
+    count, before = 50000 if pipeline == 1 else 400000, server.cpu_us()
     subprocess.run(["redis-benchmark", "--tls", "--insecure", "-p", str(server.port), "-t", command, "-d", "64",
                     "-r", "100000", "-n", str(count), "-P", str(pipeline)], check=True, capture_output=True)
     return (server.cpu_us() - before) / count
