@@ -92,7 +92,7 @@ def compare(title, goal, servers, measure, *how):
 
 def operations(options):
     with Certificates() as certificates, running(options, certificates, "no") as servers:
-        for pipeline, goal in ((16, "<= 0.6"), (1, "<= 0.85")):
+        for pipeline, goal in ((1, "<= 0.85"), (16, "<= 0.6")):
             for command in ("SET", "GET"):
                 compare(f"µs a {command}, pipeline {pipeline}", goal, servers, operation_us, command, pipeline)
 
