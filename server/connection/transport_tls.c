@@ -27,7 +27,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 #include <string.h>
 
 #include "base/input.h"
-#include "tls/context.h"
+#include "tls/library.h"
 
 /* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
@@ -105,7 +105,7 @@ static void fail_by_code(struct bzs_stream *stream, int code) {
 static int shake_hands(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);
     struct bzs_tls_peer *peer = &channel->peer;
-    int code = peer->session == NULL ? bzs_tls_peer_begin(peer, channel->tls) : 0;
+    int code = peer->session == NULL ? bzs_tls_peer_begin(peer, bzs_tls_acquire(channel->tls)) : 0;
     if (peer->session == NULL)
         return code;
     bzs_gnutls.transport_set_ptr(peer->session, channel);

@@ -73,13 +73,13 @@ void bzs_tls_context_release(struct bzs_tls_context *context) {
     free(context);
 }
 
-void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context) {
-    pthread_mutex_lock(&tls->mutex);
-    struct bzs_tls_context *before = tls->context;
-    tls->context = context;
-    tls->expires_s = context->credentials.expires_s;
-    pthread_mutex_unlock(&tls->mutex);
-    bzs_tls_context_release(before);
+struct bzs_tls_context *bzs_tls_context_acquire(struct bzs_tls_context *context) {
+    atomic_fetch_add(&context->holders, 1);
+    return context;
+}
+
+int64_t bzs_tls_context_expires_s(const struct bzs_tls_context *context) {
+    return context->credentials.expires_s;
 }
 
 /** GnuTLS has one list of ciphers for all versions, the settings have two. */
@@ -121,15 +121,13 @@ static int follow_context(gnutls_session_t session, const struct bzs_tls_context
                                                     : code;
 }
 
-int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls *tls) {
+int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context) {
+    peer->context = context;
     gnutls_session_t session;
     int code = bzs_gnutls.init(&session, GNUTLS_SERVER | GNUTLS_NONBLOCK);
     if (code < 0)
         return code;
-    pthread_mutex_lock(&tls->mutex);
-    *peer = (struct bzs_tls_peer){.session = session, .context = tls->context};
-    atomic_fetch_add(&peer->context->holders, 1);
-    pthread_mutex_unlock(&tls->mutex);
+    peer->session = session;
     bzs_gnutls.session_set_ptr(session, peer);
     return follow_context(session, peer->context);
 }

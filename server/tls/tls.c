@@ -4,26 +4,6 @@
 
 enum { WARNING_MS = 1000, BURST_MS = 20 * WARNING_MS }; /* twenty at once, then one a second */
 
-#if !BZS_HAS_TLS
-
-struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,
-                                               struct bzs_config_error *error_out) {
-    (void)settings;
-    snprintf(error_out->text, sizeof(error_out->text),
-             "'tls-port': this program was built without GnuTLS (libgnutls28-dev)");
-    return NULL;
-}
-
-void bzs_tls_context_release(struct bzs_tls_context *context) {
-    (void)context;
-}
-
-void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context) {
-    tls->context = context;
-}
-
-#endif
-
 void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages) {
     *tls = (struct bzs_tls){.messages = messages};
     pthread_mutex_init(&tls->mutex, NULL);
@@ -32,6 +12,22 @@ void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages) {
 void bzs_tls_deinit(struct bzs_tls *tls) {
     bzs_tls_context_release(tls->context);
     pthread_mutex_destroy(&tls->mutex);
+}
+
+void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context) {
+    pthread_mutex_lock(&tls->mutex);
+    struct bzs_tls_context *before = tls->context;
+    tls->context = context;
+    tls->expires_s = bzs_tls_context_expires_s(context);
+    pthread_mutex_unlock(&tls->mutex);
+    bzs_tls_context_release(before);
+}
+
+struct bzs_tls_context *bzs_tls_acquire(struct bzs_tls *tls) {
+    pthread_mutex_lock(&tls->mutex);
+    struct bzs_tls_context *context = bzs_tls_context_acquire(tls->context);
+    pthread_mutex_unlock(&tls->mutex);
+    return context;
 }
 
 bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings) {

@@ -9,10 +9,9 @@
 #define BLITZDB_SERVER_TLS_H
 
 #include "telemetry/messages.h"
+#include "tls/context.h"
 
-struct bzs_tls_context;
-
-/** See above. */
+/** The TLS of one server. */
 struct bzs_tls {
     const struct bzs_messages *messages;
     pthread_mutex_t mutex;           /**< a leaf */
@@ -28,18 +27,14 @@ struct bzs_tls {
 void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages);
 void bzs_tls_deinit(struct bzs_tls *tls);
 
-/** Reads the files of these settings; NULL, with the reason, if they cannot be used. */
-struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,
-                                               struct bzs_config_error *error_out);
-
-/** The last one who does so destroys it. NULL is allowed. */
-void bzs_tls_context_release(struct bzs_tls_context *context);
-
 /** Takes a context over, for all connections from now on. */
 void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context);
 
 /** Creates and adopts one; if that fails, the log says why and the one before stays. */
 bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
+
+/** The context for a new connection, which has to release it. */
+struct bzs_tls_context *bzs_tls_acquire(struct bzs_tls *tls);
 
 /** Counts a connection that has failed, and tells the log; of a flood only some are warnings. */
 void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *why);
