@@ -13,7 +13,7 @@ import sys
 import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-NO_SETTINGS = {"include", "rename-command"}  # directives of the file
+NO_SETTINGS = {"include", "rename-command", "user"}  # directives of the file
 
 
 def expect(fact, what):
