@@ -79,6 +79,7 @@ static bool read_until(struct server_sink *self, size_t left) {
 
 static bool append(struct server_sink *self, const struct bzs_slice words[], size_t count) {
     struct bzt_slice few[BZX_COMMAND_WORDS_MAX];
+    few[0] = (struct bzt_slice){0}; /* gcc cannot know that a command has a name */
     struct bzt_slice *argv = count <= BZX_COMMAND_WORDS_MAX ? few : calloc(count, sizeof *argv);
     for (size_t i = 0; argv != NULL && i < count; i++)
         argv[i] = (struct bzt_slice){words[i].data, words[i].size};
