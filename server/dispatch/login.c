@@ -13,7 +13,7 @@ static bool is_suspect(const struct bzs_session *session) {
            !bzs_login_limit_allows(&session->worker->server->login_limit, key, session->worker->tick_ms);
 }
 
-static void delay(struct bzs_call *call) {
+static void delay(struct bzs_call *call, bool is_for_hash) {
     struct bzs_session *session = call->session;
     size_t size;
     if (session->in_exec) {
@@ -26,9 +26,11 @@ static void delay(struct bzs_call *call) {
         return;
     }
     session->login_stage = BZS_LOGIN_DELAYED;
+    int64_t delay_ms = is_for_hash ? BZS_LOGIN_RETRY_MS : BZS_LOGIN_DELAY_MS;
     session->wait = (struct bzs_wait){.kind = BZS_WAIT_LOGIN,
                                       .needs_time = true,
-                                      .until_ms = session->worker->tick_ms + BZS_LOGIN_DELAY_MS};
+                                      .is_for_hash = is_for_hash,
+                                      .until_ms = session->worker->tick_ms + delay_ms};
 }
 
 /** Counts a failure, and says once that somebody guesses. */
@@ -51,19 +53,37 @@ static void unseal(struct bzs_job *job) {
     bool is_awaited = errand->session != NULL && !errand->worker->server->hasher.stopping;
     bool is_right = is_awaited && bzs_user_admits(errand->caller, *password, true) == BZS_MATCH_YES;
     errand->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
+    errand->login_place->is_taken = false;
     bzs_errand_send_back(errand);
 }
 
-/** Lets the session wait for the slow hashes; false: they have to be made here. */
-static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
-    struct bzs_errand *errand = bzs_stand_in_is_possible(call) ? bzs_stand_in_prepare(call) : NULL;
+static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                      struct bzs_login_place *place) {
+    struct bzs_errand *errand = bzs_stand_in_prepare(call);
     if (errand == NULL)
         return false;
     bzs_user_release(errand->caller);
     errand->caller = bzs_user_hold(user);
     errand->user = &errand->queued->argv[password_at];
+    errand->login_place = place;
     errand->job.run = unseal;
     return bzs_stand_in_hand_over(errand, &call->server->hasher, 0);
+}
+
+/** Lets the session wait for the slow hashes; false: they have to be made here. */
+static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    if (!bzs_stand_in_is_possible(call))
+        return false;
+    bzs_address_key(call->session->address, key);
+    struct bzs_login_place *place = bzs_login_limit_take_place(&call->server->login_limit, key);
+    if (place == NULL) {
+        delay(call, true);
+    } else if (!hand_over(call, user, password_at, place)) {
+        place->is_taken = false;
+        return false;
+    }
+    return true;
 }
 
 /** After the wait the user is asked again, who may have changed meanwhile. Unknown: the session waits. */
@@ -81,7 +101,7 @@ static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
     enum bzs_login_stage stage = call->session->login_stage;
     if (stage == BZS_LOGIN_NEW && is_suspect(call->session)) {
-        delay(call);
+        delay(call, false);
         return false;
     }
     struct bzs_user *user = bzs_access_find(&call->server->access, name);

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Where a login is checked. It may have to wait twice, and its handler is run again after each wait:
+ * @brief Where a login is checked. It may have to wait, and its handler is run again after each wait:
  *
  *     its address has failed too often   for a second, see engine/login_limit.h
  *     the password is sealed             for the thread that hashes slowly, see settings/password.h
+ *     that thread has no place for it    for a moment, again and again
  *
  * That thread is one, so guesses cost one processor at most, and of a pool that connects only the first pays.
  */

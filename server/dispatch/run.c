@@ -181,7 +181,8 @@ static struct bzs_call call_of(struct bzs_session *session, const struct bzs_que
 static void continue_login(struct bzs_call *call, uint8_t stage) {
     call->session->login_stage = stage;
     call->command->handler(call);
-    call->session->login_stage = BZS_LOGIN_NEW;
+    if (call->session->postponed == NULL)
+        call->session->login_stage = BZS_LOGIN_NEW;
 }
 
 /** Unlike other commands that were put off, it has been admitted, shown and counted. */

@@ -72,3 +72,22 @@ bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char k
     pthread_mutex_unlock(&limit->mutex);
     return is_new;
 }
+
+struct bzs_login_place *bzs_login_limit_take_place(struct bzs_login_limit *limit,
+                                                   const unsigned char key[BZS_LOGIN_KEY_SIZE]) {
+    struct bzs_login_place *vacant = NULL;
+    size_t own = 0;
+    pthread_mutex_lock(&limit->mutex);
+    for (size_t i = 0; i < BZS_LOGIN_PLACES; i++)
+        if (limit->places[i].is_taken)
+            own += memcmp(limit->places[i].key, key, BZS_LOGIN_KEY_SIZE) == 0;
+        else
+            vacant = &limit->places[i];
+    struct bzs_login_place *place = own < BZS_LOGIN_PLACES_EACH ? vacant : NULL;
+    if (place != NULL) {
+        memcpy(place->key, key, BZS_LOGIN_KEY_SIZE);
+        place->is_taken = true;
+    }
+    pthread_mutex_unlock(&limit->mutex);
+    return place;
+}

@@ -7,7 +7,10 @@
  * not. So a guess costs a connection for a second, and who shares the address with the attacker waits a
  * second and gets in: nobody can be locked out. Addresses of one IPv6 network of 64 bits count as one.
  *
- * Guards itself with a mutex, which is not taken before the first failure of all.
+ * A slow hash needs one of a few places, so that the logins of one address cannot use up the time of all
+ * others.
+ *
+ * Guards itself with a mutex, which is not taken before the first failure or slow hash.
  */
 #ifndef BLITZDB_SERVER_LOGIN_LIMIT_H
 #define BLITZDB_SERVER_LOGIN_LIMIT_H
@@ -27,6 +30,15 @@
 /** Addresses that are remembered; of more, those that have been quiet the longest are forgotten. */
 enum { BZS_LOGIN_ADDRESSES = 256, BZS_LOGIN_KEY_SIZE = 16 };
 
+/** Places for slow hashes, in all and for one address, and when a login that found none asks again. */
+enum { BZS_LOGIN_PLACES = 128, BZS_LOGIN_PLACES_EACH = 4, BZS_LOGIN_RETRY_MS = 100 };
+
+/** A place in the queue for slow hashes. Its holder clears `is_taken`, from any thread. */
+struct bzs_login_place {
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    _Atomic bool is_taken;
+};
+
 /** What is remembered of an address. */
 struct bzs_login_address {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
@@ -40,6 +52,7 @@ struct bzs_login_limit {
     _Atomic bool used; /**< somebody has failed since the start */
     pthread_mutex_t mutex;
     struct bzs_login_address addresses[BZS_LOGIN_ADDRESSES]; /**< guarded by mutex */
+    struct bzs_login_place places[BZS_LOGIN_PLACES];         /**< taken under it */
 };
 
 void bzs_login_limit_init(struct bzs_login_limit *limit);
@@ -52,5 +65,9 @@ bool bzs_login_limit_allows(struct bzs_login_limit *limit, const unsigned char k
 /** Counts a failure. True if it used up what was free, and the log has not heard of the address lately. */
 bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char key[BZS_LOGIN_KEY_SIZE],
                             int64_t tick_ms);
+
+/** NULL: the address has its share, or none is free. */
+struct bzs_login_place *bzs_login_limit_take_place(struct bzs_login_limit *limit,
+                                                   const unsigned char key[BZS_LOGIN_KEY_SIZE]);
 
 #endif

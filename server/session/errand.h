@@ -29,6 +29,7 @@ struct bzs_errand {
     uint64_t session_id;
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */
+    struct bzs_login_place *login_place;
 
     /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
     struct bzs_session *_Atomic session;

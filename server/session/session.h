@@ -193,7 +193,8 @@ static inline bool bzs_session_is_waiting(const struct bzs_session *session) {
 /** True while a stranger waits for the slow hash of its password. Nothing more is read from it meanwhile, and
  * what came with the login is not held against it. */
 static inline bool bzs_session_awaits_hash(const struct bzs_session *session) {
-    return !session->authenticated && session->errand != NULL;
+    return !session->authenticated &&
+           (session->errand != NULL || (session->postponed != NULL && session->wait.is_for_hash));
 }
 
 /** Shows and counts it as blocked. */

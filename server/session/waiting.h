@@ -33,6 +33,7 @@ struct bzs_wait {
     bool needs_replicas : 1; /**< nothing but time ends it */
     bool needs_time : 1;     /**< nothing but time ends it, or the end of the server */
     bool is_for_claim : 1;   /**< see engine/long_scripts.h */
+    bool is_for_hash : 1;    /**< a login found no place, see engine/login_limit.h */
     union {
         uint64_t log_position; /**< the session has written up to here */
         uint64_t releases;     /**< of claims, when it began */

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "access/user_file.h"
+#include "dispatch/login.h"
 #include "refuse_allocations.h"
 #include "session/errand.h"
 #include "session_fixture.h"
@@ -196,6 +197,30 @@ Test(users, pay_for_the_slow_hash_once) {
     says(&admin, "ACL SETUSER u ~more", "+OK");
     says(&admin, "AUTH u y", "-WRONGPASS");
     says(&admin, "AUTH u x", "+OK");
+}
+
+/* An address that has its share of the slow hashes waits outside of their queue, and others pass it. */
+Test(users, share_the_slow_hashes) {
+    const unsigned char no_address[BZS_LOGIN_KEY_SIZE] = {0};
+    struct bzs_login_place *place = NULL;
+    seal();
+    for (int i = 0; i < BZS_LOGIN_PLACES_EACH; i++)
+        place = bzs_login_limit_take_place(&server->login_limit, no_address);
+    admin.session.address = "127.0.0.2:1";
+
+    ask(&guest, "AUTH u y");
+    ask(&admin, "AUTH u y");
+    await(&admin);
+    for (int round = 0; round < 2; round++) {
+        cr_assert_eq(guest.session.login_stage, BZS_LOGIN_DELAYED);
+        place->is_taken = round == 0;
+        (void)bzs_session_end_wait(&guest.session);
+        bzs_session_resume(&guest.session);
+    }
+    await(&guest);
+
+    says(&guest, "PING", "-WRONGPASS");
+    cr_assert_not_null(bzs_login_limit_take_place(&server->login_limit, no_address));
 }
 
 /* A login that waits for its hash is judged by the user as it is afterwards. */
