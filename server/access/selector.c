@@ -114,6 +114,11 @@ static const struct bzs_command *find_declared(struct bzs_slice name) {
     return NULL;
 }
 
+/** The commands of Redis 7 that are left out here. Files of users name them, mostly to forbid them. */
+static bool is_left_out(struct bzs_slice name) {
+    return bzs_slice_is(name, "migrate") || bzs_slice_is(name, "restore-asking");
+}
+
 /** Finds out what the text of a rule names. */
 static const char *resolve(struct bzs_rule *rule) {
     struct bzs_slice text = rule->text;
@@ -121,7 +126,7 @@ static const char *resolve(struct bzs_rule *rule) {
         rule->category = bzs_catalog_category(bzs_slice_from(text, 1));
     else
         rule->command = find_declared(text);
-    if (rule->category != 0 || rule->command != NULL)
+    if (rule->category != 0 || rule->command != NULL || is_left_out(text))
         return NULL;
     const char *bar = memrchr(text.data, '|', text.size);
     if (bar == NULL || rule->rights == 0)

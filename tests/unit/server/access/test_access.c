@@ -132,6 +132,14 @@ Test(users, cannot_guess_from_inside) {
     cr_assert_str_eq(ask(&guest, "AUTH u x"), "");
 }
 
+/* A file of Redis 7 may name any of its commands. */
+Test(users, keep_rules_for_commands_that_are_left_out) {
+    restart("aclfile", "user v ~* +get -MIGRATE +restore-asking");
+
+    says(&admin, "ACL GETUSER v", "-@all +get -migrate +restore-asking");
+    says(&admin, "ACL DRYRUN v RESTORE k 0 x", "no permissions");
+}
+
 /* A bad file changes nothing, and no rule of it is told. */
 Test(users, survive_bad_files) {
     static const char *const cases[][2] = {{"user v\nuser w on secret", ":2: rule 2: Syntax error."},
