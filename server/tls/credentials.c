@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+enum { CHAIN_MAX = 8, RSA_BITS_MIN = 2048 };
+
 /** GnuTLS would not say which file it cannot read or why, and would wait for a pipe. */
 static bool check_file(const char *setting, const char *path, const struct bzs_config_place *place) {
     struct stat status;
@@ -31,21 +33,51 @@ static bool read_identity(struct bzs_credentials *credentials, const struct bzs_
                                                                 : bzs_gnutls.strerror(code));
 }
 
-/** Takes note of the own certificate; NULL, or why no client would accept it. */
-static const char *examine(struct bzs_credentials *credentials) {
+/** Takes note of the own certificate; NULL, or why handshakes with it would fail. */
+static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_t own) {
+    unsigned bits = 0, usage = 0;
+    int algorithm = bzs_gnutls.x509_crt_get_pk_algorithm(own, &bits);
+    credentials->has_rsa_key = algorithm == GNUTLS_PK_RSA || algorithm == GNUTLS_PK_RSA_PSS;
+    credentials->expires_s = bzs_gnutls.x509_crt_get_expiration_time(own);
+    if (credentials->has_rsa_key && bits < RSA_BITS_MIN)
+        return "has an RSA key of less than 2048 bits";
+    if (bzs_gnutls.x509_crt_get_key_usage(own, &usage, NULL) >= 0 &&
+        (usage & GNUTLS_KEY_DIGITAL_SIGNATURE) == 0)
+        return "lacks digitalSignature in its keyUsage";
+    if (credentials->expires_s < time(NULL))
+        return "has expired";
+    return bzs_gnutls.x509_crt_get_activation_time(own) > time(NULL) ? "is not valid yet" : NULL;
+}
+
+/** As with OpenSSL, a certificate that is alone in its file gets its intermediates from the authorities. */
+static bool complete_chain(gnutls_certificate_credentials_t all, gnutls_x509_crt_t own) {
+    gnutls_x509_crt_t chain[CHAIN_MAX] = {own};
+    gnutls_x509_privkey_t key;
+    gnutls_datum_t second;
+    int count = 1;
+    while (count < CHAIN_MAX &&
+           bzs_gnutls.certificate_get_issuer(all, chain[count - 1], &chain[count], 0) >= 0 &&
+           !bzs_gnutls.x509_crt_check_issuer(chain[count], chain[count]))
+        count++;
+    if (count == 1 || bzs_gnutls.certificate_get_crt_raw(all, 0, 1, &second) >= 0)
+        return true;
+    if (bzs_gnutls.certificate_get_x509_key(all, 0, &key) < 0)
+        return false;
+    bzs_gnutls.certificate_free_keys(all);
+    int code = bzs_gnutls.certificate_set_x509_key(all, chain, count, key);
+    bzs_gnutls.x509_privkey_deinit(key);
+    return code >= 0;
+}
+
+/** Makes the own certificate ready to be shown; NULL, or why it cannot be. */
+static const char *prepare(struct bzs_credentials *credentials) {
     gnutls_datum_t bytes;
     gnutls_x509_crt_t own = NULL;
-    const char *flaw = "cannot be examined";
-    if (bzs_gnutls.certificate_get_crt_raw(credentials->all, 0, 0, &bytes) >= 0 &&
-        bzs_gnutls.x509_crt_init(&own) >= 0 &&
-        bzs_gnutls.x509_crt_import(own, &bytes, GNUTLS_X509_FMT_DER) >= 0) {
-        int algorithm = bzs_gnutls.x509_crt_get_pk_algorithm(own, NULL);
-        credentials->has_rsa_key = algorithm == GNUTLS_PK_RSA || algorithm == GNUTLS_PK_RSA_PSS;
-        credentials->expires_s = bzs_gnutls.x509_crt_get_expiration_time(own);
-        flaw = credentials->expires_s < time(NULL)                         ? "has expired"
-               : bzs_gnutls.x509_crt_get_activation_time(own) > time(NULL) ? "is not valid yet"
-                                                                           : NULL;
-    }
+    bool is_ready = bzs_gnutls.certificate_get_crt_raw(credentials->all, 0, 0, &bytes) >= 0 &&
+                    bzs_gnutls.x509_crt_init(&own) >= 0 &&
+                    bzs_gnutls.x509_crt_import(own, &bytes, GNUTLS_X509_FMT_DER) >= 0 &&
+                    complete_chain(credentials->all, own);
+    const char *flaw = is_ready ? examine(credentials, own) : "cannot be examined";
     bzs_gnutls.x509_crt_deinit(own);
     return flaw;
 }
@@ -74,12 +106,10 @@ bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_
     if (bzs_gnutls.certificate_allocate_credentials(&all) < 0)
         return bzs_config_refuse(place, "out of memory");
     credentials->all = all;
-    if (!read_identity(credentials, settings, place))
+    if (!read_identity(credentials, settings, place) || !read_authorities(credentials, settings, place))
         return false;
-    const char *flaw = examine(credentials);
-    if (flaw != NULL)
-        return bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, flaw);
-    return read_authorities(credentials, settings, place);
+    const char *flaw = prepare(credentials);
+    return flaw == NULL || bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, flaw);
 }
 
 void bzs_credentials_deinit(struct bzs_credentials *credentials) {

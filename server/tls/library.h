@@ -16,10 +16,14 @@
     X(bye)                                                                                                   \
     X(certificate_allocate_credentials)                                                                      \
     X(certificate_free_credentials)                                                                          \
+    X(certificate_free_keys)                                                                                 \
     X(certificate_get_crt_raw)                                                                               \
+    X(certificate_get_issuer)                                                                                \
     X(certificate_get_peers)                                                                                 \
+    X(certificate_get_x509_key)                                                                              \
     X(certificate_send_x509_rdn_sequence)                                                                    \
     X(certificate_server_set_request)                                                                        \
+    X(certificate_set_x509_key)                                                                              \
     X(certificate_set_x509_key_file2)                                                                        \
     X(certificate_set_x509_trust_dir)                                                                        \
     X(certificate_set_x509_trust_file)                                                                       \
@@ -54,12 +58,15 @@
     X(transport_set_ptr)                                                                                     \
     X(transport_set_pull_function)                                                                           \
     X(transport_set_push_function)                                                                           \
+    X(x509_crt_check_issuer)                                                                                 \
     X(x509_crt_deinit)                                                                                       \
     X(x509_crt_get_activation_time)                                                                          \
     X(x509_crt_get_expiration_time)                                                                          \
+    X(x509_crt_get_key_usage)                                                                                \
     X(x509_crt_get_pk_algorithm)                                                                             \
     X(x509_crt_import)                                                                                       \
-    X(x509_crt_init)
+    X(x509_crt_init)                                                                                         \
+    X(x509_privkey_deinit)
 
 /** Their addresses. */
 struct bzs_gnutls {

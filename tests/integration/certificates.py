@@ -35,13 +35,15 @@ class Certificates:
     def paths(self, name):
         return os.path.join(self.folder, name + ".crt"), os.path.join(self.folder, name + ".key")
 
-    def issue(self, name, days=30, hosts="DNS:localhost,IP:127.0.0.1", password=None):
+    def issue(self, name, days=30, hosts="DNS:localhost,IP:127.0.0.1", password=None, kind=None, extension=None,
+              signer="ca"):
         """Makes or replaces a certificate and its key; with days=-1 it has expired."""
         certificate, key = self.paths(name)
         protection = ("-passout", "pass:" + password) if password else ("-noenc",)
-        request = openssl("req", "-newkey", *self.kind, *protection, "-subj", "/CN=" + name,
-                          "-addext", "subjectAltName=" + hosts, "-keyout", key)
-        openssl("x509", "-req", "-CA", self.ca, "-CAkey", self.ca_key, "-days", str(days), "-copy_extensions", "copy",
+        authority, its_key = self.paths(signer)
+        request = openssl("req", "-newkey", *(kind or self.kind), *protection, "-subj", "/CN=" + name,
+                          "-addext", extension or "subjectAltName=" + hosts, "-keyout", key)
+        openssl("x509", "-req", "-CA", authority, "-CAkey", its_key, "-days", str(days), "-copy_extensions", "copy",
                 "-out", certificate, given=request)
         return certificate, key
 

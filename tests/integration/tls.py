@@ -177,10 +177,26 @@ def case_client_certificates(server):
         server.visit(server.context(NEW, other.issue("later")))
 
 
+def case_chains(server):
+    """Clients know only the root. What lies between stands among the authorities, or behind the certificate."""
+    own = server.certificates
+    upper, _ = own.issue("upper", extension="basicConstraints=CA:true")
+    lower, _ = own.issue("lower", extension="basicConstraints=CA:true", signer="upper")
+    leaf, key = own.issue("leaf", signer="lower")
+    bundle = Path(own.folder, "bundle")
+    bundle.write_text("".join(Path(path).read_text() for path in (leaf, lower, upper, own.ca)))
+    for certificate, authorities in ((leaf, str(bundle)), (str(bundle), lower)):
+        server.restart("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", authorities)
+        server.visit()
+
+
 def case_bad_settings(server):
     own = server.certificates
     expired, locked = own.issue("expired", days=-1), own.issue("locked", password="sesame")
+    weak, unfit = own.issue("weak", kind=("rsa:1024",)), own.issue("unfit", extension="keyUsage=keyAgreement")
     for wrong, why in (
+        (("--tls-cert-file", weak[0], "--tls-key-file", weak[1]), "less than 2048 bits"),
+        (("--tls-cert-file", unfit[0], "--tls-key-file", unfit[1]), "lacks digitalSignature"),
         (("--tls-cert-file", ""), "needs 'tls-cert-file'"),
         (("--tls-key-file", own.folder + "/none"), "No such file"),
         (("--tls-key-file", own.folder), "no regular file"),
