@@ -23,6 +23,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 
 #include <assert.h>
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,6 +46,7 @@ struct channel {
     int fd;            /**< its own, also if the stream has given it away */
     bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
     bool is_over;      /**< it has failed or said farewell: nothing more is sealed or opened */
+    char address[INET6_ADDRSTRLEN + sizeof("[]:65535")]; /**< a socket that was reset no longer tells it */
 };
 
 static struct channel *channel_of(const struct bzs_stream *stream) {
@@ -77,7 +79,7 @@ static ssize_t push(void *user, const void *data, size_t size) {
 
 /** Ends the stream as the peer could, so that the last words reach it. */
 static void fail(struct bzs_stream *stream, const char *why) {
-    bzs_stream_note_failure(stream, channel_of(stream)->tls, why);
+    bzs_tls_note_failure(channel_of(stream)->tls, channel_of(stream)->address, why);
     channel_of(stream)->is_over = true;
     stream->has_ended = true;
 }
@@ -268,6 +270,7 @@ bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
         .transport = {receive_tls, send_tls, finish_tls, close_tls, open_records, seal, note_sent},
         .tls = tls,
         .fd = stream->fd};
+    bzs_stream_describe(stream->fd, true, channel->address, sizeof(channel->address));
     stream->transport = &channel->transport;
     stream->is_greeting = true;
     atomic_fetch_add(&tls->greeting, 1);

@@ -11,6 +11,7 @@ import shutil
 import signal
 import socket
 import ssl
+import struct
 import sys
 from pathlib import Path
 
@@ -175,6 +176,17 @@ def case_client_certificates(server):
             server.turns_away(server.context(version), "ertificate")
         server.restart("--tls-auth-clients", "yes", "--tls-ca-cert-dir", other.folder)
         server.visit(server.context(NEW, other.issue("later")))
+
+
+def case_reset(server):
+    """A client that dislikes the certificate is gone by the time its alert is read."""
+    client = Records(server, OLD)
+    with server.saying("TLS with %s:%d failed" % client.socket.getsockname()):
+        server.process.send_signal(signal.SIGSTOP)
+        client.socket.sendall(b"\x15\x03\x03\x00\x02\x02\x2a")
+        client.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        client.socket.close()
+        server.process.send_signal(signal.SIGCONT)
 
 
 def case_chains(server):
