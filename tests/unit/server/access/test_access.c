@@ -214,7 +214,7 @@ Test(users, share_the_slow_hashes) {
     seal();
     for (int i = 0; i < BZS_LOGIN_PLACES_EACH; i++)
         place = bzs_login_limit_take_place(&server->login_limit, no_address);
-    admin.session.address = "127.0.0.2:1";
+    admin.session.address = "127.0.0.2:1\0?:0"; /* of the peer, and the own */
 
     ask(&guest, "AUTH u y");
     ask(&admin, "AUTH u y");
