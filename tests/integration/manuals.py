@@ -59,6 +59,7 @@ def check_annotated(server):
     with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as folder:
         text = read("server", "packaging", "blitzdb.conf")
         text = text.replace("/var/log/blitzdb/", folder + "/")  # which packages make
+        text = text.replace("/var/lib/blitzdb/users.acl", os.devnull)  # which the operator makes
         path = os.path.join(folder, "blitzdb.conf")
         known = r"(?m)^# (?=[a-z-]+ )(?!requirepass|include)(?=(?:%s) )"
         names = re.findall(r"^  --([a-z-]+)", run(server, "--help").stdout, re.M) + ["rename-command"]
