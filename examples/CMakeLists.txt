@@ -1,7 +1,7 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch tentative collections streams many_readers expiry packages)
+foreach(example IN ITEMS hello tour counter notes batch tentative collections streams many_readers expiry packages warm_copy)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -78,6 +78,11 @@ set_tests_properties(example/notes_first PROPERTIES FIXTURES_REQUIRED notes_fold
 set_tests_properties(example/notes_second PROPERTIES FIXTURES_REQUIRED "notes_folder;notes_ran")
 blitzdb_expect_output(notes_first "^2 notes\n")
 blitzdb_expect_output(notes_second "^4 notes\n")
+
+# The second process counts on where the first one ended.
+blitzdb_add_example_test(
+    warm_copy sh -c "rm -rf first.db second.db && \"$0\" source first.db | \"$0\" copy second.db" $<TARGET_FILE:warm_copy>)
+blitzdb_expect_output(warm_copy "order 3\ntaken over\norder 4\n$")
 
 # A package index of 500 stanzas, of which one stands twice.
 foreach(number RANGE 1 500)

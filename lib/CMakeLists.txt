@@ -43,6 +43,7 @@ get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
     if(name MATCHES "check|^snapshot/(backup|manifest|pace)|^log/wal_(reader|spare)|^recovery/(recovery|progress)"
+       OR name MATCHES "^log/(feed|frame)|^api/db_(changes|copy)"
        OR name MATCHES "^api/db_(open|options|upkeep|keyspace|value|derive)|^os/(dir|env|file|listing|path|temp)|^base/error")
         set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-Os>)
     elseif(NOT name MATCHES "^api/db_(string|read_many)|^pages/p|^base/hash")

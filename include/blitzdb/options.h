@@ -33,6 +33,10 @@ enum blitzdb_open_flags {
                                        before. For languages that can end a thread anywhere, so that no code
                                        of yours runs any more. A transaction that this thread is in is
                                        aborted, a section ended; other threads must be done */
+    /** Follows another database (changes.h): writes and snapshots are ::BLITZDB_UNSUPPORTED until it takes
+     * over. A directory gets the data only then; ::BLITZDB_CONDITION_FAILED if it has any before. Not with
+     * NO_LOG or DETACHED. */
+    BLITZDB_OPEN_COPY = 32,
 };
 
 /** Who does the work that falls due with time: interval syncs, expiry, automatic snapshots, the repair of a

@@ -17,5 +17,7 @@ target_sources(
             db_scan.c
             db_keyspace.c
             db_upkeep.c
+            db_changes.c
+            db_copy.c
             db_key_events.c
             db_check.c)

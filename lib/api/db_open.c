@@ -74,7 +74,6 @@ static blitzdb_status open_files(struct bzd_core *core, const blitzdb_options *o
         return bzd_error_set(options->error, status, 0, "making the log");
     }
     core->has_log = (options->flags & BLITZDB_OPEN_NO_LOG) == 0;
-    core->logging = core->has_log;
     return BLITZDB_OK;
 }
 
@@ -159,6 +158,7 @@ static blitzdb_status open_detached(struct bzd_core *core, const char *path, con
 /** Fills in what does not change any more. */
 static void init_constants(struct bzd_core *core, const blitzdb_options *options) {
     core->logger = (struct bzd_logger){options->log, options->log_user, options->log_level};
+    bzd_buffer_init(&core->copy.arrived, &core->env);
     core->durability = options->durability;
     core->sync_interval_ms = options->sync_interval_ms;
     core->snapshot_interval_s = options->snapshot_interval_s;
@@ -190,6 +190,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_close_dir;
     bzd_expire_elements(core);
+    bzd_core_set_copy(core, (options->flags & BLITZDB_OPEN_COPY) != 0);
     bzd_lanes_open(core->lanes, &core->store);
     bzd_core_choose_lanes(core);
     core->checkpoint.window_only = !core->has_log;
@@ -304,6 +305,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
         status = bzd_log_seal(&core->log, &is_sealed);
     if (is_sealed)
         seal_manifest(core);
+    bzd_buffer_deinit(&core->copy.arrived);
     bzd_checkpoint_deinit(&core->checkpoint);
     bzd_log_deinit(&core->log);
     close_dir(core);

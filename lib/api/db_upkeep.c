@@ -33,9 +33,11 @@ uint64_t blitzdb_durable_position(blitzdb *db) {
     return atomic_load_explicit(&db->core->log.durable, memory_order_acquire);
 }
 
-/** What a snapshot does between two pieces of work. */
-static void sync_if_due(void *core) {
-    (void)bzd_journal_sync_if_due(core); /* its status is the log's */
+static blitzdb_status run_snapshot(struct bzd_core *core, const char *dir, blitzdb_error *error) {
+    if (core->is_copy)
+        return bzd_error_set(error, BLITZDB_UNSUPPORTED, 0, "a copy writes no snapshot before it takes over");
+    struct bzd_checkpoint_request request = {.dir = dir, .pause = bzd_journal_pause, .user = core};
+    return bzd_checkpoint_run(&core->checkpoint, &request, error);
 }
 
 static blitzdb_status snapshot(blitzdb *db, blitzdb_error *error) {
@@ -47,8 +49,7 @@ static blitzdb_status snapshot(blitzdb *db, blitzdb_error *error) {
         return bzd_error_set(error, BLITZDB_UNSUPPORTED, 0,
                              "the database is in memory only; open it on a directory to take snapshots, or "
                              "write it to one with blitzdb_snapshot_to()");
-    struct bzd_checkpoint_request request = {.pause = sync_if_due, .user = core};
-    return bzd_checkpoint_run(&core->checkpoint, &request, error);
+    return run_snapshot(core, NULL, error);
 }
 
 blitzdb_status blitzdb_snapshot(blitzdb *db, blitzdb_error *error) {
@@ -67,8 +68,7 @@ static blitzdb_status snapshot_to(blitzdb *db, const char *dir, blitzdb_error *e
     status = bzd_path_make_absolute(&core->env, dir, path, error);
     if (status != BLITZDB_OK)
         return status;
-    struct bzd_checkpoint_request request = {.dir = path, .pause = sync_if_due, .user = core};
-    return bzd_checkpoint_run(&core->checkpoint, &request, error);
+    return run_snapshot(core, path, error);
 }
 
 blitzdb_status blitzdb_snapshot_to(blitzdb *db, const char *dir, blitzdb_error *error) {

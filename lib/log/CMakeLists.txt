@@ -5,4 +5,6 @@ target_sources(
             wal_spare.c
             wal_writer.c
             wal_reader.c
+            frame.c
+            feed.c
             log.c)

@@ -378,14 +378,40 @@ void bzd_log_relieve(struct bzd_log *log) {
     bzd_cancel_restore(cancel);
 }
 
-/** Appends and writes a group without records, and makes it the end of the file. */
-static blitzdb_status write_seal(struct bzd_log *log, uint64_t *position_out) {
+struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32_t wait_ms) {
+    const blitzdb_env *env = log->env;
+    int64_t now_ms = env->now_ms(env->user);
+    uint64_t now_ns = env->monotonic_ns(env->user), end_ns = now_ns + wait_ms * UINT64_C(1000000);
+    bzd_mutex_acquire(&log->mutex);
+    /* Only a write is a reason to wait again: the clock of the environment may stand still. */
+    for (uint64_t seen = UINT64_MAX;
+         load(&log->durable) == position && load(&log->written) != seen && now_ns < end_ns;) {
+        seen = load(&log->written);
+        bzd_condition_wait_ns(&log->changed, &log->mutex, end_ns - now_ns);
+        now_ns = env->monotonic_ns(env->user);
+    }
+    if (log->mark.position <= load(&log->durable)) {
+        log->durable_ms = log->mark.time_ms;
+        log->mark = (struct bzd_log_mark){load(&log->position), now_ms};
+    }
+    struct bzd_log_mark durable = {load(&log->durable), log->durable_ms};
+    bzd_mutex_release(&log->mutex);
+    return durable;
+}
+
+blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out) {
     uint8_t *to;
     blitzdb_status status = bzd_log_append_begin(log, 0, &to);
-    if (status != BLITZDB_OK)
-        return status;
-    *position_out = bzd_log_append_end(log, 0, 0);
-    status = bzd_log_write_out(log, *position_out);
+    if (status == BLITZDB_OK)
+        *position_out = bzd_log_append_end(log, 0, 0);
+    return status;
+}
+
+/** Appends and writes a group without records, and makes it the end of the file. */
+static blitzdb_status write_seal(struct bzd_log *log, uint64_t *position_out) {
+    blitzdb_status status = bzd_log_append_nothing(log, position_out);
+    if (status == BLITZDB_OK)
+        status = bzd_log_write_out(log, *position_out);
     if (status == BLITZDB_OK)
         bzd_wal_writer_trim(&log->writer);
     return status;

@@ -32,6 +32,12 @@
 
 struct bzd_log_waiter;
 
+/** All that was appended before a Unix time stands before a position. */
+struct bzd_log_mark {
+    uint64_t position;
+    int64_t time_ms;
+};
+
 struct bzd_log {
     /* constant after init */
     const blitzdb_env *env;
@@ -63,6 +69,9 @@ struct bzd_log {
     _Atomic uint32_t format; /**< see bzd_log_need_format() */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
+    /* guarded by `mutex`; for feeds */
+    struct bzd_log_mark mark; /**< waits to become durable */
+    int64_t durable_ms;       /**< time of the last mark that did */
 };
 
 /** Largest record, a batch with all it holds included. */
@@ -145,6 +154,10 @@ uint64_t bzd_log_group_start(struct bzd_log *log);
 /** Waits until the log is with the operating system, or on disk, up to a position. */
 blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position);
 blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position);
+/** Waits some time at most while the log is durable just up to a position; tells how far it is then. */
+struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32_t wait_ms);
+/** Makes sure that a group is being collected, be it without records. */
+blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out);
 /** Whether so much waits before a position that a writer should hand it to the system. */
 static inline bool bzd_log_wants_relief(const struct bzd_log *log, uint64_t position) {
     return bzd_log_waiting_bytes(log, position) >= 64 * 1024;

@@ -22,9 +22,7 @@ struct reading {
     uint64_t segment_end;           /* position where it must end, UINT64_MAX: unknown, it is the last */
 };
 
-/** Tells whether the records of a group are all valid, fill it, are as many as said, and no batch is cut
- * short. */
-static bool records_are_sound(const struct bzd_wal_group *group) {
+bool bzd_wal_records_are_sound(const struct bzd_wal_group *group) {
     struct bzd_cursor cursor = bzd_cursor_over(group->payload);
     uint64_t count = 0;
     uint64_t batch_left = 0;
@@ -66,7 +64,7 @@ static blitzdb_status take_group(const struct reading *reading, const struct bzd
     if (end > reading->segment_end)
         return bzd_file_reader_corrupt(file, offset, "the group goes beyond the end of its part of the log",
                                        reading->error);
-    if (!records_are_sound(group))
+    if (!bzd_wal_records_are_sound(group))
         return bzd_file_reader_corrupt(file, offset, "the checksum fits, but the records are not valid",
                                        reading->error);
     reading->tail->durable = group->durable;

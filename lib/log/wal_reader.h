@@ -45,4 +45,10 @@ struct bzd_wal_source {
 blitzdb_status bzd_wal_read(const struct bzd_wal_source *source, bzd_wal_record_fn take, void *user,
                             struct bzd_wal_tail *tail_out, blitzdb_error *error);
 
+struct bzd_wal_group;
+
+/** Tells whether the records of a group are all valid, fill it, are as many as said, and no batch is cut
+ * short. */
+bool bzd_wal_records_are_sound(const struct bzd_wal_group *group);
+
 #endif

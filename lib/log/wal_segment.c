@@ -48,9 +48,8 @@ static blitzdb_status read_header(struct bzd_wal_segment *segment, const char **
         *fault_out = "the segment's header is cut off";
         return BLITZDB_OK;
     }
-    const uint8_t *header;
-    blitzdb_status status =
-        bzd_file_reader_view(&segment->file, 0, BZD_WAL_SEGMENT_HEADER_SIZE, &header, error);
+    uint8_t header[BZD_WAL_SEGMENT_HEADER_SIZE]; /* no view: a feed wants nothing of what follows it */
+    blitzdb_status status = bzd_file_reader_read(&segment->file, 0, header, sizeof header, error);
     if (status != BLITZDB_OK)
         return status;
     return check_header(segment, header, fault_out, error);

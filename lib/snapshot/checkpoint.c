@@ -44,6 +44,10 @@ struct attempt {
     struct bzd_snapshot_writer writer;
 };
 
+static bool is_own(const struct bzd_checkpoint_request *request) {
+    return request->dir == NULL && request->feed == NULL;
+}
+
 /** Lets others have their turn; CANCELED: the snapshot is to end. */
 static blitzdb_status pause_between(void *user, blitzdb_error *error) {
     struct attempt *attempt = user;
@@ -138,7 +142,10 @@ static blitzdb_status pause_collecting(void *attempt, blitzdb_error *error) {
 static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_snapshot_writer *writer = &attempt->writer;
     const blitzdb_env *env = attempt->checkpoint->store->env;
-    blitzdb_status status = bzd_snapshot_writer_begin(writer, env, attempt->dir, &attempt->info, error);
+    struct bzd_feed *feed = attempt->request->feed;
+    blitzdb_status status = feed != NULL
+                                ? bzd_snapshot_writer_begin_feed(writer, feed, &attempt->info)
+                                : bzd_snapshot_writer_begin(writer, env, attempt->dir, &attempt->info, error);
     if (status == BLITZDB_OK)
         status = bzd_collect(writer, attempt->checkpoint->store, pause_collecting, attempt, error);
     blitzdb_status window_status = end_window(attempt, status == BLITZDB_OK ? error : NULL);
@@ -299,7 +306,7 @@ static blitzdb_status collect(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     const blitzdb_env *env = checkpoint->store->env;
     attempt->info.created_ms = env->now_ms(env->user);
-    attempt->info.serial = attempt->backup == NULL ? ++checkpoint->serial : 1;
+    attempt->info.serial = is_own(attempt->request) ? ++checkpoint->serial : 1;
     blitzdb_status status = choose_id(attempt, error);
     if (status == BLITZDB_OK)
         status = begin_window(attempt, error);
@@ -330,10 +337,29 @@ static blitzdb_status make_backup(struct attempt *attempt, blitzdb_error *error)
     return status == BLITZDB_OK ? publish_backup(attempt, error) : status;
 }
 
+/** Gives a feed the snapshot and the log behind it: a group at least, to which later ones are linked. */
+static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error) {
+    struct bzd_log *log = attempt->checkpoint->log;
+    struct bzd_feed *feed = attempt->request->feed;
+    blitzdb_status status = attempt->frozen ? BLITZDB_LOG_FAILED : collect(attempt, error);
+    uint64_t end = attempt->info.end_position;
+    if (status == BLITZDB_OK && end == feed->position)
+        status = bzd_log_append_nothing(log, &end);
+    if (status == BLITZDB_OK)
+        status = bzd_log_sync(log, end);
+    if (status == BLITZDB_OK)
+        status = bzd_feed_put_log(feed, atomic_load(&log->durable), error);
+    if (status == BLITZDB_OK)
+        status = bzd_feed_put(feed, BZD_FRAME_END, bzd_slice_of("", 0), 0);
+    return bzd_error_complete(error, status);
+}
+
 static blitzdb_status run(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     attempt->frozen = !checkpoint->window_only && atomic_load(&checkpoint->log->status) == BLITZDB_LOG_FAILED;
     attempt->dir = checkpoint->dir;
+    if (attempt->request->feed != NULL)
+        return make_stream(attempt, error);
     if (attempt->request->dir == NULL)
         return make_snapshot(attempt, error);
     struct bzd_backup backup;
@@ -385,7 +411,7 @@ static void note_result(const struct attempt *attempt, blitzdb_status status, ui
 
 static void tell(const struct attempt *attempt, uint64_t took_ns, const blitzdb_error *details) {
     const struct bzd_logger *logger = attempt->checkpoint->log->logger;
-    const char *kind = attempt->request->dir == NULL ? "" : "backup ";
+    const char *kind = is_own(attempt->request) ? "" : "backup ";
     blitzdb_status status = details->status;
     if (status == BLITZDB_OK)
         bzd_logger_write(logger, BLITZDB_LOG_INFO, "snapshot", "%swritten in %llu ms", kind,
@@ -409,7 +435,7 @@ blitzdb_status bzd_checkpoint_run(struct bzd_checkpoint *checkpoint,
     begin_progress(checkpoint, env->monotonic_ns(env->user));
     uint64_t changes = bzd_store_count_writes(checkpoint->store);
     blitzdb_status status = run(&attempt, &details);
-    if (request->dir == NULL)
+    if (is_own(request))
         note_result(&attempt, status, changes);
     uint64_t took_ns = env->monotonic_ns(env->user) - atomic_load(&checkpoint->progress.began_ns);
     atomic_store(&checkpoint->state, BZD_CHECKPOINT_IDLE);

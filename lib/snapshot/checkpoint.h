@@ -19,6 +19,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
+#include "log/feed.h"
 #include "log/log.h"
 #include "snapshot/backup.h"
 #include "snapshot/manifest.h"
@@ -86,6 +87,7 @@ struct bzd_checkpoint_request {
     const char *dir; /**< absolute path of another directory; NULL: the database's own, which it has */
     void (*pause)(void *user); /**< called between two short pieces of work, without a lock; NULL: none */
     void *user;
+    struct bzd_feed *feed; /**< takes snapshot and window in place of a directory; the database has a log */
 };
 
 /** Fills in a zeroed structure, but for `window_only` and `logging`, which the caller sets. */

@@ -49,6 +49,16 @@ blitzdb_status bzd_snapshot_writer_begin(struct bzd_snapshot_writer *writer, con
     return status;
 }
 
+blitzdb_status bzd_snapshot_writer_begin_feed(struct bzd_snapshot_writer *writer, struct bzd_feed *feed,
+                                              const struct bzd_snapshot_info *info) {
+    const struct bzd_record map = {.type = BZD_RECORD_MAP, .number = info->keyspace_map};
+    uint8_t bytes[16];
+    *writer = (struct bzd_snapshot_writer){.feed = feed, .block.env = feed->env};
+    feed->position = info->start_position;
+    size_t size = (size_t)(bzd_record_encode(bytes, &map) - bytes);
+    return bzd_feed_put(feed, BZD_FRAME_BEGIN, bzd_slice_of(bytes, size), 1);
+}
+
 /** Room for `size` bytes of payload in the open block; begins one if it would grow beyond its size. */
 static blitzdb_status make_room(struct bzd_snapshot_writer *writer, size_t size) {
     struct bzd_buffer *block = &writer->block;
@@ -96,6 +106,20 @@ static uint8_t *complete_block(struct bzd_snapshot_writer *writer, uint8_t *bloc
     return block + size;
 }
 
+static blitzdb_status feed_blocks(struct bzd_snapshot_writer *writer) {
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t at = 0; at < writer->block.size && status == BLITZDB_OK;) {
+        const uint8_t *header = writer->block.data + at;
+        struct bzd_slice payload =
+            bzd_slice_of(header + BZD_SNAPSHOT_BLOCK_HEADER_SIZE, bzd_load_u32(header + 4));
+        status = bzd_feed_put(writer->feed, BZD_FRAME_BLOCK, payload, bzd_load_u32(header + 8));
+        at += BZD_SNAPSHOT_BLOCK_HEADER_SIZE + payload.size;
+    }
+    writer->offset += writer->block.size;
+    writer->block.size = 0;
+    return status;
+}
+
 /** Writes all blocks out. Checksums are computed here, where no lock is held. */
 static blitzdb_status write_blocks(struct bzd_snapshot_writer *writer, blitzdb_error *error) {
     struct bzd_buffer *block = &writer->block;
@@ -118,7 +142,7 @@ static blitzdb_status write_blocks(struct bzd_snapshot_writer *writer, blitzdb_e
 blitzdb_status bzd_snapshot_writer_flush(struct bzd_snapshot_writer *writer, blitzdb_error *error) {
     if (writer->block.size < BZD_SNAPSHOT_BLOCK_SIZE)
         return BLITZDB_OK;
-    return write_blocks(writer, error);
+    return writer->feed != NULL ? feed_blocks(writer) : write_blocks(writer, error);
 }
 
 static blitzdb_status write_last_block(struct bzd_snapshot_writer *writer, uint64_t end_position,
@@ -134,6 +158,8 @@ static blitzdb_status write_last_block(struct bzd_snapshot_writer *writer, uint6
 
 blitzdb_status bzd_snapshot_writer_finish(struct bzd_snapshot_writer *writer, uint64_t end_position,
                                           blitzdb_error *error) {
+    if (writer->feed != NULL)
+        return feed_blocks(writer);
     uint8_t format[4]; /* known only now; no checksum covers it */
     bzd_put_u32(format, writer->format);
     blitzdb_status status = write_blocks(writer, error);

@@ -21,6 +21,7 @@
 #include <blitzdb/status.h>
 
 #include "base/bytes.h"
+#include "log/feed.h"
 #include "os/temporary.h"
 #include "snapshot/snapshot_format.h"
 #include "types/record.h"
@@ -39,6 +40,7 @@ struct bzd_snapshot_info {
 struct bzd_snapshot_writer {
     struct bzd_snapshot_info info;
     struct bzd_temporary file;
+    struct bzd_feed *feed;   /**< takes the blocks in place of the file; NULL: none */
     struct bzd_buffer block; /**< blocks that were not written yet */
     size_t last_block;       /**< where in `block` the header of the last one is */
     uint32_t format;         /**< the oldest that has all its records */
@@ -54,6 +56,9 @@ struct bzd_snapshot_writer {
 blitzdb_status bzd_snapshot_writer_begin(struct bzd_snapshot_writer *writer, const blitzdb_env *env,
                                          const char *dir, const struct bzd_snapshot_info *info,
                                          blitzdb_error *error);
+/** Begins one that has no file: its blocks are frames of a feed. The log and the END are the caller's. */
+blitzdb_status bzd_snapshot_writer_begin_feed(struct bzd_snapshot_writer *writer, struct bzd_feed *feed,
+                                              const struct bzd_snapshot_info *info);
 /** Appends a record to the current block. Memory only, no I/O: callable under a lock. */
 blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const struct bzd_record *record);
 /** Writes out what was added once it fills a block; call it now and then, with no lock held. */

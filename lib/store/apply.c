@@ -59,6 +59,7 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
         return BLITZDB_OK; /* the snapshot has seen the key later */
     blitzdb_status status = bzd_value_apply(&value, record->value);
     value.version++;
+    bzd_shard_note_put(target.shard, target.hash);
     bzd_shard_anchor(target.shard, target.ref, &value);
     return bzd_value_count(&value) == 0 && status == BLITZDB_OK ? remove_entry(target) : status;
 }
@@ -82,16 +83,18 @@ blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
 
 /** Applies a record to its key, or gives the key a value in its name. */
 static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_record *record,
-                                   const struct bzd_value *value) {
+                                   const struct bzd_value *value, bool locks) {
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
     struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_rwlock_write_acquire(&shard->lock);
+    if (locks)
+        bzd_rwlock_write_acquire(&shard->lock);
     blitzdb_status status = bzd_table_reserve(&shard->table, 1);
     if (status == BLITZDB_OK)
         status = value != NULL ? put_value(target_of(shard, hash, record), record, value)
                                : bzd_store_apply_to_shard(shard, hash, record);
     bzd_shard_maintain(shard);
-    bzd_rwlock_write_release(&shard->lock);
+    if (locks)
+        bzd_rwlock_write_release(&shard->lock);
     return status;
 }
 
@@ -123,19 +126,19 @@ static blitzdb_status add_part(struct bzd_store *store, const struct bzd_record 
     return follows ? bzd_value_apply(&parts->value, record->value) : BLITZDB_OK;
 }
 
-static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record) {
+static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     struct bzd_parts **link = parts_link(store, record->number);
     struct bzd_value value = {0};
     if (*link != NULL && bzd_value_count(&(*link)->value) == record->count)
         value = (*link)->value;
     value.version = record->version;
-    blitzdb_status status = apply_to_key(store, record, &value);
+    blitzdb_status status = apply_to_key(store, record, &value, locks);
     bzd_store_drop_parts(store, link);
     return status;
 }
 
 /** Stands in the log only, and nobody else applies anything meanwhile. */
-static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *record) {
+static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     unsigned keyspace = (unsigned)record->number;
     uint64_t hash = bzd_store_hash(store, keyspace, record->value);
     const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
@@ -143,20 +146,22 @@ static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *rec
     struct bzd_value value = {0};
     if (ref != 0)
         bzd_shard_value(shard, ref, &value);
-    return apply_to_key(store, record, &value);
+    return apply_to_key(store, record, &value, locks);
 }
 
-static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_record *record) {
-    bzd_store_write_acquire_all(store);
+static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_record *record, bool locks) {
+    if (locks)
+        bzd_store_write_acquire_all(store);
     if (record->type == BZD_RECORD_FLUSH)
         bzd_store_flush(store, record->number);
     else
         atomic_store_explicit(&store->keyspace_map, record->number, memory_order_release);
-    bzd_store_write_release_all(store);
+    if (locks)
+        bzd_store_write_release_all(store);
     return BLITZDB_OK;
 }
 
-/** Takes no lock: nobody reads attachments while records are applied. */
+/** Takes no lock: where attachments are read meanwhile, the caller has all. */
 static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *record) {
     struct bzd_attachment *attachment = bzd_attachment_create(store->env, record);
     if (attachment == NULL)
@@ -165,27 +170,35 @@ static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *r
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
-    bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
+static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     switch (record->type) {
     case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
         return BLITZDB_OK;
     case BZD_RECORD_FLUSH:
-        return apply_to_all(store, record);
+        return apply_to_all(store, record, locks);
     case BZD_RECORD_MAP:
-        return bzd_map_is_valid(record->number) ? apply_to_all(store, record) : BLITZDB_CORRUPT;
+        return bzd_map_is_valid(record->number) ? apply_to_all(store, record, locks) : BLITZDB_CORRUPT;
     case BZD_RECORD_PART:
         return add_part(store, record);
     case BZD_RECORD_ADOPT:
-        return adopt(store, record);
+        return adopt(store, record, locks);
     case BZD_RECORD_FORGET:
         bzd_store_drop_parts(store, parts_link(store, record->number));
         return BLITZDB_OK;
     case BZD_RECORD_COPY:
-        return copy(store, record);
+        return copy(store, record, locks);
     case BZD_RECORD_ATTACH:
         return attach(store, record);
     default:
-        return apply_to_key(store, record, NULL);
+        return apply_to_key(store, record, NULL, locks);
     }
+}
+
+blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
+    bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
+    return apply_any(store, record, true);
+}
+
+blitzdb_status bzd_store_apply_locked(struct bzd_store *store, const struct bzd_record *record) {
+    return apply_any(store, record, false);
 }

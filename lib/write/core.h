@@ -41,6 +41,18 @@ struct blitzdb {
     const struct bzd_scope *scope;       /**< only calls on collections come through it; NULL: all do */
 };
 
+/** How far a copy has followed its source. */
+struct bzd_copy {
+    _Atomic uint64_t complete_to; /**< `position` once the snapshot is complete, 0 before */
+    _Atomic int64_t sweep_ms;     /**< what had expired by then is needed by no later change */
+    _Atomic bool is_busy;         /**< who sets it may use the rest */
+    bool has_begun;               /**< the next three are known */
+    uint32_t link;
+    uint64_t position;
+    uint8_t source_id[BZD_DATABASE_ID_SIZE];
+    struct bzd_buffer arrived; /**< of the next frame */
+};
+
 struct bzd_core {
     /* constant after open */
     blitzdb_env env;
@@ -61,6 +73,7 @@ struct bzd_core {
     _Atomic uint64_t memory_limit;
     _Atomic uint32_t eviction;
     _Atomic bool tracks_use; /**< there is a limit, and its policy asks which entries are used */
+    _Atomic bool is_copy;    /**< no write is admitted */
     /* locks of their own */
     struct bzd_store store;
     struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
@@ -84,11 +97,20 @@ struct bzd_core {
     struct bzd_thread_end owner;
     blitzdb_txn *own_txn;         /**< that it is in */
     blitzdb_section *own_section; /**< that it is in */
+    /* while `is_copy` */
+    struct bzd_copy copy;
 };
 
 /** Points all handles to the lanes of their keyspaces. Every shard is locked for writing, or nobody else uses
  * the database yet. */
 void bzd_core_choose_lanes(struct bzd_core *core);
+
+/** Under the same condition. The short path of a write asks for no admission, but is left where `logging` is
+ * not `has_log`: so copies cost it nothing. */
+static inline void bzd_core_set_copy(struct bzd_core *core, bool is_copy) {
+    core->logging = core->has_log != is_copy;
+    core->is_copy = is_copy;
+}
 
 /** Checks a handle of any kind; anything but OK must be returned as it is. */
 static inline blitzdb_status bzd_enter_any(const blitzdb *db) {

@@ -147,7 +147,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     uint64_t demand = demand_of(limit, growth);
     if (fits(core, limit, demand))
         return BLITZDB_OK;
-    if (collect_dropped(core, limit, demand))
+    if (core->is_copy || collect_dropped(core, limit, demand))
         return BLITZDB_OK;
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
     if (!can_make_room(eviction, limit, demand))

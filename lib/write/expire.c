@@ -237,6 +237,8 @@ static bool sweep_piece(struct bzd_core *core, struct bzd_shard *shard, int64_t 
     struct piece piece;    /* not cleared: most of it is entries */
     start_piece(&piece, core, shard, now_ms);
     bzd_rwlock_write_acquire(&shard->lock);
+    if (core->is_copy) /* by its own clock it would remove what a change on its way keeps alive */
+        piece.now_ms = core->copy.sweep_ms;
     if (shard->sweep_bucket == 0)
         begin_pass(shard);
     else if (shard->sweep_bucket > shard->table.bucket_count)

@@ -11,6 +11,8 @@ static blitzdb_status refuse(struct bzd_core *core, blitzdb_status status) {
 }
 
 blitzdb_status bzd_journal_admit(struct bzd_core *core) {
+    if (atomic_load_explicit(&core->is_copy, memory_order_relaxed))
+        return BLITZDB_UNSUPPORTED;
     if (core->has_log)
         return bzd_log_admit(&core->log);
     if (bzd_checkpoint_is_running(&core->checkpoint))
@@ -163,4 +165,8 @@ blitzdb_status bzd_journal_sync_if_due(struct bzd_core *core) {
     if (!sync_is_due(core, 1))
         return BLITZDB_OK;
     return bzd_log_sync(&core->log, atomic_load(&core->log.position));
+}
+
+void bzd_journal_pause(void *core) {
+    (void)bzd_journal_sync_if_due(core); /* its status is the log's */
 }

@@ -52,5 +52,7 @@ static inline bool bzd_journal_is_settled(const blitzdb *db, uint64_t position) 
 
 /** Syncs the log if something waits for that and the interval is over. */
 blitzdb_status bzd_journal_sync_if_due(struct bzd_core *core);
+/** The same as what a snapshot does between two pieces of work. */
+void bzd_journal_pause(void *core);
 
 #endif

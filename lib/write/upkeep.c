@@ -38,7 +38,7 @@ static bool repair_is_due(struct bzd_core *core) {
 
 static bool snapshot_is_due(struct bzd_core *core) {
     struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    if (core->dir == NULL || bzd_checkpoint_is_running(checkpoint))
+    if (core->dir == NULL || core->is_copy || bzd_checkpoint_is_running(checkpoint))
         return false;
     if (repair_is_due(core))
         return true;

@@ -144,6 +144,27 @@ static blitzdb_status attach(blitzdb *db) {
     return status == BLITZDB_OK && size != 5 ? BLITZDB_CORRUPT : status;
 }
 
+static int apply_changes(void *copy, const void *bytes, size_t size) {
+    return blitzdb_changes_apply(copy, bytes, size);
+}
+
+/** The source's allocations fail here, those of a copy in test_db_changes.c. */
+static blitzdb_status make_copy(blitzdb *db) {
+    const blitzdb_options options = {
+        .struct_size = sizeof options, .flags = BLITZDB_OPEN_COPY, .shard_count = 1};
+    blitzdb *copy = NULL;
+    uint64_t position = 0;
+    blitzdb_status status = blitzdb_open(NULL, &options, &copy);
+    status = status == BLITZDB_OK ? blitzdb_changes_snapshot(db, apply_changes, copy, &position) : status;
+    status = status == BLITZDB_OK ? blitzdb_changes_read(db, &position, 0, apply_changes, copy) : status;
+    if (status == BLITZDB_OK)
+        status =
+            blitzdb_changes_position(copy) == position ? blitzdb_changes_take_over(copy) : BLITZDB_CORRUPT;
+    blitzdb_status closed = blitzdb_close(copy);
+    return status == BLITZDB_OK || (status == BLITZDB_UNSUPPORTED && blitzdb_log_position(db) == 0) ? closed
+                                                                                                    : status;
+}
+
 static blitzdb_status add_beyond_limit(blitzdb *db) {
     const blitzdb_section_options options = {.struct_size = sizeof options, .whole = 1};
     blitzdb_section *section;
@@ -158,7 +179,7 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     return status == BLITZDB_OK ? ended : status;
 }
 
-enum { OTHER_CALLS = 19 };
+enum { OTHER_CALLS = 20 };
 static unsigned other_call;
 
 /** The calls that no operation makes. */
@@ -204,6 +225,8 @@ static blitzdb_status do_other_call(struct probe *probe) {
         return attach(db);
     case 17:
         return add_beyond_limit(db);
+    case 18:
+        return make_copy(db);
     default:
         return read_elements(db, &seen);
     }
