@@ -19,7 +19,7 @@ STREAMS = """
 8 (xrange STREAM FIRST LAST | xrevrange STREAM LAST FIRST) [count COUNT]
 8 xread [count COUNT] [[[[noack | group g c]]]] streams (STREAM AFTER | STREAM STREAM AFTER AFTER)
 14 xreadgroup group GROUP CONSUMER [count COUNT] [[noack]] streams (STREAM NEXT | STREAM STREAM NEXT NEXT)
-1 multi ; (xread block COUNT streams STREAM AFTER | xreadgroup group GROUP c block 0 streams STREAM NEXT) ; exec
+1 multi ; (xread block (0 | 7 | x) streams STREAM AFTER | xreadgroup group GROUP c block 0 streams STREAM NEXT) ; exec
 5 xack STREAM GROUP {ID}
 6 xgroup create STREAM GROUP (ID | 0 | $) [mkstream] [[entriesread READ]]
 3 xgroup setid STREAM GROUP (ID | 0 | $) [[entriesread READ]]
@@ -33,8 +33,9 @@ STREAMS = """
 1! (copy STREAM STREAM replace | rename STREAM STREAM | pexpireat STREAM LATER | scan 0 type stream)
 1! (set h1 v | del h1 ; sadd h1 1)
 """
-# Redis 7.0 takes no payload that tells when a consumer was active.
+# Redis 7.0 takes no payload that tells when a consumer was active, and refuses no timeout as too long.
 SINCE_7_2 = """
+1 multi ; xread block COUNT streams STREAM AFTER ; exec
 1! dump STREAM
 2 xsetid STREAM (ID | ID | 18446744073709551615) [entriesadded (1000 | 0 | x)] [maxdeletedid ID]
 """
