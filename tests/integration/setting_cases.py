@@ -321,8 +321,9 @@ def keepalive_s(port):
     """Seconds until the system probes the silent peer of a server's connection; 0: something is on its way still."""
     with open("/proc/net/tcp") as table:
         rows = [line.split() for line in table][1:]
-    (timer,) = [row[5].split(":") for row in rows if row[1].endswith(":%04X" % port) and row[3] == "01"]
-    return int(timer[1], 16) / os.sysconf("SC_CLK_TCK") if timer[0] == "02" else 0
+    # While others connect, the table may show a row twice, or not at all.
+    timers = [row[5].split(":") for row in rows if row[1].endswith(":%04X" % port) and row[3] == "01"]
+    return max((int(ticks, 16) / os.sysconf("SC_CLK_TCK") for kind, ticks in timers if kind == "02"), default=0)
 
 
 def case_more_than_the_system_takes(program):
@@ -333,8 +334,7 @@ def case_more_than_the_system_takes(program):
         expect("tcp-keepalive lowered from 40000 to 32767" in server.output, "the log: " + server.output)
         client = Client(server)
         expect(client.ask("PING") == b"PONG", "PING")
-        wait_until(lambda: keepalive_s(server.port) > 0, "the connection is silent")
-        expect(32000 < keepalive_s(server.port) <= 32767, "and is probed as late as was said")
+        wait_until(lambda: 32000 < keepalive_s(server.port) <= 32767, "the connection is probed as late as was said")
         found = client.ask_map("CONFIG", "GET", "tcp-keepalive", "tcp-backlog")
         expect(found == {b"tcp-keepalive": b"32767", b"tcp-backlog": b"%d" % backlog}, "CONFIG GET: %r" % found)
         refusal = client.ask("CONFIG", "SET", "tcp-keepalive", "32768")
