@@ -137,13 +137,13 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     bool is_kept = connection->session.ends_server && loop->entrance->keeps_last;
     bzs_session_set_authenticated(&connection->session, true); /* nobody who is out any more */
     atomic_fetch_sub(&worker->server->client_count, 1);
+    pthread_mutex_lock(&worker->sessions_mutex);
+    bzs_link_remove(&connection->session.all);
+    pthread_mutex_unlock(&worker->sessions_mutex);
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);
     if (is_kept)
         keep_for_end(loop, &connection->stream);
-    pthread_mutex_lock(&worker->sessions_mutex);
-    bzs_link_remove(&connection->session.all);
-    pthread_mutex_unlock(&worker->sessions_mutex);
     bzs_connection_destroy(connection);
     atomic_fetch_sub(&worker->session_count, 1);
 }
