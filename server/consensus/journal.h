@@ -1,0 +1,74 @@
+/**
+ * @file
+ * @brief The journal of a member: its entries and its ballot, in files.
+ *
+ * Changes are seen at once, and reach the disk with bzs_journal_flush(): the ballot first, then the others in
+ * their order. A crash leaves all that was flushed and a beginning of the rest. One thread at a time. Calls
+ * answer 0 or an errno, EBADMSG for damage.
+ */
+#ifndef BLITZDB_SERVER_JOURNAL_H
+#define BLITZDB_SERVER_JOURNAL_H
+
+#include <stdbool.h>
+
+#include <blitzdb/blitzdb.h>
+
+/** Largest size of an entry. */
+enum { BZS_ENTRY_SIZE_MAX = 1 << 20 };
+
+/** What an entry holds. */
+enum bzs_entry_kind {
+    BZS_ENTRY_CHANGES = 1, /**< a frame of changes, or its end */
+    BZS_ENTRY_BARRIER,     /**< nothing */
+    BZS_ENTRY_MEMBERS,     /**< who is in the group */
+    BZS_ENTRY_PART,        /**< a piece of a frame that goes on */
+};
+
+/** What is known of an entry without reading it. */
+struct bzs_entry {
+    uint64_t term;
+    uint64_t position; /**< of the database behind it */
+    uint32_t size;
+    uint32_t kind;
+};
+
+/** Who a member is, and what it has promised. All zero in a new directory. */
+struct bzs_ballot {
+    uint64_t id, group_id;
+    uint64_t term, vote;
+};
+
+struct bzs_journal;
+
+/** Makes and locks the directory, cuts a torn tail, and makes durable what it finds. NULL: see `error`. */
+struct bzs_journal *bzs_journal_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
+                                     blitzdb_error *error);
+/** Writes nothing. */
+void bzs_journal_close(struct bzs_journal *journal);
+
+/** The ballot as last set. */
+struct bzs_ballot bzs_journal_ballot(const struct bzs_journal *journal);
+/** Replaces it. */
+void bzs_journal_set_ballot(struct bzs_journal *journal, struct bzs_ballot ballot);
+
+/** Index of the first entry; 1 in a new directory. */
+uint64_t bzs_journal_first(const struct bzs_journal *journal);
+/** Index of the last one; one less than the first if there is none. */
+uint64_t bzs_journal_last(const struct bzs_journal *journal);
+/** One between these two. */
+struct bzs_entry bzs_journal_entry(const struct bzs_journal *journal, uint64_t index);
+/** Copies its bytes; recent ones come from memory. */
+int bzs_journal_read(struct bzs_journal *journal, uint64_t index, void *bytes_out);
+
+/** Makes an entry the last one, in place of all from its index on, which leaves no gap. ENOMEM. */
+int bzs_journal_put(struct bzs_journal *journal, uint64_t index, struct bzs_entry entry, const void *bytes);
+/** Forgets all entries; the next one has this index. A crash may leave a stretch of the old ones. */
+void bzs_journal_restart(struct bzs_journal *journal, uint64_t index);
+/** Removes the oldest file if all its entries stand before an index, and it is not the last. */
+void bzs_journal_trim(struct bzs_journal *journal, uint64_t index);
+
+/** Writes and syncs, if anything has changed. After ENOSPC, which no failed sync answers, it may be called
+ * again, also behind further changes; after any other failure only close. */
+int bzs_journal_flush(struct bzs_journal *journal);
+
+#endif

@@ -1,0 +1,30 @@
+#include "consensus/standing.h"
+
+#include <string.h>
+
+void bzs_standing_init(struct bzs_standing *standing) {
+    memset(standing, 0, sizeof(*standing));
+    standing->reign = 1;
+    pthread_mutex_init(&standing->mutex, NULL);
+}
+
+void bzs_standing_deinit(struct bzs_standing *standing) {
+    pthread_mutex_destroy(&standing->mutex);
+}
+
+struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_t reign, uint64_t position) {
+    const struct bzs_group_view *view = &standing->view;
+    pthread_mutex_lock(&standing->mutex);
+    struct bzs_progress progress = {.agreed = reign == standing->led_reign ? standing->agreed : 0,
+                                    .is_over = reign != standing->reign};
+    for (unsigned i = 0; i < view->count && reign == standing->led_reign && !progress.is_over; i++)
+        progress.copies += view->fellows[i].id != view->id && view->fellows[i].position >= position;
+    pthread_mutex_unlock(&standing->mutex);
+    return progress;
+}
+
+void bzs_standing_view(struct bzs_standing *standing, struct bzs_group_view *view_out) {
+    pthread_mutex_lock(&standing->mutex);
+    *view_out = standing->view;
+    pthread_mutex_unlock(&standing->mutex);
+}

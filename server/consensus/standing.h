@@ -1,0 +1,88 @@
+/**
+ * @file
+ * @brief What a member may answer, and what it knows of its group. For any thread.
+ *
+ * A leader changes its data before the others have agreed, so what it reads may never become true. A *reign*
+ * is a time in which the data have one history and the member one right to them. A command on data:
+ *
+ * 1. takes the reign, then runs if the duty allows it;
+ * 2. takes blitzdb_log_position(), then a new reading of the clock, and asks bzs_standing_holds();
+ * 3. on a leader is answered when bzs_standing_progress() has reached that position.
+ *
+ * If 2 fails, or the reign ends before 3, the outcome is unknown: the connection ends without an answer.
+ */
+#ifndef BLITZDB_SERVER_STANDING_H
+#define BLITZDB_SERVER_STANDING_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/** An address is "host:port@port": for clients, then for members. */
+enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
+
+/** What a member does with commands on data. */
+enum bzs_duty {
+    BZS_DUTY_NONE,    /**< its data mean nothing */
+    BZS_DUTY_FOLLOWS, /**< they are agreed on, and may be read by who accepts a lag */
+    BZS_DUTY_LEADS,
+    BZS_DUTY_YIELDS, /**< it leads, and is about to hand over: commands wait */
+};
+
+/** A member as the leader sees it; followers are told now and then. */
+struct bzs_fellow {
+    uint64_t id;
+    uint64_t position;  /**< of the database, up to which it has the changes on disk */
+    uint32_t silent_ms; /**< since it was last heard */
+    bool votes;         /**< false while it catches up for the first time */
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+};
+
+/** The group as one member sees it. */
+struct bzs_group_view {
+    uint64_t id, group_id; /**< the latter is 0 until it belongs to one */
+    uint64_t leader_id;    /**< 0: none that was heard of lately, or it is this one and not ready */
+    uint64_t term;
+    uint64_t applied; /**< position of the last agreed change in the data */
+    uint64_t journal_bytes, image_bytes;
+    uint64_t images, reloads; /**< since the start */
+    int64_t image_unix_ms;    /**< when the last one was written since the start; 0: none */
+    int64_t current_ms;       /**< a follower has all that the leader had acknowledged by then */
+    bool is_loading, is_saving, has_failed_to_save, lacks_space;
+    unsigned count;
+    struct bzs_fellow fellows[BZS_MEMBERS_MAX];
+};
+
+/** Written by the member's thread. Times are milliseconds of the environment's monotonic clock. */
+struct bzs_standing {
+    _Atomic uint64_t reign;
+    _Atomic int duty;               /**< ::bzs_duty */
+    _Atomic int64_t fresh_until_ms; /**< end of a leader's lease, or of the lag that a follower may have */
+    pthread_mutex_t mutex;          /**< a leaf; guards the rest */
+    uint64_t led_reign, agreed;     /**< the last reign as leader, and how far it came */
+    struct bzs_group_view view;
+};
+
+/** How far the changes of a reign are agreed on. */
+struct bzs_progress {
+    uint64_t agreed;
+    unsigned copies; /**< other members that have the position that was asked about on disk */
+    bool is_over;    /**< nothing more will be known */
+};
+
+/** Whether what was read in a reign before a moment is fresh enough. */
+static inline bool bzs_standing_holds(const struct bzs_standing *standing, uint64_t reign, int64_t now_ms) {
+    return now_ms < standing->fresh_until_ms && reign == standing->reign;
+}
+
+/** Begins without a duty. */
+void bzs_standing_init(struct bzs_standing *standing);
+/** Ends it. */
+void bzs_standing_deinit(struct bzs_standing *standing);
+/** Tells how far a reign has come. */
+struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_t reign, uint64_t position);
+/** Copies the view. */
+void bzs_standing_view(struct bzs_standing *standing, struct bzs_group_view *view_out);
+
+#endif
