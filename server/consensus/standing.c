@@ -19,6 +19,7 @@ struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_
                                     .is_over = reign != standing->reign};
     for (unsigned i = 0; i < view->count && reign == standing->led_reign && !progress.is_over; i++)
         progress.copies += view->fellows[i].id != view->id && view->fellows[i].position >= position;
+    standing->counts_copies |= progress.copies + 1 < view->count;
     pthread_mutex_unlock(&standing->mutex);
     return progress;
 }

@@ -61,6 +61,7 @@ struct bzs_standing {
     _Atomic int64_t fresh_until_ms; /**< end of a leader's lease, or of the lag that a follower may have */
     pthread_mutex_t mutex;          /**< a leaf; guards the rest */
     uint64_t led_reign, agreed;     /**< the last reign as leader, and how far it came */
+    bool counts_copies;             /**< somebody was told of too few, and the host hears of the next */
     struct bzs_group_view view;
 };
 
@@ -80,7 +81,7 @@ static inline bool bzs_standing_holds(const struct bzs_standing *standing, uint6
 void bzs_standing_init(struct bzs_standing *standing);
 /** Ends it. */
 void bzs_standing_deinit(struct bzs_standing *standing);
-/** Tells how far a reign has come. */
+/** Tells how far a reign has come. Who does not wait for copies asks about position 0. */
 struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_t reign, uint64_t position);
 /** Copies the view. */
 void bzs_standing_view(struct bzs_standing *standing, struct bzs_group_view *view_out);

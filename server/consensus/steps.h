@@ -1,0 +1,27 @@
+/**
+ * @file
+ * @brief The door to libraft: gives it an event, and does what it asks for.
+ *
+ * It decides, and knows only the terms of entries. Its structure is read where it has no function.
+ */
+#ifndef BLITZDB_SERVER_STEPS_H
+#define BLITZDB_SERVER_STEPS_H
+
+#include "consensus/state.h"
+
+/** Takes one step; `entry` is the one in the event, or NULL. False: the member has failed. */
+bool bzs_steps_take(struct bzs_member *member, struct raft_event *event, const struct bzs_entry *entry);
+/** An entry as libraft has it; borrows the bytes. */
+struct raft_entry bzs_steps_entry(struct bzs_entry entry, const void *bytes);
+/** Appends an entry of the elected member, and sends it to the others. */
+void bzs_steps_submit(struct bzs_member *member, struct bzs_entry entry, const void *bytes);
+/** Syncs the journal, and tells libraft. */
+void bzs_steps_persist(struct bzs_member *member);
+/** Goes over to a later term, as a follower of nobody. */
+void bzs_steps_enter_term(struct bzs_member *member, uint64_t term);
+/** Tells libraft that a change of the members is agreed on, if it is not behind this entry. */
+void bzs_steps_confirm_members(struct bzs_member *member, uint64_t index);
+/** Describes the image to libraft, which takes the result over. */
+bool bzs_steps_describe_image(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out);
+
+#endif
