@@ -1,0 +1,299 @@
+"""Starts a group of blitzdb-servers for a test, finds its leader, and compares what its members hold.
+
+    with Group(program, "--maxmemory", "64mb") as group:
+        leader = group.leader()
+        leader.ask("SET", "a", 1)
+        leader.kill()  # or end(), pause(), wipe(); start() and resume() bring it back
+        group.leader().ask("GET", "a")
+        group.digest()  # waits until all that are awake hold the same
+"""
+
+import contextlib
+import hashlib
+import os
+import random
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+
+from server_process import TIMEOUT_S
+from wire import Client, Failure, encode, expect
+
+LINK_OFFSET = 10000  # from the port for clients to that for members
+PORTS = range(12000, 22000)  # neither port is among those that the system hands out by itself
+PATIENT_MS = 2000  # an election timeout at which a busy machine deposes nobody
+CONTENTS = {
+    b"string": ("GET",),
+    b"list": ("LRANGE", 0, -1),
+    b"hash": ("HGETALL",),
+    b"set": ("SMEMBERS",),
+    b"zset": ("ZRANGE", 0, -1, "WITHSCORES"),
+}
+
+
+def until(probe, what, timeout_s=TIMEOUT_S):
+    """Asks until the answer is true, and returns it."""
+    deadline = time.monotonic() + timeout_s
+    pause_s = 0.005
+    while not (answer := probe()):
+        expect(time.monotonic() < deadline, "waited in vain until " + what)
+        time.sleep(pause_s)
+        pause_s = min(2 * pause_s, 0.05)
+    return answer
+
+
+def reserve_port():
+    """A free port with a free one LINK_OFFSET above, and a socket whose name keeps other tests from both."""
+    for port in random.SystemRandom().sample(PORTS, 100):
+        claim = socket.socket(socket.AF_UNIX)
+        try:
+            claim.bind("\0blitzdb-test-port-%d" % port)
+            for number in (port, port + LINK_OFFSET):
+                socket.create_server(("127.0.0.1", number)).close()
+            return port, claim
+        except OSError:
+            claim.close()
+    raise SystemExit("no port is free")
+
+
+def ask_all(client, commands):
+    """The replies to some commands, none of which may fail."""
+    client.connection.sendall(b"".join(encode(*command) for command in commands))
+    replies = [client.read() for _ in commands]
+    for command, reply in zip(commands, replies):
+        if isinstance(reply, Failure):
+            raise AssertionError("%r answered %s" % (command, reply))
+    return replies
+
+
+def fingerprints(client, keys):
+    """For each key a hash of its type, deadline and value, whatever the order within a hash or a set."""
+    kinds = ask_all(client, [("TYPE", key) for key in keys])
+    readers = [CONTENTS.get(kind, ("DUMP",)) for kind in kinds]
+    values = ask_all(client, [(name, key, *rest) for key, (name, *rest) in zip(keys, readers)])
+    deadlines = ask_all(client, [("PEXPIRETIME", key) for key in keys])
+    for key, kind, value, deadline in zip(keys, kinds, values, deadlines):
+        if kind in (b"hash", b"set"):
+            value = sorted(client.as_map(value).items() if kind == b"hash" else value)
+        text = value if isinstance(value, bytes) else repr(value).encode()
+        yield hashlib.sha256(repr((key, kind, deadline)).encode() + text).digest()
+
+
+class Member:
+    """A server that keeps its address and its directory over restarts. wire.Client takes it as a server."""
+
+    prefix = ()  # a command that starts the server
+    host = "127.0.0.1"
+    login = ()  # the words behind AUTH, if client() needs any
+
+    def __init__(self, program, *arguments):
+        self.program = program
+        self.arguments = list(arguments)
+        self.port, self.claim = reserve_port()
+        self.address = "%s:%d" % (self.host, self.port)
+        self.folder = tempfile.mkdtemp(prefix="blitzdb-test-")
+        self.socket = os.path.join(self.folder, "socket")
+        self.data = os.path.join(self.folder, "data")
+        self.log = os.path.join(self.folder, "log")
+        self.process = None
+        self.is_paused = False
+
+    def __repr__(self):
+        return self.address
+
+    def command(self):
+        place = ["--bind", self.host, "--port", self.port, "--unixsocket", self.socket, "--dir", self.data]
+        words = [*self.prefix, self.program, *place, "--group-address", self.address, *self.arguments]
+        return [str(word) for word in words]
+
+    def start(self, **popen):
+        """Starts (again, on the same data) and waits until it answers, which it does without a leader."""
+        with open(self.log, "ab") as log:
+            self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, **popen)
+        until(self.state, "%s answers" % self)
+
+    def said(self):
+        """Its messages of all starts, so far."""
+        with open(self.log, "a+", errors="replace") as log:
+            log.seek(0)
+            return log.read()
+
+    def client(self, protocol=2):
+        """A new connection, at its Unix socket."""
+        connection = socket.socket(socket.AF_UNIX)
+        connection.settimeout(TIMEOUT_S)
+        connection.connect(self.socket)
+        client = Client(self, protocol, connection)
+        if self.login:
+            client.ask("AUTH", *self.login)
+            client.ask("HELLO", protocol)
+        return client
+
+    def ask(self, *words):
+        """One command on a connection of its own."""
+        with contextlib.closing(self.client()) as client:
+            return client.ask(*words)
+
+    def info(self, section="replication"):
+        with contextlib.closing(self.client()) as client:
+            return client.info(section)
+
+    def attempt(self, question):
+        """What a function returns; None if the server, which must be running, does not answer it now."""
+        expect(self.process.poll() is None, "%s has ended by itself, status %s" % (self, self.process.returncode))
+        try:
+            return question()
+        except (ConnectionError, FileNotFoundError, AssertionError):
+            return None
+
+    def state(self):
+        """leader, follower, loading, electing or waiting; None before it answers."""
+        return self.attempt(lambda: self.info().get("group_state"))
+
+    def fellows(self):
+        """The fields of INFO about each member that it knows, by address."""
+        info = self.info()
+        lines = [info["group_member%d" % index] for index in range(int(info["group_members"]))]
+        fellows = [dict(field.split("=") for field in line.split(",")) for line in lines]
+        return {fellow["address"].partition("@")[0]: fellow for fellow in fellows}
+
+    def digest(self):
+        """A hash of all keys of all keyspaces, read as a client reads them."""
+        found = set()
+        with contextlib.closing(self.client()) as client:
+            for keyspace in sorted({"db0", *client.info("keyspace")}):
+                ask_all(client, [("READONLY",), ("SELECT", keyspace[2:])])
+                cursor = None
+                while cursor != b"0":
+                    [(cursor, keys)] = ask_all(client, [("SCAN", cursor or 0, "COUNT", 100)])
+                    found.update(keyspace.encode() + mark for mark in fingerprints(client, keys))
+        return hashlib.sha256(b"".join(sorted(found))).hexdigest()
+
+    def pause(self):
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        self.is_paused = True
+
+    def resume(self):
+        self.process.send_signal(signal.SIGCONT)
+        self.is_paused = False
+
+    def wait(self):
+        """Waits for its end, and returns the exit status."""
+        status = self.process.wait(TIMEOUT_S)
+        self.process, self.is_paused = None, False
+        return status
+
+    def kill(self):
+        """As kill -9 does, if it runs."""
+        if self.process:
+            self.process.kill()
+            self.wait()
+
+    def end(self):
+        """Ends it gracefully, if it runs, and checks the exit status. The data stay."""
+        if self.process:
+            self.process.terminate()
+            self.resume()
+            status = self.wait()
+            expect(status == 0, "%s ended with status %d" % (self, status))
+
+    def restart(self):
+        self.end()
+        self.start()
+
+    def wipe(self):
+        """Kills it and takes its data away."""
+        self.kill()
+        shutil.rmtree(self.data)
+
+    def discard(self):
+        self.kill()
+        self.claim.close()
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+
+class Group:
+    """Runs within its block, which begins when it is whole. A failure shows what the members have said."""
+
+    def __init__(self, program, *arguments, size=3, election_ms=PATIENT_MS, member=Member):
+        self.new_member = lambda *more: member(program, "--group-election-timeout", election_ms, *arguments, *more)
+        self.members = [self.new_member() for _ in range(size)]
+        for founder in self.members:
+            founder.arguments += ["--group", ",".join(each.address for each in self.members)]
+
+    def __enter__(self):
+        with contextlib.ExitStack() as on_failure:
+            on_failure.push(self)
+            for member in self.members:
+                member.start()
+            self.settle()
+            on_failure.pop_all()
+        return self
+
+    def __exit__(self, failure, *_):
+        is_sound = False
+        try:
+            if failure is None:
+                self.end()
+                is_sound = True
+        finally:
+            for member in self.members:
+                if not is_sound:
+                    print("%s said:\n%s" % (member, member.said()[-6000:]), file=sys.stderr)
+                member.discard()
+
+    def end(self):
+        """Ends all gracefully. A sanitizer's finding counts even if its process was killed."""
+        for member in self.members:
+            member.end()
+            said = member.said()
+            expect("Sanitizer" not in said and "runtime error" not in said, "a sanitizer blames %s" % member)
+
+    def awake(self):
+        return [member for member in self.members if member.process and not member.is_paused]
+
+    def leader(self, but=None):
+        """Waits until exactly one leads among those that are awake, leaving one out of account."""
+
+        def only_leader():
+            leaders = [member for member in self.awake() if member is not but and member.state() == "leader"]
+            return len(leaders) == 1 and leaders[0]
+
+        return until(only_leader, "there is a leader")
+
+    def followers(self):
+        leader = self.leader()
+        return [member for member in self.awake() if member is not leader]
+
+    def settle(self):
+        """Waits until all that are awake follow one leader and vote; returns the leader."""
+
+        def whole():
+            leader = self.leader()
+            fellows = leader.attempt(leader.fellows) or {}
+            others = [member for member in self.awake() if member is not leader]
+            roles = [(member.state(), fellows.get(member.address, {}).get("role")) for member in others]
+            return all(role == ("follower", "follower") for role in roles) and leader
+
+        return until(whole, "all follow one leader")
+
+    def newcomer(self, *arguments):
+        """Starts an empty server: it waits to be added, or asks for that if it is given --group-join."""
+        member = self.new_member(*arguments)
+        self.members.append(member)
+        member.start()
+        return member
+
+    def digest(self):
+        """Waits until all that are awake hold the same; returns its hash."""
+
+        def common():
+            digests = {member.attempt(member.digest) for member in self.awake()}
+            return len(digests) == 1 and digests.pop()
+
+        return until(common, "all members hold the same")
