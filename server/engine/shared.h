@@ -30,6 +30,7 @@
 #include "access/access.h"
 #include "base/clock.h"
 #include "base/keyed_hash.h"
+#include "consensus/standing.h"
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
@@ -42,6 +43,8 @@
 #include "telemetry/messages.h"
 #include "tls/tls.h"
 
+struct bzs_cluster;
+struct bzs_group_thread;
 struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
@@ -66,11 +69,14 @@ struct bzs_server {
     int64_t started_ms;      /**< Unix time */
     int64_t started_tick_ms; /**< the same on a clock that never jumps */
     char run_id[41];         /**< 40 hexadecimal digits, new with every start */
-    struct bzs_hash_key hash_key; /**< for what clients choose */
-    int stopped_fd;               /**< eventfd: readable once every worker has ended */
-    int ready_fd;                 /**< eventfd: readable once every worker has the loaded database */
+    struct bzs_hash_key hash_key;  /**< for what clients choose */
+    int stopped_fd;                /**< eventfd: readable once every worker has ended */
+    int ready_fd;                  /**< eventfd: readable once every worker has the loaded database */
+    struct bzs_standing *standing; /**< in its group; NULL: the server is alone */
 
     /* Constant once the threads run */
+    struct bzs_group_thread *group; /**< NULL: alone */
+    struct bzs_cluster *cluster;    /**< which group has which slots; NULL: alone */
     struct bzs_worker *workers[BZS_THREADS_MAX];
     unsigned worker_count;
     int port; /**< where TCP connections come in; 0: nowhere */
