@@ -78,6 +78,7 @@
 #include <blitzdb/transaction.h> /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */
+#include <blitzdb/agreed.h>     /* a log that several machines agree on */
 #include <blitzdb/changes.h>    /* a copy that follows a running database */
 #include <blitzdb/check.h>      /* verify and salvage a directory */
 #include <blitzdb/durability.h> /* when a write is safe, sync, pump */

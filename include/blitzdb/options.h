@@ -37,6 +37,8 @@ enum blitzdb_open_flags {
      * over. A directory gets the data only then; ::BLITZDB_CONDITION_FAILED if it has any before. Not with
      * NO_LOG or DETACHED. */
     BLITZDB_OPEN_COPY = 32,
+    /** Its log is kept by several machines (agreed.h). Without a path; not with NO_LOG, DETACHED or COPY. */
+    BLITZDB_OPEN_AGREED = 64,
 };
 
 /** Who does the work that falls due with time: interval syncs, expiry, automatic snapshots, the repair of a
