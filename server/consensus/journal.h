@@ -2,9 +2,9 @@
  * @file
  * @brief The journal of a member: its entries and its ballot, in files.
  *
- * Changes are seen at once, and reach the disk with bzs_journal_flush(): the ballot first, then the others in
- * their order. A crash leaves all that was flushed and a beginning of the rest. One thread at a time. Calls
- * answer 0 or an errno, EBADMSG for damage.
+ * Changes are seen at once, and reach the disk with bzs_journal_flush(): ballot, restart and trims first and
+ * as one, then the entries in their order. A crash leaves all that was flushed and a beginning of the rest.
+ * One thread at a time. Calls answer 0 or an errno, EBADMSG for damage.
  */
 #ifndef BLITZDB_SERVER_JOURNAL_H
 #define BLITZDB_SERVER_JOURNAL_H
@@ -60,11 +60,12 @@ struct bzs_entry bzs_journal_entry(const struct bzs_journal *journal, uint64_t i
 /** Copies its bytes; recent ones come from memory. */
 int bzs_journal_read(struct bzs_journal *journal, uint64_t index, void *bytes_out);
 
-/** Makes an entry the last one, in place of all from its index on, which leaves no gap. ENOMEM. */
+/** Makes an entry the last one, in place of all from its index on, which leaves no gap (EINVAL). ENOMEM. */
 int bzs_journal_put(struct bzs_journal *journal, uint64_t index, struct bzs_entry entry, const void *bytes);
-/** Forgets all entries; the next one has this index. A crash may leave a stretch of the old ones. */
+/** Forgets all entries; the next one has this index. */
 void bzs_journal_restart(struct bzs_journal *journal, uint64_t index);
-/** Removes the oldest file if all its entries stand before an index, and it is not the last. */
+/** Lets the next flush remove the oldest file, if all its entries stand before an index, and it is not the
+ * last. */
 void bzs_journal_trim(struct bzs_journal *journal, uint64_t index);
 
 /** Writes and syncs, if anything has changed. After ENOSPC, which no failed sync answers, it may be called

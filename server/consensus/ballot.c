@@ -1,0 +1,71 @@
+#include "consensus/ballot.h"
+
+#include <errno.h>
+
+#include "base/codec.h"
+#include "consensus/files.h"
+
+enum { COPY_SIZE = 80, COPY_DISTANCE = 4096 };
+
+static const char MAGIC[] = "BLITZBAL", DRAFT_NAME[] = BZS_BALLOT_NAME ".draft";
+
+static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsigned number) {
+    uint8_t copy[COPY_SIZE];
+    int failure = bzs_file_read(env, root->file, copy, sizeof copy, (uint64_t)number * COPY_DISTANCE);
+    if (failure == 0)
+        failure = bzs_file_check_stamp(copy, sizeof copy, MAGIC);
+    if (failure != 0)
+        return failure;
+    root->weaker_copy = 1 - number;
+    root->ballot.id = bzd_load_u64(copy + 16);
+    root->ballot.group_id = bzd_load_u64(copy + 24);
+    root->ballot.term = bzd_load_u64(copy + 32);
+    root->ballot.vote = bzd_load_u64(copy + 40);
+    root->salt = bzd_load_u64(copy + 48);
+    root->first = bzd_load_u64(copy + 56);
+    root->begin = bzd_load_u64(copy + 64);
+    root->limit = bzd_load_u64(copy + 72);
+    return root->first > 0 && root->begin <= root->limit ? 0 : EBADMSG;
+}
+
+int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir) {
+    int failure =
+        env->open(env->user, bzs_file_path(dir, BZS_BALLOT_NAME).text, BLITZDB_FILE_WRITE, &root->file);
+    if (failure != 0)
+        return failure;
+    /* Two whole copies differ only by a change that nobody was told of: either is right. */
+    failure = read_copy(root, env, 0);
+    return failure == EBADMSG ? read_copy(root, env, 1) : failure;
+}
+
+int bzs_ballot_create(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir) {
+    *root = (struct bzs_ballot_file){.first = 1};
+    int failure = env->random(env->user, &root->salt, sizeof root->salt);
+    if (failure == 0)
+        failure = bzs_file_create(env, dir, DRAFT_NAME, &root->file);
+    if (failure == 0)
+        failure = bzs_ballot_store(root, env);
+    return failure != 0 ? failure : bzs_file_rename(env, dir, DRAFT_NAME, BZS_BALLOT_NAME);
+}
+
+static int write_copy(struct bzs_ballot_file *root, const blitzdb_env *env, const uint8_t *copy) {
+    int failure =
+        bzs_file_write(env, root->file, copy, COPY_SIZE, (uint64_t)root->weaker_copy * COPY_DISTANCE);
+    if (failure != 0)
+        return failure;
+    root->weaker_copy = 1 - root->weaker_copy;
+    return bzs_file_sync(env, root->file);
+}
+
+int bzs_ballot_store(struct bzs_ballot_file *root, const blitzdb_env *env) {
+    const struct bzs_ballot *ballot = &root->ballot;
+    const uint64_t fields[] = {ballot->id, ballot->group_id, ballot->term, ballot->vote,
+                               root->salt, root->first,      root->begin,  root->limit};
+    _Static_assert(BZS_STAMP_SIZE + sizeof fields == COPY_SIZE, "the fields fill a copy");
+    uint8_t copy[COPY_SIZE];
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
+        bzd_put_u64(copy + BZS_STAMP_SIZE + 8 * i, fields[i]);
+    bzs_file_stamp(copy, sizeof copy, MAGIC);
+    int failure = write_copy(root, env, copy);
+    return failure != 0 ? failure : write_copy(root, env, copy);
+}

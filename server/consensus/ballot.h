@@ -1,0 +1,34 @@
+/**
+ * @file
+ * @brief The ballot file: what a member has promised, and which segments its journal consists of.
+ *
+ * It holds two copies, which are overwritten and synced one after the other. So a change needs no new space,
+ * a crash leaves one copy whole, and damage to one never brings back an older vote.
+ */
+#ifndef BLITZDB_SERVER_BALLOT_H
+#define BLITZDB_SERVER_BALLOT_H
+
+#include "consensus/journal.h"
+
+/** Its name. */
+#define BZS_BALLOT_NAME "ballot"
+
+/** The file, and what it is to say. */
+struct bzs_ballot_file {
+    blitzdb_file *file;
+    unsigned weaker_copy; /**< is written first */
+    struct bzs_ballot ballot;
+    uint64_t salt;  /**< of the checksums of records, so that no stored value passes for one */
+    uint64_t first; /**< index of the first entry */
+    uint64_t begin,
+        limit; /**< place of the oldest segment, and one more than that of the newest; equal: none */
+};
+
+/** Reads it; ENOENT if there is none. The caller closes `file`, also after a failure. */
+int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir);
+/** Makes that of a new directory; likewise. */
+int bzs_ballot_create(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir);
+/** Makes the fields durable, all or none. */
+int bzs_ballot_store(struct bzs_ballot_file *root, const blitzdb_env *env);
+
+#endif

@@ -1,0 +1,82 @@
+#include "consensus/files.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/crc32c.h"
+
+enum { MAGIC_SIZE = 8, FORMAT = 1 };
+
+static int of_write(int failure) {
+    return failure == EDQUOT ? ENOSPC : failure;
+}
+
+/** What a failed sync should have saved may be gone, and a second one would succeed all the same. */
+static int of_sync(int failure) {
+    return failure == ENOSPC ? EIO : failure;
+}
+
+struct bzs_file_path bzs_file_path(const char *dir, const char *name) {
+    struct bzs_file_path path;
+    if ((size_t)snprintf(path.text, sizeof path.text, "%s/%s", dir, name) >= sizeof path.text)
+        path.text[0] = '\0';
+    return path;
+}
+
+int bzs_file_create(const blitzdb_env *env, const char *dir, const char *name, blitzdb_file **file_out) {
+    struct bzs_file_path path = bzs_file_path(dir, name);
+    int failure = env->open(env->user, path.text, BLITZDB_FILE_CREATE, file_out);
+    if (failure != EEXIST)
+        return of_write(failure);
+    failure = env->remove(env->user, path.text);
+    return of_write(failure != 0 ? failure : env->open(env->user, path.text, BLITZDB_FILE_CREATE, file_out));
+}
+
+void bzs_file_close(const blitzdb_env *env, blitzdb_file **file) {
+    if (*file != NULL)
+        (void)env->close(env->user, *file);
+    *file = NULL;
+}
+
+int bzs_file_read(const blitzdb_env *env, blitzdb_file *file, void *bytes_out, size_t size, uint64_t offset) {
+    size_t got = 0;
+    int failure = size > 0 ? env->read_at(env->user, file, bytes_out, size, offset, &got) : 0;
+    return failure == 0 && got < size ? EBADMSG : failure;
+}
+
+int bzs_file_write(const blitzdb_env *env, blitzdb_file *file, const void *bytes, size_t size,
+                   uint64_t offset) {
+    return size > 0 ? of_write(env->write_at(env->user, file, bytes, size, offset)) : 0;
+}
+
+int bzs_file_sync(const blitzdb_env *env, blitzdb_file *file) {
+    return of_sync(env->sync(env->user, file));
+}
+
+int bzs_file_sync_names(const blitzdb_env *env, const char *dir) {
+    return of_sync(env->sync_dir(env->user, dir));
+}
+
+int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, const char *to) {
+    int failure = env->rename(env->user, bzs_file_path(dir, from).text, bzs_file_path(dir, to).text);
+    return failure != 0 ? of_write(failure) : bzs_file_sync_names(env, dir);
+}
+
+static uint32_t checksum_of(const uint8_t *header, size_t size) {
+    return bzd_crc32c(0, header + BZS_STAMP_SIZE, size - BZS_STAMP_SIZE);
+}
+
+void bzs_file_stamp(uint8_t *header, size_t size, const char *magic) {
+    memcpy(header, magic, MAGIC_SIZE);
+    bzd_put_u32(bzd_put_u32(header + MAGIC_SIZE, FORMAT), checksum_of(header, size));
+}
+
+int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic) {
+    uint32_t format = bzd_load_u32(header + MAGIC_SIZE);
+    if (memcmp(header, magic, MAGIC_SIZE) != 0 || !bzd_is_format(format))
+        return EBADMSG;
+    if (format != FORMAT)
+        return EPROTONOSUPPORT;
+    return bzd_load_u32(header + MAGIC_SIZE + 4) == checksum_of(header, size) ? 0 : EBADMSG;
+}

@@ -1,0 +1,109 @@
+#include "consensus/image.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/crc32c.h"
+#include "consensus/files.h"
+
+enum { MEMBERS_OFFSET = 64, HEADER_SIZE = 4096, SYNC_EVERY_BYTES = 4 << 20 };
+_Static_assert(MEMBERS_OFFSET + BZS_MEMBERS_SIZE_MAX <= HEADER_SIZE, "the members fit the header");
+
+static const char MAGIC[] = "BLITZIMG", NAME[] = "image", DRAFT_NAME[] = "image.draft";
+
+static int decode_header(struct bzs_image *image, const uint8_t *header) {
+    struct bzs_image_label *label = &image->label;
+    label->index = bzd_load_u64(header + 16);
+    label->term = bzd_load_u64(header + 24);
+    label->position = bzd_load_u64(header + 32);
+    label->members_index = bzd_load_u64(header + 40);
+    image->size = bzd_load_u64(header + 48);
+    image->checksum = bzd_load_u32(header + 56);
+    label->members_size = bzd_load_u32(header + 60);
+    memcpy(label->members, header + MEMBERS_OFFSET, sizeof label->members);
+    return label->members_size <= sizeof label->members ? 0 : EBADMSG;
+}
+
+static int read_header(struct bzs_image *image) {
+    const blitzdb_env *env = image->env;
+    uint8_t header[HEADER_SIZE];
+    uint64_t file_size = 0;
+    int failure = bzs_file_read(env, image->file, header, sizeof header, 0);
+    if (failure == 0)
+        failure = bzs_file_check_stamp(header, sizeof header, MAGIC);
+    if (failure == 0)
+        failure = decode_header(image, header);
+    if (failure == 0)
+        failure = env->file_size(env->user, image->file, &file_size);
+    return failure == 0 && file_size - HEADER_SIZE != image->size ? EBADMSG : failure;
+}
+
+int bzs_image_open(struct bzs_image *image, const blitzdb_env *env, const char *dir) {
+    *image = (struct bzs_image){.env = env, .dir = dir};
+    bzs_image_discard(image);
+    int failure = env->open(env->user, bzs_file_path(dir, NAME).text, BLITZDB_FILE_READ, &image->file);
+    bool is_absent = failure == ENOENT;
+    if (failure == 0)
+        failure = read_header(image);
+    if (failure == 0)
+        failure = bzs_file_sync_names(env, dir);
+    if (failure != 0)
+        bzs_image_close(image);
+    return is_absent ? 0 : failure;
+}
+
+void bzs_image_close(struct bzs_image *image) {
+    bzs_file_close(image->env, &image->file);
+    *image = (struct bzs_image){0};
+}
+
+int bzs_image_read(const struct bzs_image *image, uint64_t offset, void *bytes_out, size_t size) {
+    if (offset > image->size || size > image->size - offset)
+        return EINVAL;
+    return bzs_file_read(image->env, image->file, bytes_out, size, HEADER_SIZE + offset);
+}
+
+int bzs_image_begin(struct bzs_image *draft, const blitzdb_env *env, const char *dir) {
+    *draft = (struct bzs_image){.env = env, .dir = dir};
+    int failure = bzs_file_create(env, dir, DRAFT_NAME, &draft->file);
+    if (failure != 0)
+        bzs_image_close(draft);
+    return failure;
+}
+
+int bzs_image_append(struct bzs_image *draft, const void *bytes, size_t size) {
+    int failure = bzs_file_write(draft->env, draft->file, bytes, size, HEADER_SIZE + draft->size);
+    if (failure != 0)
+        return failure;
+    bool is_sync_due = draft->size % SYNC_EVERY_BYTES + size >= SYNC_EVERY_BYTES;
+    draft->size += size;
+    draft->checksum = bzd_crc32c(draft->checksum, bytes, size);
+    return is_sync_due ? bzs_file_sync(draft->env, draft->file) : 0;
+}
+
+int bzs_image_seal(struct bzs_image *draft) {
+    const struct bzs_image_label *label = &draft->label;
+    if (label->members_size > sizeof label->members)
+        return EINVAL;
+    uint8_t header[HEADER_SIZE] = {0};
+    uint8_t *at = bzd_put_u64(header + BZS_STAMP_SIZE, label->index);
+    at = bzd_put_u64(at, label->term);
+    at = bzd_put_u64(at, label->position);
+    at = bzd_put_u64(at, label->members_index);
+    at = bzd_put_u64(at, draft->size);
+    at = bzd_put_u32(at, draft->checksum);
+    at = bzd_put_u32(at, label->members_size);
+    memcpy(at, label->members, label->members_size);
+    bzs_file_stamp(header, sizeof header, MAGIC);
+    int failure = bzs_file_write(draft->env, draft->file, header, sizeof header, 0);
+    return failure != 0 ? failure : bzs_file_sync(draft->env, draft->file);
+}
+
+int bzs_image_publish(struct bzs_image *draft) {
+    return bzs_file_rename(draft->env, draft->dir, DRAFT_NAME, NAME);
+}
+
+void bzs_image_discard(struct bzs_image *draft) {
+    if (draft->env != NULL)
+        (void)draft->env->remove(draft->env->user, bzs_file_path(draft->dir, DRAFT_NAME).text);
+}

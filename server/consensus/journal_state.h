@@ -1,0 +1,92 @@
+/**
+ * @file
+ * @brief The inside of a journal.
+ *
+ * A journal is an endless stream of records, one for each entry that was ever put; a *place* is an offset in
+ * it. No record is changed: a later one replaces the entries from its index on. The stream is cut into
+ * segments, each named after its place, so that the end of one is the name of the next.
+ *
+ *     root.begin        root.limit - 1     flushed
+ *     | segment | segment | segment        |
+ *                               | tail, in memory     |
+ */
+#ifndef BLITZDB_SERVER_JOURNAL_STATE_H
+#define BLITZDB_SERVER_JOURNAL_STATE_H
+
+#include "consensus/ballot.h"
+#include "consensus/files.h"
+
+/** Bytes before those of the entry. */
+enum { BZS_RECORD_HEADER_SIZE = 48 };
+
+/** The header of a record. */
+struct bzs_record {
+    struct bzs_entry entry;
+    uint64_t index;
+    uint64_t flushed; /**< the stream was durable up to here when the record was written */
+};
+
+/** Bytes that come at the end and go at the front. */
+struct bzs_journal_queue {
+    uint8_t *memory;
+    size_t skipped, size, capacity;
+};
+
+/** A segment that is being read, and a stretch of it. */
+struct bzs_journal_window {
+    blitzdb_file *file;
+    uint64_t segment, place;
+    uint64_t limit; /**< nothing is read from this place on */
+    struct bzs_journal_queue bytes;
+};
+
+/** An open journal. */
+struct bzs_journal {
+    const blitzdb_env *env;
+    uint64_t segment_bytes;
+    blitzdb_file *lock;
+    struct bzs_ballot_file root;
+    bool has_new_root, has_strays, has_replaced; /**< since the last flush */
+
+    struct bzs_journal_queue slots;    /**< the entries from root.first on, with their places */
+    struct bzs_journal_queue segments; /**< their places */
+    struct bzs_journal_queue tail;     /**< the stream before `end`: all that is not flushed, and some more */
+    uint64_t flushed, end;
+    blitzdb_file *newest;
+    uint64_t prepared; /**< where that file ends */
+    struct bzs_journal_window window;
+    char dir[];
+};
+
+/** The name of a file, as a value. */
+struct bzs_segment_name {
+    char text[32];
+};
+
+/** Makes room for more bytes; ENOMEM. */
+int bzs_journal_reserve(const struct bzs_journal *journal, struct bzs_journal_queue *queue, size_t more);
+/** Lists a record that stands at `end`, and moves that behind it; ENOMEM. */
+int bzs_journal_list_record(struct bzs_journal *journal, const struct bzs_record *record);
+/** Lists a segment that begins at `flushed`; ENOMEM. */
+int bzs_journal_list_segment(struct bzs_journal *journal);
+
+/** The name of the segment at a place. */
+struct bzs_segment_name bzs_segment_name(uint64_t place);
+/** Finds a segment that is no part of the journal: EEXIST, or 0 if there is none. */
+int bzs_segment_find_stray(const struct bzs_journal *journal, uint64_t *place_out);
+/** Removes them; what fails is tried again the next time. */
+void bzs_segment_remove_strays(struct bzs_journal *journal);
+/** Turns the window to a segment; the caller sets its limit. */
+int bzs_segment_visit(struct bzs_journal *journal, uint64_t segment);
+/** Lends bytes of that segment until the next call; ENODATA if they pass the limit. */
+int bzs_segment_peek(struct bzs_journal *journal, uint64_t place, size_t size, const uint8_t **bytes_out);
+/** Lends the bytes of the entry at a place likewise; ENODATA if no valid record stands there. */
+int bzs_segment_read(struct bzs_journal *journal, uint64_t place, struct bzs_record *record_out,
+                     const uint8_t **bytes_out);
+/** EBADMSG if a header behind a place proves that a record there was durable. */
+int bzs_segment_check_torn(struct bzs_journal *journal, uint64_t place);
+/** Writes the record that is to stand at a place. */
+void bzs_segment_encode(const struct bzs_journal *journal, uint64_t place, const struct bzs_record *record,
+                        const void *bytes, uint8_t *to);
+
+#endif
