@@ -48,6 +48,19 @@ elseif(BLITZDB_TLS)
     message(STATUS "BlitzDB: GnuTLS (libgnutls28-dev) not found, TLS of blitzdb-server and its tools is off")
 endif()
 
+# libraft lets the members of a group agree; older ones than this let them diverge. From the archive only the algorithm is
+# linked, so neither libraft nor its libuv is needed at run time. Without it the server refuses groups, and says why.
+option(BLITZDB_WITH_GROUP "Let blitzdb-server be a member of a group (needs libraft)" ON)
+pkg_check_modules(raft QUIET raft>=0.22.1)
+set(BLITZDB_HAS_GROUP FALSE CACHE INTERNAL "")
+if(BLITZDB_WITH_GROUP AND raft_FOUND)
+    find_library(BLITZDB_RAFT NAMES libraft.a raft HINTS ${raft_LIBRARY_DIRS} REQUIRED DOC "libraft, for groups")
+    set(BLITZDB_HAS_GROUP TRUE CACHE INTERNAL "")
+elseif(BLITZDB_WITH_GROUP)
+    message(STATUS "BlitzDB: libraft 0.22.1 or later (libraft-dev; for Debian 12 from bookworm-backports) not found, "
+                   "groups of blitzdb-server are off")
+endif()
+
 # Everything but main.c is a library, so that tests reach the modules. It takes an open database, and like any
 # customer of BlitzDB it knows the public headers only.
 add_library(blitzdb_server_core STATIC)
@@ -59,6 +72,8 @@ set(folders
     settings
     telemetry
     tls
+    consensus
+    group
     database
     push
     catalog
@@ -77,6 +92,7 @@ foreach(folder IN LISTS folders)
 endforeach()
 target_include_directories(blitzdb_server_core PUBLIC .)
 target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_HTTP=$<BOOL:${has_http}> BZS_HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
+target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_GROUP=$<BOOL:${BLITZDB_HAS_GROUP}>)
 target_link_libraries(
     blitzdb_server_core
     PUBLIC blitzdb_server_base blitzdb::blitzdb_static Threads::Threads

@@ -32,9 +32,14 @@ struct bzs_group_place {
 struct bzs_group_thread;
 
 /** Opens the member's files and its port, and starts. NULL: see `error`. */
-struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db, blitzdb_error *error);
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db,
+                                         blitzdb_error *error);
 /** Ends the threads and frees everything; NULL does nothing. */
 void bzs_group_stop(struct bzs_group_thread *group);
+
+/** Carries out `group-recover` on the directory of a member that does not run. False: see `error`. */
+bool bzs_group_recover(const struct bzs_config *config, const struct bzs_messages *messages,
+                       blitzdb_error *error);
 
 /** The own address. */
 const char *bzs_group_address(const struct bzs_group_thread *group);

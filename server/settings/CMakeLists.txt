@@ -12,6 +12,8 @@ target_sources(
             config_text.c
             config_read.c
             config_check.c
+            member_address.c
+            config_group.c
             config_source.c
             config_guest.c
             config_change.c

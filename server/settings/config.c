@@ -164,6 +164,8 @@ void bzs_config_deinit(struct bzs_config *config) {
             free(*bzs_setting_text(config, &bzs_settings[i]));
     for (size_t i = 0; i < bzs_setting_count; i++)
         free(config->said_at[i]);
+    for (unsigned i = 0; i < config->group.contact_count; i++)
+        free(config->group.contacts[i]);
     free(config->file);
     for (size_t i = 0; i < config->renamed_count; i++) {
         free(config->renamed[i].from);

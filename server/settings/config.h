@@ -11,6 +11,7 @@
  *     config_read.c     reads files, and what they include
  *     config_check.c    what only the machine can tell, for --check-config
  *     config_source.c   file, environment and command line, in their order
+ *     config_group.c    what a member of a group needs
  *     config_guest.c    the text of a program that serves its own database
  *     config_change.c   CONFIG SET: several at once, all or none
  *     config_rewrite.c  CONFIG REWRITE: the file again, with the values in force
@@ -33,6 +34,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "settings/member_address.h"
 #include "settings/password.h"
 
 /** Most pairs in `save`. */
@@ -97,6 +99,27 @@ struct bzs_tls_settings {
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
 };
 
+/** Most addresses in `group` or `group-join`. */
+#define BZS_CONTACTS_MAX 9
+
+/** The settings `group*`. */
+struct bzs_group_settings {
+    char *address; /**< in full, see member_address.h; NULL: the server is in no group */
+    char *members, *join, *secret;
+    _Atomic int64_t port, speaks_tls, election_ms, reads_locally, lag_max_ms, journal_bytes, recovers;
+    char *contacts[BZS_CONTACTS_MAX]; /**< those of `members` or `join`, in full */
+    unsigned contact_count;
+};
+
+/** True if members have to prove that they are. */
+static inline bool bzs_group_is_guarded(const struct bzs_group_settings *group) {
+    return group->secret != NULL || group->speaks_tls;
+}
+
+/** bzs_member_address_complete() for somebody whom these settings allow to talk to. */
+const char *bzs_group_complete_address(const struct bzs_group_settings *group, const char *text,
+                                       char text_out[BZS_ADDRESS_TEXT_SIZE]);
+
 /** A command that answers to another name, from the setting `rename-command`. */
 struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
@@ -147,6 +170,7 @@ struct bzs_config {
 
     /* Constant after the start */
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;
+    struct bzs_group_settings group;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
     struct blitzdb
         *host_db;      /**< the server is a guest in the program that has opened this; see config_guest.h */

@@ -63,6 +63,9 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
     } rules[] = {
         {"dir", true, opened},
         {"appendonly", true, opened},
+        {"group", config->group.members != NULL, opened},
+        {"group-join", config->group.join != NULL, opened},
+        {"group-address", config->group.address != NULL, opened},
         {"daemonize", config->daemonize != 0, owned},
         {"pidfile", config->pidfile != NULL, owned},
         {"syslog-enabled", config->syslog_enabled != 0, owned},

@@ -47,6 +47,9 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
 /** Checks what no single setting can know, and fills in the defaults that depend on others. */
 bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_place *place);
 
+/** Its part for the settings `group*`. */
+bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
+
 /** Sets what a line says. */
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,
                       const struct bzs_config_line *line);

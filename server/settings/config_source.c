@@ -41,7 +41,7 @@ static void name_variable(const char *setting, char *out, size_t size) {
 /** A password is a secret: nobody shall see it in the list of processes, or in a copy of the memory. */
 static void wipe_password(const char *name, char *value) {
     if (strcasecmp(name, "requirepass") == 0 || strcasecmp(name, "user") == 0 ||
-        strcasecmp(name, "tls-key-file-pass") == 0)
+        strcasecmp(name, "tls-key-file-pass") == 0 || strcasecmp(name, "group-secret") == 0)
         memset(value, 'x', strlen(value));
 }
 
@@ -190,6 +190,8 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
         const struct bzs_config_place said = bzs_config_place_of(config, name, place);
         return bzs_config_refuse(&said, "%s", why);
     }
+    if (!bzs_config_complete_group(config, place))
+        return false;
     if (config->dir != NULL && !config->appendonly_was_set)
         config->appendonly = 1;
     if (config->dir != NULL && !config->appendonly && !config->save_was_set) {

@@ -7,6 +7,7 @@ static const char *const channel_names[] = {"resetchannels", "allchannels", NULL
 static const char *const auth_names[] = {"no", "yes", "optional", NULL};
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
+static const char *const reads_names[] = {"lease", "local", NULL};
 static const char *const level_names[] = {"debug", "verbose", "notice", "warning", NULL};
 static const char *const format_names[] = {"text", "json", "legacy", NULL};
 static const char *const facility_names[] = {"user",   "local0", "local1", "local2", "local3",
@@ -104,6 +105,28 @@ const struct bzs_setting bzs_settings[] = {
      BZS_CHANGES},
     {"stop-writes-on-bgsave-error", BZS_CHOICE, AT(stops_writes), 0, 0, yes_no, "yes", NULL, "yes|no",
      "with save points and without a log: refuse writes while snapshots fail", BZS_CHANGES},
+    {"group", BZS_WORDS, AT(group.members), 0, 0, NULL, NULL, NULL, "ADDRESS,...",
+     "the servers that found a group, this one among them (default: none)", BZS_FIXED},
+    {"group-address", BZS_TEXT, AT(group.address), 0, 0, NULL, NULL, NULL, "HOST:PORT",
+     "where clients reach this server; makes it a member of a group", BZS_FIXED},
+    {"group-port", BZS_NUMBER, AT(group.port), 0, 65535, NULL, "0", NULL, "PORT",
+     "TCP port for the other members; 0: 10000 above that for clients", BZS_FIXED},
+    {"group-join", BZS_WORDS, AT(group.join), 0, 0, NULL, NULL, NULL, "ADDRESS,...",
+     "members of a group that this server asks to be added to", BZS_FIXED},
+    {"group-secret", BZS_TEXT, AT(group.secret), 0, 0, NULL, NULL, NULL, "SECRET",
+     "16 characters or more by which members know each other", BZS_FIXED},
+    {"group-tls", BZS_CHOICE, AT(group.speaks_tls), 0, 0, yes_no, "no", NULL, "yes|no",
+     "members speak TLS, and verify each other's certificates", BZS_FIXED},
+    {"group-election-timeout", BZS_NUMBER, AT(group.election_ms), 50, 60000, NULL, "500", NULL,
+     "MILLISECONDS", "silence of the leader before another is elected; the same on all members", BZS_FIXED},
+    {"group-reads", BZS_CHOICE, AT(group.reads_locally), 0, 0, reads_names, "lease", NULL, "lease|local",
+     "local: a leader that is cut off may answer with old data", BZS_FIXED},
+    {"group-max-lag", BZS_NUMBER, AT(group.lag_max_ms), 1, INT32_MAX, NULL, "2000", NULL, "MILLISECONDS",
+     "age of its data up to which a follower answers after READONLY", BZS_FIXED},
+    {"group-journal-size", BZS_SIZE, AT(group.journal_bytes), 1024, INT64_MAX, NULL, "256mb", NULL, "SIZE",
+     "changes that a member keeps before it writes an image of the data", BZS_FIXED},
+    {"group-recover", BZS_CHOICE, AT(group.recovers), 0, 0, yes_no, "no", NULL, "yes|no",
+     "when a majority is lost: make a group of this member alone, and exit", BZS_FIXED},
     {"maxmemory", BZS_SIZE, AT(memory_limit), 0, INT64_MAX, NULL, "0", NULL, "SIZE",
      "limit of the memory for data; 0: none", BZS_CHANGES},
     {"maxmemory-policy", BZS_CHOICE, AT(eviction), 0, 0, eviction_names, "noeviction", NULL, "POLICY",

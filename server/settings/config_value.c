@@ -229,9 +229,9 @@ static void show_text(struct bzs_config *config, const struct bzs_setting *setti
     pthread_mutex_lock(&config->mutex);
     const char *text = *bzs_setting_text(config, setting);
     snprintf(buffer, buffer_size, "%s",
-             text == NULL                       ? ""
-             : text == config->tls.key_password ? "(hidden)"
-                                                : text);
+             text == NULL                                                       ? ""
+             : text == config->tls.key_password || text == config->group.secret ? "(hidden)"
+                                                                                : text);
     pthread_mutex_unlock(&config->mutex);
 }
 

@@ -1,0 +1,47 @@
+/** In the place of group.c, in a program that is no member: it starts no group, so nobody calls the rest. */
+#include <stdio.h>
+
+#include "group/group.h"
+
+bool bzs_group_recover(const struct bzs_config *config, const struct bzs_messages *messages,
+                       blitzdb_error *error) {
+    (void)config, (void)messages;
+    error->status = BLITZDB_INVALID;
+    snprintf(error->text, sizeof(error->text),
+             "only a blitzdb-server that is built with libraft can be in a group");
+    return false;
+}
+
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db,
+                                         blitzdb_error *error) {
+    (void)db;
+    bzs_group_recover(place->config, place->messages, error);
+    return NULL;
+}
+
+void bzs_group_stop(struct bzs_group_thread *group) {
+    (void)group;
+}
+
+const char *bzs_group_address(const struct bzs_group_thread *group) {
+    (void)group;
+    return "";
+}
+
+void bzs_group_propose(struct bzs_group_thread *group) {
+    (void)group;
+}
+
+void bzs_group_save(struct bzs_group_thread *group) {
+    (void)group;
+}
+
+const char *bzs_group_order(struct bzs_group_thread *group, enum bzs_order order, const char *address) {
+    (void)group, (void)order, (void)address;
+    return "there is no group";
+}
+
+void bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
+                         struct bzs_slice note) {
+    (void)group, (void)address, (void)kind, (void)note;
+}

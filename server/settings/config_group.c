@@ -1,0 +1,228 @@
+/** The settings `group*`: what goes together, and their addresses in full. */
+#include <dirent.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "settings/config_place.h"
+#include "settings/member_address.h"
+
+enum { PORT_DISTANCE = 10000, SECRET_SIZE_MIN = 16 };
+
+/** The settings, and who is blamed for what nobody has said. */
+struct check {
+    struct bzs_config *config;
+    const struct bzs_config_place *otherwise;
+};
+
+/** `value` is the part of the setting that is at fault, or NULL. */
+static bool refuse(const struct check *check, const char *setting, const char *value, const char *why) {
+    const struct bzs_config_place place = bzs_config_place_of(check->config, setting, check->otherwise);
+    return value != NULL ? bzs_config_refuse(&place, "'%s' %.200s: %s", setting, value, why)
+                         : bzs_config_refuse(&place, "'%s' %s", setting, why);
+}
+
+/* ---- What goes together ---- */
+
+static bool holds(const char *path, const char *pattern) {
+    DIR *folder = path != NULL ? opendir(path) : NULL;
+    if (folder == NULL)
+        return false;
+    bool found = false;
+    for (const struct dirent *entry; !found && (entry = readdir(folder)) != NULL;)
+        found = fnmatch(pattern, entry->d_name, 0) == 0;
+    closedir(folder);
+    return found;
+}
+
+static bool holds_database(const char *path) {
+    return holds(path, "*.wal") || holds(path, "*.snapshot");
+}
+
+static bool suits_single_server(const struct check *check) {
+    const struct bzs_config *config = check->config;
+    const struct bzs_group_settings *group = &config->group;
+    const char *said = group->members != NULL  ? "group"
+                       : group->join != NULL   ? "group-join"
+                       : group->secret != NULL ? "group-secret"
+                       : group->port != 0      ? "group-port"
+                       : group->speaks_tls     ? "group-tls"
+                       : group->recovers       ? "group-recover"
+                                               : NULL;
+    if (said != NULL)
+        return refuse(check, said, NULL,
+                      "needs the address at which others reach this server: set 'group-address'");
+    return config->host_db != NULL || !holds(config->dir, "group") || holds_database(config->dir) ||
+           refuse(check, "dir", config->dir,
+                  "it belongs to a member of a group: set 'group-address' as it was, or choose another "
+                  "directory");
+}
+
+static bool suits_member(const struct check *check) {
+    const struct bzs_config *config = check->config;
+    const struct bzs_group_settings *group = &config->group;
+    const char *recovery_source = bzs_config_place_of(config, "group-recover", check->otherwise).source;
+    bool checks_clients = config->has_password || config->aclfile != NULL || config->user_count > 0 ||
+                          (config->port == 0 && config->tls.auth_clients == BZS_AUTH_CLIENTS_YES);
+    const struct {
+        bool is_broken;
+        const char *setting, *why;
+    } rules[] = {
+        {!BZS_HAS_GROUP, "group-address",
+         "cannot be set: this program was built without libraft (libraft-dev)"},
+        {config->dir == NULL, "group-address", "needs a directory: set 'dir'"},
+        {config->port == 0 && config->tls.port == 0, "port",
+         "of a member must be known to the others: not 0"},
+        {config->appendonly_was_set && !config->appendonly, "appendonly",
+         "cannot be off: a member logs every write; leave it out"},
+        {group->members != NULL && group->join != NULL, "group-join",
+         "joins a group and 'group' founds one: leave one of them out"},
+        {group->recovers && strcmp(recovery_source, check->otherwise->source) != 0, "group-recover",
+         "is for one run: give it on the command line"},
+        {group->recovers && !holds(config->dir, "group"), "group-recover", "needs the 'dir' of a member"},
+        {group->secret != NULL && strlen(group->secret) < SECRET_SIZE_MIN, "group-secret",
+         "could be guessed: take 16 random characters or more"},
+        {group->speaks_tls && (config->tls.cert_file == NULL || config->tls.key_file == NULL ||
+                               (config->tls.ca_file == NULL && config->tls.ca_folder == NULL)),
+         "group-tls", "needs 'tls-cert-file', 'tls-key-file' and 'tls-ca-cert-file'"},
+        {checks_clients && !bzs_group_is_guarded(group), "group-address",
+         "would let anybody in as a member, while clients have to log in: set the same 'group-secret' on all "
+         "members"},
+        {holds_database(config->dir), "dir",
+         "holds the database of a single server: give the member an empty directory, and import the data "
+         "into the group with blitzdb-cli"},
+    };
+    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
+        if (rules[i].is_broken)
+            return refuse(check, rules[i].setting, NULL, rules[i].why);
+    return true;
+}
+
+/* ---- Addresses ---- */
+
+/** False only where it is certain without asking what a name stands for. */
+static bool covers(const char *word, const char *host) {
+    int family = bzs_host_family(host);
+    if (strcmp(word, "*") == 0 || strcmp(word, "0.0.0.0") == 0)
+        return family != AF_INET6;
+    if (strcmp(word, "::*") == 0 || strcmp(word, "::") == 0)
+        return family != AF_INET;
+    if (family == AF_INET ? bzs_host_family(word) != AF_UNSPEC
+                          : family == AF_INET6 && bzs_host_family(word) == AF_INET)
+        return strcmp(word, host) == 0;
+    return !bzs_host_is_loopback(word) || bzs_host_is_loopback(host);
+}
+
+static bool is_bound(const struct bzs_config *config, const char *host) {
+    char words[BZS_CONFIG_VALUE_SIZE], *rest = NULL;
+    snprintf(words, sizeof(words), "%s", config->bind != NULL ? config->bind : "");
+    for (char *word = strtok_r(words, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest))
+        if (covers(word + (word[0] == '-'), host))
+            return true;
+    return false;
+}
+
+/** The port for members that the list, `group-port` or the default gives the own address. */
+static int find_group_port(const struct bzs_group_settings *group, const struct bzs_member_address *own) {
+    char words[BZS_CONFIG_VALUE_SIZE], *rest = NULL;
+    struct bzs_member_address listed;
+    snprintf(words, sizeof(words), "%s", group->members != NULL ? group->members : "");
+    for (char *word = strtok_r(words, ", ", &rest); word != NULL; word = strtok_r(NULL, ", ", &rest))
+        if (bzs_member_address_parse(word, &listed) && strcmp(listed.host, own->host) == 0 &&
+            (listed.port == own->port || listed.port == 0) && listed.group_port != 0)
+            return listed.group_port;
+    return group->port != 0 ? (int)group->port : own->port + PORT_DISTANCE;
+}
+
+const char *bzs_group_complete_address(const struct bzs_group_settings *group, const char *text,
+                                       char text_out[BZS_ADDRESS_TEXT_SIZE]) {
+    struct bzs_member_address address;
+    if (!bzs_group_is_guarded(group) && bzs_member_address_parse(text, &address) &&
+        !bzs_host_is_loopback(address.host))
+        return "beyond loopback anybody could pose as a member: set the same 'group-secret' on all members";
+    return bzs_member_address_complete(text, group->address, text_out);
+}
+
+/** An address that names both ports is believed: they may be forwarded to this server. */
+static const char *complete_own(struct bzs_config *config, char text_out[BZS_ADDRESS_TEXT_SIZE]) {
+    struct bzs_group_settings *group = &config->group;
+    struct bzs_member_address own;
+    if (!bzs_member_address_parse(group->address, &own))
+        return bzs_group_complete_address(group, group->address, text_out);
+    if (own.port == 0)
+        own.port = (int)(config->port != 0 ? config->port : config->tls.port);
+    if (own.group_port == 0 && own.port != config->port && own.port != config->tls.port)
+        return "this server has another port: set 'port', or write HOST:PORT@GROUP-PORT if both are "
+               "forwarded";
+    if (own.group_port == 0 && !is_bound(config, own.host))
+        return "this server does not listen there: add the host to 'bind'";
+    if (own.group_port == 0)
+        own.group_port = find_group_port(group, &own);
+    if (own.group_port > UINT16_MAX)
+        return "the port for members, 10000 higher, would be above 65535: set 'group-port'";
+    if (group->port == 0)
+        group->port = own.group_port;
+    if (group->port == config->port || group->port == config->tls.port)
+        return "members need a port of their own: choose another 'group-port'";
+    bzs_member_address_show(&own, text_out);
+    return bzs_group_complete_address(group, text_out, text_out);
+}
+
+/** The contact that clients would reach at this address; NULL: none. */
+static const char *find_contact(const struct bzs_group_settings *group, const char *address) {
+    for (unsigned i = 0; i < group->contact_count; i++)
+        if (strncmp(group->contacts[i], address, strcspn(address, "@") + 1) == 0)
+            return group->contacts[i];
+    return NULL;
+}
+
+static const char *add_contact(struct bzs_group_settings *group, const char *word) {
+    char address[BZS_ADDRESS_TEXT_SIZE];
+    const char *why = bzs_group_complete_address(group, word, address);
+    if (why != NULL)
+        return why;
+    if (find_contact(group, address) != NULL)
+        return "it is named twice";
+    if (group->contact_count == BZS_CONTACTS_MAX)
+        return "a group has 9 members at most";
+    group->contacts[group->contact_count] = strdup(address);
+    if (group->contacts[group->contact_count] == NULL)
+        return "out of memory";
+    group->contact_count++;
+    return NULL;
+}
+
+static bool add_contacts(const struct check *check, const char *setting, const char *list) {
+    char words[BZS_CONFIG_VALUE_SIZE], *rest = NULL;
+    snprintf(words, sizeof(words), "%s", list != NULL ? list : "");
+    for (char *word = strtok_r(words, ", ", &rest); word != NULL; word = strtok_r(NULL, ", ", &rest)) {
+        const char *why = add_contact(&check->config->group, word);
+        if (why != NULL)
+            return refuse(check, setting, word, why);
+    }
+    return true;
+}
+
+static bool complete_addresses(const struct check *check) {
+    struct bzs_group_settings *group = &check->config->group;
+    char own[BZS_ADDRESS_TEXT_SIZE];
+    const char *why = complete_own(check->config, own);
+    if (why != NULL)
+        return refuse(check, "group-address", group->address, why);
+    if (!bzs_config_set_text(check->otherwise, &group->address, own) ||
+        !add_contacts(check, "group", group->members) || !add_contacts(check, "group-join", group->join))
+        return false;
+    const char *listed = find_contact(group, own);
+    if (group->members != NULL && (listed == NULL || strcmp(listed, own) != 0))
+        return refuse(check, "group-address", own,
+                      "it is not in 'group': add it there, or use 'group-join' for a group that exists");
+    return group->join == NULL || listed == NULL ||
+           refuse(check, "group-join", own, "that is this server: name a member of the group");
+}
+
+bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place) {
+    const struct check check = {config, place};
+    return config->group.address == NULL ? suits_single_server(&check)
+                                         : suits_member(&check) && complete_addresses(&check);
+}
