@@ -1,5 +1,5 @@
 # How members agree. A library of its own, without threads and sockets, for the simulation.
-add_library(blitzdb_consensus STATIC standing.c)
+add_library(blitzdb_consensus STATIC standing.c files.c ballot.c journal.c journal_segment.c journal_open.c image.c audit.c)
 target_include_directories(blitzdb_consensus PRIVATE ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(
     blitzdb_consensus

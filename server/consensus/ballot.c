@@ -28,9 +28,8 @@ static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsig
     return root->first > 0 && root->begin <= root->limit ? 0 : EBADMSG;
 }
 
-int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir) {
-    int failure =
-        env->open(env->user, bzs_file_path(dir, BZS_BALLOT_NAME).text, BLITZDB_FILE_WRITE, &root->file);
+int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir, int mode) {
+    int failure = env->open(env->user, bzs_file_path(dir, BZS_BALLOT_NAME).text, mode, &root->file);
     if (failure != 0)
         return failure;
     /* Two whole copies differ only by a change that nobody was told of: either is right. */

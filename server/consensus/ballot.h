@@ -25,7 +25,7 @@ struct bzs_ballot_file {
 };
 
 /** Reads it; ENOENT if there is none. The caller closes `file`, also after a failure. */
-int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir);
+int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir, int mode);
 /** Makes that of a new directory; likewise. */
 int bzs_ballot_create(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir);
 /** Makes the fields durable, all or none. */

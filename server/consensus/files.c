@@ -80,3 +80,27 @@ int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic) 
         return EPROTONOSUPPORT;
     return bzd_load_u32(header + MAGIC_SIZE + 4) == checksum_of(header, size) ? 0 : EBADMSG;
 }
+
+void bzs_file_explain(int failure, const char *dir, const char *damage, blitzdb_error *error) {
+    *error = (blitzdb_error){.status = BLITZDB_IO, .system_errno = failure};
+    if (failure == EBADMSG) {
+        error->status = BLITZDB_CORRUPT;
+        snprintf(
+            error->text, sizeof error->text,
+            "%.200s: %s is damaged or missing. If the rest of the group works, remove this directory and "
+            "start again: the member is refilled",
+            dir, damage);
+    } else if (failure == EPROTONOSUPPORT) {
+        error->status = BLITZDB_VERSION;
+        snprintf(error->text, sizeof error->text, "%.400s was written by a newer BlitzDB; use that version",
+                 dir);
+    } else if (failure == EWOULDBLOCK) {
+        error->status = BLITZDB_LOCKED;
+        snprintf(error->text, sizeof error->text, "%.400s is in use by another process", dir);
+    } else {
+        if (failure == ENOMEM || failure == ENOSPC)
+            error->status = failure == ENOMEM ? BLITZDB_NO_MEMORY : BLITZDB_NO_SPACE;
+        snprintf(error->text, sizeof error->text, "cannot open the files in %.400s: %s", dir,
+                 strerror(failure));
+    }
+}

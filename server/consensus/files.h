@@ -8,6 +8,10 @@
 #define BLITZDB_SERVER_FILES_H
 
 #include <blitzdb/env.h>
+#include <blitzdb/status.h>
+
+/** Where they are in the directory of a server. */
+#define BZS_GROUP_FOLDER "group"
 
 /** Bytes of magic, version and checksum at the beginning of a header. */
 enum { BZS_STAMP_SIZE = 16 };
@@ -40,5 +44,8 @@ int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, c
 void bzs_file_stamp(uint8_t *header, size_t size, const char *magic);
 /** EBADMSG, or EPROTONOSUPPORT for a newer format. */
 int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic);
+
+/** Says why a directory cannot be opened, and what helps. `damage` is what EBADMSG is about. */
+void bzs_file_explain(int failure, const char *dir, const char *damage, blitzdb_error *error);
 
 #endif

@@ -38,18 +38,44 @@ static int read_header(struct bzs_image *image) {
     return failure == 0 && file_size - HEADER_SIZE != image->size ? EBADMSG : failure;
 }
 
-int bzs_image_open(struct bzs_image *image, const blitzdb_env *env, const char *dir) {
+static int check_body(const struct bzs_image *image) {
+    uint8_t piece[32 << 10];
+    uint32_t checksum = 0;
+    for (uint64_t offset = 0; offset < image->size; offset += sizeof piece) {
+        size_t size = image->size - offset < sizeof piece ? (size_t)(image->size - offset) : sizeof piece;
+        int failure = bzs_image_read(image, offset, piece, size);
+        if (failure != 0)
+            return failure;
+        checksum = bzd_crc32c(checksum, piece, size);
+    }
+    return checksum == image->checksum ? 0 : EBADMSG;
+}
+
+static int sync_name(const struct bzs_image *image) {
+    return bzs_file_sync_names(image->env, image->dir);
+}
+
+static int open_and(int (*finish)(const struct bzs_image *), struct bzs_image *image, const blitzdb_env *env,
+                    const char *dir) {
     *image = (struct bzs_image){.env = env, .dir = dir};
-    bzs_image_discard(image);
     int failure = env->open(env->user, bzs_file_path(dir, NAME).text, BLITZDB_FILE_READ, &image->file);
     bool is_absent = failure == ENOENT;
     if (failure == 0)
         failure = read_header(image);
     if (failure == 0)
-        failure = bzs_file_sync_names(env, dir);
+        failure = finish(image);
     if (failure != 0)
         bzs_image_close(image);
     return is_absent ? 0 : failure;
+}
+
+int bzs_image_open(struct bzs_image *image, const blitzdb_env *env, const char *dir) {
+    bzs_image_discard(&(struct bzs_image){.env = env, .dir = dir});
+    return open_and(sync_name, image, env, dir);
+}
+
+int bzs_image_inspect(struct bzs_image *image, const blitzdb_env *env, const char *dir) {
+    return open_and(check_body, image, env, dir);
 }
 
 void bzs_image_close(struct bzs_image *image) {

@@ -33,6 +33,8 @@ struct bzs_image {
 
 /** Opens the image of a directory, makes its name durable, and removes a draft. Zeroed if there is none. */
 int bzs_image_open(struct bzs_image *image, const blitzdb_env *env, const char *dir);
+/** The same, but it changes nothing, and compares the body with its checksum. */
+int bzs_image_inspect(struct bzs_image *image, const blitzdb_env *env, const char *dir);
 /** Closes and zeroes it. For one that was replaced this frees its space, which takes long. */
 void bzs_image_close(struct bzs_image *image);
 /** Reads a part of the body. */

@@ -43,6 +43,8 @@ struct bzs_journal;
 /** Makes and locks the directory, cuts a torn tail, and makes durable what it finds. NULL: see `error`. */
 struct bzs_journal *bzs_journal_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
                                      blitzdb_error *error);
+/** Opens a journal that exists, only to be read; changes nothing. */
+struct bzs_journal *bzs_journal_inspect(const blitzdb_env *env, const char *dir, blitzdb_error *error);
 /** Writes nothing. */
 void bzs_journal_close(struct bzs_journal *journal);
 

@@ -121,15 +121,10 @@ static int resume_newest(struct bzs_journal *journal, uint64_t proven) {
     return failure != 0 ? failure : bzs_file_sync(env, journal->newest);
 }
 
-static int resume(struct opening *opening) {
-    struct bzs_journal *journal = opening->journal;
-    int failure = 0;
-    journal->flushed = journal->end = journal->root.begin;
-    if (journal->root.begin < journal->root.limit) {
-        failure = load_segments(opening);
-        if (failure == 0)
-            failure = resume_newest(journal, opening->proven);
-    }
+static int resume(struct bzs_journal *journal, uint64_t proven) {
+    int failure = bzs_file_sync(journal->env, journal->root.file);
+    if (failure == 0 && journal->segments.size > 0)
+        failure = resume_newest(journal, proven);
     if (failure == 0)
         failure = bzs_file_sync_names(journal->env, journal->dir);
     journal->has_new_root = journal->has_strays = true;
@@ -139,58 +134,48 @@ static int resume(struct opening *opening) {
 static int open_directory(struct opening *opening) {
     struct bzs_journal *journal = opening->journal;
     const blitzdb_env *env = journal->env;
-    int failure = env->make_dir(env->user, journal->dir);
+    bool writes = journal->mode == BLITZDB_FILE_WRITE;
+    int failure = writes ? env->make_dir(env->user, journal->dir) : 0;
     if (failure == 0)
         failure = env->lock(env->user, bzs_file_path(journal->dir, "LOCK").text, &journal->lock);
     if (failure != 0)
         return failure;
-    failure = bzs_ballot_open(&journal->root, env, journal->dir);
+    failure = bzs_ballot_open(&journal->root, env, journal->dir, journal->mode);
     if (failure == ENOENT)
-        return create_root(journal);
-    return failure != 0 ? failure : resume(opening);
+        return writes ? create_root(journal) : EBADMSG;
+    journal->flushed = journal->end = journal->root.begin;
+    if (failure == 0 && journal->root.begin < journal->root.limit)
+        failure = load_segments(opening);
+    return failure == 0 && writes ? resume(journal, opening->proven) : failure;
 }
 
-static void explain(int failure, const char *dir, const char *damage, blitzdb_error *error) {
-    *error = (blitzdb_error){.status = BLITZDB_IO, .system_errno = failure};
-    if (failure == EBADMSG) {
-        error->status = BLITZDB_CORRUPT;
-        snprintf(
-            error->text, sizeof error->text,
-            "%.200s: %s is damaged or missing. If the rest of the group works, remove this directory and "
-            "start again: the member is refilled",
-            dir, damage);
-    } else if (failure == EPROTONOSUPPORT) {
-        error->status = BLITZDB_VERSION;
-        snprintf(error->text, sizeof error->text, "%.400s was written by a newer BlitzDB; use that version",
-                 dir);
-    } else if (failure == EWOULDBLOCK) {
-        error->status = BLITZDB_LOCKED;
-        snprintf(error->text, sizeof error->text, "%.400s is in use by another process", dir);
-    } else {
-        if (failure == ENOMEM || failure == ENOSPC)
-            error->status = failure == ENOMEM ? BLITZDB_NO_MEMORY : BLITZDB_NO_SPACE;
-        snprintf(error->text, sizeof error->text, "cannot open the journal in %.400s: %s", dir,
-                 strerror(failure));
-    }
-}
-
-struct bzs_journal *bzs_journal_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
-                                     blitzdb_error *error) {
-    assert(segment_bytes >= BZS_RECORD_HEADER_SIZE);
-    struct bzs_journal *journal = env->alloc(env->user, sizeof *journal + strlen(dir) + 1);
+static struct bzs_journal *open_as(const struct bzs_journal *blank, const char *dir, blitzdb_error *error) {
+    struct bzs_journal *journal = blank->env->alloc(blank->env->user, sizeof *journal + strlen(dir) + 1);
     struct opening opening = {.journal = journal, .damage = "the file " BZS_BALLOT_NAME};
     int failure = ENOMEM;
     if (journal != NULL) {
-        *journal = (struct bzs_journal){.env = env, .segment_bytes = segment_bytes};
+        *journal = *blank;
         memcpy(journal->dir, dir, strlen(dir) + 1);
         failure = open_directory(&opening);
     }
     if (failure == 0)
         return journal;
     if (error != NULL)
-        explain(failure, dir, opening.damage, error);
+        bzs_file_explain(failure, dir, opening.damage, error);
     bzs_journal_close(journal);
     return NULL;
+}
+
+struct bzs_journal *bzs_journal_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
+                                     blitzdb_error *error) {
+    assert(segment_bytes >= BZS_RECORD_HEADER_SIZE);
+    struct bzs_journal blank = {.env = env, .segment_bytes = segment_bytes, .mode = BLITZDB_FILE_WRITE};
+    return open_as(&blank, dir, error);
+}
+
+struct bzs_journal *bzs_journal_inspect(const blitzdb_env *env, const char *dir, blitzdb_error *error) {
+    struct bzs_journal blank = {.env = env, .mode = BLITZDB_FILE_READ};
+    return open_as(&blank, dir, error);
 }
 
 void bzs_journal_close(struct bzs_journal *journal) {

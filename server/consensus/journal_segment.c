@@ -57,7 +57,7 @@ int bzs_segment_visit(struct bzs_journal *journal, uint64_t segment) {
     window->segment = segment;
     window->bytes.size = 0;
     struct bzs_file_path path = bzs_file_path(journal->dir, bzs_segment_name(segment).text);
-    return env->open(env->user, path.text, BLITZDB_FILE_WRITE, &window->file);
+    return env->open(env->user, path.text, journal->mode, &window->file);
 }
 
 static int fill_window(struct bzs_journal *journal, uint64_t place, size_t size) {

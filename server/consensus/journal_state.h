@@ -44,6 +44,7 @@ struct bzs_journal_window {
 struct bzs_journal {
     const blitzdb_env *env;
     uint64_t segment_bytes;
+    int mode; /**< ::blitzdb_open_mode */
     blitzdb_file *lock;
     struct bzs_ballot_file root;
     bool has_new_root, has_strays, has_replaced; /**< since the last flush */

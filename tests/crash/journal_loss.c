@@ -1,0 +1,224 @@
+/*
+ * The journal of a member against a model: with a power failure before every call that changes a file, with a
+ * fault in every call, and through long lives of both. usage: journal_loss [LIVES]
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "consensus/journal.h"
+#include "expect.h"
+#include "mem_env.h"
+#include "rng.h"
+
+enum { SEGMENT_BYTES = 2048, INDEX_MAX = 512, STEPS_MAX = 250, ENTRY_MAX = 700, FILES_MAX = 4 };
+
+/** What a journal holds. No two entries ever have the same term, from which all the rest follows. */
+struct state {
+    struct bzs_ballot ballot;
+    uint64_t first, last, restarts;
+    uint16_t terms[INDEX_MAX];
+};
+
+struct life {
+    struct mem_env *env;
+    struct bzs_journal *journal;
+    struct rng rng;
+    uint16_t term;
+    bool tries_every_crash;
+    size_t changes; /**< since the last flush */
+    struct state states[STEPS_MAX + 1];
+};
+
+/** Most have one size, so that a leftover would fit behind a new record. */
+static struct bzs_entry entry_of(uint64_t term, uint8_t *bytes_out) {
+    uint32_t size = term % 7 == 0 ? (uint32_t)(term * 37 % ENTRY_MAX) : term % 11 == 0 ? 0 : 80;
+    memset(bytes_out, (int)term, size);
+    return (struct bzs_entry){term, 3 * term, size, (uint32_t)(1 + term % 4)};
+}
+
+static bool has_root(const struct bzs_journal *journal, const struct state *state) {
+    struct bzs_ballot ballot = bzs_journal_ballot(journal);
+    return memcmp(&ballot, &state->ballot, sizeof ballot) == 0 && bzs_journal_first(journal) == state->first;
+}
+
+static bool has_entries(const struct bzs_journal *journal, const struct state *state) {
+    bool is_equal = bzs_journal_last(journal) == state->last;
+    for (uint64_t index = bzs_journal_first(journal); is_equal && index <= state->last; index++)
+        is_equal = bzs_journal_entry(journal, index).term == state->terms[index];
+    return is_equal;
+}
+
+static int read_entries(struct bzs_journal *journal) {
+    for (uint64_t index = bzs_journal_first(journal); index <= bzs_journal_last(journal); index++) {
+        uint8_t bytes[ENTRY_MAX], wanted_bytes[ENTRY_MAX];
+        struct bzs_entry entry = bzs_journal_entry(journal, index),
+                         wanted = entry_of(entry.term, wanted_bytes);
+        expect(memcmp(&entry, &wanted, sizeof entry) == 0, "an entry is as it was put");
+        int failure = bzs_journal_read(journal, index, bytes);
+        if (failure != 0)
+            return failure;
+        expect(memcmp(bytes, wanted_bytes, entry.size) == 0, "its bytes are");
+    }
+    return 0;
+}
+
+/** What a journal that was just opened holds: entries of a moment since the flush, and a ballot no older. */
+static struct state recognize(const struct life *life, const struct bzs_journal *journal) {
+    for (const struct state *root = life->states; root <= &life->states[life->changes]; root++)
+        for (const struct state *state = life->states; state <= root && has_root(journal, root); state++)
+            if (state->restarts == root->restarts && has_entries(journal, state)) {
+                struct state found = *state;
+                found.ballot = root->ballot;
+                found.first = root->first;
+                return found;
+            }
+    expect(false, "a journal holds all that was flushed, and a beginning of the rest");
+    return life->states[0];
+}
+
+static void try_every_crash(void *user, enum mem_env_call call, const char *path) {
+    (void)call;
+    (void)path;
+    const struct life *life = user;
+    for (enum mem_env_damage damage = 0; damage < MEM_DAMAGE_KINDS; damage++)
+        for (uint64_t i = 0; i < mem_env_crash_count(life->env, damage); i++) {
+            blitzdb_error error = {0};
+            struct mem_env *after = mem_env_crash(life->env, damage, i);
+            struct bzs_journal *journal =
+                bzs_journal_open(mem_env_table(after), "group", SEGMENT_BYTES, &error);
+            expect(journal != NULL, error.text);
+            (void)recognize(life, journal);
+            expect(read_entries(journal) == 0, "all can be read");
+            bzs_journal_close(journal);
+            mem_env_destroy(after);
+        }
+}
+
+static void close_journal(struct life *life) {
+    bzs_journal_close(life->journal);
+    life->journal = NULL;
+    expect(mem_env_live_memory(life->env) == 0 && mem_env_open_files(life->env) == 0, "nothing leaks");
+}
+
+static void reopen(struct life *life) {
+    mem_env_before_change(life->env, life->tries_every_crash ? try_every_crash : NULL, life);
+    do {
+        blitzdb_error error = {0};
+        close_journal(life);
+        uint64_t faults = mem_env_faults(life->env);
+        life->journal = bzs_journal_open(mem_env_table(life->env), "group", SEGMENT_BYTES, &error);
+        expect(life->journal != NULL || mem_env_faults(life->env) > faults, error.text);
+    } while (life->journal == NULL);
+    life->states[0] = recognize(life, life->journal);
+    life->changes = 0;
+}
+
+static void flush(struct life *life) {
+    int failure = bzs_journal_flush(life->journal);
+    expect(failure == 0 || mem_env_faults(life->env) > 0, "only a fault fails a flush");
+    if (failure == 0) {
+        life->states[0] = life->states[life->changes];
+        life->changes = 0;
+    } else if (failure != ENOSPC) {
+        reopen(life);
+    }
+}
+
+static void lose_power(struct life *life) {
+    close_journal(life);
+    struct mem_env *after = mem_env_crash(life->env, MEM_DAMAGE_RANDOM, rng_next(&life->rng));
+    mem_env_destroy(life->env);
+    life->env = after;
+    reopen(life);
+}
+
+static void put(struct life *life, struct state *state, uint64_t index) {
+    uint8_t bytes[ENTRY_MAX];
+    int failure = bzs_journal_put(life->journal, index, entry_of(++life->term, bytes), bytes);
+    expect(index < INDEX_MAX && (failure == 0 || failure == ENOMEM), "an entry is put");
+    if (failure == 0)
+        state->terms[state->last = index] = life->term;
+}
+
+static void change(struct life *life) {
+    struct state *state = &life->states[++life->changes];
+    *state = state[-1];
+    uint64_t choice = rng_below(&life->rng, 100);
+    uint64_t index = state->first + rng_below(&life->rng, state->last + 2 - state->first);
+    if (choice < 82) {
+        put(life, state, choice < 8 ? index : state->last + 1);
+    } else if (choice < 94) {
+        bzs_journal_trim(life->journal, index);
+        expect(bzs_journal_first(life->journal) <= index, "a trim keeps what is needed");
+        state->first = bzs_journal_first(life->journal);
+    } else if (choice < 99) {
+        state->ballot = (struct bzs_ballot){1, 2, ++life->term, index};
+        bzs_journal_set_ballot(life->journal, state->ballot);
+    } else {
+        *state = (struct state){state->ballot, index + 1, index, state->restarts + 1, {0}};
+        bzs_journal_restart(life->journal, state->first);
+    }
+    expect(has_root(life->journal, state) && has_entries(life->journal, state), "a change is seen at once");
+}
+
+static void step(struct life *life) {
+    change(life);
+    uint64_t choice = rng_below(&life->rng, 50);
+    if (choice < 12)
+        flush(life);
+    else if (choice < 15)
+        expect(read_entries(life->journal) == 0 || mem_env_faults(life->env) > 0, "all can be read");
+    else if (choice == 15)
+        reopen(life);
+    expect(mem_env_open_files(life->env) <= FILES_MAX, "few files are open");
+}
+
+static void make_trouble(struct life *life) {
+    uint64_t choice = rng_below(&life->rng, 30), nth = 1 + rng_below(&life->rng, 4);
+    if (choice == 0) {
+        mem_env_crash_at(life->env, nth);
+        (void)bzs_journal_flush(life->journal);
+        lose_power(life);
+    } else if (choice < 4) {
+        enum mem_env_part part = (enum mem_env_part)rng_below(&life->rng, 4);
+        mem_env_fail(life->env, &(struct mem_env_fault){MEM_CALL_ANY_CHANGE, nth, ENOSPC, false, part});
+    }
+}
+
+/** Without a fault it has troubles of its own. Returns whether the fault came. */
+static bool live(uint64_t seed, unsigned steps, const struct mem_env_fault *fault, bool tries_every_crash) {
+    static struct life life;
+    life = (struct life){.env = mem_env_create(seed), .rng = {seed}, .tries_every_crash = tries_every_crash};
+    life.states[0].first = 1;
+    if (fault != NULL)
+        mem_env_fail(life.env, fault);
+    reopen(&life);
+    for (unsigned i = 0; i < steps; i++) {
+        step(&life);
+        if (fault == NULL)
+            make_trouble(&life);
+    }
+    bool has_come = mem_env_faults(life.env) > 0;
+    lose_power(&life);
+    close_journal(&life);
+    mem_env_destroy(life.env);
+    return has_come;
+}
+
+static void sweep(enum mem_env_call call, int error, enum mem_env_part part) {
+    struct mem_env_fault fault = {call, 1, error, false, part};
+    while (live(1, 100, &fault, false))
+        fault.nth++;
+    expect(fault.nth > 1, "a sweep meets calls");
+}
+
+int main(int argc, char **argv) {
+    uint64_t lives = argc > 1 ? strtoull(argv[1], NULL, 10) : 300;
+    sweep(MEM_CALL_ANY_MEMORY, ENOMEM, MEM_PART_NONE);
+    sweep(MEM_CALL_RANDOM, EIO, MEM_PART_NONE);
+    sweep(MEM_CALL_ANY_FILE, EIO, MEM_PART_NONE);
+    sweep(MEM_CALL_ANY_CHANGE, ENOSPC, MEM_PART_HALF);
+    for (uint64_t seed = 0; seed < lives; seed++)
+        (void)live(seed, STEPS_MAX, NULL, seed % 150 == 0);
+    return 0;
+}

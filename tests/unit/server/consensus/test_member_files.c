@@ -1,0 +1,296 @@
+/* Journal, ballot and image: their bytes, damage and costs. crash/journal_loss.c has the journal's crashes.
+ */
+#include <criterion/criterion.h>
+#include <string.h>
+
+#include "consensus/audit.h"
+#include "consensus/image.h"
+#include "mem_env.h"
+#include "raw_file.h"
+
+enum { SEGMENT_BYTES = 100, RECORD_BYTES = 48 + 5, BODY_SIZE = 4 };
+enum { BALLOT, IMAGE, OLDEST, MIDDLE, NEWEST, FILE_COUNT };
+
+static const char DIR[] = "data/group";
+static const char *const PATHS[FILE_COUNT] = {
+    "data/group/ballot", "data/group/image", "data/group/0000000000000000.journal",
+    "data/group/000000000000006a.journal", "data/group/00000000000000d4.journal"};
+
+static struct mem_env *disk;
+static const blitzdb_env *env;
+static struct bzs_journal *journal;
+static struct bzs_audit audit;
+static blitzdb_error error;
+
+static void set_up(void) {
+    disk = mem_env_create(1);
+    env = mem_env_table(disk);
+    cr_assert_eq(env->make_dir(env->user, "data"), 0);
+    cr_assert_eq(env->sync_dir(env->user, "."), 0);
+}
+
+static void close_journal(void) {
+    bzs_journal_close(journal);
+    journal = NULL;
+}
+
+static void tear_down(void) {
+    close_journal();
+    cr_assert_eq(mem_env_live_memory(disk), 0);
+    cr_assert_eq(mem_env_open_files(disk), 0);
+    mem_env_destroy(disk);
+}
+
+TestSuite(member_files, .init = set_up, .fini = tear_down);
+
+static bool reopen(uint64_t segment_bytes) {
+    close_journal();
+    journal = bzs_journal_open(env, DIR, segment_bytes, &error);
+    return journal != NULL;
+}
+
+static int store(uint64_t index, uint64_t term) {
+    struct bzs_entry entry = {term, 100 * index, 5, BZS_ENTRY_CHANGES};
+    cr_assert_eq(bzs_journal_put(journal, index, entry, "hello"), 0);
+    return bzs_journal_flush(journal);
+}
+
+static bool store_image(uint64_t index) {
+    struct bzs_image draft;
+    bool is_begun = bzs_image_begin(&draft, env, DIR) == 0;
+    draft.label = (struct bzs_image_label){index, 1, 100 * index, 1, 3, "abc"};
+    bool is_stored = is_begun && bzs_image_append(&draft, "b", 1) == 0 &&
+                     bzs_image_append(&draft, "ody", 3) == 0 && bzs_image_seal(&draft) == 0 &&
+                     bzs_image_publish(&draft) == 0;
+    bzs_image_close(&draft);
+    return is_stored;
+}
+
+/** Three segments of two records, of which the fourth replaces the third, and an image of two entries. */
+static void store_example(void) {
+    cr_assert(reopen(SEGMENT_BYTES));
+    bzs_journal_set_ballot(journal, (struct bzs_ballot){.id = 7, .group_id = 8, .term = 2, .vote = 9});
+    for (uint64_t i = 1; i <= 6; i++)
+        cr_assert_eq(i <= 3 ? store(i, 1) : store(i - 1, 2), 0);
+    cr_assert(store_image(2));
+    close_journal();
+}
+
+static void flip(int file, size_t offset, uint8_t bits) {
+    struct raw_file raw;
+    raw_file_read(env, PATHS[file], &raw);
+    raw.bytes[offset] ^= bits;
+    raw_file_write(env, PATHS[file], raw.bytes, raw.size);
+}
+
+static void assert_refused(void) {
+    uint64_t before = mem_env_digest(disk);
+    cr_assert(!reopen(SEGMENT_BYTES));
+    cr_assert_eq(error.status, BLITZDB_CORRUPT);
+    cr_assert(strstr(error.text, "remove this directory") != NULL);
+    cr_assert_eq(mem_env_digest(disk), before);
+}
+
+/* The files are those of tests/golden/member, and read as they were written. */
+Test(member_files, golden) {
+    store_example();
+    for (int i = 0; i < FILE_COUNT; i++) {
+        char path[4096];
+        struct raw_file made, kept;
+        snprintf(path, sizeof path, "%s/member%s", BLITZDB_GOLDEN, strchr(PATHS[i], '/'));
+        raw_file_read(env, PATHS[i], &made);
+        raw_file_read(blitzdb_env_default(), path, &kept);
+        cr_assert(made.size == kept.size && memcmp(made.bytes, kept.bytes, kept.size) == 0, "%s", path);
+    }
+
+    struct bzs_image image;
+    char body[BODY_SIZE];
+    cr_assert(bzs_audit(env, "data", &audit, &error));
+    cr_assert_eq(memcmp(&audit, &(struct bzs_audit){{7, 8, 2, 9}, 5, 5, 2, BODY_SIZE}, sizeof audit), 0);
+    cr_assert_eq(bzs_image_open(&image, env, DIR), 0);
+    cr_assert(image.label.position == 200 && image.label.members_index == 1 && image.label.members_size == 3);
+    cr_assert_eq(bzs_image_read(&image, 1, body, sizeof body), EINVAL);
+    cr_assert_eq(bzs_image_read(&image, 0, body, sizeof body), 0);
+    cr_assert(memcmp(body, "body", sizeof body) == 0 && memcmp(image.label.members, "abc", 3) == 0);
+    bzs_image_close(&image);
+}
+
+/* A flipped bit in any record is refused; only the last flush passes for torn. */
+Test(member_files, damaged_record) {
+    store_example();
+    for (int file = OLDEST; file <= NEWEST; file++)
+        for (size_t offset = 0; offset < (file == NEWEST ? RECORD_BYTES : 2 * RECORD_BYTES); offset++) {
+            flip(file, offset, (uint8_t)(1 << offset % 8));
+            assert_refused();
+            flip(file, offset, (uint8_t)(1 << offset % 8));
+        }
+    flip(NEWEST, RECORD_BYTES, 1);
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_last(journal), 4);
+}
+
+/* So is a file that is missing, and an older segment that is cut anywhere. */
+Test(member_files, missing_or_short) {
+    store_example();
+    cr_assert_eq(env->remove(env->user, PATHS[IMAGE]), 0);
+    for (int file = BALLOT; file <= NEWEST; file = file == BALLOT ? OLDEST : file + 1) {
+        struct raw_file raw;
+        raw_file_read(env, PATHS[file], &raw);
+        cr_assert_eq(env->remove(env->user, PATHS[file]), 0);
+        assert_refused();
+        for (size_t size = 0; (file == OLDEST || file == MIDDLE) && size < raw.size; size++) {
+            raw_file_write(env, PATHS[file], raw.bytes, size);
+            assert_refused();
+        }
+        raw_file_write(env, PATHS[file], raw.bytes, raw.size);
+    }
+}
+
+/* Damage that comes while it is open is not handed out. */
+Test(member_files, damaged_later) {
+    char bytes[5];
+    store_example();
+    cr_assert(reopen(SEGMENT_BYTES));
+    flip(OLDEST, RECORD_BYTES - 1, 1);
+
+    cr_assert_eq(bzs_journal_read(journal, 1, bytes), EBADMSG);
+    cr_assert_eq(bzs_journal_read(journal, 2, bytes), 0);
+}
+
+/* One copy of the ballot is mended from the other. */
+Test(member_files, damaged_ballot) {
+    store_example();
+    for (size_t i = 0; i < 160; i++) {
+        flip(BALLOT, i % 2 * 4096 + i / 2, 4);
+        cr_assert(reopen(SEGMENT_BYTES));
+        cr_assert(bzs_journal_ballot(journal).vote == 9 && bzs_journal_last(journal) == 5);
+    }
+    flip(BALLOT, 40, 1);
+    flip(BALLOT, 4096 + 40, 1);
+    assert_refused();
+}
+
+/* An audit finds damage in the image, and that it is missing where the journal needs it. */
+Test(member_files, damaged_image) {
+    store_example();
+    for (size_t offset = 0; offset < 4096 + BODY_SIZE; offset = offset == 70 ? 4095 : offset + 1) {
+        flip(IMAGE, offset, 16);
+        cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
+        flip(IMAGE, offset, 16);
+    }
+    cr_assert(reopen(SEGMENT_BYTES));
+    bzs_journal_trim(journal, 3);
+    cr_assert_eq(bzs_journal_flush(journal), 0);
+    cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_LOCKED);
+    close_journal();
+    cr_assert(bzs_audit(env, "data", &audit, &error));
+    cr_assert_eq(env->remove(env->user, PATHS[IMAGE]), 0);
+    cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
+}
+
+/* A newer format is no damage. */
+Test(member_files, newer_format) {
+    store_example();
+    for (int file = BALLOT; file <= IMAGE; file++) {
+        flip(file, 8, 3);
+        cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
+        flip(file, 8, 3);
+    }
+}
+
+/* A flush is one write and one sync, of a file that does not grow; what is recent is read from memory. */
+Test(member_files, steady_state) {
+    char bytes[5];
+    struct raw_file before, after;
+    cr_assert(reopen(32 << 10) && store(1, 1) == 0);
+    raw_file_read(env, PATHS[OLDEST], &before);
+    uint64_t calls = mem_env_calls(disk, MEM_CALL_ANY_FILE);
+
+    for (uint64_t index = 2; index <= 101; index++) {
+        cr_assert_eq(store(index, 1), 0);
+        bzs_journal_set_ballot(journal, bzs_journal_ballot(journal));
+        cr_assert(bzs_journal_flush(journal) == 0 && bzs_journal_read(journal, index - 1, bytes) == 0);
+    }
+
+    cr_assert_eq(mem_env_calls(disk, MEM_CALL_ANY_FILE) - calls, 200);
+    raw_file_read(env, PATHS[OLDEST], &after);
+    cr_assert_eq(after.size, before.size);
+}
+
+/* The largest entries fit small segments; larger ones and gaps are refused. */
+Test(member_files, limits) {
+    static uint8_t large[BZS_ENTRY_SIZE_MAX], copy[BZS_ENTRY_SIZE_MAX];
+    memset(large, 'x', sizeof large);
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_put(journal, 2, (struct bzs_entry){0}, NULL), EINVAL);
+    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large + 1}, large), EINVAL);
+    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large}, large), 0);
+
+    cr_assert(store(2, 1) == 0 && reopen(SEGMENT_BYTES));
+    cr_assert(bzs_journal_read(journal, 1, copy) == 0 && memcmp(large, copy, sizeof copy) == 0);
+}
+
+static int write_in_place(void *user, blitzdb_file *file, const void *data, size_t size, uint64_t offset) {
+    uint64_t room = 0;
+    (void)env->file_size(user, file, &room);
+    return offset + size > room ? EDQUOT : env->write_at(user, file, data, size, offset);
+}
+
+/* On a full disk a member starts, votes, and makes room. */
+Test(member_files, full_disk) {
+    blitzdb_env full = *env;
+    full.write_at = write_in_place;
+    store_example();
+    journal = bzs_journal_open(&full, DIR, SEGMENT_BYTES, &error);
+
+    cr_assert_eq(store(6, 2), ENOSPC);
+    bzs_journal_set_ballot(journal, (struct bzs_ballot){.term = 3});
+    bzs_journal_trim(journal, 3);
+    cr_assert_eq(bzs_journal_flush(journal), ENOSPC);
+
+    cr_assert(!raw_file_exists(env, PATHS[OLDEST]));
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_ballot(journal).term, 3);
+}
+
+static void assert_image_survives(uint64_t oldest_index) {
+    for (enum mem_env_damage damage = 0; damage < MEM_DAMAGE_KINDS; damage++)
+        for (uint64_t i = 0; i < mem_env_crash_count(disk, damage); i++) {
+            struct mem_env *after = mem_env_crash(disk, damage, i);
+            struct bzs_image image;
+            cr_assert_eq(bzs_image_inspect(&image, mem_env_table(after), DIR), 0);
+            cr_assert(image.label.index >= oldest_index);
+            bzs_image_close(&image);
+            mem_env_destroy(after);
+        }
+}
+
+/* Whichever call fails, and power behind it: a whole image is there, no older than the last that was seen. */
+Test(member_files, image_faults) {
+    store_example();
+    uint64_t seen = 2;
+    for (uint64_t nth = 1, is_stored = false; !is_stored; nth++) {
+        struct bzs_image image;
+        mem_env_fail(disk, &(struct mem_env_fault){MEM_CALL_ANY_FILE, nth, ENOSPC, false, MEM_PART_HALF});
+        is_stored = store_image(seen + 1);
+        mem_env_disarm(disk);
+        assert_image_survives(seen + is_stored);
+
+        cr_assert_eq(bzs_image_open(&image, env, DIR), 0);
+        seen = image.label.index;
+        bzs_image_close(&image);
+        assert_image_survives(seen);
+        cr_assert(!raw_file_exists(env, "data/group/image.draft"));
+    }
+}
+
+/* A call that fails in an audit is not taken for damage, and nothing is written. */
+Test(member_files, audit_faults) {
+    store_example();
+    uint64_t before = mem_env_digest(disk), nth = 0;
+    do {
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_FILE, .nth = ++nth, .error = EIO});
+        cr_assert(bzs_audit(env, "data", &audit, &error) || error.status == BLITZDB_IO);
+    } while (mem_env_faults(disk) > 0);
+    cr_assert_eq(mem_env_digest(disk), before);
+}
