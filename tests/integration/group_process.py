@@ -12,6 +12,7 @@ import contextlib
 import hashlib
 import os
 import random
+import select
 import shutil
 import signal
 import socket
@@ -35,14 +36,14 @@ CONTENTS = {
 }
 
 
-def until(probe, what, timeout_s=TIMEOUT_S):
+def until(probe, what, timeout_s=TIMEOUT_S, pause_max_s=0.05):
     """Asks until the answer is true, and returns it."""
     deadline = time.monotonic() + timeout_s
     pause_s = 0.005
     while not (answer := probe()):
         expect(time.monotonic() < deadline, "waited in vain until " + what)
-        time.sleep(pause_s)
-        pause_s = min(2 * pause_s, 0.05)
+        select.select([], [], [], pause_s)  # only spares the processor: nothing depends on how long it is
+        pause_s = min(2 * pause_s, pause_max_s)
     return answer
 
 
