@@ -19,5 +19,6 @@ target_sources(
             db_upkeep.c
             db_changes.c
             db_copy.c
+            db_agreed.c
             db_key_events.c
             db_check.c)

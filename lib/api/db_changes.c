@@ -10,7 +10,7 @@ static blitzdb_status begin_feed(const blitzdb *db, const uint64_t *position, st
     feed->env = &core->env;
     feed->dir = core->dir;
     feed->database_id = core->recovered.manifest.database_id;
-    return core->has_log && !core->is_copy ? BLITZDB_OK : BLITZDB_UNSUPPORTED;
+    return core->has_log && !core->is_copy && !core->is_agreed ? BLITZDB_OK : BLITZDB_UNSUPPORTED;
 }
 
 blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,

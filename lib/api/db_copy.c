@@ -1,5 +1,6 @@
 /** A database as a copy: takes frames, applies their records beside its readers, and takes over. */
-#include "log/frame.h"
+#include "api/db_copy.h"
+
 #include "store/apply.h"
 #include "write/section.h"
 
@@ -10,8 +11,16 @@ enum {
     SWEEP_DELAY_MS = 60000,
 };
 
+/** Tells handles and watches of another keyspace map. Every shard is locked. */
+static __attribute__((cold)) void note_map(struct bzd_core *core, uint64_t before) {
+    bzd_core_choose_lanes(core);
+    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
+        if (bzd_map_keyspace(before ^ bzd_store_map(&core->store), i) != 0)
+            bzd_store_note_exchange(&core->store, i, i);
+}
+
 /** Forgets all that came from the source. Every shard is locked. */
-static void start_over(struct bzd_core *core) {
+static __attribute__((cold)) void start_over(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
     core->copy.has_begun = false;
     core->copy.complete_to = 0;
@@ -20,6 +29,20 @@ static void start_over(struct bzd_core *core) {
     bzd_store_clear_away(store);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
+    if (!core->is_agreed)
+        return;
+    note_map(core, atomic_exchange(&store->keyspace_map, BZD_MAP_IDENTITY));
+    bzd_shard_count_write(store->shards);
+    core->checkpoint.windows++;
+    core->copy.reach = core->copy.complete_at = core->copy.position = 0;
+    bzd_agreement_move(&core->log, 0);
+}
+
+void bzd_copy_clear(struct bzd_core *core) {
+    bzd_checkpoint_cancel(&core->checkpoint);
+    bzd_store_write_acquire_all(&core->store);
+    start_over(core);
+    bzd_store_write_release_all(&core->store);
 }
 
 /** Whether a record builds on a key that is absent: the sweep has taken it, in spite of the delay. */
@@ -33,19 +56,15 @@ static bool lacks_key(const struct bzd_store *store, const struct bzd_record *re
     return bzd_table_find(&store->shards[bzd_store_shard_index(store, hash)].table, hash, keyspace, key) == 0;
 }
 
-/** Every shard is locked. */
+/** The shards that it needs are locked. */
 static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_record *record) {
     struct bzd_store *store = &core->store;
     if (core->copy.complete_to != 0 && lacks_key(store, record))
         return BLITZDB_CONDITION_FAILED;
     uint64_t map = bzd_store_map(store);
     blitzdb_status status = bzd_store_apply_locked(store, record);
-    if (record->type != BZD_RECORD_MAP)
-        return status;
-    bzd_core_choose_lanes(core);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        if (bzd_map_keyspace(map ^ bzd_store_map(store), i) != 0)
-            bzd_store_note_exchange(store, i, i);
+    if (record->type == BZD_RECORD_MAP)
+        note_map(core, map);
     return status;
 }
 
@@ -63,8 +82,18 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
     }
     if (status != BLITZDB_OK)
         start_over(core);
+    else if (core->is_agreed) /* for paused sections that have seen all keys */
+        bzd_shard_count_write(core->store.shards);
     bzd_store_write_release_all(&core->store);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    return status;
+}
+
+static blitzdb_status apply_records(struct bzd_core *core, struct bzd_slice payload) {
+    blitzdb_status status = BLITZDB_OK;
+    for (struct bzd_cursor records = bzd_cursor_over(payload);
+         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;)
+        status = apply_changes(core, &records);
     return status;
 }
 
@@ -77,11 +106,9 @@ static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame 
             copy->sweep_ms = time_ms - SWEEP_DELAY_MS;
         return BLITZDB_OK;
     }
-    for (struct bzd_cursor records = bzd_cursor_over(frame->group.payload); bzd_cursor_left(&records) > 0;) {
-        blitzdb_status status = apply_changes(core, &records);
-        if (status != BLITZDB_OK)
-            return status;
-    }
+    blitzdb_status status = apply_records(core, frame->group.payload);
+    if (status != BLITZDB_OK)
+        return status;
     copy->position = bzd_frame_end(frame);
     copy->link = frame->link;
     if (frame->kind == BZD_FRAME_END || copy->complete_to != 0)
@@ -95,9 +122,7 @@ static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *
     if (frame->kind <= BZD_FRAME_BLOCK && copy->complete_to != 0)
         return BLITZDB_CONDITION_FAILED;
     if (frame->kind == BZD_FRAME_BEGIN) {
-        bzd_store_write_acquire_all(&core->store);
-        start_over(core);
-        bzd_store_write_release_all(&core->store);
+        bzd_copy_clear(core);
         memcpy(copy->source_id, frame->database_id, sizeof copy->source_id);
         copy->has_begun = true;
         return apply_frame(core, frame);
@@ -109,25 +134,158 @@ static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *
     return bzd_frame_end(frame) <= copy->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
-/** Memory is asked for as bytes arrive, never on the word of a header. */
-static blitzdb_status take_bytes(struct bzd_core *core, const uint8_t *bytes, size_t size) {
+/* -- Frames of an agreed database. LOG_FAILED: it has emptied itself. ----------------------------------- */
+
+/** What the records of a group need. */
+struct needs {
+    bool is_intricate; /**< more than their own keys */
+    bool copies;
+    struct bzd_shard *shard; /**< one of `shards`; NULL: too many records to tell */
+    struct bzd_shard_set shards;
+};
+
+static void find_needs(const struct bzd_store *store, const struct bzd_wal_group *group,
+                       struct needs *needs) {
+    for (struct bzd_cursor records = bzd_cursor_over(group->payload); bzd_cursor_left(&records) > 0;) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        if (!bzd_record_stands_alone(record.type)) {
+            needs->is_intricate |= record.type != BZD_RECORD_BATCH;
+            needs->copies |= record.type == BZD_RECORD_COPY;
+        } else if (group->record_count <= RECORDS_AT_ONCE) {
+            uint32_t index = bzd_store_shard_index(store, bzd_store_hash(store, record.keyspace, record.key));
+            bzd_shard_set_add(&needs->shards, index);
+            needs->shard = &store->shards[index];
+        }
+    }
+}
+
+/** Applies a small group under the locks of its keys. */
+static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload, const struct needs *needs) {
+    blitzdb_status status = BLITZDB_OK;
+    bzd_store_write_acquire(&core->store, &needs->shards);
+    for (struct bzd_cursor records = bzd_cursor_over(payload);
+         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        status = apply_record(core, &record);
+    }
+    if (status != BLITZDB_OK)
+        core->copy.complete_to = 0; /* before anybody sees half a change */
+    bzd_shard_count_write(needs->shard);
+    bzd_store_write_release(&core->store, &needs->shards);
+    if (status != BLITZDB_OK)
+        bzd_copy_clear(core);
+    bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    return status;
+}
+
+static void arrive(struct bzd_core *core, uint64_t position) {
+    core->copy.position = position;
+    if (position >= core->copy.complete_at)
+        atomic_store_explicit(&core->copy.complete_to, position, memory_order_release);
+    bzd_agreement_move(&core->log, position);
+}
+
+static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame *frame,
+                                  const struct needs *needs) {
+    atomic_store_explicit(&core->copy.reach, bzd_frame_end(frame), memory_order_release);
+    if (frame->previous_link == BZD_LINK_FRESH) {
+        bzd_store_write_acquire_all(&core->store);
+        bzd_store_drop_all_parts(&core->store);
+        bzd_store_write_release_all(&core->store);
+    }
+    blitzdb_status status = needs->shard != NULL && !needs->is_intricate
+                                ? apply_few(core, frame->group.payload, needs)
+                                : apply_records(core, frame->group.payload);
+    if (status != BLITZDB_OK)
+        return BLITZDB_LOG_FAILED;
+    arrive(core, bzd_frame_end(frame));
+    return BLITZDB_OK;
+}
+
+static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    struct needs needs = {0};
+    if (frame->group.position != copy->position)
+        return bzd_frame_end(frame) <= copy->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+    find_needs(&core->store, &frame->group, &needs);
+    /* A snapshot sets its state and then reads this: one of the two sees the other, and gives way. */
+    copy->is_intricate = needs.is_intricate;
+    bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING;
+    blitzdb_status status = gives_way ? BLITZDB_BUSY : apply_group(core, frame, &needs);
+    atomic_store_explicit(&copy->is_intricate, false, memory_order_release);
+    return status;
+}
+
+static __attribute__((cold)) blitzdb_status take_snapshot_frame(struct bzd_core *core,
+                                                                const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    if (frame->kind == BZD_FRAME_BEGIN && copy->complete_to == 0) {
+        bzd_store_write_acquire_all(&core->store);
+        start_over(core);
+        copy->complete_at = UINT64_MAX;
+        copy->reach = copy->position = frame->group.position;
+        bzd_store_write_release_all(&core->store);
+    } else if (copy->complete_at != UINT64_MAX || frame->previous_link != copy->link) {
+        return BLITZDB_CONDITION_FAILED;
+    }
+    if (apply_records(core, frame->group.payload) != BLITZDB_OK)
+        return BLITZDB_LOG_FAILED;
+    copy->link = frame->link;
+    if (frame->kind == BZD_FRAME_END)
+        copy->complete_at = frame->group.position;
+    arrive(core, copy->position);
+    return BLITZDB_OK;
+}
+
+static blitzdb_status take_agreed_frame(struct bzd_core *core, const struct bzd_frame *frame) {
+    if (memcmp(core->log.writer.database_id, frame->database_id, BZD_DATABASE_ID_SIZE) != 0 ||
+        frame->kind == BZD_FRAME_TIME || bzd_frame_end(frame) > BZD_LOG_POSITION_MAX)
+        return BLITZDB_CONDITION_FAILED;
+    if (frame->kind != BZD_FRAME_GROUP)
+        return take_snapshot_frame(core, frame);
+    return core->copy.complete_at != UINT64_MAX ? take_group(core, frame) : BLITZDB_CONDITION_FAILED;
+}
+
+/* -- Bytes ---------------------------------------------------------------------------------------------- */
+
+/** Reads a frame where it stands, or puts it together: memory is asked for as bytes arrive, never on the word
+ * of a header. NOT_FOUND: the bytes are used up. */
+static blitzdb_status next_frame(struct bzd_buffer *arrived, struct bzd_slice *bytes,
+                                 struct bzd_frame *frame_out) {
+    for (;;) {
+        size_t missing;
+        bool is_in_place = arrived->size == 0;
+        blitzdb_status status = bzd_frame_decode(
+            is_in_place ? *bytes : bzd_slice_of(arrived->data, arrived->size), frame_out, &missing);
+        if (status != BLITZDB_OK || (missing > 0 && bytes->size == 0))
+            return status != BLITZDB_OK ? status : BLITZDB_NOT_FOUND;
+        size_t taken = is_in_place || missing > bytes->size ? bytes->size : missing;
+        if (is_in_place && missing == 0)
+            taken = BZD_FRAME_HEADER_SIZE + frame_out->group.payload.size;
+        else
+            status = bzd_buffer_append(arrived, bytes->data, taken);
+        *bytes = bzd_slice_of((const uint8_t *)bytes->data + taken, bytes->size - taken);
+        if (status != BLITZDB_OK || missing == 0)
+            return status;
+    }
+}
+
+static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) {
     struct bzd_buffer *arrived = &core->copy.arrived;
     blitzdb_status status = BLITZDB_OK;
-    while (status == BLITZDB_OK) {
+    while (status == BLITZDB_OK && bytes.size > 0) {
         struct bzd_frame frame;
-        size_t missing;
-        status = bzd_frame_decode(bzd_slice_of(arrived->data, arrived->size), &frame, &missing);
-        if (status != BLITZDB_OK || (missing > 0 && size == 0))
-            break;
-        if (missing == 0) {
-            status = take_frame(core, &frame);
+        size_t before = arrived->size;
+        status = next_frame(arrived, &bytes, &frame);
+        if (status != BLITZDB_OK)
+            return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+        status = core->is_agreed ? take_agreed_frame(core, &frame) : take_frame(core, &frame);
+        if (status == BLITZDB_BUSY)
+            arrived->size = before;
+        else
             bzd_buffer_clear(arrived, FRAME_KEPT_BYTES);
-            continue;
-        }
-        size_t taken = missing < size ? missing : size;
-        status = bzd_buffer_append(arrived, bytes, taken);
-        bytes += taken;
-        size -= taken;
     }
     return status;
 }
@@ -138,17 +296,19 @@ static blitzdb_status enter_copy(const blitzdb *db) {
     if (status != BLITZDB_OK)
         return status;
     bool was_busy = atomic_exchange(&db->core->copy.is_busy, true);
-    if (!db->core->is_copy)
-        return BLITZDB_UNSUPPORTED; /* for good */
-    return was_busy ? BLITZDB_BUSY : BLITZDB_OK;
+    if (db->core->is_copy)
+        return was_busy ? BLITZDB_BUSY : BLITZDB_OK;
+    if (!was_busy)
+        db->core->copy.is_busy = false;
+    return BLITZDB_UNSUPPORTED;
 }
 
 blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
     blitzdb_status status = bzd_size_is_valid(bytes, size) ? enter_copy(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    status = take_bytes(db->core, bytes, size);
-    if (status != BLITZDB_OK || bytes == NULL)
+    status = take_bytes(db->core, bzd_slice_of(bytes, size));
+    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
         bzd_buffer_clear(&db->core->copy.arrived, 0);
     db->core->copy.is_busy = false;
     return status;
@@ -163,7 +323,9 @@ blitzdb_status blitzdb_changes_take_over(blitzdb *db) {
     if (status != BLITZDB_OK)
         return status;
     struct bzd_core *core = db->core;
-    if (core->copy.complete_to == 0)
+    if (core->is_agreed)
+        status = BLITZDB_UNSUPPORTED;
+    else if (core->copy.complete_to == 0)
         status = BLITZDB_CONDITION_FAILED;
     else if (core->dir != NULL)
         status = bzd_checkpoint_run(&core->checkpoint, &(struct bzd_checkpoint_request){0}, NULL);

@@ -159,6 +159,7 @@ static blitzdb_status open_detached(struct bzd_core *core, const char *path, con
 static void init_constants(struct bzd_core *core, const blitzdb_options *options) {
     core->logger = (struct bzd_logger){options->log, options->log_user, options->log_level};
     bzd_buffer_init(&core->copy.arrived, &core->env);
+    bzd_buffer_init(&core->proposal.group, &core->env);
     core->durability = options->durability;
     core->sync_interval_ms = options->sync_interval_ms;
     core->snapshot_interval_s = options->snapshot_interval_s;
@@ -168,6 +169,14 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     for (unsigned i = 0; i < BZD_DURABILITIES; i++)
         for (unsigned k = 0; k < BLITZDB_KEYSPACES; k++)
             core->handles[i][k] = (struct blitzdb){core, k, i, NULL, NULL, NULL};
+}
+
+static void choose_role(struct bzd_core *core, uint32_t flags) {
+    bzd_core_set_copy(core, (flags & BLITZDB_OPEN_COPY) != 0);
+    if ((flags & BLITZDB_OPEN_AGREED) == 0)
+        return;
+    core->is_copy = core->is_agreed = core->has_log = core->logging = true;
+    bzd_agreement_resign(&core->log);
 }
 
 /** Makes a zeroed core work. On failure everything is given back but the core itself. */
@@ -190,7 +199,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_close_dir;
     bzd_expire_elements(core);
-    bzd_core_set_copy(core, (options->flags & BLITZDB_OPEN_COPY) != 0);
+    choose_role(core, options->flags);
     bzd_lanes_open(core->lanes, &core->store);
     bzd_core_choose_lanes(core);
     core->checkpoint.window_only = !core->has_log;
@@ -239,6 +248,8 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     blitzdb_status status = bzd_options_read(given, &options);
     if (status != BLITZDB_OK)
         return status;
+    if (path != NULL && (options.flags & BLITZDB_OPEN_AGREED) != 0)
+        return bzd_error_set(options.error, BLITZDB_INVALID, 0, "an agreed database has no path");
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,
                              "option env has a struct_size this library does not know");
@@ -301,11 +312,12 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_thread_end_deinit(&core->owner);
     bzd_upkeep_stop(core);
     bool is_sealed = false;
-    if (core->has_log)
+    if (core->has_log && !core->is_agreed)
         status = bzd_log_seal(&core->log, &is_sealed);
     if (is_sealed)
         seal_manifest(core);
     bzd_buffer_deinit(&core->copy.arrived);
+    bzd_buffer_deinit(&core->proposal.group);
     bzd_checkpoint_deinit(&core->checkpoint);
     bzd_log_deinit(&core->log);
     close_dir(core);

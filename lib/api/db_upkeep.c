@@ -6,14 +6,14 @@
 #include "write/upkeep.h"
 
 static uint64_t position_of(struct bzd_core *core) {
-    return core->has_log ? atomic_load_explicit(&core->log.position, memory_order_acquire) : 0;
+    return core->has_log ? bzd_log_position(&core->log) : 0;
 }
 
 blitzdb_status blitzdb_sync(blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     if (status != BLITZDB_OK || !db->core->has_log)
         return status;
-    return bzd_log_sync(&db->core->log, position_of(db->core));
+    return bzd_journal_sync(db->core, db->core->log.position);
 }
 
 blitzdb_status blitzdb_write_out(blitzdb *db) {
@@ -34,6 +34,8 @@ uint64_t blitzdb_durable_position(blitzdb *db) {
 }
 
 static blitzdb_status run_snapshot(struct bzd_core *core, const char *dir, blitzdb_error *error) {
+    if (core->is_agreed)
+        return BLITZDB_UNSUPPORTED;
     if (core->is_copy)
         return bzd_error_set(error, BLITZDB_UNSUPPORTED, 0, "a copy writes no snapshot before it takes over");
     struct bzd_checkpoint_request request = {.dir = dir, .pause = bzd_journal_pause, .user = core};
@@ -155,14 +157,15 @@ static void fill_snapshot_stats(struct bzd_core *core, blitzdb_stats_info *stats
 
 static void fill_log_stats(struct bzd_core *core, blitzdb_stats_info *stats) {
     struct bzd_log *log = &core->log;
+    bool has_files = core->has_log && !core->is_agreed;
     stats->log_buffer_bytes = bzd_log_buffer_bytes(log);
     stats->log_position = position_of(core);
-    stats->written_position = core->has_log ? atomic_load(&log->written) : 0;
+    stats->written_position = has_files ? atomic_load(&log->written) : stats->log_position;
     stats->durable_position = core->has_log ? atomic_load(&log->durable) : 0;
-    stats->log_bytes = core->has_log ? bzd_checkpoint_log_bytes(&core->checkpoint) : 0;
+    stats->log_bytes = has_files ? bzd_checkpoint_log_bytes(&core->checkpoint) : 0;
     stats->syncs = atomic_load(&log->syncs);
     stats->log_enabled = core->has_log;
-    stats->log_status = core->has_log ? atomic_load(&log->status) : BLITZDB_OK;
+    stats->log_status = has_files ? atomic_load(&log->status) : BLITZDB_OK;
     stats->recovered_entries = core->recovered.entries;
     stats->recovered_records = core->recovered.records;
     stats->truncated_bytes = core->recovered.truncated_bytes;

@@ -7,4 +7,5 @@ target_sources(
             wal_reader.c
             frame.c
             feed.c
+            agreement.c
             log.c)

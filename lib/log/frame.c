@@ -52,7 +52,8 @@ blitzdb_status bzd_frame_decode(struct bzd_slice bytes, struct bzd_frame *frame_
     if (status != BLITZDB_OK)
         return status;
     struct bzd_slice payload = frame_out->group.payload;
-    *missing_out = BZD_FRAME_HEADER_SIZE + payload.size - bytes.size;
+    size_t size = BZD_FRAME_HEADER_SIZE + payload.size;
+    *missing_out = size > bytes.size ? size - bytes.size : 0;
     if (*missing_out > 0)
         return BLITZDB_OK;
     bool is_sound = bzd_load_u32(header + 60) == bzd_crc32c(0, payload.data, payload.size) &&

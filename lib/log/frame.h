@@ -12,6 +12,9 @@
 
 enum { BZD_FRAME_HEADER_SIZE = 64 };
 
+/** Agreed groups have no links. This, as the previous one, says that no part before the group is needed. */
+enum { BZD_LINK_FRESH = 1 };
+
 enum bzd_frame_kind {
     BZD_FRAME_BEGIN = 1, /**< of a snapshot, with its MAP */
     BZD_FRAME_BLOCK,     /**< records of a snapshot */
@@ -36,7 +39,7 @@ static inline uint64_t bzd_frame_end(const struct bzd_frame *frame) {
 
 void bzd_frame_encode_header(uint8_t *header, const struct bzd_frame *frame);
 
-/** Checks the first bytes of a frame and tells how many more it takes at least. If none, all of it is sound
+/** Checks bytes that begin a frame and tells how many more it takes at least. If none, all of it is sound
  * and in `frame_out`, which borrows from them. CORRUPT, VERSION. */
 blitzdb_status bzd_frame_decode(struct bzd_slice bytes, struct bzd_frame *frame_out, size_t *missing_out);
 

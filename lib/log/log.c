@@ -1,8 +1,7 @@
 #include "log/log.h"
 
 enum {
-    KEEP_BYTES = 1024 * 1024, /* capacity a buffer keeps when it is emptied */
-    GATHER_YIELDS = 16,       /* how often a leader gives way before it looks at what was collected */
+    GATHER_YIELDS = 16, /* how often a leader gives way before it looks at what was collected */
 };
 
 static blitzdb_status status_of(const struct bzd_log *log) {
@@ -158,7 +157,7 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     blitzdb_status status =
         bzd_wal_writer_write(&log->writer, log->group.data, log->group.size, log->group_records, error);
     if (status == BLITZDB_OK)
-        bzd_buffer_clear(&log->group, KEEP_BYTES);
+        bzd_buffer_clear(&log->group, BZD_LOG_KEPT_BYTES);
     bzd_mutex_acquire(&log->mutex);
     log->rotating = false;
     note_result(log, status);

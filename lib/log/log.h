@@ -72,10 +72,21 @@ struct bzd_log {
     /* guarded by `mutex`; for feeds */
     struct bzd_log_mark mark; /**< waits to become durable */
     int64_t durable_ms;       /**< time of the last mark that did */
+    bool is_fresh;            /**< of an agreed log: `collecting` needs no part that was logged before it */
 };
 
 /** Largest record, a batch with all it holds included. */
 #define BZD_LOG_RECORD_MAX ((size_t)2 << 30)
+
+/** Capacity that a buffer keeps when it is emptied. */
+enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
+
+/** Of an agreed log, which has another use for the bits above: see agreement.h. */
+#define BZD_LOG_POSITION_MAX (((uint64_t)1 << 56) - 1)
+
+static inline uint64_t bzd_log_position(const struct bzd_log *log) {
+    return atomic_load_explicit(&log->position, memory_order_acquire) & BZD_LOG_POSITION_MAX;
+}
 
 /** Takes over an open or a fresh writer at its position. */
 blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer, uint64_t buffer_limit,

@@ -80,6 +80,13 @@ static blitzdb_status begin_log(struct attempt *attempt, blitzdb_error *error) {
     return status;
 }
 
+/** Every shard is locked. */
+static void note_opening(struct attempt *attempt) {
+    attempt->checkpoint->window = BZD_WINDOW_OPEN;
+    attempt->checkpoint->windows++;
+    attempt->info.keyspace_map = bzd_store_map(attempt->checkpoint->store);
+}
+
 /** Notes where the log stands and what the keyspaces mean there, between two writes. */
 static blitzdb_status begin_window(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
@@ -95,13 +102,11 @@ static blitzdb_status begin_window(struct attempt *attempt, blitzdb_error *error
         return status;
     }
     bzd_store_write_acquire_all(store);
-    checkpoint->window = BZD_WINDOW_OPEN;
-    checkpoint->windows++;
+    note_opening(attempt);
     /* Of a failed log the end is the start: what it refuses is not published, and what it took is. */
     attempt->info.start_position =
         attempt->frozen ? atomic_load_explicit(&checkpoint->log->position, memory_order_relaxed)
                         : bzd_log_group_start(checkpoint->log);
-    attempt->info.keyspace_map = bzd_store_map(store);
     if (checkpoint->window_only)
         *checkpoint->logging = true;
     bzd_store_write_release_all(store);
@@ -126,6 +131,16 @@ static blitzdb_status end_window(struct attempt *attempt, blitzdb_error *error) 
     return BLITZDB_OK;
 }
 
+static blitzdb_status end_agreed_window(struct attempt *attempt) {
+    struct bzd_checkpoint *checkpoint = attempt->checkpoint;
+    bzd_store_write_acquire_all(checkpoint->store);
+    checkpoint->window = BZD_WINDOW_CLOSED;
+    blitzdb_status status =
+        attempt->request->close_window(attempt->request->user, &attempt->info.end_position);
+    bzd_store_write_release_all(checkpoint->store);
+    return status;
+}
+
 static void note_progress(struct attempt *attempt) {
     struct bzd_checkpoint_progress *progress = &attempt->checkpoint->progress;
     const struct bzd_snapshot_writer *writer = &attempt->writer;
@@ -148,7 +163,9 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
                                 : bzd_snapshot_writer_begin(writer, env, attempt->dir, &attempt->info, error);
     if (status == BLITZDB_OK)
         status = bzd_collect(writer, attempt->checkpoint->store, pause_collecting, attempt, error);
-    blitzdb_status window_status = end_window(attempt, status == BLITZDB_OK ? error : NULL);
+    blitzdb_status window_status = attempt->request->close_window != NULL
+                                       ? end_agreed_window(attempt)
+                                       : end_window(attempt, status == BLITZDB_OK ? error : NULL);
     if (status == BLITZDB_OK)
         status = window_status;
     if (status == BLITZDB_OK)
@@ -354,12 +371,31 @@ static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error)
     return bzd_error_complete(error, status);
 }
 
+/** Gives a feed the snapshot, and the position at which it is complete. */
+static blitzdb_status make_agreed(struct attempt *attempt, blitzdb_error *error) {
+    const struct bzd_checkpoint_request *request = attempt->request;
+    bzd_store_write_acquire_all(attempt->checkpoint->store);
+    blitzdb_status status = request->open_window(request->user, &attempt->info.start_position);
+    if (status == BLITZDB_OK)
+        note_opening(attempt);
+    bzd_store_write_release_all(attempt->checkpoint->store);
+    if (status == BLITZDB_OK)
+        status = write_snapshot(attempt, error);
+    if (status == BLITZDB_OK)
+        status = pause_between(attempt, error);
+    request->feed->position = attempt->info.end_position;
+    if (status == BLITZDB_OK)
+        status = bzd_feed_put(request->feed, BZD_FRAME_END, bzd_slice_of("", 0), 0);
+    return bzd_error_complete(error, status);
+}
+
 static blitzdb_status run(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     attempt->frozen = !checkpoint->window_only && atomic_load(&checkpoint->log->status) == BLITZDB_LOG_FAILED;
     attempt->dir = checkpoint->dir;
     if (attempt->request->feed != NULL)
-        return make_stream(attempt, error);
+        return attempt->request->open_window != NULL ? make_agreed(attempt, error)
+                                                     : make_stream(attempt, error);
     if (attempt->request->dir == NULL)
         return make_snapshot(attempt, error);
     struct bzd_backup backup;
@@ -411,14 +447,14 @@ static void note_result(const struct attempt *attempt, blitzdb_status status, ui
 
 static void tell(const struct attempt *attempt, uint64_t took_ns, const blitzdb_error *details) {
     const struct bzd_logger *logger = attempt->checkpoint->log->logger;
-    const char *kind = is_own(attempt->request) ? "" : "backup ";
+    const char *kind = is_own(attempt->request) || attempt->request->open_window != NULL ? "" : "backup ";
     blitzdb_status status = details->status;
     if (status == BLITZDB_OK)
         bzd_logger_write(logger, BLITZDB_LOG_INFO, "snapshot", "%swritten in %llu ms", kind,
                          (unsigned long long)(took_ns / 1000000));
     else if (status == BLITZDB_CANCELED)
         bzd_logger_write(logger, BLITZDB_LOG_INFO, "snapshot", "%scanceled", kind);
-    else
+    else if (status != BLITZDB_BUSY)
         bzd_logger_write(logger, BLITZDB_LOG_ERROR, "snapshot", "%sfailed: %s", kind, details->text);
 }
 

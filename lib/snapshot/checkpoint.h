@@ -58,7 +58,7 @@ struct bzd_checkpoint {
     bool *logging;    /**< the database's switch, guarded by all shards' write locks */
     /* guarded by all shards' write locks; read under any lock of one */
     enum bzd_window window;
-    uint64_t windows; /**< opened so far */
+    uint64_t windows; /**< opened so far; a change of role and a clear count, too */
     /* used by the snapshot that runs */
     struct bzd_manifest manifest; /**< as last published */
     uint64_t serial; /**< of the last attempt; never used again, as an unsynced MANIFEST may name it */
@@ -88,6 +88,10 @@ struct bzd_checkpoint_request {
     void (*pause)(void *user); /**< called between two short pieces of work, without a lock; NULL: none */
     void *user;
     struct bzd_feed *feed; /**< takes snapshot and window in place of a directory; the database has a log */
+    /* Of an agreed log, whose window the feed does not get: these tell where it is, or refuse, while every
+     * shard is locked. */
+    blitzdb_status (*open_window)(void *user, uint64_t *position_out);
+    blitzdb_status (*close_window)(void *user, uint64_t *position_out);
 };
 
 /** Fills in a zeroed structure, but for `window_only` and `logging`, which the caller sets. */

@@ -129,9 +129,13 @@ void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link) {
     bzd_free(store->env, parts);
 }
 
-void bzd_store_clear_away(struct bzd_store *store) {
+void bzd_store_drop_all_parts(struct bzd_store *store) {
     while (store->parts != NULL)
         bzd_store_drop_parts(store, &store->parts);
+}
+
+void bzd_store_clear_away(struct bzd_store *store) {
+    bzd_store_drop_all_parts(store);
     bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
 }
 

@@ -126,6 +126,7 @@ void bzd_store_write_release_all(struct bzd_store *store);
 
 /** Frees what a link of the list of parts points to, if anything. */
 void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
+void bzd_store_drop_all_parts(struct bzd_store *store);
 /** Frees what no key has: parts, and all that the heap has dropped. No other thread applies records. */
 void bzd_store_clear_away(struct bzd_store *store);
 /** Makes the tables ready for so many entries, as far as there is memory. No other thread uses the store. */

@@ -16,7 +16,7 @@
 
 #include "base/alloc.h"
 #include "base/logger.h"
-#include "log/log.h"
+#include "log/agreement.h"
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
@@ -51,6 +51,10 @@ struct bzd_copy {
     uint64_t position;
     uint8_t source_id[BZD_DATABASE_ID_SIZE];
     struct bzd_buffer arrived; /**< of the next frame */
+    /* of an agreed database, whose snapshots read them */
+    _Atomic uint64_t complete_at; /**< where its data mean something; UINT64_MAX amid a snapshot's frames */
+    _Atomic uint64_t reach;       /**< behind the frame that is being applied, or was last */
+    _Atomic bool is_intricate;    /**< a frame is being applied with a record that needs more than its key */
 };
 
 struct bzd_core {
@@ -66,6 +70,7 @@ struct bzd_core {
     uint64_t snapshot_log_bytes;
     bool has_thread; /**< the background thread runs */
     bool has_log;    /**< writes are logged at all times */
+    bool is_agreed;  /**< its log has no files (log/agreement.h); it is a copy while it follows */
     char *dir;       /**< NULL: memory only */
     blitzdb_file *lock_file;
     struct bzd_recovery_result recovered;
@@ -99,6 +104,7 @@ struct bzd_core {
     blitzdb_section *own_section; /**< that it is in */
     /* while `is_copy` */
     struct bzd_copy copy;
+    struct bzd_proposal proposal; /**< while an agreed one leads; for who has set `copy.is_busy` */
 };
 
 /** Points all handles to the lanes of their keyspaces. Every shard is locked for writing, or nobody else uses

@@ -55,9 +55,7 @@ bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth) {
 static blitzdb_status evict_entry(struct bzd_core *core, struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
-    struct bzd_record record = {.type = BZD_RECORD_DEL, .keyspace = entry.keyspace, .key = entry.key};
-    uint64_t position;
-    blitzdb_status status = bzd_journal_append(&core->handles[0][0], &record, &position);
+    blitzdb_status status = bzd_journal_append_removal(core, &entry);
     if (status != BLITZDB_OK)
         return status;
     uint64_t hash = bzd_store_hash(&core->store, entry.keyspace, entry.key);

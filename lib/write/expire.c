@@ -12,10 +12,14 @@
  * every turn, and when the pass was fruitful as a whole, so is the next one from the start. What a removal
  * costs in looking is bounded by that. All other shards are looked into at a low fixed rate, which is how it
  * is noticed that something expires.
+ *
+ * A removal needs no record, as the deadline is in the log. Only an agreed database logs it: those who follow
+ * remove nothing by themselves, and so stay equal whatever their clocks say.
  */
 #include "write/expire.h"
 
 #include "store/key_events.h"
+#include "write/journal.h"
 
 enum {
     BUCKETS_PER_PIECE = 8, /* some 50 entries: this is what a reader may have to wait for */
@@ -98,7 +102,62 @@ static bool note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empt
     return is_empty;
 }
 
-/** Removes expired elements from some pages of a collection, without a record; true: the entry is gone. */
+/** Appends a REMOVE for each expired element in the page that bzd_tree_expire() takes next. */
+static blitzdb_status list_expired(const struct bzd_value *value, int64_t now_ms, struct bzd_buffer *edits) {
+    struct bzd_place place;
+    blitzdb_status status = BLITZDB_OK;
+    if (!bzd_place_at_due(&place, value->trees, now_ms))
+        return status;
+    do {
+        struct bzd_decoded it;
+        value->type->decode(bzd_place_item(&place), &it);
+        const struct bzd_edit edit = {.kind = BZD_EDIT_REMOVE,
+                                      .element = {.data = it.element.data, .size = it.element.size}};
+        if (bzd_is_past(it.element.expire_at_ms, now_ms))
+            status = bzd_edit_append(edits, &edit);
+    } while (status == BLITZDB_OK && place.index + 1 < place.page->head.count &&
+             bzd_place_step(&place, false));
+    return status;
+}
+
+/** As bzd_tree_expire(), with the record that says what it removes. */
+static bool expire_as_recorded(const struct piece *piece, struct bzd_value *value,
+                               const struct bzd_record *record) {
+    struct bzd_log *log = &piece->core->log;
+    size_t size = bzd_record_size(record);
+    if (size > BZD_LOG_RECORD_MAX || bzd_log_promise(log, size) != BLITZDB_OK)
+        return false;
+    if (!bzd_tree_expire(value->trees, piece->now_ms)) {
+        bzd_log_withdraw(log, size);
+        return false;
+    }
+    (void)bzd_record_encode(bzd_log_append_anyway(log, size), record);
+    (void)bzd_log_append_end(log, size, 1);
+    value->version++;
+    return true;
+}
+
+/** As bzd_tree_expire(), for an agreed database. */
+static __attribute__((cold)) bool expire_logged(const struct piece *piece, bzd_ref ref,
+                                                struct bzd_value *value) {
+    struct bzd_buffer edits = {.env = &piece->core->env};
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(piece->shard->arena, ref), &entry);
+    bool goes_on = list_expired(value, piece->now_ms, &edits) == BLITZDB_OK;
+    const struct bzd_record record = {.type = BZD_RECORD_EDIT,
+                                      .keyspace = entry.keyspace,
+                                      .key = entry.key,
+                                      .value = {edits.data, edits.size},
+                                      .version = value->version,
+                                      .collection = entry.collection};
+    if (goes_on)
+        goes_on = edits.size > 0 ? expire_as_recorded(piece, value, &record)
+                                 : bzd_tree_expire(value->trees, piece->now_ms);
+    bzd_buffer_deinit(&edits);
+    return goes_on;
+}
+
+/** Removes expired elements from some pages of a collection; true: the entry is gone. */
 static bool sweep_elements(struct piece *piece, bzd_ref ref) {
     struct bzd_value value;
     bzd_shard_value(piece->shard, ref, &value);
@@ -106,7 +165,8 @@ static bool sweep_elements(struct piece *piece, bzd_ref ref) {
         return false;
     uint64_t count = bzd_value_count(&value);
     unsigned pages = 0;
-    while (pages < PAGES_PER_PIECE && bzd_tree_expire(value.trees, piece->now_ms))
+    while (pages < PAGES_PER_PIECE && (piece->core->is_agreed ? expire_logged(piece, ref, &value)
+                                                              : bzd_tree_expire(value.trees, piece->now_ms)))
         pages++;
     piece->is_unfinished = pages == PAGES_PER_PIECE;
     piece->pages += pages + 1;
@@ -114,7 +174,7 @@ static bool sweep_elements(struct piece *piece, bzd_ref ref) {
     return bzd_value_count(&value) < count && note_expired_elements(piece, ref, bzd_value_count(&value) == 0);
 }
 
-/** Removes an entry that has expired, without a record: its deadline is in its own. Others may be moved. */
+/** Removes an entry that has expired. Others may be moved. */
 static void sweep_entry(struct piece *piece, bzd_ref ref) {
     struct bzd_shard *shard = piece->shard;
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
@@ -134,6 +194,8 @@ static void sweep_entry(struct piece *piece, bzd_ref ref) {
             return;
         piece->moved++;
     } else {
+        if (piece->core->is_agreed && bzd_journal_append_removal(piece->core, &entry) != BLITZDB_OK)
+            return;
         if (entry.collection != 0) /* what is beyond a piece is dropped, not freed */
             size = bzd_shard_memory_of(shard, ref) < BYTES_MAX ? bzd_shard_memory_of(shard, ref) : BYTES_MAX;
         if (bzd_key_events_wanted(shard))

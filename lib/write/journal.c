@@ -83,6 +83,12 @@ blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *re
     return BLITZDB_OK;
 }
 
+blitzdb_status bzd_journal_append_removal(struct bzd_core *core, const struct bzd_entry *entry) {
+    const struct bzd_record record = {.type = BZD_RECORD_DEL, .keyspace = entry->keyspace, .key = entry->key};
+    uint64_t position;
+    return bzd_journal_append(&core->handles[0][0], &record, &position);
+}
+
 blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t *position_out) {
     struct bzd_log *log = &section->core->log;
     size_t size = bracket_size(section->record_count) + section->records.size;
@@ -118,7 +124,7 @@ static uint64_t interval_position(struct bzd_core *core) {
 /** True if something waits for a sync and the last one is `intervals` intervals ago. */
 static bool sync_is_due(struct bzd_core *core, unsigned intervals) {
     struct bzd_log *log = &core->log;
-    if (!core->has_log ||
+    if (!core->has_log || core->is_agreed ||
         interval_position(core) <= atomic_load_explicit(&log->durable, memory_order_relaxed))
         return false;
     uint64_t last_sync_ns = atomic_load_explicit(&log->last_sync_ns, memory_order_relaxed);
@@ -134,10 +140,14 @@ static void raise_interval_position(struct bzd_core *core, uint64_t position) {
         continue;
 }
 
+blitzdb_status bzd_journal_sync(struct bzd_core *core, uint64_t position) {
+    return core->is_agreed ? bzd_agreement_await(&core->log, position) : bzd_log_sync(&core->log, position);
+}
+
 /** Ends a logged write as its durability asks. */
 static blitzdb_status settle(struct bzd_core *core, uint64_t position, unsigned durability) {
     if (durability == BLITZDB_DURABILITY_ALWAYS)
-        return bzd_log_sync(&core->log, position);
+        return bzd_journal_sync(core, position);
     if (durability == BLITZDB_DURABILITY_INTERVAL) {
         if (core->durability == BLITZDB_DURABILITY_NONE)
             raise_interval_position(core, position);

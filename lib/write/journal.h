@@ -35,6 +35,9 @@ void bzd_journal_append_end(const blitzdb *db, size_t size, uint32_t count, uint
 /** All of that for a single record, if writes are logged. */
 blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
 
+/** The same for an entry that the database removes by itself. */
+blitzdb_status bzd_journal_append_removal(struct bzd_core *core, const struct bzd_entry *entry);
+
 /** Appends what a section has collected; `position_out` is behind it, or stays as it was. Its locks are held.
  * LOG_FAILED: the log has failed since the section began. */
 blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t *position_out);
@@ -50,6 +53,8 @@ static inline bool bzd_journal_is_settled(const blitzdb *db, uint64_t position) 
            db->durability != BLITZDB_DURABILITY_ALWAYS && !bzd_log_wants_relief(&core->log, position);
 }
 
+/** Waits until the log is on disk, or agreed on, up to a position. */
+blitzdb_status bzd_journal_sync(struct bzd_core *core, uint64_t position);
 /** Syncs the log if something waits for that and the interval is over. */
 blitzdb_status bzd_journal_sync_if_due(struct bzd_core *core);
 /** The same as what a snapshot does between two pieces of work. */

@@ -2,6 +2,7 @@
 
 #include "write/evict.h"
 #include "write/journal.h"
+#include "write/tentative.h"
 
 enum { UNSYNCED_MAX = 1024 * 1024 };
 
@@ -33,6 +34,8 @@ static blitzdb_status append_part_outside(struct bzd_core *core, const struct bz
     bzd_rwlock_read_acquire(&core->store.shards->lock);
     status = append_part(core, whole, part);
     bzd_rwlock_read_release(&core->store.shards->lock);
+    if (core->is_agreed)
+        return status;
     bzd_log_relieve(&core->log);
     /* Others write beside this sync. They would wait for the one that ends a segment, which is so
      * kept short. */
@@ -77,8 +80,9 @@ void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
 }
 
 /** Completes the record that gives the key the collection. */
-static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *whole, struct bzd_buffer *edits,
+static blitzdb_status choose_record(const blitzdb *db, struct bzd_whole *whole, struct bzd_buffer *edits,
                                     struct bzd_record *record) {
+    struct bzd_core *core = db->core;
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
     if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_whole(&whole->value, edits, record);
@@ -88,6 +92,8 @@ static blitzdb_status choose_record(struct bzd_core *core, struct bzd_whole *who
         record->value = whole->source->key;
         return BLITZDB_OK;
     }
+    if (core->is_agreed && bzd_is_tentative(db)) /* parts that it left would hold up followers' snapshots */
+        return bzd_record_whole(&whole->value, edits, record);
     bool has_parts = whole->number != 0 && whole->windows == checkpoint->windows;
     whole->windows = checkpoint->windows;
     blitzdb_status status = has_parts ? BLITZDB_OK : log_parts(core, whole, true);
@@ -105,8 +111,7 @@ blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, str
     struct bzd_record record = {
         .keyspace = draft->keyspace, .key = draft->key, .expire_at_ms = whole->expire_at_ms};
     struct bzd_buffer edits = {.env = &txn->core->env};
-    blitzdb_status status =
-        txn->core->logging ? choose_record(txn->core, whole, &edits, &record) : BLITZDB_OK;
+    blitzdb_status status = txn->core->logging ? choose_record(txn->db, whole, &edits, &record) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_put(txn, draft, &whole->value, &record);
     if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT && record.number == whole->unused)

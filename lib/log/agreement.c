@@ -1,0 +1,134 @@
+#include "log/agreement.h"
+
+/** What a group that is cut has in the place of its header. */
+struct label {
+    uint64_t position;
+    uint32_t record_count;
+    uint32_t previous_link;
+};
+
+void bzd_agreement_resign(struct bzd_log *log) {
+    bzd_mutex_acquire(&log->mutex);
+    log->status = BLITZDB_LOG_FAILED;
+    log->written = INT64_MAX;
+    log->position = (log->position + BZD_LOG_POSITION_MAX + 1) & INT64_MAX;
+    bzd_buffer_deinit(&log->collecting);
+    bzd_buffer_deinit(&log->group);
+    log->collecting_records = 0;
+    log->is_fresh = true;
+    bzd_condition_signal_all(&log->changed);
+    bzd_mutex_release(&log->mutex);
+}
+
+void bzd_agreement_move(struct bzd_log *log, uint64_t position) {
+    bzd_mutex_acquire(&log->mutex);
+    log->taken = position;
+    atomic_store_explicit(&log->position, (log->position & ~BZD_LOG_POSITION_MAX) | position,
+                          memory_order_release);
+    atomic_store_explicit(&log->durable, position, memory_order_release);
+    bzd_mutex_release(&log->mutex);
+}
+
+static void exchange(struct bzd_buffer *one, struct bzd_buffer *other) {
+    const struct bzd_buffer kept = *one;
+    *one = *other;
+    *other = kept;
+}
+
+/** Exchanges what was collected for an empty buffer, which has to keep the promises. Mutex held. */
+static blitzdb_status cut(struct bzd_log *log, struct bzd_buffer *into) {
+    if (log->collecting.size == 0)
+        return BLITZDB_OK;
+    if (into->size > 0)
+        return BLITZDB_BUSY;
+    if (log->promised > 0 &&
+        bzd_buffer_reserve(into, BZD_WAL_GROUP_HEADER_SIZE + log->promised) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    const struct label label = {bzd_log_position(log) - log->collecting.size, log->collecting_records,
+                                log->is_fresh ? BZD_LINK_FRESH : 0};
+    memcpy(log->collecting.data, &label, sizeof label);
+    exchange(&log->collecting, into);
+    log->collecting_records = 0;
+    log->is_fresh = false;
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_agreement_refresh(struct bzd_log *log) {
+    bzd_mutex_acquire(&log->mutex);
+    blitzdb_status status = cut(log, &log->group);
+    log->is_fresh |= status == BLITZDB_OK;
+    bzd_mutex_release(&log->mutex);
+    return status;
+}
+
+static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal) {
+    const struct bzd_buffer *group = &proposal->group;
+    struct label label;
+    memcpy(&label, group->data, sizeof label);
+    const struct bzd_frame frame = {.kind = BZD_FRAME_GROUP,
+                                    .previous_link = label.previous_link,
+                                    .database_id = log->writer.database_id,
+                                    .group = {label.position, 0, label.record_count,
+                                              bzd_slice_of(group->data + BZD_WAL_GROUP_HEADER_SIZE,
+                                                           group->size - BZD_WAL_GROUP_HEADER_SIZE)}};
+    bzd_frame_encode_header(proposal->header, &frame);
+    proposal->given = 0;
+}
+
+blitzdb_status bzd_agreement_take(struct bzd_log *log, struct bzd_proposal *proposal) {
+    blitzdb_status status = BLITZDB_OK;
+    bzd_mutex_acquire(&log->mutex);
+    if (log->group.size > 0)
+        exchange(&log->group, &proposal->group);
+    else
+        status = cut(log, &proposal->group);
+    if (proposal->group.size > 0)
+        log->taken = proposal->end = bzd_log_position(log) - log->collecting.size;
+    bzd_mutex_release(&log->mutex);
+    if (proposal->group.size > 0)
+        make_header(log, proposal);
+    return status;
+}
+
+size_t bzd_proposal_give(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
+    enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE }; /* a frame than its group */
+    size_t done = 0;
+    while (done < size && proposal->group.size > 0) {
+        size_t at = proposal->given, end = proposal->group.size + LONGER;
+        bool is_header = at < BZD_FRAME_HEADER_SIZE;
+        size_t left = (is_header ? BZD_FRAME_HEADER_SIZE : end) - at;
+        size_t count = left < size - done ? left : size - done;
+        memcpy(to + done, is_header ? proposal->header + at : proposal->group.data + (at - LONGER), count);
+        done += count;
+        proposal->given += count;
+        if (proposal->given == end)
+            bzd_buffer_clear(&proposal->group, BZD_LOG_KEPT_BYTES);
+    }
+    return done;
+}
+
+blitzdb_status bzd_agreement_commit(struct bzd_log *log, uint64_t position) {
+    bzd_mutex_acquire(&log->mutex);
+    bool is_taken = position <= log->taken;
+    if (is_taken && position > log->durable) {
+        atomic_store_explicit(&log->durable, position, memory_order_release);
+        bzd_condition_signal_all(&log->changed);
+    }
+    bzd_mutex_release(&log->mutex);
+    return is_taken ? BLITZDB_OK : BLITZDB_INVALID;
+}
+
+blitzdb_status bzd_agreement_await(struct bzd_log *log, uint64_t position) {
+    bool is_agreed = false;
+    int cancel = bzd_cancel_disable();
+    bzd_mutex_acquire(&log->mutex);
+    while ((log->position ^ position) <= BZD_LOG_POSITION_MAX) {
+        is_agreed = log->durable >= (position & BZD_LOG_POSITION_MAX);
+        if (is_agreed || log->status != BLITZDB_OK)
+            break;
+        bzd_condition_wait(&log->changed, &log->mutex);
+    }
+    bzd_mutex_release(&log->mutex);
+    bzd_cancel_restore(cancel);
+    return is_agreed ? BLITZDB_OK : BLITZDB_LOG_FAILED;
+}
