@@ -679,6 +679,10 @@ if(thread_sanitizer_at EQUAL -1)
     endif()
 endif()
 
+if(TARGET blitzdb_consensus AND BLITZDB_HAS_GROUP AND thread_sanitizer_at EQUAL -1)
+    add_subdirectory(simulation EXCLUDE_FROM_ALL)
+endif()
+
 # ---------------------------------------------------------------------------------------------------------
 # style: the tree's own rules. One build is enough, and the one that packagers use is the plainest.
 if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON)

@@ -1,0 +1,178 @@
+#include "fate.h"
+
+#include <inttypes.h>
+
+#include "network.h"
+
+static struct fate {
+    struct actor actor;
+    uint32_t kinds; /**< a bit for each of the blows */
+    int64_t interval;
+    bool has_removed, has_added;
+    struct machine *wiped;
+} fate;
+
+static struct machine *any_machine(void) {
+    return &machines[below(machine_count - !fate.has_added)];
+}
+
+static int64_t some_time_ahead(const struct machine *machine, const char *what) {
+    int64_t until = world.now + below(4 * TIMEOUT);
+    trace("m%u %s until %" PRId64, machine->number, what, until / MS);
+    return until;
+}
+
+/** Parts two sets of machines, each a bit for a number, in one direction or both. */
+static void cut(const struct machine *machine, unsigned side, unsigned other_side) {
+    int64_t until = some_time_ahead(machine, "is cut off");
+    unsigned ways = one_in(2) ? 3 : 1 + below(2);
+    trace("   machines %#x %s %#x", side, ways == 3 ? "and" : ways == 1 ? "to" : "from", other_side);
+    counts.cuts++;
+    for (unsigned i = 0; i < machine_count; i++) {
+        for (unsigned j = 0; j < machine_count; j++) {
+            if (side >> i & other_side >> j & ways & 1)
+                machines[i].faults.cut_until[j] = until;
+            if (side >> i & other_side >> j & ways >> 1)
+                machines[j].faults.cut_until[i] = until;
+        }
+    }
+}
+
+static void partition(struct machine *machine) {
+    unsigned side = 1u << machine->number | (one_in(3) ? 1u << any_machine()->number : 0);
+    cut(machine, side, ~side);
+}
+
+static void cut_link(struct machine *machine) {
+    cut(machine, 1u << machine->number, below(1u << machine_count));
+}
+
+static void pause_member(struct machine *machine) {
+    counts.pauses++;
+    machine->faults.paused_until = some_time_ahead(machine, "pauses");
+}
+
+static void crash_at_file_call(struct machine *machine) {
+    machine->faults.file_call_ends_in = 1 + below(24);
+}
+
+static void crash_behind_turn(struct machine *machine) {
+    machine->faults.turn_ends_in = 1 + below(8);
+}
+
+static void black_out(struct machine *machine) {
+    (void)machine;
+    if (!one_in(3))
+        return;
+    counts.blackouts++;
+    for (unsigned i = 0; i < machine_count - !fate.has_added; i++)
+        machine_stop(&machines[i], ENDING_POWER, up_to(3 * TIMEOUT));
+}
+
+static void slow_disk(struct machine *machine) {
+    machine->faults.slow_until = some_time_ahead(machine, "has a slow disk");
+}
+
+static void fill_disk(struct machine *machine) {
+    machine->faults.full_until = some_time_ahead(machine, "has a full disk");
+}
+
+static void fail_sync(struct machine *machine) {
+    machine->faults.sync_fails_in = 1 + below(8);
+}
+
+static void refuse_memory(struct machine *machine) {
+    machine->faults.memory_fails_in = (unsigned)up_to(256);
+}
+
+static void set_wall_clock(struct machine *machine) {
+    counts.clock_jumps++;
+    machine->wall_offset = up_to(400000 * MS);
+    machine->wall_offset *= one_in(2) ? 1 : -1;
+    trace("m%u has a wall clock that is off by %" PRId64 " ms", machine->number, machine->wall_offset / MS);
+}
+
+static void save(struct machine *machine) {
+    if (machine_is_up(machine) && !machine->turn.is_acting) {
+        bzs_member_save(machine->process.member);
+        wake(&machine->turn, world.now);
+    }
+}
+
+static void hand_over(struct machine *machine) {
+    machine_order(machine, BZS_ORDER_HAND_OVER, one_in(2) ? "" : any_machine()->setup.address);
+}
+
+static void add_member(struct machine *machine) {
+    struct machine *spare = &machines[machine_count - 1];
+    if (!fate.has_added && one_in(3))
+        spare->setup.contact_count = 1 + below(2);
+    fate.has_added = true;
+    wake(&spare->turn, world.now);
+    machine_order(machine, BZS_ORDER_ADD, (one_in(8) ? any_machine() : spare)->setup.address);
+}
+
+/** Who is removed runs on. */
+static void remove_member(struct machine *machine) {
+    if (fate.wiped != NULL)
+        return;
+    fate.has_removed = true;
+    machine_order(machine, BZS_ORDER_REMOVE, any_machine()->setup.address);
+}
+
+/** Once, and only if the others are sure to be a majority: all founders have data, and none is removed. */
+static void wipe(struct machine *machine) {
+    if (fate.wiped != NULL || fate.has_removed || machine->number == machine_count - 1)
+        return;
+    for (unsigned i = 0; i < machine_count - 1; i++)
+        if (!machine_is_up(&machines[i]) || machines[i].process.standing.view.applied == 0)
+            return;
+    fate.wiped = machine;
+    machine_stop(machine, ENDING_WIPE, up_to(2 * TIMEOUT));
+}
+
+static void (*const blows[])(struct machine *machine) = {
+    partition,          partition,         cut_link,       pause_member, crash_at_file_call,
+    crash_at_file_call, crash_behind_turn, black_out,      slow_disk,    fill_disk,
+    fail_sync,          refuse_memory,     set_wall_clock, save,         hand_over,
+    hand_over,          add_member,        remove_member,  wipe};
+
+enum { BLOWS = sizeof(blows) / sizeof(*blows) };
+
+/** A group without a leader is mostly spared, or it would seldom have one. */
+static void strike(void *user) {
+    (void)user;
+    struct machine *leader = machines_leader();
+    unsigned kind = below(BLOWS);
+    while ((fate.kinds >> kind & 1) == 0)
+        kind = below(BLOWS);
+    if (leader != NULL || one_in(4))
+        blows[kind](leader != NULL && one_in(3) ? leader : any_machine());
+    wake(&fate.actor, world.now + 1 + below((uint64_t)fate.interval));
+}
+
+void fate_begin(void) {
+    fate = (struct fate){.kinds = 1 + below((1u << BLOWS) - 1)};
+    fate.interval = TIMEOUT / 2 << below(3);
+    world.is_calm = false;
+    network_begin();
+    world_add(&fate.actor, strike, NULL);
+    wake(&fate.actor, world.now);
+}
+
+static bool is_replaced(void) {
+    const struct machine *leader = machines_leader();
+    return leader != NULL && machine_is_up(fate.wiped) && fate.wiped->process.standing.duty != BZS_DUTY_NONE;
+}
+
+void fate_end(void) {
+    trace("all is healed");
+    world.is_calm = true;
+    fate.actor.due = NEVER;
+    for (unsigned i = 0; i < machine_count - !fate.has_added; i++) {
+        machines[i].faults = (struct faults){0};
+        wake(&machines[i].turn, world.now);
+    }
+    if (fate.wiped != NULL)
+        world_await(is_replaced, "the wiped member is replaced");
+}

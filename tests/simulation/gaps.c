@@ -1,0 +1,60 @@
+/**
+ * @file
+ * @brief Lets the other threads in around the calls that a member makes of its database, by the linker's
+ * --wrap.
+ */
+#include <blitzdb/agreed.h>
+
+#include "consensus/journal.h"
+#include "machine.h"
+
+#define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
+
+WRAPPED(blitzdb_agreed_lead);
+WRAPPED(blitzdb_agreed_follow);
+WRAPPED(blitzdb_agreed_clear);
+WRAPPED(blitzdb_agreed_snapshot);
+WRAPPED(blitzdb_changes_apply);
+WRAPPED(bzs_journal_restart);
+
+static blitzdb_status amid_others(blitzdb_status (*call)(blitzdb *), blitzdb *db) {
+    world_pass(up_to(TIMEOUT / 8));
+    blitzdb_status status = call(db);
+    world_pass(up_to(TIMEOUT / 8));
+    return status;
+}
+
+blitzdb_status __wrap_blitzdb_agreed_lead(blitzdb *db) {
+    return amid_others(__real_blitzdb_agreed_lead, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_follow(blitzdb *db) {
+    return amid_others(__real_blitzdb_agreed_follow, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_clear(blitzdb *db) {
+    return amid_others(__real_blitzdb_agreed_clear, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,
+                                              uint64_t *begin_out, uint64_t *end_out) {
+    uint64_t before = blitzdb_log_position(db);
+    blitzdb_status status = __real_blitzdb_agreed_snapshot(db, fn, user, begin_out, end_out);
+    counts.fuzzy_images += status == BLITZDB_OK && *end_out > before;
+    return status;
+}
+
+blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
+    blitzdb_status status = __real_blitzdb_changes_apply(db, bytes, size);
+    if (status == BLITZDB_OK || status == BLITZDB_BUSY)
+        machine_dawdle();
+    else
+        world_pass(TIMEOUT / 4);
+    return status;
+}
+
+/** Only an image of another member replaces a whole journal. */
+void __wrap_bzs_journal_restart(struct bzs_journal *journal, uint64_t index) {
+    counts.images_installed++;
+    __real_bzs_journal_restart(journal, index);
+}

@@ -1,0 +1,75 @@
+#include "history.h"
+
+#include <inttypes.h>
+
+#include "world.h"
+
+enum { STATES_MAX = 1 << 14 };
+
+struct state {
+    struct sight first;
+    uint64_t last_position; /**< at which it was seen */
+    struct state *parent;
+    struct state *heir;   /**< the child on the way to a state that somebody was told */
+    int64_t acknowledged; /**< when a leader first told it, or one behind it */
+};
+
+static struct state states[STATES_MAX];
+static size_t state_count;
+
+void history_begin(void) {
+    states[0] = (struct state){0};
+    state_count = 1;
+}
+
+static struct state *find(uint64_t digest) {
+    for (size_t i = state_count; i-- > 0;)
+        if (states[i].first.digest == digest)
+            return &states[i];
+    fail("data that no write has led to: %016" PRIx64, digest);
+}
+
+void history_write(uint64_t before, struct sight after) {
+    if (state_count == STATES_MAX)
+        fail("too many writes");
+    struct state *parent = find(before);
+    states[state_count++] = (struct state){.first = after, .parent = parent, .acknowledged = NEVER};
+}
+
+static void check_positions(const struct state *state) {
+    if (state->heir != NULL && state->last_position >= state->heir->first.position)
+        fail("different data at position %" PRIu64, state->last_position);
+}
+
+static void settle(struct state *state) {
+    for (; state->parent != NULL && state->parent->heir != state; state = state->parent) {
+        if (state->parent->heir != NULL)
+            fail("a write is lost: clients were told both %016" PRIx64 " and %016" PRIx64,
+                 state->parent->heir->first.digest, state->first.digest);
+        state->parent->heir = state;
+        check_positions(state->parent);
+    }
+}
+
+void history_answer(struct sight sight, int64_t fresh_as_of, bool is_of_leader) {
+    struct state *state = find(sight.digest);
+    settle(state);
+    if (state->heir != NULL && state->heir->acknowledged < fresh_as_of)
+        fail("a stale answer of a %s: it lacks %016" PRIx64, is_of_leader ? "leader" : "follower",
+             state->heir->first.digest);
+    if (sight.position < state->first.position)
+        fail("data of position %" PRIu64 " at %" PRIu64, state->first.position, sight.position);
+    if (sight.position > state->last_position)
+        state->last_position = sight.position;
+    check_positions(state);
+    for (; is_of_leader && state->acknowledged == NEVER; state = state->parent)
+        state->acknowledged = world.now;
+}
+
+void history_end(struct sight sight) {
+    history_answer(sight, NEVER, true);
+    if (find(sight.digest)->heir != NULL)
+        fail("a write is lost that a follower has shown");
+    for (size_t i = 0; i < state_count; i++)
+        counts.undone_writes += states[i].acknowledged == NEVER;
+}

@@ -1,0 +1,66 @@
+#include "network.h"
+
+#include <string.h>
+
+static struct {
+    unsigned loses_one_in, doubles_one_in, delays_one_in;
+    int64_t latency;
+} network;
+
+static unsigned choose_rate(void) {
+    return one_in(3) ? 0 : 8u << below(5);
+}
+
+void network_begin(void) {
+    network.loses_one_in = choose_rate();
+    network.doubles_one_in = choose_rate();
+    network.delays_one_in = choose_rate();
+    network.latency = up_to(TIMEOUT / 8);
+}
+
+static bool happens(unsigned rate, uint64_t *count) {
+    bool does = !world.is_calm && one_in(rate);
+    *count += does;
+    return does;
+}
+
+static void post(unsigned sender, struct machine *to, const void *bytes, size_t size, bool is_late) {
+    struct letter *letter = resize(NULL, sizeof(*letter) + size);
+    *letter = (struct letter){.arrival = world.now + MS / 2, .sender = sender, .size = size};
+    memcpy(letter->bytes, bytes, size);
+    if (!world.is_calm)
+        letter->arrival += is_late ? up_to(8 * TIMEOUT) : below((uint64_t)network.latency);
+    struct letter **place = &to->inbox;
+    while (*place != NULL && (*place)->arrival <= letter->arrival)
+        place = &(*place)->next;
+    letter->next = *place;
+    *place = letter;
+    if (machine_is_up(to))
+        wake(&to->turn, letter->arrival);
+}
+
+void network_send(void *user, const char *address, const void *bytes, size_t size) {
+    struct machine *from = user, *to = machine_at(address);
+    if (size == 0 || size > BZS_LETTER_SIZE_MAX)
+        fail("m%u sends %zu bytes", from->number, size);
+    machine_dawdle();
+    if (to == NULL || from->process.ending != ENDING_NONE || world.now < from->faults.cut_until[to->number] ||
+        happens(network.loses_one_in, &counts.lost_letters))
+        return;
+    counts.letters++;
+    post(from->number, to, bytes, size, happens(network.delays_one_in, &counts.late_letters));
+    if (happens(network.doubles_one_in, &counts.doubled_letters))
+        post(from->number, to, bytes, size, true);
+}
+
+void network_deliver(struct machine *machine, int64_t until) {
+    for (struct letter *letter; (letter = machine->inbox) != NULL && letter->arrival <= until; free(letter)) {
+        machine->inbox = letter->next;
+        if (!machine_is_up(machine))
+            continue;
+        trace("m%u letter: from m%u, %zu bytes", machine->number, letter->sender, letter->size);
+        bzs_member_receive(machine->process.member, letter->bytes, letter->size);
+    }
+    if (machine->inbox != NULL)
+        wake(&machine->turn, machine->inbox->arrival);
+}
