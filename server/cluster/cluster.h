@@ -1,0 +1,45 @@
+/**
+ * @file
+ * @brief The group as one of several that share the slots: a thread that talks to the others and moves keys.
+ *
+ * What commands have to ask stands in gate.h. Any thread may call.
+ */
+#ifndef BLITZDB_SERVER_CLUSTER_H
+#define BLITZDB_SERVER_CLUSTER_H
+
+#include "group/group.h"
+
+/** What a cluster works with; borrowed. */
+struct bzs_cluster_place {
+    struct bzs_config *config;
+    struct bzs_messages *messages;
+    struct bzs_standing *standing;
+    blitzdb *db;
+    /** Has commands that were put off, and blocked ones, routed again. If slots were lost, what clients have
+     * cached is void. */
+    void (*stir)(void *user, bool has_lost_slots);
+    /** With `begins`, calls all workers. Tells whether each has been between two commands since then. */
+    bool (*call_roll)(void *user, bool begins);
+    /** The attachment with the libraries of functions was replaced. */
+    void (*renew_functions)(void *user);
+    void *user;
+};
+
+struct bzs_cluster;
+
+/** Before the group starts. NULL: no memory. */
+struct bzs_cluster *bzs_cluster_create(const struct bzs_cluster_place *place);
+/** After the group has stopped; NULL does nothing. */
+void bzs_cluster_destroy(struct bzs_cluster *cluster);
+
+/** Starts the thread, once the group runs. */
+bool bzs_cluster_start(struct bzs_cluster *cluster, struct bzs_group_thread *group);
+/** Ends it, while group and workers still exist. It may be repeated; NULL does nothing. */
+void bzs_cluster_stop(struct bzs_cluster *cluster);
+
+/** The standing has changed, as ::bzs_member_host tells it. */
+void bzs_cluster_tell(struct bzs_cluster *cluster, bool is_progress_only);
+/** Takes a note of the kind ::BZS_NOTE_SLOTS. */
+void bzs_cluster_take_note(struct bzs_cluster *cluster, struct bzs_slice note);
+
+#endif
