@@ -150,7 +150,7 @@ static void propose(struct bzs_member *member) {
         uint64_t position = 0;
         blitzdb_status status = blitzdb_agreed_propose(member->setup.db, member->body,
                                                        member->setup.piece_bytes, &size, &position);
-        if (status != BLITZDB_OK)
+        if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
             (void)bzs_state_fail(member, "proposing changes", blitzdb_status_text(status));
         if (size == 0)
             return;
