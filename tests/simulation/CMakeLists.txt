@@ -1,11 +1,32 @@
 # Groups in one thread, with simulated time, network and disks; world.h is the place to begin.
-add_library(blitzdb_simulation OBJECT world.c disk.c history.c data.c machine_env.c gaps.c machine.c network.c client.c fate.c)
+add_library(
+    blitzdb_simulation OBJECT world.c disk.c history.c data.c machine_env.c gaps.c machine.c network.c client.c fate.c)
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
-foreach(name IN ITEMS blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot
-                      blitzdb_changes_apply bzs_journal_restart)
-    target_link_options(blitzdb_simulation INTERFACE -Wl,--wrap=${name})
-endforeach()
+set(gaps blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot blitzdb_changes_apply
+         bzs_journal_restart)
+list(TRANSFORM gaps PREPEND -Wl,--wrap=)
+target_link_options(blitzdb_simulation INTERFACE ${gaps})
 
-add_executable(simulate simulate.c)
-target_link_libraries(simulate PRIVATE blitzdb_simulation blitzdb_warnings)
+set(runs 2000)
+if(NOT sanitizer_at EQUAL -1)
+    set(runs 200)
+endif()
+blitzdb_add_program(crash 900 simulate --seed 1 --runs ${runs})
+blitzdb_add_program(crash 300 scenarios)
+target_link_libraries(simulate PRIVATE blitzdb_simulation)
+target_link_libraries(scenarios PRIVATE blitzdb_simulation)
+
+if(CMAKE_CROSSCOMPILING OR NOT BLITZDB_PYTHON OR CMAKE_C_FLAGS MATCHES "-fsanitize=|--coverage")
+    return()
+endif()
+blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/campaign.sh $<TARGET_FILE:simulate> 60 20 1)
+
+# What mistakes.py needs to build the program with one source exchanged: its name, then the command, a word on each line.
+set(recipe
+    $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE
+    "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,\n-I>" ${gaps} $<TARGET_OBJECTS:simulate>
+    $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_server_base>
+    $<TARGET_FILE:blitzdb_test_support> $<TARGET_FILE:blitzdb_static> ${BLITZDB_RAFT} -pthread)
+file(GENERATE OUTPUT recipe.txt CONTENT "$<JOIN:${recipe},\n>")
+blitzdb_add_script(crash 900 simulate_mistakes ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.py ${PROJECT_BINARY_DIR})

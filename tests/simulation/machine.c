@@ -62,7 +62,7 @@ static const struct bzs_member_host host = {
 static void give_up(struct machine *machine, const char *why) {
     if (machine->process.ending != ENDING_NONE)
         return;
-    if (!machine->process.may_fail)
+    if (!machine->process.may_fail && !machine->faults.is_lied_to)
         fail("m%u gives up without a cause: %s", machine->number, why);
     trace("m%u gives up: %s", machine->number, why);
     counts.failed_members++;
@@ -85,7 +85,10 @@ static void start(struct machine *machine) {
         process->member = bzs_member_open(&machine->setup, &error);
     }
     if (process->member == NULL)
-        give_up(machine, error.text);
+        give_up(machine, process->last_words[0] != 0 ? process->last_words : error.text);
+else if (machine->setup.recovers)
+machine_stop(machine, ENDING_POWER, 0);
+machine->setup.recovers = false;
     wake(&machine->turn, world.now);
 }
 

@@ -1,0 +1,71 @@
+/**
+ * @file
+ * @brief Hands letters to the members of a simulated group. They may give up, but not crash, hang or leak.
+ *
+ * A letter is three bytes (receiver, sender and the time that passes; size; whether the leader writes or
+ * saves), then its difference by XOR from one with the right ids and term. So most inputs get past those
+ * checks.
+ */
+#include <string.h>
+
+#include "consensus/letter.h"
+#include "data.h"
+#include "machine.h"
+
+enum { FOUNDERS = 3, LETTERS_MAX = 16 };
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void forge(struct machine *to, struct machine *from, const uint8_t *difference, size_t size) {
+    const struct bzs_group_view *view = &from->process.standing.view;
+    struct bzs_letter letter = {.group_id = view->group_id,
+                                .from = view->id,
+                                .to = to->process.standing.view.id,
+                                .term = view->term,
+                                .index_term = view->term,
+                                .entry_term = view->term,
+                                .stamp_ms = (uint64_t)machine_clock_ms(from),
+                                .address = from->setup.address};
+    char room[BZS_LETTER_HEAD_MAX + UINT8_MAX] = {0};
+    const char *head = bzs_letter_encode_head(&letter, room + BZS_LETTER_HEAD_MAX);
+    uint8_t *bytes = resize(NULL, size);
+    for (size_t i = 0; i < size; i++)
+        bytes[i] = (uint8_t)head[i] ^ difference[i];
+    if (machine_is_up(to))
+        bzs_member_receive(to->process.member, bytes, size);
+    wake(&to->turn, world.now);
+    free(bytes);
+}
+
+static void use_leader(uint8_t how) {
+    struct machine *leader = machines_leader();
+    if (leader != NULL && (how & 1) != 0)
+        (void)data_write(leader->process.db);
+    if (leader != NULL && (how & 2) != 0)
+        bzs_member_save(leader->process.member);
+}
+
+static bool has_leader(void) {
+    return machines_leader() != NULL;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+    world_begin(1);
+    machines_begin(FOUNDERS);
+    for (unsigned i = 0; i < machine_count; i++) {
+        machines[i].faults.is_lied_to = true;
+        wake(&machines[i].turn, 0);
+    }
+    world_await(has_leader, "there is a leader");
+    for (unsigned i = 0; i < LETTERS_MAX && size > 3 && data[1] > 0; i++) {
+        size_t length = data[1] < size - 3 ? data[1] : size - 3;
+        use_leader(data[2]);
+        forge(&machines[data[0] & 3], &machines[data[0] >> 2 & 3], data + 3, length);
+        world_pass((data[0] >> 4) * TIMEOUT / 10);
+        data += 3 + length;
+        size -= 3 + length;
+    }
+    world_pass(TIMEOUT);
+    machines_end();
+    return 0;
+}

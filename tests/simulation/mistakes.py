@@ -1,0 +1,81 @@
+#!/usr/bin/python3
+"""Proves that the simulation notices mistakes: makes each in a copy of a source, and runs that until it fails.
+
+mistakes.py BUILD_DIR [--all] [name...]
+
+Mistakes that take thousands of runs to show are tried with --all, or by name.
+"""
+
+import argparse
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+SOURCES = Path(__file__).resolve().parents[2] / "server/consensus"
+RUNS_MAX = 100000
+
+# name: (file in server/consensus, text, what takes its place). White space in the text stands for any.
+MISTAKES = {
+    "acknowledge_before_majority": (
+        "showing.c", "standing->agreed = view->applied;", "standing->agreed = member->replica.proposed;"),
+    "read_without_lease": ("showing.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
+    "lease_outlasts_promise": ("outbox.c", "* PROMISE_PERCENT / 100", "* 4"),
+    "vote_despite_promise": ("inbox.c", "is_canvass && is_bound(member, letter)", "false"),
+    "lead_before_barrier": ("member.c", "member->replica.applied == last", "true"),
+    "follower_lags_without_bound": ("showing.c", "+ member->setup.lag_max_ms", "+ INT32_MAX"),
+    "keep_unproposed_changes": ("replica.c", "blitzdb_log_position(db) != member->replica.proposed", "false"),
+    "keep_replaced_changes": ("replica.c", "is_own && entry.term != replica->own_term", "false"),
+    "follower_shows_own_changes": ("replica.c", "replica->applied >= replica->own_last", "true"),
+    "reign_goes_on": ("replica.c", "standing->reign++;", ""),
+    "agreement_of_another_reign": ("standing.c", "reign == standing->led_reign ? standing->agreed : 0", "standing->agreed"),
+    "forget_sync_of_journal": ("journal.c", "bzs_file_sync(journal->env, journal->newest)", "0"),
+    "forget_sync_of_directory": ("journal.c", "bzs_file_sync_names(env, journal->dir)", "0"),
+    "forget_sync_of_ballot": ("ballot.c", "bzs_file_sync(env, root->file)", "0"),
+    "forget_sync_of_image": ("image.c", "failure : bzs_file_sync(draft->env, draft->file)", "failure : 0"),
+    "forget_sync_at_start": ("journal_open.c", "bzs_file_sync(env, journal->newest)", "0"),
+    "ignore_failed_sync": ("files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
+    "forget_vote": ("steps.c", "raft_voted_for(&member->raft)", "0"),
+    "vote_for_shorter_journal": ("inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
+    "image_lacks_late_changes": ("draft.c", ".position < draft->end;", ".position < draft->begin;"),
+}
+RARE: set[str] = set()
+
+
+def build(name, command, folder):
+    """The object stands before the libraries, so the linker leaves the right one out."""
+    file, right, wrong = MISTAKES[name]
+    pattern = r"\s+".join(map(re.escape, right.split()))
+    text, count = re.subn(pattern, wrong, (SOURCES / file).read_text(encoding="utf-8"))
+    if count != 1:
+        sys.exit(f"{name}: {file} has '{right}' {count} times")
+    (folder / file).write_text(text, encoding="utf-8")
+    subprocess.run([command[0], "-w", "-s", "-o", folder / "simulate", folder / file, *command[1:]], check=True)
+    return folder / "simulate"
+
+
+def is_caught(name, program, right_program):
+    """A run must fail that passes without the mistake."""
+    result = subprocess.run([program, "--seed", "1", "--runs", str(RUNS_MAX)], capture_output=True, text=True)
+    failure = re.search(r"failed: (--seed (\d+) .*)", result.stdout)
+    print(f"{name}: {failure[1] if failure else 'NOT CAUGHT'}", flush=True)
+    return bool(failure and subprocess.run([right_program, "--seed", failure[2]], capture_output=True).returncode == 0)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("build", type=Path)
+    parser.add_argument("--all", action="store_true")
+    parser.add_argument("names", nargs="*")
+    options = parser.parse_args()
+    program, *command = (options.build / "tests/simulation/recipe.txt").read_text(encoding="utf-8").splitlines()
+    names = options.names or [name for name in MISTAKES if options.all or name not in RARE]
+    with tempfile.TemporaryDirectory(prefix="blitzdb-mistakes-") as folder:
+        caught = sum(is_caught(name, build(name, command, Path(folder)), program) for name in names)
+    print(f"mistakes caught {caught}/{len(names)}")
+    return int(caught != len(names))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,131 @@
+/**
+ * @file
+ * @brief What an operator does with a simulated group, and what comes of it. Each with some seeds.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "client.h"
+
+enum { FOUNDERS = 3, SEEDS = 10 };
+
+#define FOR_GOOD (1000 * TIMEOUT)
+
+static struct machine *const spare = &machines[FOUNDERS];
+
+static void expect(bool fact, const char *what) {
+    if (!fact)
+        fail("expected that %s", what);
+}
+
+static const struct bzs_group_view *view_of(const struct machine *machine) {
+    return &machine->process.standing.view;
+}
+
+static struct machine *await_leader(void) {
+    clients_await_write();
+    world_pass(TIMEOUT);
+    return machines_leader();
+}
+
+static struct machine *beside(const struct machine *machine) {
+    return &machines[(machine->number + 1) % FOUNDERS];
+}
+
+/** Gives an order, whose answer must come in time and hold a text: "done" if it has not failed. */
+static void order(struct machine *machine, enum bzs_order kind, const char *address, const char *expected) {
+    machine_order(machine, kind, address);
+    for (int64_t end = world.now + 10 * TIMEOUT; machine->process.order != BZS_ORDER_NONE; world_pass(MS))
+        expect(world.now < end, "an order is answered");
+    const char *answer = machine->process.order_failure != NULL ? machine->process.order_failure : "done";
+    if (strstr(answer, expected) == NULL)
+        fail("'%s' in place of '%s'", answer, expected);
+}
+
+static void founders_wait_for_all(void) {
+    struct machine *late = &machines[below(FOUNDERS)];
+    machine_stop(late, ENDING_KILL, 11 * TIMEOUT);
+    world_pass(10 * TIMEOUT);
+    for (unsigned i = 0; i < FOUNDERS; i++)
+        expect(view_of(&machines[i])->group_id == 0, "there is no group");
+    expect(view_of(await_leader())->count == FOUNDERS, "all are members");
+}
+
+static void orders_are_refused(void) {
+    struct machine *leader = await_leader(), *follower = beside(leader), *absent = beside(follower);
+    order(follower, BZS_ORDER_ADD, spare->setup.address, "does not lead");
+    order(leader, BZS_ORDER_ADD, spare->setup.address, "no empty server");
+    order(leader, BZS_ORDER_REMOVE, spare->setup.address, "no member");
+    order(leader, BZS_ORDER_HAND_OVER, spare->setup.address, "no member");
+    order(leader, BZS_ORDER_REMOVE, leader->setup.address, "hand over first");
+    machine_stop(absent, ENDING_KILL, 12 * TIMEOUT);
+    world_pass(TIMEOUT);
+    order(leader, BZS_ORDER_HAND_OVER, absent->setup.address, "no such member");
+    order(leader, BZS_ORDER_REMOVE, follower->setup.address, "too few");
+    expect(await_leader() == leader && view_of(leader)->count == FOUNDERS, "nothing has changed");
+}
+
+static void a_new_member_takes_over(void) {
+    struct machine *leader = await_leader();
+    wake(&spare->turn, world.now);
+    order(leader, BZS_ORDER_ADD, spare->setup.address, "done");
+    world_pass(4 * TIMEOUT);
+    int64_t began = world.now;
+    order(leader, BZS_ORDER_HAND_OVER, spare->setup.address, "done");
+    expect(machines_leader() == spare && world.now - began < 2 * TIMEOUT, "it leads within a second");
+    for (unsigned i = 0; i < FOUNDERS; i++)
+        order(spare, BZS_ORDER_REMOVE, machines[i].setup.address, "done");
+    machine_stop(spare, ENDING_POWER, 0);
+    expect(await_leader() == spare && view_of(spare)->count == 1, "it goes on alone");
+}
+
+static void a_member_that_returns_deposes_nobody(void) {
+    struct machine *leader = await_leader();
+    uint64_t term = view_of(leader)->term;
+    leader->faults.cut_until[beside(leader)->number] = world.now + 6 * TIMEOUT;
+    world_pass(8 * TIMEOUT);
+    expect(await_leader() == leader && view_of(leader)->term == term, "the term lasts");
+}
+
+/** The survivor has all that was acknowledged, as the third was away. */
+static void one_recovers_from_a_lost_majority(void) {
+    struct machine *leader = await_leader(), *survivor = beside(leader), *third = beside(survivor);
+    machine_stop(third, ENDING_KILL, FOR_GOOD);
+    clients_await_write();
+    machine_stop(leader, ENDING_WIPE, 0);
+    world_pass(6 * TIMEOUT);
+    expect(machines_leader() == NULL, "an empty member makes no majority");
+    survivor->setup.recovers = true;
+    machine_stop(survivor, ENDING_KILL, 0);
+    expect(await_leader() == survivor, "the survivor leads");
+    machine_stop(third, ENDING_KILL, 0);
+    world_pass(4 * TIMEOUT);
+    expect(third->process.standing.duty == BZS_DUTY_NONE, "a member of the old group stays out");
+    machine_stop(third, ENDING_WIPE, 0);
+    world_pass(4 * TIMEOUT);
+    expect(view_of(survivor)->count == FOUNDERS, "empty ones join");
+}
+
+static void play(void (*scenario)(void), const char *name) {
+    puts(name);
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        world_begin(seed);
+        machines_begin(FOUNDERS);
+        clients_begin();
+        scenario();
+        clients_end();
+        machines_end();
+    }
+}
+
+#define PLAY(scenario) play(scenario, #scenario)
+
+int main(int argc, char **argv) {
+    world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;
+    PLAY(founders_wait_for_all);
+    PLAY(orders_are_refused);
+    PLAY(a_new_member_takes_over);
+    PLAY(a_member_that_returns_deposes_nobody);
+    PLAY(one_recovers_from_a_lost_majority);
+    return 0;
+}
