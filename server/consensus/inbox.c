@@ -22,15 +22,20 @@ static void reply(struct bzs_member *member, const struct bzs_letter *letter, en
 static void hear(struct bzs_member *member, struct bzs_contact *contact, const struct bzs_letter *letter) {
     contact->id = letter->from;
     contact->heard_ms = member->now_ms;
-    if (letter->stamp_ms > contact->stamp_ms)
-        contact->stamp_ms = letter->stamp_ms;
+    contact->stamp_ms = letter->stamp_ms;
+}
+
+/** When this member sent the stamp that comes back; 0: not since its start. */
+static int64_t echoed_ms(const struct bzs_member *member, const struct bzs_letter *letter) {
+    uint64_t then_ms = letter->echo_ms - member->origin_ms;
+    return letter->echo_ms != 0 && then_ms <= (uint64_t)member->now_ms ? (int64_t)then_ms : 0;
 }
 
 /* ---- From the leader ---- */
 
 static void hear_leader(struct bzs_member *member, const struct bzs_letter *letter) {
     struct bzs_replica *replica = &member->replica;
-    int64_t echo_ms = (int64_t)letter->echo_ms;
+    int64_t echo_ms = echoed_ms(member, letter);
     if (member->leader.id != letter->from) {
         snprintf(member->leader_address, sizeof(member->leader_address), "%s", letter->address);
         bzs_state_say(member, false, "%s leads, in term %llu", letter->address,
@@ -38,8 +43,7 @@ static void hear_leader(struct bzs_member *member, const struct bzs_letter *lett
     }
     hear(member, &member->leader, letter);
     member->leader.is_ready |= echo_ms != 0;
-    if (replica->current_ms == replica->next_current_ms && echo_ms > replica->current_ms &&
-        echo_ms >= member->opened_ms && echo_ms <= member->now_ms) {
+    if (replica->current_ms == replica->next_current_ms && echo_ms > replica->current_ms) {
         replica->next_current_ms = echo_ms;
         replica->next_commit = letter->commit;
     }
@@ -94,8 +98,10 @@ static void take_receipt(struct bzs_member *member, const struct bzs_letter *let
     struct bzs_contact *follower = bzs_state_follower(member, letter->from);
     struct raft_append_entries_result result = {
         .term = letter->term, .rejected = letter->rejected, .last_log_index = letter->index};
-    bool denies = letter->rejected != 0 && letter->rejected <= bzs_state_match(member, letter->from);
-    if (denies && letter->stamp_ms > follower->stamp_ms) {
+    uint64_t match = bzs_state_match(member, letter->from);
+    int64_t echo_ms = echoed_ms(member, letter), promised_ms = echo_ms + (uint32_t)letter->promise_ms;
+    bool denies = letter->rejected != 0 && letter->index < match;
+    if (denies && echo_ms > follower->matched_ms) {
         bzs_state_say(member, true, "%s has lost entries that it had synced: check its disk",
                       letter->address);
         bzs_steps_enter_term(member, letter->term + 1); /* within a term libraft never sends them again */
@@ -103,9 +109,11 @@ static void take_receipt(struct bzs_member *member, const struct bzs_letter *let
     }
     hear(member, follower, letter);
     follower->is_ready = (letter->flags & BZS_LETTER_READY) != 0;
-    if ((int64_t)letter->echo_ms > follower->promised_ms)
-        follower->promised_ms = (int64_t)letter->echo_ms;
-    if (result.rejected != 0 && result.last_log_index < bzs_state_match(member, letter->from))
+    if (echo_ms != 0 && promised_ms > follower->promised_ms)
+        follower->promised_ms = promised_ms;
+    if (letter->rejected == 0 && letter->index > match)
+        follower->matched_ms = member->now_ms;
+    if (denies)
         return; /* overtaken by a later one */
     step(member, letter,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);

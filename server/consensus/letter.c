@@ -63,7 +63,7 @@ bool bzs_members_are_sound(struct bzs_slice bytes) {
 }
 
 static bool is_sound(const struct bzs_letter *letter) {
-    uint64_t counts = letter->term | letter->index | letter->commit | letter->stamp_ms | letter->echo_ms;
+    uint64_t counts = letter->term | letter->index | letter->commit;
     bool has_members = letter->kind == BZS_LETTER_OFFER || letter->entry_kind == BZS_ENTRY_MEMBERS;
     if (letter->entry_kind != 0 && (letter->entry_term == 0 || letter->entry_term < letter->index_term))
         return false;

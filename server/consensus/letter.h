@@ -42,8 +42,8 @@ enum {
 struct bzs_letter {
     uint8_t kind, flags, entry_kind;
     uint64_t group_id, from, to, term;
-    uint64_t stamp_ms; /**< the sender's clock */
-    /** On the receiver's clock. RECEIPT: no vote for another until then. APPEND: `commit` is younger. */
+    uint64_t stamp_ms; /**< the sender's clock, from an origin that it draws at each start */
+    /** A stamp of the receiver. RECEIPT: `promise_ms` count from there. APPEND: `commit` is younger. */
     uint64_t echo_ms;
     uint64_t index, index_term;
     union {
@@ -51,7 +51,7 @@ struct bzs_letter {
     };
     uint64_t entry_term, position;
     union {
-        uint64_t size, offset, silent_ms;
+        uint64_t size, offset, silent_ms, promise_ms;
     };
     union {
         uint64_t checksum, about;

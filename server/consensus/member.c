@@ -53,6 +53,7 @@ static bool start(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     bzs_state_read_clock(member);
     member->opened_ms = member->now_ms;
+    member->origin_ms = bzs_state_draw(member);
     member->leader.heard_ms = member->now_ms;
     if (!bzs_state_check(member, "opening the image",
                          bzs_image_open(&member->image, setup->env, setup->dir)) ||

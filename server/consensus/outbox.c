@@ -36,13 +36,12 @@ static void send_entries(struct bzs_member *member, const struct raft_message *m
 
 static struct bzs_letter receipt_of(const struct bzs_member *member,
                                     const struct raft_append_entries_result *result) {
-    uint64_t stamp_ms = member->leader.stamp_ms;
-    return (struct bzs_letter){
-        .kind = BZS_LETTER_RECEIPT,
-        .flags = bzs_replica_is_ready(member) ? BZS_LETTER_READY : 0,
-        .echo_ms = stamp_ms != 0 ? stamp_ms + member->setup.election_ms * PROMISE_PERCENT / 100 : 0,
-        .index = result->last_log_index,
-        .rejected = result->rejected};
+    return (struct bzs_letter){.kind = BZS_LETTER_RECEIPT,
+                               .flags = bzs_replica_is_ready(member) ? BZS_LETTER_READY : 0,
+                               .echo_ms = member->leader.stamp_ms,
+                               .promise_ms = member->setup.election_ms * PROMISE_PERCENT / 100,
+                               .index = result->last_log_index,
+                               .rejected = result->rejected};
 }
 
 static struct bzs_letter offer_of(struct bzs_member *member) {

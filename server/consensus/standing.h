@@ -5,7 +5,7 @@
  * A leader changes its data before the others have agreed, so what it reads may never become true. A *reign*
  * is a time in which the data have one history and the member one right to them. A command on data:
  *
- * 1. takes the reign, then runs if the duty allows it;
+ * 1. takes the reign, then runs if the duty allows it, on a follower only if bzs_standing_holds() now;
  * 2. takes blitzdb_log_position(), then a new reading of the clock, and asks bzs_standing_holds();
  * 3. on a leader is answered when bzs_standing_progress() has reached that position.
  *

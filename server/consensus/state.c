@@ -117,7 +117,7 @@ void bzs_state_send(struct bzs_member *member, const char *address, struct bzs_l
     letter.group_id = ballot.group_id;
     letter.from = ballot.id;
     letter.term = ballot.term;
-    letter.stamp_ms = (uint64_t)member->now_ms;
+    letter.stamp_ms = member->origin_ms + (uint64_t)member->now_ms;
     letter.address = member->setup.address;
     bzs_state_pass_on(member, address, &letter);
 }

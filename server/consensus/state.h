@@ -20,7 +20,8 @@
 struct bzs_contact {
     uint64_t id;
     int64_t heard_ms;
-    uint64_t stamp_ms;   /**< its latest */
+    uint64_t stamp_ms;   /**< of the letter that came last */
+    int64_t matched_ms;  /**< when it last told of more entries */
     int64_t promised_ms; /**< it votes for nobody else before */
     uint64_t position;   /**< as the leader has told */
     uint32_t silent_ms;  /**< the same */
@@ -84,6 +85,7 @@ struct bzs_member {
     struct bzs_group_view view; /**< as it will be shown */
 
     int64_t now_ms, opened_ms, next_beat_ms, next_warning_ms, next_image_ms;
+    uint64_t origin_ms; /**< of its stamps: a clock may begin anew with the machine */
     unsigned beats;
     bool wants_image;
 
