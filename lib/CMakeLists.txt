@@ -39,11 +39,13 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
 endif()
 
 # The library stays under 400 KiB: only look-ups and pages are worth what -O3 adds, and rare work is made small.
+target_compile_options(blitzdb_internal PRIVATE $<$<CONFIG:Release>:-ffunction-sections>) # the linker drops unused ones
 get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
     if(name MATCHES "check|^snapshot/(backup|manifest|pace)|^log/wal_(reader|spare)|^recovery/(recovery|progress)"
-       OR name MATCHES "^log/(feed|frame)|^api/db_(changes|copy)"
+       OR name MATCHES "^log/(agreement|feed|frame|wal_segment)|^api/db_(agreed|changes|copy)"
+       OR name MATCHES "^write/(lane|upkeep|whole)|stream_groups|arena_drain|^store/(attachment|compact)|^os/(fork|mapping)"
        OR name MATCHES "^api/db_(open|options|upkeep|keyspace|value|derive)|^os/(dir|env|file|listing|path|temp)|^base/error")
         set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-Os>)
     elseif(NOT name MATCHES "^api/db_(string|read_many)|^pages/p|^base/hash")

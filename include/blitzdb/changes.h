@@ -35,7 +35,7 @@ typedef int (*blitzdb_changes_fn)(void *user, const void *bytes, size_t size);
  * @param[in] fn,user takes the bytes.
  * @param[out] position_out where blitzdb_changes_read() goes on.
  * @retval BLITZDB_OK all of it was given out.
- * @retval BLITZDB_UNSUPPORTED the database has no log, or is a copy.
+ * @retval BLITZDB_UNSUPPORTED the database has no log in files, or is a copy.
  * @retval BLITZDB_BUSY another snapshot is being written.
  * @retval BLITZDB_CANCELED by `fn` or blitzdb_snapshot_cancel().
  * @retval BLITZDB_LOG_FAILED repair the log with blitzdb_snapshot() first.
@@ -62,7 +62,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_snapshot(blitzdb *d
  * @retval BLITZDB_OK given out, if there were any.
  * @retval BLITZDB_NOT_FOUND the position is too old, or behind the durable one: take a snapshot.
  * @retval BLITZDB_CORRUPT the log is damaged, or the position is none of those above: take a snapshot.
- * @retval BLITZDB_UNSUPPORTED the database has no log, or is a copy.
+ * @retval BLITZDB_UNSUPPORTED the database has no log in files, or is a copy.
  * @retval BLITZDB_CANCELED by `fn`.
  * @retval BLITZDB_LOG_FAILED the log has failed, and all that is durable was given out.
  * @retval BLITZDB_IO, BLITZDB_NO_MEMORY it failed; try again.
@@ -84,7 +84,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * After a failure the rest of the bytes is dropped. Go on from blitzdb_changes_position(), or with a
  * snapshot if that is 0: a copy that cannot finish a change empties itself.
  *
- * @param[in] db handle of a copy.
+ * @param[in] db handle of a copy, or of an agreed database that follows (agreed.h).
  * @param[in] bytes,size cut anywhere; what is incomplete is kept for the next call. NULL with 0 drops that:
  * say so when a connection has broken.
  * @retval BLITZDB_OK taken.
@@ -92,8 +92,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @retval BLITZDB_CORRUPT the bytes are damaged.
  * @retval BLITZDB_VERSION they are of a newer format.
  * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_LOG_FAILED an agreed database has emptied itself; with any other status it has not.
  * @retval BLITZDB_UNSUPPORTED the database is no copy.
- * @retval BLITZDB_BUSY another thread applies or takes over; nothing was taken or dropped.
+ * @retval BLITZDB_BUSY another thread applies or takes over; nothing was taken or dropped. Or a frame has
+ * to wait for the end of blitzdb_agreed_snapshot(): this call's bytes of it, and those behind, were not
+ * taken.
  * @common_call
  * @par Threads
  * one at a time. Once the snapshot is complete, readers see each batch, transaction and section whole.

@@ -29,7 +29,7 @@ static void change_role(struct bzd_core *core, bool follows) {
     if (follows)
         bzd_agreement_resign(&core->log);
     else
-        bzd_log_clear(&core->log);
+        bzd_agreement_lead(&core->log);
     bzd_store_write_release_all(&core->store);
     bzd_buffer_deinit(&copy->arrived);
     bzd_buffer_deinit(&core->proposal.group);

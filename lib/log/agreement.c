@@ -7,6 +7,11 @@ struct label {
     uint32_t previous_link;
 };
 
+void bzd_agreement_lead(struct bzd_log *log) {
+    bzd_agreement_move(log, bzd_log_position(log));
+    bzd_log_clear(log);
+}
+
 void bzd_agreement_resign(struct bzd_log *log) {
     bzd_mutex_acquire(&log->mutex);
     log->status = BLITZDB_LOG_FAILED;

@@ -22,7 +22,9 @@ struct bzd_proposal {
     uint8_t header[BZD_FRAME_HEADER_SIZE];
 };
 
-/** Refuses records until bzd_log_clear(), drops its groups and ends all waits. Every shard is locked. */
+/** Takes records. All before them counts as agreed on. Every shard is locked. */
+void bzd_agreement_lead(struct bzd_log *log);
+/** Refuses records, drops its groups and ends all waits. Every shard is locked. */
 void bzd_agreement_resign(struct bzd_log *log);
 /** Moves one that has resigned to a position that is agreed on. */
 void bzd_agreement_move(struct bzd_log *log, uint64_t position);

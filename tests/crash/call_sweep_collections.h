@@ -165,6 +165,17 @@ static blitzdb_status make_copy(blitzdb *db) {
                                                                                                     : status;
 }
 
+/** It is not agreed on; test_db_agreed.c fails the allocations of one that is. */
+static bool refuses_agreement(blitzdb *db) {
+    uint8_t byte;
+    size_t size;
+    uint64_t position;
+    return blitzdb_agreed_lead(db) != BLITZDB_OK && blitzdb_agreed_follow(db) != BLITZDB_OK &&
+           blitzdb_agreed_clear(db) != BLITZDB_OK && blitzdb_agreed_commit(db, 0) != BLITZDB_OK &&
+           blitzdb_agreed_propose(db, &byte, 1, &size, &position) != BLITZDB_OK &&
+           blitzdb_agreed_snapshot(db, apply_changes, NULL, &position, &position) != BLITZDB_OK;
+}
+
 static blitzdb_status add_beyond_limit(blitzdb *db) {
     const blitzdb_section_options options = {.struct_size = sizeof options, .whole = 1};
     blitzdb_section *section;
@@ -226,7 +237,7 @@ static blitzdb_status do_other_call(struct probe *probe) {
     case 17:
         return add_beyond_limit(db);
     case 18:
-        return make_copy(db);
+        return refuses_agreement(db) ? make_copy(db) : BLITZDB_CORRUPT;
     default:
         return read_elements(db, &seen);
     }
