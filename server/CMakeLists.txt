@@ -77,6 +77,7 @@ set(folders
     database
     push
     catalog
+    cluster
     access
     engine
     session

@@ -8,6 +8,7 @@
 #include "base/streams.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
+#include "group/group.h"
 #include "process/pidfile.h"
 #include "process/supervisor.h"
 
@@ -25,7 +26,7 @@ static int code_of(blitzdb_status loaded, bool saved, blitzdb_status closed) {
 static int run_server(struct bzs_config *config, struct bzs_messages *messages, int signal_fd,
                       struct bzs_daemon *background) {
     struct bzs_instance instance;
-    if (config->tls.port != 0)
+    if (config->tls.port != 0 || bzs_group_is_guarded(&config->group))
         bzs_password_protect(); /* a private key is as secret */
     enum bzs_instance_result result = bzs_instance_open(&instance, config, messages);
     if (result != BZS_INSTANCE_OK)
@@ -38,7 +39,11 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
         loaded = bzs_supervise(&instance, signal_fd, background);
     bool saved = bzs_instance_wait(&instance);
     bzs_pidfile_remove(config->pidfile);
-    int code = code_of(loaded, saved, bzs_instance_close(&instance));
+    if (instance.server->group_status != BLITZDB_OK)
+        loaded = instance.server->group_status;
+    bool lacks_port = loaded == BLITZDB_BUSY && instance.server->loader.error.system_errno == EADDRINUSE;
+    blitzdb_status closed = bzs_instance_close(&instance);
+    int code = lacks_port ? EXIT_BIND : code_of(loaded, saved, closed);
     if (code == 0)
         bzs_say(messages, BZS_NOTICE, "stopped in order%s",
                 config->appendonly ? ", everything is saved" : "");
@@ -47,11 +52,19 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
     return code;
 }
 
+static int recover(const struct bzs_config *config, const struct bzs_messages *messages) {
+    blitzdb_error error = {0};
+    if (bzs_group_recover(config, messages, &error))
+        return 0;
+    bzs_say(messages, BZS_WARNING, "the group cannot be recovered: %s", error.text);
+    return EXIT_DATA;
+}
+
 /** Runs with a configuration that is in order. */
 static int run(struct bzs_config *config) {
     struct bzs_daemon background = {-1};
     struct bzs_messages messages;
-    if (config->daemonize && !bzs_daemon_enter(&background)) {
+    if (config->daemonize && !config->group.recovers && !bzs_daemon_enter(&background)) {
         fprintf(stderr, "blitzdb-server: no second process for the background: %s\n", strerror(errno));
         return EXIT_CONFIG;
     }
@@ -64,7 +77,8 @@ static int run(struct bzs_config *config) {
     int code = EXIT_CONFIG;
     int signal_fd = bzs_supervisor_catch_signals();
     if (signal_fd >= 0) {
-        code = run_server(config, &messages, signal_fd, &background);
+        code = config->group.recovers ? recover(config, &messages)
+                                      : run_server(config, &messages, signal_fd, &background);
         close(signal_fd);
     } else {
         bzs_say(&messages, BZS_WARNING, "the system refused a descriptor for signals: %s", strerror(errno));
@@ -76,7 +90,7 @@ static int run(struct bzs_config *config) {
 /** The end of --check-config, which has found nothing wrong in the settings themselves. */
 static int finish_check(const struct bzs_config *config) {
     struct bzs_config_error error = {.text = ""};
-    if (config->tls.port != 0)
+    if (config->tls.port != 0 || config->group.speaks_tls)
         bzs_tls_context_release(bzs_tls_context_create(&config->tls, &error));
     if (error.text[0] != '\0') {
         fprintf(stderr, "blitzdb-server: %s\n", error.text);

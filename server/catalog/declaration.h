@@ -74,6 +74,7 @@ enum bzs_command_traits {
     BZS_ADMINISTERS = 1 << 14, /**< changes settings, users or other clients: not in a read-only guest */
     BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
     BZS_SHOWS_AND_CHANGES = 1 << 16, /**< its keys, though their flags, those of Redis, say less */
+    BZS_SEES_DATA = 1 << 17,         /**< reads the database, though its flags do not say so */
 };
 
 /** Categories of access rules, "@read" and so on. */

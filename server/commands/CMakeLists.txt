@@ -70,6 +70,8 @@ target_sources(
             server/info_commands.c
             server/info_memory.c
             server/info_process.c
+            server/info_replication.c
+            server/replication.c
             server/memory_report.c
             server/config.c
             server/slowlog.c

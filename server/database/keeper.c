@@ -158,7 +158,7 @@ static void tick(struct bzs_keeper *keeper) {
     if (stats.snapshots != keeper->snapshots_seen)
         keeper->saved_ms = now_ms();
     keeper->snapshots_seen = stats.snapshots;
-    if (save_point_is_due(keeper, &stats))
+    if (keeper->place.config->group.address == NULL && save_point_is_due(keeper, &stats))
         bzs_keeper_request_snapshot(keeper);
 }
 

@@ -108,7 +108,12 @@ static void open_database(struct bzs_opener *loader) {
         .progress = say_progress,
         .progress_user = &report,
     };
-    loader->status = blitzdb_open(config->dir, &options, &db);
+    bool is_member = config->group.address != NULL;
+    if (is_member) {
+        options.flags = BLITZDB_OPEN_AGREED;
+        options.durability = BLITZDB_DURABILITY_NONE;
+    }
+    loader->status = blitzdb_open(is_member ? NULL : config->dir, &options, &db);
     loader->db = loader->status == BLITZDB_OK ? db : NULL;
     if (loader->status == BLITZDB_OK)
         say_loaded(&report, db);

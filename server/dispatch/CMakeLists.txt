@@ -15,6 +15,7 @@ target_sources(
             attempt_runs.c
             attempt_aside.c
             aside.c
+            routing.c
             modes.c
             run.c
             get_run.c)

@@ -6,6 +6,7 @@
 #include "catalog/key_search.h"
 #include "dispatch/accounting.h"
 #include "dispatch/monitor.h"
+#include "dispatch/routing.h"
 #include "dispatch/scope.h"
 #include "dispatch/transaction.h"
 #include "engine/long_scripts.h"
@@ -52,16 +53,6 @@ static int64_t paused_until(const struct bzs_session *session, const struct bzs_
     return concerned && until_ms > tick_ms ? until_ms : 0;
 }
 
-static void put_off(struct bzs_call *call, int64_t until_ms) {
-    struct bzs_session *session = call->session;
-    size_t size;
-    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
-    if (session->postponed == NULL)
-        session->close_now = true;
-    else
-        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
-}
-
 /** Puts the command off if the server pauses. Who finds that the time is up takes the pause back, so that
  * commands need not look at it any more. */
 static bool postpones(struct bzs_call *call) {
@@ -73,7 +64,7 @@ static bool postpones(struct bzs_call *call) {
         bzs_hub_end_old_pause(hub, session->worker->tick_ms);
     int64_t until_ms = paused_until(session, call->command);
     if (until_ms != 0)
-        put_off(call, until_ms);
+        bzs_session_put_off(call->session, call, until_ms);
     return until_ms != 0;
 }
 
@@ -106,14 +97,15 @@ static bool yields_to_claim(struct bzs_call *call) {
         bzs_transaction_refuse(call, "%s", obstacle.busy);
         return true;
     }
-    put_off(call, obstacle.until_ms);
+    bzs_session_put_off(call->session, call, obstacle.until_ms);
     call->session->wait.is_for_claim = true;
     call->session->wait.releases = releases;
     return true;
 }
 
 bool bzs_modes_admit(struct bzs_call *call) {
-    return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call);
+    return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call) &&
+           (call->server->standing == NULL || bzs_routing_admit(call));
 }
 
 /* ---- Running it ---- */
@@ -191,6 +183,8 @@ void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin) {
 }
 
 bool bzs_modes_is_unblocked(const struct bzs_session *session) {
+    if (session->wait.is_for_group)
+        return bzs_routing_has_news(session);
     if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
         return session->wait.releases != session->worker->server->long_scripts.releases;
     return atomic_load(&session->blocked) > BZS_BLOCKED ||
@@ -226,7 +220,7 @@ bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state
     struct bzs_wait wait = session->wait;
     uint64_t output_begin = bzs_reply_stream_end(session->reply);
     enum bzs_session_blocked blocked = bzs_session_end_wait(session);
-    if (session->postponed != NULL && !state->stopping)
+    if (session->postponed != NULL && (!state->stopping || wait.is_for_group))
         return false;
     if (session->postponed != NULL) { /* nobody ended the pause: the command never runs */
         bzs_queued_destroy(session->postponed);

@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief What stands between a command and its handler in sessions that are not plain ones: subscribers,
- *        monitors, pauses, muted replies, tracked reads.
+ *        monitors, pauses, muted replies, tracked reads, and all sessions of a member (routing.h).
  *
  * A plain session on a server where nobody watches passes with one branch: bzs_modes_matter() looks at
  * the client's own modes and at what the server watches, and only then is anything of this module run.

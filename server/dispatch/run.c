@@ -201,6 +201,7 @@ static void conclude_errand(struct bzs_session *session) {
     uint64_t output = bzs_reply_stream_end(session->reply);
     struct bzs_call call = call_of(session, errand->queued);
     session->errand = NULL;
+    session->worker->reign.saw_data |= session->is_on_data;
     bzs_reply_init(&errand->behind);
     bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
     bzs_session_select(session, errand->keyspace);

@@ -9,6 +9,7 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
         return NULL;
     errand->session = session;
     errand->session_id = session->id;
+    errand->led_reign = session->worker->reign.leads ? session->worker->reign.number : 0;
     errand->caller = bzs_user_hold(session->user);
     errand->db = call->db;
     errand->keyspace = session->keyspace;
@@ -54,7 +55,10 @@ void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
     session.created_ms = worker.tick_ms;
     atomic_init(&session.last_ms, worker.tick_ms);
     errand->log_begin = bzs_server_log_position(worker.server);
+    uint64_t reign = bzs_bulletins_enter(errand->led_reign);
     handler(&call);
+    bzs_bulletins_stamp(worker.server);
+    bzs_bulletins_enter(reign);
     errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
     errand->hits = worker.counters.hits;
     errand->misses = worker.counters.misses;

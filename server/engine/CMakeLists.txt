@@ -9,6 +9,8 @@ target_sources(
             long_scripts.c
             effects.c
             news.c
+            bulletins.c
+            membership.c
             events.c
             worker.c
             totals.c

@@ -6,7 +6,6 @@
 
 #include "engine/effects.h"
 #include "engine/shared.h"
-#include "push/pubsub.h"
 #include "push/tracking.h"
 #include "settings/config_events.h"
 
@@ -23,7 +22,7 @@ static void tell_on(struct bzs_server *server, const char *head, struct bzs_slic
     memcpy(name, head, head_size);
     if (topic.size > 0)
         memcpy(name + head_size, topic.data, topic.size);
-    bzs_publish(&server->hub, (struct bzs_slice){name, head_size + topic.size}, payload);
+    bzs_bulletins_post(server, BZS_BULLETIN_EVENT, (struct bzs_slice){name, head_size + topic.size}, payload);
     if (name != inline_name)
         free(name);
 }

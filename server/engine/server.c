@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "engine/events.h"
 #include "engine/long_scripts.h"
+#include "engine/membership.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
 #include "settings/config_guest.h"
@@ -61,18 +62,6 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
     server->config->clients_max = allowed;
 }
 
-static void wake(struct bzs_worker *worker) {
-    worker->owner->wake(worker);
-}
-
-/** Wakes the workers that hold replies; the syncer calls it after each sync. */
-static void wake_holders(void *user) {
-    struct bzs_server *server = user;
-    for (unsigned i = 0; i < server->worker_count; i++)
-        if (atomic_exchange(&server->workers[i]->awaits_sync, false))
-            wake(server->workers[i]);
-}
-
 static void begin_telemetry(struct bzs_server *server) {
     const struct bzs_telemetry_settings settings = {.slow_us = server->config->slowlog_us,
                                                     .slow_max = server->config->slowlog_max,
@@ -117,6 +106,7 @@ static void begin_parts(struct bzs_server *server) {
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &place);
+    bzs_bulletins_init(&server->bulletins);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
 }
@@ -138,11 +128,19 @@ static blitzdb_status close_database(blitzdb *db) {
     return db != NULL ? blitzdb_close(db) : BLITZDB_OK;
 }
 
+static bool prepare_standing(struct bzs_server *server) {
+    server->standing = malloc(sizeof(*server->standing));
+    if (server->standing != NULL)
+        bzs_standing_init(server->standing);
+    return server->standing != NULL;
+}
+
 /** Gets what needs memory and descriptors. */
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
     bool ready = bzs_opener_init(&server->loader, server->config, server->messages);
     ready &= bzs_access_init(&server->access, !server->is_guest);
+    ready &= server->config->group.address == NULL || prepare_standing(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
@@ -190,8 +188,7 @@ void bzs_server_note_adoption(struct bzs_server *server) {
 
 void bzs_server_announce(struct bzs_server *server) {
     atomic_fetch_add(&server->settings_epoch, 1);
-    for (unsigned i = 0; i < server->worker_count; i++)
-        wake(server->workers[i]);
+    bzs_workers_wake(server);
 }
 
 static bool limits_memory(const struct bzs_config *config) {
@@ -220,8 +217,9 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         bzs_server_stop(server);
         return status;
     }
+    bool syncs = server->logs_writes && server->group == NULL;
     bool started = bzs_keeper_start(&server->keeper) &&
-                   (!server->logs_writes || bzs_syncer_start(&server->syncer, db, wake_holders, server));
+                   (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_holders, server));
     if (!started) {
         bzs_server_give_up(server);
         return BLITZDB_NO_MEMORY;
@@ -232,8 +230,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
 
 void bzs_server_stop(struct bzs_server *server) {
     atomic_store(&server->stopping, true);
-    for (unsigned i = 0; i < server->worker_count; i++)
-        wake(server->workers[i]);
+    bzs_workers_wake(server);
 }
 
 static bool has_unsaved_changes(const struct bzs_server *server) {
@@ -242,6 +239,10 @@ static bool has_unsaved_changes(const struct bzs_server *server) {
 }
 
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
+    if (server->group != NULL) { /* its journal has everything */
+        bzs_membership_yield(server);
+        return true;
+    }
     struct bzs_config *config = server->config;
     struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
     bool has_save_points = !config->appendonly && bzs_config_save_points(config, points) > 0;
@@ -266,6 +267,7 @@ void bzs_server_end_threads(struct bzs_server *server) {
     bzs_side_stop(&server->hasher);
     bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
+    bzs_membership_stop(server);
     bzs_opener_deinit(&server->loader);
     if (server->loader.db != NULL && watches_keys(server->config) &&
         blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
@@ -286,6 +288,10 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_long_scripts_deinit(&server->long_scripts);
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);
+    bzs_bulletins_deinit(&server->bulletins);
+    if (server->standing != NULL)
+        bzs_standing_deinit(server->standing);
+    free(server->standing);
     bzs_hub_deinit(&server->hub);
     bzs_tls_deinit(&server->tls);
     if (server->stopped_fd >= 0)

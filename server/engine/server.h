@@ -31,7 +31,7 @@ void bzs_server_announce(struct bzs_server *server);
 
 /**
  * Saves, if the database is to be saved before the server may stop. False if that failed: a server that goes
- * on loses nothing. Clients are served meanwhile.
+ * on loses nothing. Clients are served meanwhile. The leader of a group hands over instead.
  */
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how);
 

@@ -6,9 +6,9 @@
  *     worker 0 .. worker N-1   each: one thread that runs the commands of its sessions on the shared database
  *     side threads             up to N + 1, started when needed: long commands; up to 64 more: long scripts
  *     hasher                   one thread, started when needed: slow hashes for logins
- *     syncer                   one thread: log syncs for held replies and WAITAOF
- *     keeper                   one thread: snapshots in the background, rates, memory peak
- *     loader                   one thread at the start: opens the database
+ *     syncer                   one thread: log syncs for held replies and WAITAOF; a member has its group
+ * instead keeper                   one thread: snapshots in the background, rates, memory peak loader one
+ * thread at the start: opens the database
  *
  * A server knows no sockets: what brings it bytes is a network (net/network.h), or nobody.
  *
@@ -34,6 +34,7 @@
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
+#include "engine/bulletins.h"
 #include "engine/login_limit.h"
 #include "engine/numbers.h"
 #include "engine/side.h"
@@ -93,6 +94,7 @@ struct bzs_server {
     struct bzs_waiters waiters;   /**< who is blocked on which key */
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
+    struct bzs_bulletins bulletins;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_tls tls;
@@ -113,8 +115,11 @@ struct bzs_server {
     _Atomic uint64_t connections_rejected;
     _Atomic int64_t intruder_said_ms;      /**< when the log was last told of one; see intruder.h */
     _Atomic(struct bzs_scripts *) scripts; /**< cache and interpreters; NULL until the first script */
-    void (*destroy_scripts)(struct bzs_scripts *scripts);  /**< set by who sets `scripts` */
-    _Atomic uint64_t functions_version, functions_counted; /**< see scripting/function_store.h */
+    void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set by who sets `scripts` */
+    _Atomic uint64_t functions_version, functions_counted,
+        functions_position;           /**< see scripting/function_store.h */
+    _Atomic uint64_t advances, stirs; /**< how often its group has told of anything; of more than progress */
+    _Atomic int group_status;         /**< the ::blitzdb_status with which its member has failed */
     _Atomic bool stopping;
     _Atomic bool saves_at_end; /**< what changed since the last snapshot has to be saved after the workers */
 };
@@ -122,6 +127,16 @@ struct bzs_server {
 /** True if writes are answered after their sync, unless their session asked for something else. */
 static inline bool bzs_server_holds_replies(const struct bzs_server *server) {
     return server->logs_writes && server->config->appendfsync == BZS_APPENDFSYNC_ALWAYS;
+}
+
+/** True for the leader of a group. */
+static inline bool bzs_server_leads(const struct bzs_server *server) {
+    return server->standing != NULL && server->standing->duty >= BZS_DUTY_LEADS;
+}
+
+/** True for every other member. */
+static inline bool bzs_server_follows(const struct bzs_server *server) {
+    return server->standing != NULL && !bzs_server_leads(server);
 }
 
 /** Where the log ends now; 0 if there is none. */

@@ -83,3 +83,15 @@ void bzs_worker_wake_others(struct bzs_worker *worker) {
         worker->to_wake[i] = 0;
     }
 }
+
+void bzs_workers_wake(struct bzs_server *server) {
+    for (unsigned i = 0; i < server->worker_count; i++)
+        server->workers[i]->owner->wake(server->workers[i]);
+}
+
+void bzs_workers_wake_holders(void *server) {
+    const struct bzs_server *all = server;
+    for (unsigned i = 0; i < all->worker_count; i++)
+        if (atomic_exchange(&all->workers[i]->awaits_sync, false))
+            all->workers[i]->owner->wake(all->workers[i]);
+}

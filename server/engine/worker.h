@@ -63,6 +63,18 @@ struct bzs_script_buffers {
     struct bzs_reply tally;   /**< see dispatch/accounting.h */
 };
 
+/** The reign (consensus/standing.h) that all commands, held replies and waits of a member's worker belong to.
+ */
+struct bzs_reign {
+    uint64_t number;
+    uint64_t agreed;       /**< at least */
+    uint64_t stirs_seen;   /**< of the server */
+    int64_t down_since_ms; /**< since when commands find no leader; 0: they do */
+    bool leads;
+    bool saw_data; /**< a command of the connection that runs did */
+    bool in_doubt; /**< replies were made after the end of the lease: none leaves until that is renewed */
+};
+
 /** One worker. */
 struct bzs_worker {
     /* Constant after initialisation */
@@ -84,6 +96,7 @@ struct bzs_worker {
     bool calls_others;       /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
     struct bzs_script_buffers script_buffers;
+    struct bzs_reign reign;
 
     /* Written by the own thread, read by all; on cache lines of their own */
     _Alignas(64) struct bzs_counters counters;
@@ -133,5 +146,11 @@ void bzs_worker_call(struct bzs_worker *worker, unsigned calls);
 
 /** Wakes those that this worker has called since. */
 void bzs_worker_wake_others(struct bzs_worker *worker);
+
+/** Wakes all workers at once. */
+void bzs_workers_wake(struct bzs_server *server);
+
+/** Wakes those that hold replies: the log of a ::bzs_server is safe further on. */
+void bzs_workers_wake_holders(void *server);
 
 #endif

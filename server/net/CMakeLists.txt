@@ -9,6 +9,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE network.c
             admission.c
+            reign.c
             settle.c
             delivery.c
             exchange.c

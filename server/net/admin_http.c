@@ -7,7 +7,7 @@
 
 #include "base/plain_locale.h"
 #include "dispatch/write_stop.h"
-#include "engine/shared.h"
+#include "engine/membership.h"
 #include "net/console_http.h"
 #include "net/metrics.h"
 
@@ -38,7 +38,9 @@ static const char *find_trouble(struct bzs_server *server) {
         return "stopping\n";
     if (atomic_load(&server->loading))
         return "loading the database\n";
-    if (blitzdb_stats(server->db, &stats) != BLITZDB_OK || stats.log_status != BLITZDB_OK)
+    if (server->standing != NULL && bzs_clock_ms(CLOCK_MONOTONIC) >= server->standing->fresh_until_ms)
+        return "not up to date with its group\n";
+    if (bzs_membership_stats(server, server->db, &stats) != BLITZDB_OK || stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";
     if (bzs_write_stop_is_on(server))
         return "writes are refused because snapshots fail\n";
@@ -56,8 +58,10 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
         return answer_metrics(connection, server);
     if (strcmp(url, "/healthz") == 0)
         return bzs_http_answer_line(connection, MHD_HTTP_OK, "alive\n");
-    if (strcmp(url, "/readyz") == 0) {
-        const char *trouble = find_trouble(server);
+    bool asks_for_leader = strcmp(url, "/leaderz") == 0;
+    if (strcmp(url, "/readyz") == 0 || asks_for_leader) {
+        const char *trouble =
+            asks_for_leader && bzs_server_follows(server) ? "not the leader\n" : find_trouble(server);
         return trouble != NULL ? bzs_http_answer_line(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
                                : bzs_http_answer_line(connection, MHD_HTTP_OK, "ready\n");
     }
@@ -65,7 +69,8 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
         http->tunnels != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
     if (file != NULL)
         return bzs_console_http_get(connection, file);
-    return bzs_http_answer_line(connection, MHD_HTTP_NOT_FOUND, "there are /metrics, /healthz and /readyz\n");
+    return bzs_http_answer_line(connection, MHD_HTTP_NOT_FOUND,
+                                "there are /metrics, /healthz, /readyz and /leaderz\n");
 }
 
 static enum MHD_Result handle(void *user, struct MHD_Connection *connection, const char *url,

@@ -70,6 +70,7 @@ struct bzs_loop {
     bool must_sync;             /**< replies were held, or clients wait, and the syncer was not asked */
     unsigned gather_turns;      /**< turns that may still pass before it is asked */
     uint64_t durable_seen;      /**< what waits for this position or less has been let go */
+    uint64_t advances_seen;     /**< of the server's group */
     uint64_t failures_seen;     /**< failures of the syncer already dealt with */
 };
 

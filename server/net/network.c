@@ -51,7 +51,8 @@ enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs
     unsigned loop_count = wanted_loops(server->config);
     *network = (struct bzs_network){.server = server, .entrance.last_fd = -1};
     bzs_server_limit_clients(server, loop_count);
-    if (server->config->tls.port != 0 && !bzs_tls_load(&server->tls, &server->config->tls))
+    bool speaks_tls = server->config->tls.port != 0 || server->config->group.speaks_tls;
+    if (speaks_tls && !bzs_tls_load(&server->tls, &server->config->tls))
         return BZS_NETWORK_FAILED;
     if (!bzs_listener_open(&network->entrance.listener, server->config, server->messages))
         return BZS_NETWORK_BIND_FAILED;

@@ -1,7 +1,10 @@
 #include "net/settle.h"
 
 #include "dispatch/modes.h"
+#include "dispatch/routing.h"
 #include "engine/shared.h"
+#include "group/group.h"
+#include "net/reign.h"
 
 enum { GATHER_TURNS = 8 }; /* turns without a pause in which writes are gathered for one sync */
 
@@ -16,20 +19,54 @@ static void begin_to_await(struct bzs_loop *loop) {
         loop->failures_seen = atomic_load(&loop->worker.server->syncer.failures);
 }
 
+static void hold(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_position) {
+    begin_to_await(loop);
+    bzs_connection_hold(connection, log_position);
+    bzs_link_append(&loop->held, &connection->held);
+    loop->must_sync = true;
+}
+
+static bool is_fresh(const struct bzs_worker *worker) {
+    return bzs_standing_holds(worker->server->standing, worker->reign.number, bzs_clock_ms(CLOCK_MONOTONIC));
+}
+
+/** The second step of consensus/standing.h. A leader whose lease is late takes it again when that is renewed.
+ */
+static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_server *server = loop->worker.server;
+    struct bzs_reign *reign = &loop->worker.reign;
+    reign->saw_data = false;
+    bzs_bulletins_stamp(server);
+    uint64_t position = blitzdb_log_position(server->db);
+    if (connection->session.wrote)
+        connection->session.wrote_up_to = position;
+    if (is_fresh(&loop->worker)) {
+        if (reign->leads && position > reign->agreed)
+            hold(loop, connection, position);
+    } else if (!reign->leads) {
+        bzs_connection_take_back(connection);
+    } else if (reign->number != server->standing->reign) {
+        hold(loop, connection, UINT64_MAX);
+    } else {
+        reign->in_doubt = true;
+        hold(loop, connection, position);
+    }
+}
+
 void bzs_settle_note_writes(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_begin) {
     struct bzs_session *session = &connection->session;
     struct bzs_server *server = session->worker->server;
+    if (loop->worker.reign.saw_data) {
+        note_data(loop, connection);
+        return;
+    }
     uint64_t log_end = session->wrote && server->logs_writes ? blitzdb_log_position(server->db) : log_begin;
     session->wrote = log_end != log_begin;
     session->must_hold &= session->wrote && log_end > loop->durable_seen; /* an errand wrote earlier */
     if (session->wrote)
         session->wrote_up_to = log_end;
-    if (session->must_hold) {
-        begin_to_await(loop);
-        bzs_connection_hold(connection, log_end);
-        bzs_link_append(&loop->held, &connection->held);
-        loop->must_sync = true;
-    }
+    if (session->must_hold)
+        hold(loop, connection, log_end);
     loop->must_write_out |= session->wrote && !session->must_hold;
 }
 
@@ -76,7 +113,9 @@ static void release_held(struct bzs_loop *loop, uint64_t durable, bool failed) {
 /** Answers the sessions whose wait is over, and finds out when to look again. */
 static void end_waits(struct bzs_loop *loop, uint64_t durable, bool failed) {
     struct bzs_worker *worker = &loop->worker;
-    struct bzs_wait_state state = {.has_log = worker->server->logs_writes,
+    struct bzs_wait_state state = {.standing = worker->server->standing,
+                                   .reign = worker->reign.number,
+                                   .has_log = worker->server->logs_writes,
                                    .durable = durable,
                                    .failed = failed,
                                    .stopping = loop->stop_by_ms != 0,
@@ -102,9 +141,57 @@ static void ask_or_gather(struct bzs_loop *loop, bool is_drained) {
         loop->gather_turns--;
         return;
     }
-    bzs_syncer_request(&loop->worker.server->syncer);
+    if (loop->worker.server->group != NULL)
+        bzs_group_propose(loop->worker.server->group);
+    else
+        bzs_syncer_request(&loop->worker.server->syncer);
     loop->must_sync = false;
     loop->gather_turns = GATHER_TURNS;
+}
+
+static void take_back_held(struct bzs_loop *loop) {
+    while (!bzs_link_is_alone(&loop->held)) {
+        struct bzs_connection *connection = BZS_LINK_OWNER(loop->held.next, struct bzs_connection, held);
+        bzs_connection_take_back(connection);
+        bzs_link_remove(&connection->held);
+        bzs_link_append(&loop->turn, &connection->turn);
+    }
+}
+
+/** The third step. */
+static void follow_group(struct bzs_loop *loop) {
+    struct bzs_worker *worker = &loop->worker;
+    struct bzs_reign *reign = &worker->reign;
+    loop->advances_seen = worker->server->advances;
+    reign->stirs_seen = worker->server->stirs;
+    struct bzs_progress progress = bzs_standing_progress(worker->server->standing, reign->number, 0);
+    reign->agreed = progress.agreed;
+    reign->in_doubt = reign->in_doubt && !is_fresh(worker);
+    if (!reign->in_doubt)
+        release_held(loop, progress.agreed, false);
+    if (progress.is_over) {
+        take_back_held(loop);
+        end_waits(loop, progress.agreed, false);
+        bzs_reign_renew(loop);
+    }
+    if (reign->down_since_ms != 0 && bzs_routing_has_leader(worker))
+        reign->down_since_ms = 0;
+}
+
+static void settle_member(struct bzs_loop *loop, bool is_drained) {
+    struct bzs_worker *worker = &loop->worker;
+    struct bzs_server *server = worker->server;
+    bzs_bulletins_stamp(server);
+    if (!awaits_nothing(loop) || server->bulletins.size_bytes > 0)
+        atomic_store(&worker->awaits_sync, true);
+    bool is_news = server->advances != loop->advances_seen || server->stirs != worker->reign.stirs_seen;
+    if (is_news)
+        follow_group(loop);
+    bzs_bulletins_release(server);
+    if (is_news || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
+        end_waits(loop, worker->reign.agreed, false);
+    if (loop->must_sync)
+        ask_or_gather(loop, is_drained);
 }
 
 /**
@@ -114,6 +201,10 @@ static void ask_or_gather(struct bzs_loop *loop, bool is_drained) {
 void bzs_settle(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_syncer *syncer = &worker->server->syncer;
+    if (worker->server->standing != NULL) {
+        settle_member(loop, is_drained);
+        return;
+    }
     if (awaits_nothing(loop)) {
         loop->must_sync = false; /* who was held, or waited, is gone */
         worker->wait_until_ms = INT64_MAX;

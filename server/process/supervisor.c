@@ -89,7 +89,7 @@ static void reload(struct supervisor *supervisor) {
                          (long long)bzs_clock_ms(CLOCK_MONOTONIC) * 1000);
     bzs_messages_reopen(supervisor->server->messages);
     bzs_say(supervisor->server->messages, BZS_NOTICE, "signal %d: the log file was opened again", SIGHUP);
-    if (supervisor->server->config->tls.port != 0)
+    if (supervisor->server->config->tls.port != 0 || supervisor->server->config->group.speaks_tls)
         reload_tls(supervisor->server);
     if (supervisor->is_ready)
         bzs_service_tell(&supervisor->service, "READY=1");

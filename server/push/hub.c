@@ -25,7 +25,7 @@ void bzs_hub_deinit(struct bzs_hub *hub) {
 
 /** The mutex is held, so the last one who comes sees everything. */
 static void refresh(struct bzs_hub *hub) {
-    unsigned watching = 0;
+    unsigned watching = hub->config->group.address != NULL ? BZS_WATCHING_GROUP : 0;
     if (hub->tells_events)
         watching |= BZS_WATCHING_EVENTS;
     if (atomic_load(&hub->trackers.member_count) > 0)

@@ -24,6 +24,7 @@ enum bzs_watching {
     BZS_WATCHING_MONITORS = 4, /**< a client is in MONITOR */
     BZS_WATCHING_PAUSE = 8,    /**< CLIENT PAUSE may be in force */
     BZS_WATCHING_CLAIMS = 16,  /**< a long script claims keys */
+    BZS_WATCHING_GROUP = 32,   /**< the server is a member */
 };
 
 /** The tables. */

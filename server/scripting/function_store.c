@@ -14,6 +14,21 @@ static bool has_none(blitzdb *db) {
     return bzs_rdb_libraries_close(&stored) == BLITZDB_OK && is_absent;
 }
 
+void bzs_function_store_forget(struct bzs_server *server) {
+    server->functions_version++;
+    server->functions_counted = 0;
+}
+
+uint64_t bzs_function_store_version(struct bzs_server *server) {
+    if (bzs_server_follows(server)) {
+        uint64_t position = blitzdb_changes_position(server->db);
+        if (position != server->functions_position)
+            bzs_function_store_forget(server);
+        server->functions_position = position;
+    }
+    return server->functions_version;
+}
+
 /** The handle is of a section that has all locks. */
 static blitzdb_status put(struct bzs_server *server, blitzdb *db, const struct bzs_function_update *update) {
     size_t size = update->counts.libraries > 0 ? update->payload.size : 0;
@@ -64,6 +79,7 @@ bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_c
     *counts_out = (struct bzs_function_counts){0, 0};
     if (call->session->worker->loading)
         return true;
+    (void)bzs_function_store_version(call->server);
     if (call->server->functions_counted == 0 && has_none(call->db))
         bzs_function_store_note(call->server, *counts_out);
     uint64_t counted = call->server->functions_counted;

@@ -24,6 +24,12 @@ struct bzs_function_update {
     bool grows;              /**< it is refused at the memory limit */
 };
 
+/** The libraries may have changed, and not by this server. */
+void bzs_function_store_forget(struct bzs_server *server);
+
+/** The version; on a follower it goes up with whatever was applied. */
+uint64_t bzs_function_store_version(struct bzs_server *server);
+
 /** CONDITION_FAILED: another change came between. */
 blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update);
 

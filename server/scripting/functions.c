@@ -163,7 +163,7 @@ static bool catch_up(lua_State *lua, struct bzs_call *call, uint64_t version) {
 /** Pushes the set of all libraries; a ::bzs_lua_work that needs no context. */
 static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     (void)unused;
-    uint64_t version = call->server->functions_version;
+    uint64_t version = bzs_function_store_version(call->server);
     lua_getfield(lua, LUA_REGISTRYINDEX, CURRENT);
     if (lua_isnil(lua, -1))
         lua_replace(lua, push_new_set(lua) - 1);

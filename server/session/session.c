@@ -7,6 +7,7 @@
 #include "engine/worker.h"
 #include "push/peer.h"
 #include "push/tracking.h"
+#include "session/call.h"
 #include "session/errand.h"
 #include "session/multi.h"
 
@@ -126,6 +127,7 @@ void bzs_session_leave(struct bzs_session *session) {
 void bzs_session_reset(struct bzs_session *session) {
     bzs_multi_destroy(session->multi);
     session->multi = NULL;
+    session->accepts_lag = false;
     bzs_session_select(session, 0);
     bzs_session_set_durability(session, BZS_DURABILITY_DEFAULT);
     bzs_session_set_protocol(session, 2);
@@ -153,7 +155,8 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
         [BZS_DURABILITY_NO] = BLITZDB_DURABILITY_NONE,
     };
     blitzdb *db;
-    if (blitzdb_with_durability(session->db, of_handle[durability], &db) == BLITZDB_OK)
+    if (session->worker->server->standing == NULL && /* a member holds every reply */
+        blitzdb_with_durability(session->db, of_handle[durability], &db) == BLITZDB_OK)
         session->db = db;
     session->durability = (uint8_t)durability;
     session->holds_replies = durability == BZS_DURABILITY_DEFAULT
@@ -240,6 +243,15 @@ enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
     if (blocked != BZS_NOT_BLOCKED)
         atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
     return blocked;
+}
+
+void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call, int64_t until_ms) {
+    size_t size;
+    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
+    if (session->postponed == NULL)
+        session->close_now = true;
+    else
+        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
 }
 
 /** Who waits for keys was blocked when it joined their queues, and may have been served since. */

@@ -26,6 +26,7 @@
 #include "protocol/reply.h"
 #include "session/waiting.h"
 
+struct bzs_call;
 struct bzs_command;
 struct bzs_errand;
 struct bzs_multi;
@@ -96,8 +97,10 @@ struct bzs_session {
     bool must_hold;               /**< one of them is answered after its sync only */
     bool close_when_sent;         /**< it is over once the output has left; nothing more is run */
     bool close_now;               /**< it is over, and its output is dropped */
-    bool syncs_functions;         /**< REPLCONF has asked for an RDB of the functions alone */
-    bool ends_server;             /**< by SHUTDOWN: its peer sees the end once the database is closed */
+    bool accepts_lag : 1;         /**< READONLY: a follower answers its reads */
+    bool is_on_data : 1;          /**< its last command was, on a member */
+    bool syncs_functions : 1;     /**< REPLCONF has asked for an RDB of the functions alone */
+    bool ends_server : 1;         /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t keyspace;
@@ -202,6 +205,9 @@ void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how
 
 /** Ends that, and tells what it was. Also for the thread that serves it. */
 enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session);
+
+/** Keeps a command to run it when its wait is over. Without memory for that the session ends. */
+void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call, int64_t until_ms);
 
 /** Joins the sessions of the worker that wait, for what `wait` says. */
 void bzs_session_begin_wait(struct bzs_session *session);

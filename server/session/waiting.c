@@ -4,9 +4,15 @@ static bool is_durable(const struct bzs_wait *wait, const struct bzs_wait_state 
     return state->has_log && state->durable >= wait->log_position;
 }
 
+static struct bzs_progress progress_of(const struct bzs_wait *wait, const struct bzs_wait_state *state) {
+    if (state->standing == NULL)
+        return (struct bzs_progress){0};
+    return bzs_standing_progress(state->standing, state->reign, wait->log_position);
+}
+
 bool bzs_wait_is_for_others(const struct bzs_wait *wait) {
-    return (wait->kind == BZS_WAIT_PAUSE && !wait->is_for_claim) || wait->kind == BZS_WAIT_KEYS ||
-           (wait->kind != BZS_WAIT_NONE && wait->needs_replicas);
+    return (wait->kind == BZS_WAIT_PAUSE && !wait->is_for_claim && !wait->is_for_group) ||
+           wait->kind == BZS_WAIT_KEYS || (wait->kind != BZS_WAIT_NONE && wait->replicas > 0);
 }
 
 bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *state) {
@@ -18,7 +24,10 @@ bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *
         return state->stopping;
     if (wait->needs_log && state->failed)
         return true;
-    if (wait->needs_replicas)
+    struct bzs_progress progress = progress_of(wait, state);
+    if (progress.is_over)
+        return true;
+    if (progress.copies < wait->replicas)
         return state->stopping;
     return !wait->needs_log || is_durable(wait, state);
 }
@@ -29,12 +38,12 @@ void bzs_wait_answer(const struct bzs_wait *wait, const struct bzs_wait_state *s
     if (wait->kind == BZS_WAIT_KEYS) {
         bzs_reply_null_array(reply);
     } else if (wait->kind == BZS_WAIT_REPLICAS) {
-        bzs_reply_integer(reply, 0);
+        bzs_reply_integer(reply, progress_of(wait, state).copies);
     } else if (wait->needs_log && state->failed && !durable) {
         bzs_reply_error(reply, "MISCONF Errors writing to the AOF file: it could not be synced");
     } else {
         bzs_reply_array(reply, 2);
         bzs_reply_integer(reply, durable ? 1 : 0);
-        bzs_reply_integer(reply, 0);
+        bzs_reply_integer(reply, progress_of(wait, state).copies);
     }
 }

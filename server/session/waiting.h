@@ -4,8 +4,8 @@
  *
  * A waiting session runs none of its later commands; everybody else goes on. Its loop looks whether the wait
  * is over when the log has become durable further on, when a sync has failed and when the time is up, and
- * writes the answer then. Waiting for the log ends as soon as it can; waiting for replicas, of which there
- * are none, ends with its time, or with the server.
+ * writes the answer then. Waiting for the log ends as soon as it can; waiting for more replicas than
+ * there are ends with its time, or with the server.
  */
 #ifndef BLITZDB_SERVER_WAITING_H
 #define BLITZDB_SERVER_WAITING_H
@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "consensus/standing.h"
 #include "protocol/reply.h"
 
 /** Which command waits, and so what is answered. */
@@ -21,7 +22,7 @@ enum bzs_wait_kind {
     BZS_WAIT_REPLICAS, /**< WAIT: answered by the number of replicas */
     BZS_WAIT_LOG,      /**< WAITAOF: answered by two numbers, of logs here and at replicas */
     BZS_WAIT_LOGIN,    /**< AUTH, HELLO: the handler runs again when it is over */
-    BZS_WAIT_PAUSE,    /**< CLIENT PAUSE, or the claim of a script: the command runs when it is over */
+    BZS_WAIT_PAUSE,    /**< CLIENT PAUSE, a claim, or the group: the command runs when it is over */
     BZS_WAIT_KEYS,     /**< BLPOP and the like: until its errand is back, or the time is up */
     BZS_WAIT_ERRAND,   /**< until its errand is back, whatever happens */
 };
@@ -29,12 +30,15 @@ enum bzs_wait_kind {
 /** One wait. */
 struct bzs_wait {
     enum bzs_wait_kind kind;
-    bool needs_log : 1;      /**< asks the syncer, and a failed sync ends it */
-    bool needs_replicas : 1; /**< nothing but time ends it */
-    bool needs_time : 1;     /**< nothing but time ends it, or the end of the server */
-    bool is_for_claim : 1;   /**< see engine/long_scripts.h */
-    bool is_for_hash : 1;    /**< a login found no place, see engine/login_limit.h */
+    bool needs_log : 1;    /**< asks the syncer, and a failed sync ends it */
+    bool needs_time : 1;   /**< nothing but time ends it, or the end of the server */
+    bool is_for_claim : 1; /**< see engine/long_scripts.h */
+    bool is_for_hash : 1;  /**< a login found no place, see engine/login_limit.h */
+    bool is_for_group : 1; /**< see dispatch/routing.h */
+    bool is_for_room : 1;  /**< the same, while too much is not agreed on */
+    uint8_t replicas;      /**< that have to have its writes */
     union {
+        uint64_t stirs;        /**< that its worker had seen when it began */
         uint64_t log_position; /**< the session has written up to here */
         uint64_t releases;     /**< of claims, when it began */
     };
@@ -46,6 +50,8 @@ struct bzs_wait {
 
 /** What is known when a loop looks at its waits. */
 struct bzs_wait_state {
+    struct bzs_standing *standing; /**< NULL: there are no replicas */
+    uint64_t reign;
     bool has_log;
     uint64_t durable; /**< the log is durable up to here */
     bool failed;      /**< a sync has failed since the loop looked last */

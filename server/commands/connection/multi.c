@@ -143,6 +143,8 @@ static void run_exec(struct bzs_call *call) {
     }
     if (multi->spoiled)
         bzs_reply_error(call->reply, "EXECABORT Transaction discarded because of previous errors.");
+    else if (multi->has_lost_watch)
+        bzs_reply_null_array(call->reply);
     else if (has_scripts(multi) && !multi->runs_once)
         bzs_attempt_handle(call);
     else
@@ -184,7 +186,7 @@ const struct bzs_command bzs_commands_multi[] = {
      .handler = run_watch,
      .arity = -2,
      .flags = COMMON | BZS_FAST,
-     .traits = BZS_NOT_QUEUED,
+     .traits = BZS_NOT_QUEUED | BZS_SEES_DATA,
      .keys = {{BZS_RO, .first = 1, .last = -1}},
      .group = BZS_GROUP_TRANSACTIONS,
      .since = "2.2.0",

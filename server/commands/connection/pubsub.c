@@ -153,7 +153,8 @@ static void run_sunsubscribe(struct bzs_call *call) {
 }
 
 static size_t publish_now(struct bzs_server *server, const struct bzs_slice parts[2], bool is_shard) {
-    return (is_shard ? bzs_publish_shard : bzs_publish)(&server->hub, parts[0], parts[1]);
+    return bzs_bulletins_post(server, is_shard ? BZS_BULLETIN_SHARD : BZS_BULLETIN_MESSAGE, parts[0],
+                              parts[1]);
 }
 
 static void publish_kept(struct bzs_server *server, const struct bzs_effect *effect) {

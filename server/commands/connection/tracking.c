@@ -182,6 +182,8 @@ static void turn_on(struct bzs_call *call, struct bzs_peer *peer, const struct o
     const char *conflict = find_conflict(options, present);
     if (conflict != NULL) {
         bzs_reply_error(call->reply, "ERR %s", conflict);
+    } else if ((options->flags & BZS_TRACKING_BCAST) != 0 && bzs_server_follows(call->server)) {
+        bzs_reply_error(call->reply, "ERR only the leader of a group tells which keys change");
     } else if (peer == NULL) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     } else if (prefixes_fit(call, peer)) {

@@ -24,11 +24,20 @@ static bool read_until(struct bzs_call *call, size_t index, int64_t *until_ms_ou
 }
 
 /** Answers at once if there is nothing to wait for, else stops the connection. */
-static void wait_or_answer(struct bzs_call *call, const struct bzs_wait *wait) {
-    struct bzs_wait_state state = {.has_log = call->server->logs_writes,
+static void wait_or_answer(struct bzs_call *call, struct bzs_wait *wait, int64_t replicas) {
+    wait->replicas = (uint8_t)(replicas < 0 ? 0 : replicas < UINT8_MAX ? replicas : UINT8_MAX);
+    wait->log_position = bzs_session_log_position(call->session);
+    if (wait->log_position == 0) /* who has written nothing is told how many members are up to date */
+        wait->log_position = call->session->worker->reign.agreed;
+    struct bzs_wait_state state = {.standing = call->server->standing,
+                                   .reign = call->session->worker->reign.number,
+                                   .has_log = call->server->logs_writes,
                                    .durable = blitzdb_durable_position(call->server->db),
                                    .tick_ms = call->session->worker->tick_ms};
-    if (bzs_wait_is_over(wait, &state) || call->session->in_exec)
+    if (bzs_server_follows(call->server))
+        bzs_reply_error(call->reply, "ERR %s cannot be used with replica instances.",
+                        wait->kind == BZS_WAIT_LOG ? "WAITAOF" : "WAIT");
+    else if (bzs_wait_is_over(wait, &state) || call->session->in_exec)
         bzs_wait_answer(wait, &state, call->reply);
     else
         call->session->wait = *wait;
@@ -39,8 +48,7 @@ static void run_wait(struct bzs_call *call) {
     int64_t replicas;
     if (!bzs_arg_integer(call, 1, &replicas) || !read_until(call, 2, &wait.until_ms))
         return;
-    wait.needs_replicas = replicas > 0;
-    wait_or_answer(call, &wait);
+    wait_or_answer(call, &wait, replicas);
 }
 
 static void run_waitaof(struct bzs_call *call) {
@@ -64,9 +72,7 @@ static void run_waitaof(struct bzs_call *call) {
         return;
     }
     wait.needs_log = logs > 0;
-    wait.needs_replicas = replicas > 0;
-    wait.log_position = bzs_session_log_position(call->session);
-    wait_or_answer(call, &wait);
+    wait_or_answer(call, &wait, replicas);
 }
 
 const struct bzs_command bzs_commands_wait[] = {
@@ -76,7 +82,7 @@ const struct bzs_command bzs_commands_wait[] = {
      .categories = BZS_AT_CONNECTION,
      .group = BZS_GROUP_GENERIC,
      .since = "3.0.0",
-     .summary = "Waits for replicas, of which there are none.",
+     .summary = "Waits until other members have the writes of the connection.",
      .arguments = "numreplicas:integer timeout:integer",
      .tips = "request_policy:all_shards response_policy:agg_min"},
     {.name = "waitaof",

@@ -1,37 +1,11 @@
 /**
  * @file
- * @brief Cluster and replication: answers of a server that stands alone.
+ * @brief Cluster: answers of a server that stands alone.
  */
 #include "commands/command.h"
-#include "commands/scripts/function.h"
 
 static void refuse_cluster(struct bzs_call *call) {
     bzs_reply_error(call->reply, "ERR This instance has cluster support disabled");
-}
-
-static void refuse_replication(struct bzs_call *call) {
-    bzs_reply_error(call->reply, "ERR '%s' is not available: this server has no replication.",
-                    call->command->name);
-}
-
-/** Takes only what `redis-cli --functions-rdb` says before its SYNC. */
-static void run_replconf(struct bzs_call *call) {
-    struct bzs_slice option = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"", 0};
-    bool wants_functions = bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(call->argv[2], "functions");
-    call->session->syncs_functions |= wants_functions;
-    if (wants_functions || bzs_arg_is(option, "capa") || bzs_arg_is(option, "rdb-only"))
-        bzs_reply_simple(call->reply, "OK");
-    else
-        refuse_replication(call);
-}
-
-static void run_sync(struct bzs_call *call) {
-    if (!call->session->syncs_functions) {
-        refuse_replication(call);
-        return;
-    }
-    bzs_function_reply_dump(call, true);
-    call->session->close_when_sent = true;
 }
 
 static void run_cluster_help(struct bzs_call *call) {
@@ -40,35 +14,9 @@ static void run_cluster_help(struct bzs_call *call) {
     bzs_reply_help(call, lines);
 }
 
-static void run_role(struct bzs_call *call) {
-    bzs_reply_array(call->reply, 3);
-    bzs_reply_text(call->reply, "master");
-    bzs_reply_integer(call->reply, 0);
-    bzs_reply_array(call->reply, 0);
-}
-
-/** REPLICAOF NO ONE is what the server does anyway. */
-static void run_replicaof(struct bzs_call *call) {
-    int64_t port;
-    if (bzs_arg_is(call->argv[1], "no") && bzs_arg_is(call->argv[2], "one"))
-        bzs_reply_simple(call->reply, "OK");
-    else if (!bzs_parse_integer(call->argv[2], &port) || port < 0 || port > 65535)
-        bzs_reply_error(call->reply, "ERR Invalid master port");
-    else
-        refuse_replication(call);
-}
-
-static void run_failover(struct bzs_call *call) {
-    if (call->argc == 2 && bzs_arg_is(call->argv[1], "abort"))
-        bzs_reply_error(call->reply, "ERR No failover in progress.");
-    else
-        bzs_reply_error(call->reply, "ERR FAILOVER requires connected replicas.");
-}
-
 enum {
     TELLS = BZS_STALE,
     STEERS = BZS_ADMIN | BZS_STALE | BZS_NO_ASYNC_LOADING,
-    FOLLOWS = BZS_ADMIN | BZS_NOSCRIPT | BZS_STALE | BZS_NO_ASYNC_LOADING,
 };
 
 #define CLUSTER(subcommand, ...)                                                                             \
@@ -130,90 +78,11 @@ static const struct bzs_command cluster_commands[] = {
 };
 
 const struct bzs_command bzs_commands_cluster[] = {
-    {.name = "asking",
-     .handler = refuse_cluster,
-     .arity = 1,
-     .flags = BZS_FAST,
-     .categories = BZS_AT_CONNECTION,
-     .group = BZS_GROUP_CLUSTER,
-     .since = "3.0.0",
-     .summary = "Refused: no cluster."},
     {.name = "cluster",
      .arity = -2,
      .subcommands = cluster_commands,
      .group = BZS_GROUP_CLUSTER,
      .since = "3.0.0",
      .summary = "Groups the commands about the cluster."},
-    {.name = "failover",
-     .handler = run_failover,
-     .arity = -1,
-     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_STALE,
-     .group = BZS_GROUP_SERVER,
-     .since = "6.2.0",
-     .summary = "Refused: there are no replicas.",
-     .arguments = "?target=TO{host port:integer ?force=FORCE} ?abort=ABORT ?milliseconds:integer=TIMEOUT"},
-    {.name = "psync",
-     .handler = refuse_replication,
-     .arity = -3,
-     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
-     .group = BZS_GROUP_SERVER,
-     .since = "2.8.0",
-     .summary = "Refused: no replication.",
-     .arguments = "replicationid offset:integer"},
-    {.name = "readonly",
-     .handler = refuse_cluster,
-     .arity = 1,
-     .flags = BZS_FAST | BZS_LOADING | BZS_STALE,
-     .categories = BZS_AT_CONNECTION,
-     .group = BZS_GROUP_CLUSTER,
-     .since = "3.0.0",
-     .summary = "Refused: no cluster."},
-    {.name = "readwrite",
-     .handler = refuse_cluster,
-     .arity = 1,
-     .flags = BZS_FAST | BZS_LOADING | BZS_STALE,
-     .categories = BZS_AT_CONNECTION,
-     .group = BZS_GROUP_CLUSTER,
-     .since = "3.0.0",
-     .summary = "Refused: no cluster."},
-    {.name = "replconf",
-     .handler = run_replconf,
-     .arity = -1,
-     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE | BZS_ALLOW_BUSY,
-     .group = BZS_GROUP_SERVER,
-     .since = "3.0.0",
-     .summary = "Lets SYNC send the functions; there is no replication."},
-    {.name = "replicaof",
-     .handler = run_replicaof,
-     .arity = 3,
-     .flags = FOLLOWS,
-     .group = BZS_GROUP_SERVER,
-     .since = "5.0.0",
-     .summary = "Accepts NO ONE; there is no replication.",
-     .arguments = "args(host-port{host port:integer} no-one{no=NO one=ONE})"},
-    {.name = "role",
-     .handler = run_role,
-     .arity = 1,
-     .flags = BZS_FAST | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE,
-     .categories = BZS_AT_ADMIN | BZS_AT_DANGEROUS,
-     .group = BZS_GROUP_SERVER,
-     .since = "2.8.12",
-     .summary = "Tells that the server follows nobody."},
-    {.name = "slaveof",
-     .handler = run_replicaof,
-     .arity = 3,
-     .flags = FOLLOWS,
-     .group = BZS_GROUP_SERVER,
-     .since = "1.0.0",
-     .summary = "Accepts NO ONE; there is no replication.",
-     .arguments = "args(host-port{host port:integer} no-one{no=NO one=ONE})",
-     .replaced = "5.0.0 REPLICAOF"},
-    {.name = "sync",
-     .handler = run_sync,
-     .arity = 1,
-     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
-     .group = BZS_GROUP_SERVER,
-     .since = "1.0.0",
-     .summary = "Sends the functions as an RDB file; there is no replication."},
     {.name = NULL},
 };

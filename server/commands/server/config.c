@@ -68,7 +68,8 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     }
     bzs_config_change_commit(change);
     bzs_server_announce(call->server);
-    if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes)
+    if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes &&
+        call->server->group == NULL)
         bzs_syncer_request(&call->server->syncer); /* for what was written when nobody synced */
     pthread_mutex_lock(&call->session->worker->sessions_mutex);
     bzs_session_follow(call->session); /* the next command of the pipeline, too */

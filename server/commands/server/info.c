@@ -8,7 +8,7 @@
 #include "commands/scripts/function.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
-#include "engine/shared.h"
+#include "engine/membership.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
 #include "scripting/scripts.h"
@@ -37,7 +37,8 @@ static void put_server(struct report *report) {
     uname(&system);
     bzs_info_put(&report->text, "redis_version:%s\r\nblitzdb_version:%s\r\n",
                  report->server->config->reported_version, blitzdb_version());
-    bzs_info_put(&report->text, "redis_mode:standalone\r\nos:%s %s %s\r\n", system.sysname, system.release,
+    bzs_info_put(&report->text, "redis_mode:%s\r\nos:%s %s %s\r\n",
+                 report->server->standing != NULL ? "cluster" : "standalone", system.sysname, system.release,
                  system.machine);
     put_number(report, "arch_bits", sizeof(void *) * 8);
     bzs_info_put_process(report->server, bzs_call_now_ms(report->call), &report->text);
@@ -234,7 +235,7 @@ static void put_nothing(struct report *report) {
 }
 
 static void put_cluster(struct report *report) {
-    bzs_info_put(&report->text, "cluster_enabled:0\r\n");
+    put_number(report, "cluster_enabled", report->server->standing != NULL);
 }
 
 static void put_keyspace(struct report *report) {
@@ -295,7 +296,7 @@ static bool is_asked_for(const struct bzs_call *call, const struct section *sect
 static void run_info(struct bzs_call *call) {
     struct report report = {
         .call = call, .server = call->server, .stats = {.struct_size = sizeof(report.stats)}};
-    blitzdb_status status = blitzdb_stats(call->db, &report.stats);
+    blitzdb_status status = bzs_membership_stats(call->server, call->db, &report.stats);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;

@@ -79,14 +79,6 @@ void bzs_info_put_absent_stats(struct bzs_reply *text) {
                        "expired_stale_perc:0.00\r\n");
 }
 
-void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply *text) {
-    bzs_info_put(text, "role:master\r\nconnected_slaves:0\r\nmaster_failover_state:no-failover\r\n");
-    bzs_info_put(text, "master_replid:%s\r\nmaster_replid2:%040d\r\n", server->run_id, 0);
-    bzs_info_put(text, "master_repl_offset:0\r\nsecond_repl_offset:-1\r\nrepl_backlog_active:0\r\n"
-                       "repl_backlog_size:1048576\r\nrepl_backlog_first_byte_offset:0\r\n"
-                       "repl_backlog_histlen:0\r\n");
-}
-
 static void put_time(struct bzs_reply *text, const char *name, struct timeval time) {
     bzs_info_put(text, "%s:%lld.%06lld\r\n", name, (long long)time.tv_sec, (long long)time.tv_usec);
 }

@@ -1,7 +1,10 @@
+#include <poll.h>
 #include <time.h>
 
 #include "commands/command.h"
+#include "engine/membership.h"
 #include "engine/server.h"
+#include "group/group.h"
 #include "session/session.h"
 
 static void run_time(struct bzs_call *call) {
@@ -15,7 +18,7 @@ static void run_time(struct bzs_call *call) {
 
 static void run_lastsave(struct bzs_call *call) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    blitzdb_status status = blitzdb_stats(call->db, &stats);
+    blitzdb_status status = bzs_membership_stats(call->server, call->db, &stats);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;
@@ -31,7 +34,7 @@ static bool can_save(struct bzs_call *call, const char *busy) {
                                      "--dir DIRECTORY to save it");
         return false;
     }
-    blitzdb_status status = blitzdb_stats(call->db, &stats);
+    blitzdb_status status = bzs_membership_stats(call->server, call->db, &stats);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return false;
@@ -46,10 +49,30 @@ static bool can_save(struct bzs_call *call, const char *busy) {
 #define SAVE_IN_PROGRESS "ERR Background save already in progress"
 #define REWRITE_IN_PROGRESS "ERR Background append only file rewriting already in progress"
 
+static bool is_member(const struct bzs_call *call) {
+    return call->server->group != NULL;
+}
+
+/** Has an image written, and waits: the member announces no end of it. */
+static blitzdb_status save_image(struct bzs_server *server) {
+    enum { LOOK_MS = 10, LOOKS_TO_BEGIN = 100 };
+    struct bzs_group_view view;
+    bzs_standing_view(server->standing, &view);
+    uint64_t images = view.images;
+    bzs_group_save(server->group);
+    for (int looks = 0; view.images == images && looks < LOOKS_TO_BEGIN && !server->stopping;) {
+        poll(NULL, 0, LOOK_MS);
+        bzs_standing_view(server->standing, &view);
+        looks += !view.is_saving;
+    }
+    return view.images != images ? BLITZDB_OK : view.has_failed_to_save ? BLITZDB_IO : BLITZDB_CANCELED;
+}
+
 static void run_save(struct bzs_call *call) {
     if (!can_save(call, SAVE_IN_PROGRESS))
         return;
-    blitzdb_status status = bzs_keeper_snapshot(&call->server->keeper);
+    blitzdb_status status =
+        is_member(call) ? save_image(call->server) : bzs_keeper_snapshot(&call->server->keeper);
     if (status == BLITZDB_OK)
         bzs_reply_simple(call->reply, "OK");
     else if (status == BLITZDB_BUSY)
@@ -61,7 +84,9 @@ static void run_save(struct bzs_call *call) {
 static void save_in_background(struct bzs_call *call, const char *started, const char *busy) {
     if (!can_save(call, busy))
         return;
-    if (bzs_keeper_request_snapshot(&call->server->keeper))
+    if (is_member(call))
+        bzs_group_save(call->server->group);
+    if (is_member(call) || bzs_keeper_request_snapshot(&call->server->keeper))
         bzs_reply_simple(call->reply, started);
     else
         bzs_reply_error(call->reply, "%s", busy);
@@ -165,6 +190,7 @@ const struct bzs_command bzs_commands_server[] = {
      .tips = "nondeterministic_output"},
     {.name = "save",
      .handler = run_save,
+     .is_long = is_member,
      .arity = 1,
      .flags = UPKEEP | BZS_NO_MULTI,
      .traits = BZS_FOR_OWNER,

@@ -1,0 +1,105 @@
+/**
+ * @file
+ * @brief INFO replication: the fields of Redis, whose master is the leader, and those of the group.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "commands/server/info_commands.h"
+#include "engine/membership.h"
+
+static void put_followers(const struct bzs_group_view *view, struct bzs_reply *text) {
+    bzs_info_put(text, "role:master\r\nconnected_slaves:%u\r\n", view->count);
+    for (unsigned i = 0; i < view->count; i++) {
+        const struct bzs_fellow *fellow = &view->fellows[i];
+        struct bzs_member_address address;
+        if (bzs_member_address_parse(fellow->address, &address))
+            bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i,
+                         address.host, address.port, fellow->votes ? "online" : "send_bulk", fellow->position,
+                         fellow->silent_ms / 1000);
+    }
+}
+
+/** -1 if it has never been up to date. */
+static int64_t lag_ms(const struct bzs_group_view *view) {
+    return view->current_ms != 0 ? bzs_clock_ms(CLOCK_MONOTONIC) - view->current_ms : -1;
+}
+
+static void put_leader(const struct bzs_group_view *view, bool follows, struct bzs_reply *text) {
+    struct bzs_member_address leader = {.host = "?"};
+    bool is_up = bzs_membership_leader(view, &leader) && follows;
+    bzs_info_put(text, "role:slave\r\nmaster_host:%s\r\nmaster_port:%d\r\n", leader.host, leader.port);
+    bzs_info_put(text, "master_link_status:%s\r\nmaster_last_io_seconds_ago:%d\r\n", is_up ? "up" : "down",
+                 is_up ? 0 : -1);
+    bzs_info_put_number(text, "master_sync_in_progress", view->is_loading);
+    bzs_info_put_number(text, "slave_read_repl_offset", view->applied);
+    bzs_info_put_number(text, "slave_repl_offset", view->applied);
+    bzs_info_put(text,
+                 "slave_priority:100\r\nslave_read_only:1\r\nreplica_announced:1\r\nconnected_slaves:0\r\n");
+}
+
+static const char *state_of(const struct bzs_group_view *view, int duty) {
+    if (view->group_id == 0)
+        return "waiting";
+    if (view->is_loading)
+        return "loading";
+    if (view->leader_id == 0 || (view->leader_id == view->id) != (duty >= BZS_DUTY_LEADS))
+        return "electing";
+    return duty >= BZS_DUTY_LEADS ? "leader" : duty == BZS_DUTY_FOLLOWS ? "follower" : "loading";
+}
+
+/** Of the part of an address that is for clients. */
+static int client_size(const char *address) {
+    return (int)strcspn(address, "@");
+}
+
+static void put_members(const struct bzs_group_view *view, struct bzs_reply *text) {
+    const char *leader = "";
+    uint64_t end = view->applied;
+    for (unsigned i = 0; i < view->count; i++) {
+        leader = view->fellows[i].id == view->leader_id ? view->fellows[i].address : leader;
+        end = view->fellows[i].position > end ? view->fellows[i].position : end;
+    }
+    bzs_info_put(text, "group_leader:%.*s\r\ngroup_members:%u\r\n", client_size(leader), leader, view->count);
+    for (unsigned i = 0; i < view->count; i++) {
+        const struct bzs_fellow *fellow = &view->fellows[i];
+        const char *role = fellow->id == view->leader_id ? "leader" : fellow->votes ? "follower" : "joining";
+        bzs_info_put(text, "group_member%u:address=%.*s,", i, client_size(fellow->address), fellow->address);
+        bzs_info_put(text, "role=%s,position=%" PRIu64 ",lag_bytes=%" PRIu64 ",silent_ms=%u\r\n", role,
+                     fellow->position, end - fellow->position, fellow->silent_ms);
+    }
+}
+
+static void put_group(const struct bzs_server *server, int duty, struct bzs_reply *text) {
+    struct bzs_group_view view;
+    bzs_standing_view(server->standing, &view);
+    bzs_info_put(text, "group_id:%016" PRIx64 "\r\ngroup_state:%s\r\n", view.group_id, state_of(&view, duty));
+    bzs_info_put_number(text, "group_term", view.term);
+    bzs_info_put(text, "group_lag_ms:%" PRId64 "\r\n", duty >= BZS_DUTY_LEADS ? 0 : lag_ms(&view));
+    bzs_info_put_number(text, "group_max_lag_ms", (uint64_t)server->config->group.lag_max_ms);
+    put_members(&view, text);
+    bzs_info_put_number(text, "group_reloads", view.reloads);
+    bzs_info_put_number(text, "group_images", view.images);
+    bzs_info_put_number(text, "group_journal_bytes", view.journal_bytes);
+}
+
+void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply *text) {
+    struct bzs_group_view view;
+    int duty = server->standing != NULL ? server->standing->duty : BZS_DUTY_LEADS;
+    bzs_membership_view_others(server, &view);
+    if (duty >= BZS_DUTY_LEADS)
+        put_followers(&view, text);
+    else
+        put_leader(&view, duty == BZS_DUTY_FOLLOWS, text);
+    bzs_info_put(text, "master_failover_state:%s\r\n",
+                 duty == BZS_DUTY_YIELDS ? "failover-in-progress" : "no-failover");
+    if (server->standing != NULL)
+        bzs_info_put(text, "master_replid:%040" PRIx64 "\r\n", view.group_id);
+    else
+        bzs_info_put(text, "master_replid:%s\r\n", server->run_id);
+    bzs_info_put(text, "master_replid2:%040d\r\nmaster_repl_offset:%" PRIu64 "\r\n", 0, view.applied);
+    bzs_info_put(text, "second_repl_offset:-1\r\nrepl_backlog_active:0\r\nrepl_backlog_size:1048576\r\n"
+                       "repl_backlog_first_byte_offset:0\r\nrepl_backlog_histlen:0\r\n");
+    if (server->standing != NULL)
+        put_group(server, duty, text);
+}

@@ -1,0 +1,200 @@
+/**
+ * @file
+ * @brief The commands of Redis about replication, in a group and on a server alone.
+ */
+#include "commands/command.h"
+#include "commands/scripts/function.h"
+#include "engine/membership.h"
+
+static bool is_member(const struct bzs_call *call) {
+    return call->server->standing != NULL;
+}
+
+/** Slots change their group at one moment, so nobody is ever told -ASK. */
+static void run_asking(struct bzs_call *call) {
+    if (is_member(call))
+        bzs_reply_simple(call->reply, "OK");
+    else
+        bzs_reply_error(call->reply, "ERR This instance has cluster support disabled");
+}
+
+static void run_readonly(struct bzs_call *call) {
+    call->session->accepts_lag = true;
+    run_asking(call);
+}
+
+static void run_readwrite(struct bzs_call *call) {
+    call->session->accepts_lag = false;
+    run_asking(call);
+}
+
+static void refuse_replication(struct bzs_call *call) {
+    bzs_reply_error(call->reply, "ERR '%s' is not available: %s.", call->command->name,
+                    is_member(call) ? "only members of its group follow this server"
+                                    : "this server has no replication");
+}
+
+/** Takes only what `redis-cli --functions-rdb` says before its SYNC. */
+static void run_replconf(struct bzs_call *call) {
+    struct bzs_slice option = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"", 0};
+    bool wants_functions = bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(call->argv[2], "functions");
+    call->session->syncs_functions |= wants_functions;
+    if (wants_functions || bzs_arg_is(option, "capa") || bzs_arg_is(option, "rdb-only"))
+        bzs_reply_simple(call->reply, "OK");
+    else
+        refuse_replication(call);
+}
+
+static void run_sync(struct bzs_call *call) {
+    if (!call->session->syncs_functions) {
+        refuse_replication(call);
+        return;
+    }
+    bzs_function_reply_dump(call, true);
+    call->session->close_when_sent = true;
+}
+
+static void reply_digits(struct bzs_reply *reply, int64_t number) {
+    char digits[BZS_DECIMAL_SIZE];
+    bzs_reply_bulk(reply, digits, bzs_format_integer(number, digits));
+}
+
+static void reply_as_leader(struct bzs_reply *reply, const struct bzs_group_view *view) {
+    bzs_reply_array(reply, 3);
+    bzs_reply_text(reply, "master");
+    bzs_reply_integer(reply, (int64_t)view->applied);
+    bzs_reply_array(reply, view->count);
+    for (unsigned i = 0; i < view->count; i++) {
+        struct bzs_member_address address = {.host = "?"};
+        (void)bzs_member_address_parse(view->fellows[i].address, &address);
+        bzs_reply_array(reply, 3);
+        bzs_reply_text(reply, address.host);
+        reply_digits(reply, address.port);
+        reply_digits(reply, (int64_t)view->fellows[i].position);
+    }
+}
+
+static void reply_as_follower(struct bzs_reply *reply, const struct bzs_group_view *view) {
+    struct bzs_member_address leader = {.host = "?"};
+    bool has_leader = bzs_membership_leader(view, &leader);
+    bzs_reply_array(reply, 5);
+    bzs_reply_text(reply, "slave");
+    bzs_reply_text(reply, leader.host);
+    bzs_reply_integer(reply, leader.port);
+    bzs_reply_text(reply, !has_leader ? "connect" : view->is_loading ? "sync" : "connected");
+    bzs_reply_integer(reply, (int64_t)view->applied);
+}
+
+static void run_role(struct bzs_call *call) {
+    struct bzs_group_view view;
+    bzs_membership_view_others(call->server, &view);
+    (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call->reply, &view);
+}
+
+/** REPLICAOF NO ONE is what the server does anyway. */
+static void run_replicaof(struct bzs_call *call) {
+    int64_t port;
+    if (is_member(call))
+        bzs_reply_error(call->reply, "ERR REPLICAOF not allowed in cluster mode.");
+    else if (bzs_arg_is(call->argv[1], "no") && bzs_arg_is(call->argv[2], "one"))
+        bzs_reply_simple(call->reply, "OK");
+    else if (!bzs_parse_integer(call->argv[2], &port) || port < 0 || port > 65535)
+        bzs_reply_error(call->reply, "ERR Invalid master port");
+    else
+        refuse_replication(call);
+}
+
+static void run_failover(struct bzs_call *call) {
+    if (is_member(call))
+        bzs_reply_error(call->reply, "ERR FAILOVER not allowed in cluster mode. Use CLUSTER HANDOVER.");
+    else if (call->argc == 2 && bzs_arg_is(call->argv[1], "abort"))
+        bzs_reply_error(call->reply, "ERR No failover in progress.");
+    else
+        bzs_reply_error(call->reply, "ERR FAILOVER requires connected replicas.");
+}
+
+enum { FOLLOWS = BZS_ADMIN | BZS_NOSCRIPT | BZS_STALE | BZS_NO_ASYNC_LOADING };
+
+const struct bzs_command bzs_commands_replication[] = {
+    {.name = "asking",
+     .handler = run_asking,
+     .arity = 1,
+     .flags = BZS_FAST,
+     .categories = BZS_AT_CONNECTION,
+     .group = BZS_GROUP_CLUSTER,
+     .since = "3.0.0",
+     .summary = "Accepted in a group, where it changes nothing."},
+    {.name = "failover",
+     .handler = run_failover,
+     .arity = -1,
+     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_STALE,
+     .group = BZS_GROUP_SERVER,
+     .since = "6.2.0",
+     .summary = "Refused: a group has CLUSTER HANDOVER.",
+     .arguments = "?target=TO{host port:integer ?force=FORCE} ?abort=ABORT ?milliseconds:integer=TIMEOUT"},
+    {.name = "psync",
+     .handler = refuse_replication,
+     .arity = -3,
+     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
+     .group = BZS_GROUP_SERVER,
+     .since = "2.8.0",
+     .summary = "Refused: only members of a group follow each other.",
+     .arguments = "replicationid offset:integer"},
+    {.name = "readonly",
+     .handler = run_readonly,
+     .arity = 1,
+     .flags = BZS_FAST | BZS_LOADING | BZS_STALE,
+     .categories = BZS_AT_CONNECTION,
+     .group = BZS_GROUP_CLUSTER,
+     .since = "3.0.0",
+     .summary = "Lets a follower answer the reads of the connection."},
+    {.name = "readwrite",
+     .handler = run_readwrite,
+     .arity = 1,
+     .flags = BZS_FAST | BZS_LOADING | BZS_STALE,
+     .categories = BZS_AT_CONNECTION,
+     .group = BZS_GROUP_CLUSTER,
+     .since = "3.0.0",
+     .summary = "Sends the reads of the connection to the leader again."},
+    {.name = "replconf",
+     .handler = run_replconf,
+     .arity = -1,
+     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE | BZS_ALLOW_BUSY,
+     .group = BZS_GROUP_SERVER,
+     .since = "3.0.0",
+     .summary = "Lets SYNC send the functions."},
+    {.name = "replicaof",
+     .handler = run_replicaof,
+     .arity = 3,
+     .flags = FOLLOWS,
+     .group = BZS_GROUP_SERVER,
+     .since = "5.0.0",
+     .summary = "Accepts NO ONE on a server alone.",
+     .arguments = "args(host-port{host port:integer} no-one{no=NO one=ONE})"},
+    {.name = "role",
+     .handler = run_role,
+     .arity = 1,
+     .flags = BZS_FAST | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE,
+     .categories = BZS_AT_ADMIN | BZS_AT_DANGEROUS,
+     .group = BZS_GROUP_SERVER,
+     .since = "2.8.12",
+     .summary = "Tells whether the server leads, or whom it follows."},
+    {.name = "slaveof",
+     .handler = run_replicaof,
+     .arity = 3,
+     .flags = FOLLOWS,
+     .group = BZS_GROUP_SERVER,
+     .since = "1.0.0",
+     .summary = "Accepts NO ONE on a server alone.",
+     .arguments = "args(host-port{host port:integer} no-one{no=NO one=ONE})",
+     .replaced = "5.0.0 REPLICAOF"},
+    {.name = "sync",
+     .handler = run_sync,
+     .traits = BZS_SEES_DATA,
+     .arity = 1,
+     .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
+     .group = BZS_GROUP_SERVER,
+     .since = "1.0.0",
+     .summary = "Sends the functions as an RDB file."},
+    {.name = NULL},
+};

@@ -1,0 +1,176 @@
+#include "dispatch/routing.h"
+
+#include <stdio.h>
+
+#include "catalog/key_search.h"
+#include "cluster/slot.h"
+#include "engine/membership.h"
+#include "push/peer.h"
+#include "session/multi.h"
+
+enum {
+    PATIENCE_TIMEOUTS = 3,
+    ROOM_LOOK_MS = 100,            /* bulletins may leave without any news from the group */
+    UNAGREED_BYTES_MAX = 16 << 20, /* beside one command a thread */
+};
+
+/** What a command asks of a member; each includes those before it. */
+enum need { NOTHING, FRESH_DATA, LEADER, ROOM };
+
+/** Changes that a follower applies wake nobody. */
+static bool may_block(const struct bzs_call *call) {
+    for (size_t i = 1; (call->command->flags & BZS_BLOCKING) != 0 && i < call->argc; i++)
+        if (bzs_slice_is(call->argv[i], "block"))
+            return true;
+    return false;
+}
+
+/** Nor do they invalidate what clients have cached. */
+static bool is_tracked(const struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    return peer != NULL && (peer->tracking & BZS_TRACKING_ON) != 0;
+}
+
+/** The queue that the call would run, or NULL. */
+static const struct bzs_multi *queue_of(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    bool runs = (call->command->traits & BZS_RUNS_QUEUE) != 0 && bzs_multi_is_open(multi) && !multi->spoiled;
+    return runs ? multi : NULL;
+}
+
+static enum need need_of(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    unsigned flags = queue != NULL ? queue->flags : call->command->flags;
+    unsigned traits = queue != NULL ? queue->traits : call->command->traits;
+    if (queue != NULL ? queue->may_write : bzs_command_may_write(call->command))
+        return ROOM;
+    if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->reign.leads)
+        return ROOM;
+    if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* it watches them */
+        return LEADER;
+    bool watches = queue != NULL && queue->watch_count > 0;
+    return (flags & BZS_READONLY) != 0 || (traits & BZS_SEES_DATA) != 0 || watches ? FRESH_DATA : NOTHING;
+}
+
+static const struct bzs_slice *first_key(const struct bzs_command *command, const struct bzs_slice *argv,
+                                         size_t argc) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    return bzs_keys_find(command, argv, argc, ranges) > 0 ? &argv[ranges[0].first] : NULL;
+}
+
+/** NULL: it has none. */
+static const struct bzs_slice *key_of(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    const struct bzs_slice *key = first_key(call->command, call->argv, call->argc);
+    for (size_t i = 0; key == NULL && queue != NULL && i < queue->command_count; i++)
+        key = first_key(queue->commands[i]->command, queue->commands[i]->argv, queue->commands[i]->argc);
+    return key;
+}
+
+/** Whether the member has a duty in the worker's reign, and time enough left for a command. */
+static bool is_on_duty(const struct bzs_worker *worker, enum bzs_duty duty) {
+    const struct bzs_standing *standing = worker->server->standing;
+    const struct bzs_group_settings *group = &worker->server->config->group;
+    int64_t margin_ms =
+        (group->election_ms < group->lag_max_ms ? group->election_ms : group->lag_max_ms) / 10;
+    return standing->duty == (int)duty &&
+           bzs_standing_holds(standing, worker->reign.number, worker->tick_ms + margin_ms);
+}
+
+static bool has_room(const struct bzs_worker *worker) {
+    const struct bzs_server *server = worker->server;
+    return blitzdb_log_position(server->db) + server->bulletins.size_bytes <
+           worker->reign.agreed + UNAGREED_BYTES_MAX;
+}
+
+static bool find_other_leader(const struct bzs_worker *worker, struct bzs_member_address *address_out) {
+    struct bzs_group_view view;
+    bzs_standing_view(worker->server->standing, &view);
+    return !worker->reign.leads && view.leader_id != view.id && bzs_membership_leader(&view, address_out);
+}
+
+bool bzs_routing_has_leader(const struct bzs_worker *worker) {
+    struct bzs_member_address leader;
+    return is_on_duty(worker, BZS_DUTY_LEADS) || find_other_leader(worker, &leader);
+}
+
+bool bzs_routing_has_news(const struct bzs_session *session) {
+    return session->wait.stirs != session->worker->reign.stirs_seen ||
+           (session->wait.is_for_room && has_room(session->worker));
+}
+
+/** Cluster clients expect the error itself from EXEC, not EXECABORT. */
+static void refuse(struct bzs_call *call, const char *error) {
+    bzs_reply_error(call->reply, "%s", error);
+    if ((call->command->traits & BZS_RUNS_QUEUE) != 0) {
+        bzs_multi_destroy(call->session->multi);
+        call->session->multi = NULL;
+    }
+}
+
+static void put_off(struct bzs_call *call, int64_t until_ms) {
+    struct bzs_session *session = call->session;
+    if (call->server->stopping) {
+        refuse(call, "CLUSTERDOWN This member is stopping");
+        return;
+    }
+    bzs_session_put_off(session, call, until_ms);
+    session->wait.is_for_group = true;
+    session->wait.stirs = session->worker->reign.stirs_seen;
+}
+
+/** The patience is the worker's, or each command of a pipeline would wait anew. */
+static void await_leader(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    if (worker->reign.down_since_ms == 0 || worker->reign.number != call->server->standing->reign)
+        worker->reign.down_since_ms = worker->tick_ms;
+    int64_t until_ms =
+        worker->reign.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
+    if (worker->tick_ms < until_ms)
+        put_off(call, until_ms);
+    else
+        refuse(call, "CLUSTERDOWN The cluster is down");
+}
+
+static void redirect(struct bzs_call *call, int slot, const struct bzs_member_address *address) {
+    char error[BZS_ADDRESS_TEXT_SIZE + 32];
+    snprintf(error, sizeof(error), "MOVED %d %s:%d", slot, address->host, address->port);
+    refuse(call, error);
+}
+
+static bool admit_as_other(struct bzs_call *call, enum need need) {
+    const struct bzs_session *session = call->session;
+    const struct bzs_slice *key = key_of(call);
+    struct bzs_member_address leader;
+    if (need == FRESH_DATA && is_on_duty(session->worker, BZS_DUTY_FOLLOWS) &&
+        (key == NULL || (session->accepts_lag && !may_block(call) && !is_tracked(session))))
+        return true;
+    if (!find_other_leader(session->worker, &leader))
+        await_leader(call);
+    else if (key != NULL)
+        redirect(call, bzs_slot_of(*key), &leader);
+    else if (need == FRESH_DATA)
+        refuse(call, "LOADING This member is catching up with its leader");
+    else
+        refuse(call, "READONLY You can't write against a read only replica.");
+    return false;
+}
+
+static bool admit_as_leader(struct bzs_call *call, enum need need) {
+    if (need != ROOM || has_room(call->session->worker))
+        return true;
+    put_off(call, call->session->worker->tick_ms + ROOM_LOOK_MS);
+    call->session->wait.is_for_room = true;
+    return false;
+}
+
+bool bzs_routing_admit(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    enum need need = need_of(call);
+    call->session->is_on_data = need != NOTHING;
+    if (need == NOTHING)
+        return true;
+    bool runs = is_on_duty(worker, BZS_DUTY_LEADS) ? admit_as_leader(call, need) : admit_as_other(call, need);
+    worker->reign.saw_data |= runs;
+    return runs;
+}

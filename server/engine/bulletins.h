@@ -1,0 +1,55 @@
+/**
+ * @file
+ * @brief What a member publishes. A leader keeps it back until the changes before it are agreed on, and drops
+ *        it if they never are.
+ *
+ * A command publishes under the locks of its keys, perhaps before its record is in the log. So a bulletin
+ * takes its place in the queue at once, and its position when its thread has left those locks.
+ */
+#ifndef BLITZDB_SERVER_BULLETINS_H
+#define BLITZDB_SERVER_BULLETINS_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdint.h>
+
+#include "base/link.h"
+#include "base/slice.h"
+
+struct bzs_server;
+
+/** Whom it is for; the first two are part of notes. */
+enum bzs_bulletin_kind {
+    BZS_BULLETIN_MESSAGE = 0, /**< PUBLISH: every server */
+    BZS_BULLETIN_SHARD = 1,   /**< SPUBLISH: the own group */
+    BZS_BULLETIN_EVENT,       /**< a keyspace event: the leader's own clients */
+};
+
+/** Those that are kept back. */
+struct bzs_bulletins {
+    pthread_mutex_t mutex; /**< after the locks of keys, before those of topics */
+    struct bzs_link queue;
+    _Atomic size_t size_bytes;
+};
+
+void bzs_bulletins_init(struct bzs_bulletins *bulletins);
+void bzs_bulletins_deinit(struct bzs_bulletins *bulletins);
+
+/** The commands of this thread belong to a reign as leader from now on; 0: to none. Returns the one before.
+ */
+uint64_t bzs_bulletins_enter(uint64_t reign);
+
+/** Publishes, on a server alone at once; returns how many of its own clients listen. */
+size_t bzs_bulletins_post(struct bzs_server *server, enum bzs_bulletin_kind kind, struct bzs_slice channel,
+                          struct bzs_slice payload);
+
+/** Gives their position to those of this thread, which holds no key. */
+void bzs_bulletins_stamp(struct bzs_server *server);
+
+/** Publishes those that are agreed on. */
+void bzs_bulletins_release(struct bzs_server *server);
+
+/** Publishes what another member has sent. */
+void bzs_bulletins_take_note(struct bzs_server *server, struct bzs_slice note);
+
+#endif

@@ -1,0 +1,102 @@
+#include "engine/membership.h"
+
+#include "engine/worker.h"
+#include "group/group.h"
+
+void bzs_membership_stir(struct bzs_server *server) {
+    server->stirs++;
+    bzs_workers_wake(server);
+}
+
+static void tell(void *user, bool is_progress_only) {
+    struct bzs_server *server = user;
+    server->advances++;
+    if (is_progress_only)
+        bzs_workers_wake_holders(server);
+    else
+        bzs_membership_stir(server);
+}
+
+static void take_note(void *user, const char *from, enum bzs_note_kind kind, struct bzs_slice note) {
+    (void)from;
+    if (kind == BZS_NOTE_PUBLISH)
+        bzs_bulletins_take_note(user, note);
+}
+
+static void give_up(void *user) {
+    struct bzs_server *server = user;
+    server->group_status = BLITZDB_IO;
+    server->stopping = true;
+    bzs_workers_wake(server);
+}
+
+bool bzs_membership_start(struct bzs_server *server) {
+    const struct bzs_group_place place = {.config = server->config,
+                                          .messages = server->messages,
+                                          .tls = &server->tls,
+                                          .standing = server->standing,
+                                          .tell = tell,
+                                          .take_note = take_note,
+                                          .give_up = give_up,
+                                          .user = server};
+    blitzdb_error *error = &server->loader.error;
+    server->stirs++; /* the workers take the first reign */
+    bzs_opener_join(&server->loader);
+    if (server->loader.db == NULL)
+        return false;
+    server->group = bzs_group_start(&place, server->loader.db, error);
+    if (server->group != NULL)
+        return true;
+    bzs_say(server->messages, BZS_WARNING, "it cannot be a member of its group: %s", error->text);
+    server->group_status = error->status;
+    return false;
+}
+
+void bzs_membership_yield(struct bzs_server *server) {
+    if (!bzs_server_leads(server))
+        return;
+    const char *failure = bzs_group_order(server->group, BZS_ORDER_HAND_OVER, "");
+    if (failure != NULL)
+        bzs_say(server->messages, BZS_NOTICE, "stopping without a successor: %s", failure);
+}
+
+void bzs_membership_stop(struct bzs_server *server) {
+    bzs_group_stop(server->group);
+    server->group = NULL;
+}
+
+void bzs_membership_view_others(const struct bzs_server *server, struct bzs_group_view *view_out) {
+    unsigned count = 0;
+    *view_out = (struct bzs_group_view){0};
+    if (server->standing != NULL)
+        bzs_standing_view(server->standing, view_out);
+    for (unsigned i = 0; i < view_out->count; i++)
+        if (view_out->fellows[i].id != view_out->id &&
+            view_out->fellows[i].silent_ms < server->config->group.election_ms)
+            view_out->fellows[count++] = view_out->fellows[i];
+    view_out->count = count;
+}
+
+bool bzs_membership_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out) {
+    for (unsigned i = 0; i < view->count; i++)
+        if (view->fellows[i].id == view->leader_id)
+            return bzs_member_address_parse(view->fellows[i].address, address_out);
+    return false;
+}
+
+blitzdb_status bzs_membership_stats(const struct bzs_server *server, blitzdb *db, blitzdb_stats_info *stats) {
+    blitzdb_status status = blitzdb_stats(db, stats);
+    if (server->standing == NULL)
+        return status;
+    struct bzs_group_view view;
+    bzs_standing_view(server->standing, &view);
+    stats->snapshots = view.images;
+    stats->snapshot_running = view.is_saving;
+    stats->last_snapshot_ms = view.image_unix_ms;
+    stats->last_snapshot_bytes = view.image_bytes;
+    stats->last_snapshot_status = view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
+    stats->log_enabled = 1;
+    stats->log_bytes = view.journal_bytes;
+    stats->log_status = view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_OK;
+    return status;
+}

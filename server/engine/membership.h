@@ -1,0 +1,33 @@
+/**
+ * @file
+ * @brief The server as a member: it starts and ends its group's thread, and tells the workers what that says.
+ *
+ * What a member may answer is decided in dispatch/routing.h, and when in net/reign.h.
+ */
+#ifndef BLITZDB_SERVER_MEMBERSHIP_H
+#define BLITZDB_SERVER_MEMBERSHIP_H
+
+#include "engine/shared.h"
+
+/** Waits for the database and starts the group, before any worker runs. False: it has said why not. */
+bool bzs_membership_start(struct bzs_server *server);
+
+/** Lets another member lead, if this one does, and waits for that. */
+void bzs_membership_yield(struct bzs_server *server);
+
+/** Ends the group's threads, if there are any. The workers have ended. */
+void bzs_membership_stop(struct bzs_server *server);
+
+/** Makes every worker look at the standing, and try again what it has put off. From any thread. */
+void bzs_membership_stir(struct bzs_server *server);
+
+/** The view without this member and those that have fallen silent; of a server alone an empty one. */
+void bzs_membership_view_others(const struct bzs_server *server, struct bzs_group_view *view_out);
+
+/** Where clients find the leader; false if there is none. */
+bool bzs_membership_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out);
+
+/** blitzdb_stats(), with a member's images as snapshots and its journal as the log. */
+blitzdb_status bzs_membership_stats(const struct bzs_server *server, blitzdb *db, blitzdb_stats_info *stats);
+
+#endif

@@ -1,0 +1,16 @@
+/**
+ * @file
+ * @brief What becomes of the sessions of a loop when its member's reign (consensus/standing.h) has ended.
+ *
+ * Who is blocked asks again, and so is sent to the leader. The connection ends for who has a command under
+ * way in another thread, and for who listens to what only a leader tells.
+ */
+#ifndef BLITZDB_SERVER_REIGN_H
+#define BLITZDB_SERVER_REIGN_H
+
+#include "net/loop.h"
+
+/** Goes over to the member's present reign. No reply is held any more. */
+void bzs_reign_renew(struct bzs_loop *loop);
+
+#endif
