@@ -4,7 +4,7 @@ add_library(
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
 set(gaps blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot blitzdb_changes_apply
-         bzs_journal_restart)
+         bzd_pace_step bzs_journal_restart)
 list(TRANSFORM gaps PREPEND -Wl,--wrap=)
 target_link_options(blitzdb_simulation INTERFACE ${gaps})
 

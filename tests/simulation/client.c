@@ -34,6 +34,11 @@ static struct machine *choose_machine(void) {
     return &machines[first];
 }
 
+static bool holds(const struct client *client) {
+    return bzs_standing_holds(&client->machine->process.standing, client->reign,
+                              machine_clock_ms(client->machine));
+}
+
 static enum step begin(struct client *client) {
     struct machine *machine = choose_machine();
     const struct bzs_standing *standing = &machine->process.standing;
@@ -43,9 +48,8 @@ static enum step begin(struct client *client) {
                               .began = world.now,
                               .reign = standing->reign,
                               .is_on_leader = standing->duty == BZS_DUTY_LEADS};
-    return machine_is_up(machine) && (client->is_on_leader || standing->duty == BZS_DUTY_FOLLOWS)
-               ? STEP_RUN
-               : STEP_BEGIN;
+    bool may_run = client->is_on_leader || (standing->duty == BZS_DUTY_FOLLOWS && holds(client));
+    return machine_is_up(machine) && may_run ? STEP_RUN : STEP_BEGIN;
 }
 
 static struct sight look(blitzdb *db) {
@@ -114,7 +118,7 @@ static enum step go_on(struct client *client) {
         client->position = blitzdb_log_position(machine->process.db);
         return STEP_HOLDS;
     case STEP_HOLDS:
-        if (!bzs_standing_holds(&machine->process.standing, client->reign, machine_clock_ms(machine)))
+        if (!holds(client))
             return hang_up(client);
         return client->is_on_leader ? await_agreement(client) : answer(client);
     default:

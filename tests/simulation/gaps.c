@@ -7,6 +7,7 @@
 
 #include "consensus/journal.h"
 #include "machine.h"
+#include "snapshot/pace.h"
 
 #define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
 
@@ -15,6 +16,7 @@ WRAPPED(blitzdb_agreed_follow);
 WRAPPED(blitzdb_agreed_clear);
 WRAPPED(blitzdb_agreed_snapshot);
 WRAPPED(blitzdb_changes_apply);
+WRAPPED(bzd_pace_step);
 WRAPPED(bzs_journal_restart);
 
 static blitzdb_status amid_others(blitzdb_status (*call)(blitzdb *), blitzdb *db) {
@@ -51,6 +53,12 @@ blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size
     else
         world_pass(TIMEOUT / 4);
     return status;
+}
+
+/** A snapshot is between two shards. */
+void __wrap_bzd_pace_step(struct bzd_pace *pace) {
+    __real_bzd_pace_step(pace);
+    world_pass(up_to(TIMEOUT / 2));
 }
 
 /** Only an image of another member replaces a whole journal. */

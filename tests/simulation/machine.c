@@ -86,9 +86,9 @@ static void start(struct machine *machine) {
     }
     if (process->member == NULL)
         give_up(machine, process->last_words[0] != 0 ? process->last_words : error.text);
-else if (machine->setup.recovers)
-machine_stop(machine, ENDING_POWER, 0);
-machine->setup.recovers = false;
+    else if (machine->setup.recovers)
+        machine_stop(machine, ENDING_POWER, 0);
+    machine->setup.recovers = false;
     wake(&machine->turn, world.now);
 }
 
@@ -253,6 +253,7 @@ void machines_begin(unsigned founders) {
 }
 
 void machines_end(void) {
+    world.actor_count = 0;
     for (struct machine *machine = machines; machine < machines + machine_count; machine++) {
         machine->process.ending = ENDING_KILL;
         close_process(machine);

@@ -22,7 +22,7 @@ struct faults {
     int64_t paused_until, slow_until, full_until, down_until;
     int64_t cut_until[MACHINES_MAX]; /**< of what it sends to another */
     unsigned file_call_ends_in, turn_ends_in, sync_fails_in, memory_fails_in;
-bool is_lied_to;
+    bool is_lied_to;
 };
 
 /** What begins anew with each start. */
