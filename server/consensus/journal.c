@@ -158,7 +158,6 @@ void bzs_journal_restart(struct bzs_journal *journal, uint64_t index) {
     queue_drop(journal, &journal->slots, journal->slots.size);
     queue_drop(journal, &journal->tail, journal->tail.size);
     journal->segments.size = 0;
-    journal->end++; /* An empty segment may have the name of the old end. */
     journal->root.begin = journal->root.limit = journal->flushed = journal->end;
     journal->root.first = index;
     journal->has_new_root = journal->has_strays = true;

@@ -1,5 +1,6 @@
 #include "net/metrics.h"
 
+#include <string.h>
 #include <sys/resource.h>
 
 #include "catalog/catalog.h"
@@ -59,6 +60,10 @@ static double seconds_of(struct timeval time) {
     return (double)time.tv_sec + (double)time.tv_usec / us_per_s;
 }
 
+static bool leads(const struct bzs_server *server) {
+    return server->standing == NULL || server->standing->duty >= BZS_DUTY_LEADS;
+}
+
 static void put_process(const struct bzs_server *server, struct bzs_reply *text) {
     struct rusage usage = {0};
     getrusage(RUSAGE_SELF, &usage);
@@ -75,9 +80,10 @@ static void put_process(const struct bzs_server *server, struct bzs_reply *text)
                     atomic_load(&server->loading));
     put_head(text, "redis_instance_info", GAUGE, "What the server is, in labels");
     bzs_info_put(text,
-                 "redis_instance_info{redis_version=\"%s\",redis_mode=\"standalone\",role=\"master\","
+                 "redis_instance_info{redis_version=\"%s\",redis_mode=\"%s\",role=\"%s\","
                  "run_id=\"%s\",tcp_port=\"%d\",blitzdb_version=\"%s\"} 1\n",
-                 server->config->reported_version, server->run_id, server->port, blitzdb_version());
+                 server->config->reported_version, server->standing != NULL ? "cluster" : "standalone",
+                 leads(server) ? "master" : "slave", server->run_id, server->port, blitzdb_version());
 }
 
 static void put_clients(struct bzs_server *server, struct bzs_reply *text) {
@@ -242,6 +248,52 @@ static void put_keyspaces(blitzdb *db, struct bzs_reply *text) {
     }
 }
 
+static void put_members(struct bzs_group_view *view, struct bzs_reply *text) {
+    static const struct {
+        const char *name, *help;
+    } metrics[] = {
+        {"blitzdb_group_member_votes", "0 while a new member catches up"},
+        {"blitzdb_group_member_lag_bytes", "Agreed changes that a member does not have"},
+        {"blitzdb_group_member_silent_seconds", "Time since the leader has heard of a member"},
+    };
+    for (size_t metric = 0; metric < sizeof(metrics) / sizeof(metrics[0]); metric++) {
+        put_head(text, metrics[metric].name, GAUGE, metrics[metric].help);
+        for (struct bzs_fellow *fellow = view->fellows; fellow < view->fellows + view->count; fellow++) {
+            uint64_t lag = view->applied > fellow->position ? view->applied - fellow->position : 0;
+            const double values[] = {fellow->votes, (double)lag, fellow->silent_ms / 1e3};
+            fellow->address[strcspn(fellow->address, "@")] = '\0';
+            put_labelled(text, metrics[metric].name, "member", fellow->address, values[metric]);
+        }
+    }
+}
+
+static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
+    struct bzs_group_view view;
+    bzs_standing_view(server->standing, &view);
+    const struct {
+        const char *name, *type, *help;
+        uint64_t value;
+    } metrics[] = {
+        {"blitzdb_group_is_leader", GAUGE, "1 if this member leads", leads(server)},
+        {"blitzdb_group_has_leader", GAUGE, "1 if this member knows of a leader", view.leader_id != 0},
+        {"blitzdb_group_term", GAUGE, "Grows with each election", view.term},
+        {"blitzdb_group_members", GAUGE, "Members of the group", view.count},
+        {"blitzdb_group_position_bytes", GAUGE, "Position of the last agreed change in the data",
+         view.applied},
+        {"blitzdb_group_journal_bytes", GAUGE, "Size of the journal", view.journal_bytes},
+        {"blitzdb_group_image_bytes", GAUGE, "Size of the image", view.image_bytes},
+        {"blitzdb_group_image_failed", GAUGE, "1 if the last image could not be written",
+         view.has_failed_to_save},
+        {"blitzdb_group_disk_full", GAUGE, "1 while the journal has no room", view.lacks_space},
+        {"blitzdb_group_images_total", COUNTER, "Images written", view.images},
+        {"blitzdb_group_reloads_total", COUNTER, "Times that the data were loaded anew", view.reloads},
+    };
+    for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
+        bzs_metrics_put(text, metrics[i].name, metrics[i].type, metrics[i].help, (double)metrics[i].value);
+    if (leads(server)) /* What followers know of the others is old. */
+        put_members(&view, text);
+}
+
 void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     put_process(server, text);
@@ -250,6 +302,8 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_commands(server, text);
     put_errors(server->telemetry, text);
     put_slowlog(server->telemetry, text);
+    if (server->standing != NULL)
+        put_group(server, text);
     if (atomic_load(&server->loading) || blitzdb_stats(server->db, &stats) != BLITZDB_OK)
         return;
     put_memory(server, &stats, text);

@@ -1,7 +1,7 @@
 // The curves: what INFO and LATENCY HISTOGRAM say, and how that differs from the time before.
 
 import { Chart } from "./chart.js";
-import { byId, definitions, element, notice } from "./dom.js";
+import { byId, definitions, element, notice, table } from "./dom.js";
 import { pairs } from "./resp.js";
 import { count, microseconds, percent, seconds, size } from "./text.js";
 
@@ -15,7 +15,7 @@ import { count, microseconds, percent, seconds, size } from "./text.js";
 const OWN_COMMANDS = ["info", "latency|histogram", "slowlog|get", "client|list", "hello"];
 
 /** @param {string} text @returns {Info} */
-const readInfo = (text) => Object.fromEntries(text.split("\r\n").map((line) => line.split(":")));
+const readInfo = (text) => Object.fromEntries(text.split("\r\n").map((line) => line.split(/:(.*)/)));
 
 /**
  * Adds up those of all commands.
@@ -84,6 +84,17 @@ function facts(now) {
     ]);
 }
 
+/** @param {Info} now */
+function group(now) {
+    const rows = Array.from({ length: +now.group_members }, (_, number) => {
+        const member = Object.fromEntries(now[`group_member${number}`].split(",").map((pair) => pair.split("=")));
+        const isSilent = +member.silent_ms > +now.group_max_lag_ms;
+        return [member.address.split("@")[0], isSilent ? element("span.error", "silent") : member.role, size(+member.lag_bytes)];
+    });
+    return element("div", definitions("facts", [["This member", now.group_state], ["Term", now.group_term]]),
+        table(["Member", "Role", "Lag"], rows, "It belongs to no group yet."));
+}
+
 /**
  * Adds a card, and returns what shows a sample in it.
  * @template Sample
@@ -125,8 +136,11 @@ export function startOverview(ask) {
         card("Log lag", curves(size, logLag)),
         card("Server", facts),
     ];
+    /** @type {((sample: Promise<Info>) => Promise<void>) | undefined} */
+    let showGroup;
     return () => {
         const info = ask("INFO").then(readInfo);
+        info.then((now) => now.group_state && (showGroup ??= card("Group", group))(info), () => showGroup?.(info));
         return Promise.all([showLatency(ask("LATENCY", "HISTOGRAM").then(readHistogram)), ...ofInfo.map((show) => show(info))]);
     };
 }

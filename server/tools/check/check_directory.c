@@ -9,6 +9,7 @@
 
 #include <blitzdb/check.h>
 
+#include "consensus/audit.h"
 #include "progress_line.h"
 
 /* What is asked for, and what the callbacks need. */
@@ -134,7 +135,41 @@ static int run(struct request *request) {
     return result.damages == 0 ? 0 : BZK_CHECK_DAMAGE;
 }
 
+const char *bzk_member_refusal(const char *dir) {
+    return bzs_audit_applies(blitzdb_env_default(), dir)
+               ? "belongs to a member of a group, and only the group knows which of its changes count; ask a "
+                 "server with -p or -s, or check the files with blitzdb-check"
+               : NULL;
+}
+
+static void print_member(const char *dir, const struct bzs_audit *audit) {
+    (void)printf(
+        "%s: a member of group %016llx, last entry: term %llu, index %llu; %llu entries in the journal, "
+        "%llu bytes in the image: sound\n",
+        dir, (unsigned long long)audit->ballot.group_id, (unsigned long long)audit->last_term,
+        (unsigned long long)audit->last_index, (unsigned long long)audit->entries,
+        (unsigned long long)audit->image_bytes);
+}
+
+static int check_member(const struct bzk_check *check) {
+    struct bzs_audit audit;
+    blitzdb_error error = {.text =
+                               "a member of a group is not salvaged: emptied, it is refilled by the others"};
+    bool is_sound = check->out == NULL && bzs_audit(blitzdb_env_default(), check->dir, &audit, &error);
+    if (!is_sound && error.status != BLITZDB_CORRUPT) {
+        (void)fprintf(stderr, "%s: %s\n", check->program, error.text);
+        return BZK_CHECK_TROUBLE;
+    }
+    if (!is_sound)
+        (void)printf("%s\n", error.text);
+    else if (!check->is_quiet)
+        print_member(check->dir, &audit);
+    return fflush(stdout) != 0 ? BZK_CHECK_TROUBLE : is_sound ? 0 : BZK_CHECK_DAMAGE;
+}
+
 int bzk_check_directory(const struct bzk_check *check) {
+    if (bzs_audit_applies(blitzdb_env_default(), check->dir))
+        return check_member(check);
     struct request request = {
         .program = check->program, .dir = check->dir, .out = check->out, .is_quiet = check->is_quiet};
     progress_line_begin(&request.progress, check->out != NULL ? "salvaging" : "checking", check->is_quiet);

@@ -22,4 +22,8 @@ struct bzk_check {
 /** Returns the exit status; findings go to standard output, trouble and progress to standard error. */
 int bzk_check_directory(const struct bzk_check *check);
 
+/** Why a directory must not be opened as a database, to follow its name; NULL unless it is that of a member.
+ */
+const char *bzk_member_refusal(const char *dir);
+
 #endif

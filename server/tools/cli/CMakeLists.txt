@@ -14,6 +14,7 @@ add_library(
     cli_format.c
     cli_size.c
     cli_chart.c
+    cli_nodes.c
     cli_docs.c
     cli_complete.c
     cli_settings.c)
@@ -23,7 +24,7 @@ target_link_libraries(
     PUBLIC blitzdb_tools_common blitzdb_server_core m
     PRIVATE blitzdb_warnings blitzdb_hardening)
 
-blitzdb_add_tool(blitzdb-cli cli_main.c blitzdb_cli_core blitzdb_transfer PkgConfig::edit)
+blitzdb_add_tool(blitzdb-cli cli_main.c blitzdb_cli_core blitzdb_check_core blitzdb_transfer PkgConfig::edit)
 target_sources(
     blitzdb-cli
     PRIVATE cli_direct.c
@@ -37,4 +38,5 @@ target_sources(
             cli_keys.c
             cli_stat.c
             cli_latency.c
+            cli_cluster.c
             cli_pipe.c)

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "bzt_interrupt.h"
+#include "check_directory.h"
 #include "process/embedded.h"
 #include "progress_line.h"
 
@@ -32,6 +33,9 @@ bool cli_direct_open(struct cli_settings *settings, struct bzs_embedded **embedd
                      struct bzt_error *error) {
     struct progress_line progress;
     char reason[BZS_EMBEDDED_ERROR_SIZE];
+    const char *refusal = bzk_member_refusal(settings->dir);
+    if (refusal != NULL)
+        return bzt_error_set(error, "%s %s", settings->dir, refusal);
     bzt_interrupt_catch_ends(BZT_INTERRUPT_EACH); /* the folder of the socket has to be removed */
     progress_line_begin(&progress, "loading", false);
     const struct bzs_embedded_settings embedded = {

@@ -27,6 +27,8 @@ static int run_mode(struct cli_session *session) {
     case CLI_MODE_LATENCY:
     case CLI_MODE_LATENCY_HISTORY:
         return cli_latency(session);
+    case CLI_MODE_CLUSTER:
+        return cli_cluster(session);
     default:
         break;
     }

@@ -18,6 +18,8 @@ int cli_scan(struct cli_session *session);
 int cli_keys(struct cli_session *session);
 /** --latency and --latency-history. */
 int cli_latency(struct cli_session *session);
+/** cluster status, add, remove, move and hand-over. */
+int cli_cluster(struct cli_session *session);
 
 /** Ends a mode that failed: what was being done, and the exit status. */
 int cli_mode_fail(const struct bzt_error *error);

@@ -7,6 +7,8 @@
 #include "bzt_interrupt.h"
 #include "cli_direct.h"
 
+enum { REDIRECTIONS_MAX = 16 };
+
 bool cli_session_open(struct cli_session *session, struct cli_settings *settings, struct bzt_error *error) {
     *session = (struct cli_session){
         .settings = settings, .endpoint = &settings->endpoint, .out = stdout, .form = settings->form};
@@ -25,6 +27,7 @@ void cli_session_drop(struct cli_session *session) {
     bzt_client_close(session->client);
     session->client = NULL;
     session->in_multi = false;
+    session->is_watching = false;
     session->is_silent = false;
     session->skips_next = false;
 }
@@ -128,6 +131,10 @@ static void follow_in_multi(struct cli_session *session, const struct cli_words 
 /** What a command that worked has changed on the connection. */
 static void follow(struct cli_session *session, const struct cli_words *words,
                    const struct bzt_reply *reply) {
+    if (cli_words_has(words, 0, "watch"))
+        session->is_watching = true;
+    if (session->in_multi || cli_words_has(words, 0, "unwatch") || cli_words_has(words, 0, "reset"))
+        session->is_watching = false;
     if (session->in_multi) {
         follow_in_multi(session, words, reply);
         if (!cli_words_has(words, 0, "reset"))
@@ -183,6 +190,24 @@ static enum cli_result fail(struct cli_session *session, const struct bzt_error 
     return CLI_FAILED;
 }
 
+/** With -c, takes a reply that says where the command, which has not run, belongs. A transaction stays. */
+static bool take_redirection(struct cli_session *session, struct bzt_reply *reply) {
+    bool is_ask = bzt_reply_is_error(reply, "ASK");
+    if (!session->settings->follows_moves || session->in_multi || session->is_watching ||
+        session->redirections == REDIRECTIONS_MAX || !(is_ask || bzt_reply_is_error(reply, "MOVED")))
+        return false;
+    const char *address = strrchr(reply->text, ' ');
+    if (address == NULL || !bzt_endpoint_turn_to(session->endpoint, address + 1, NULL))
+        return false;
+    if (session->form == CLI_FORM_PRETTY)
+        fprintf(session->out, "-> Redirected to%s\n", address);
+    session->redirections++;
+    session->must_ask = is_ask;
+    cli_session_drop(session);
+    bzt_reply_destroy(reply);
+    return true;
+}
+
 static bool subscribes(const struct cli_words *words) {
     return cli_words_has(words, 0, "subscribe") || cli_words_has(words, 0, "psubscribe") ||
            cli_words_has(words, 0, "ssubscribe") || cli_words_has(words, 0, "monitor");
@@ -204,6 +229,8 @@ static enum cli_result listen_to_all(struct cli_session *session, const struct c
             return fail(session, &error);
         if (outcome != BZT_GOT_REPLY)
             break;
+        if (is_first && take_redirection(session, reply))
+            return CLI_RAN;
         show(session, words, reply);
         bool refused = is_first && reply->type == BZT_ERROR;
         bzt_reply_destroy(reply);
@@ -239,6 +266,8 @@ static enum cli_result take_reply(struct cli_session *session, const struct cli_
                           bzt_client_name(session->client));
         if (outcome != BZT_GOT_REPLY)
             return fail(session, &error);
+        if (take_redirection(session, reply))
+            return CLI_RAN;
         bool is_answer = reply->type != BZT_PUSH || unsubscribes(words);
         if (is_answer && reply->type == BZT_ERROR)
             result = CLI_RAN_INTO_ERROR;
@@ -267,9 +296,16 @@ static bool expects_reply(struct cli_session *session, const struct cli_words *w
     return !session->is_silent && !was_skipped;
 }
 
-enum cli_result cli_session_run(struct cli_session *session, const struct cli_words *words) {
+static bool say_asking(struct cli_session *session, struct bzt_error *error) {
+    struct bzt_reply *reply = bzt_client_call(session->client, error, "ASKING", NULL);
+    bool has_reply = reply != NULL;
+    bzt_reply_destroy(reply);
+    return has_reply;
+}
+
+static enum cli_result run_once(struct cli_session *session, const struct cli_words *words) {
     struct bzt_error error;
-    if (!cli_session_connect(session, &error))
+    if (!cli_session_connect(session, &error) || (session->must_ask && !say_asking(session, &error)))
         return fail(session, &error);
     if (!bzt_client_append(session->client, words->count, words->words)) {
         bzt_error_set(&error, "out of memory");
@@ -298,4 +334,13 @@ enum cli_result cli_session_run(struct cli_session *session, const struct cli_wo
         return CLI_RAN;
     fputs("The database is closed.\n", stderr); /* its server was this process's own, so there is no other */
     return CLI_QUIT;
+}
+
+enum cli_result cli_session_run(struct cli_session *session, const struct cli_words *words) {
+    session->redirections = 0;
+    session->must_ask = false;
+    enum cli_result result = CLI_RAN;
+    for (unsigned runs = 0; runs <= session->redirections; runs++)
+        result = run_once(session, words);
+    return result;
 }

@@ -22,12 +22,15 @@ struct cli_session {
     struct bzs_embedded *embedded; /**< the server for --dir, or NULL */
     struct bzt_client *client;     /**< NULL: not connected */
     unsigned connects;             /**< counts the connections there were */
+    bool is_watching;              /**< between WATCH and MULTI */
     bool in_multi;
-    size_t queued;     /**< commands since MULTI */
-    size_t select_at;  /**< which of them is the last SELECT, from 1; 0: none */
-    unsigned selected; /**< and its database, valid when EXEC did it */
-    bool is_silent;    /**< CLIENT REPLY OFF */
-    bool skips_next;   /**< CLIENT REPLY SKIP */
+    size_t queued;         /**< commands since MULTI */
+    size_t select_at;      /**< which of them is the last SELECT, from 1; 0: none */
+    unsigned selected;     /**< and its database, valid when EXEC did it */
+    bool is_silent;        /**< CLIENT REPLY OFF */
+    bool skips_next;       /**< CLIENT REPLY SKIP */
+    unsigned redirections; /**< of the current command, with -c */
+    bool must_ask;         /**< the last of them was ASK */
     FILE *out;
     enum cli_form form;
 };

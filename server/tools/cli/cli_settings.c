@@ -15,6 +15,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
         {"--raw", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_RAW},
         {"--no-raw", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_PRETTY},
         {"--json", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_JSON},
+        {"-c", NULL, BZT_OPTION_FLAG, .target = &settings->follows_moves},
         {"-e", NULL, BZT_OPTION_FLAG, .target = &settings->fails_on_error},
         {"-r", NULL, BZT_OPTION_TEXT, .target = repeat},
         {"-i", NULL, BZT_OPTION_SECONDS, &settings->interval_s, .most = SECONDS_MAX_MS},
@@ -52,6 +53,52 @@ static bool read_repeat(struct cli_settings *settings, const char *text, struct 
     else
         return false;
     return true;
+}
+
+static const struct {
+    const char *name, *usage;
+    size_t operands_min, operands_max;
+} tasks[CLI_TASKS] = {
+    [CLI_TASK_STATUS] = {"status", "options only", 0, 0},
+    [CLI_TASK_ADD] = {"add", "ADDRESS", 1, 1},
+    [CLI_TASK_REMOVE] = {"remove", "ADDRESS", 1, 1},
+    [CLI_TASK_HAND_OVER] = {"hand-over", "one ADDRESS at most", 0, 1},
+    [CLI_TASK_MOVE] = {"move", "FIRST-SLOT LAST-SLOT ADDRESS", 3, 3},
+};
+
+/** Takes `cluster` and a task; other words behind `cluster` make a command for the server. */
+static void take_task(struct cli_settings *settings, struct bzt_arguments *arguments) {
+    char **words = arguments->argv + arguments->index;
+    if (settings->mode != CLI_MODE_COMMANDS || settings->script != NULL ||
+        arguments->argc - arguments->index < 2 || strcmp(words[0], "cluster") != 0)
+        return;
+    if (strcmp(words[1], "--help") == 0)
+        settings->mode = CLI_MODE_HELP;
+    for (enum cli_task task = 0; task < CLI_TASKS; task++)
+        if (strcmp(words[1], tasks[task].name) == 0) {
+            settings->mode = CLI_MODE_CLUSTER;
+            settings->task = task;
+            arguments->index += 2;
+        }
+}
+
+/** Takes all behind a task, options too. */
+static bool take_operands(struct cli_settings *settings, const char **repeat, struct bzt_arguments *arguments,
+                          struct bzt_error *error) {
+    size_t count = 0, least = tasks[settings->task].operands_min, most = tasks[settings->task].operands_max;
+    for (; arguments->index < arguments->argc; arguments->index++) {
+        const char *word = arguments->argv[arguments->index];
+        if (word[0] == '-' && !take_option(settings, repeat, arguments, error))
+            return false;
+        if (word[0] != '-' && count++ < most)
+            settings->operands[count - 1] = word;
+    }
+    if (settings->mode < CLI_MODE_CLUSTER || settings->dir != NULL || settings->form == CLI_FORM_JSON ||
+        *repeat != NULL)
+        return bzt_error_set(error, "cluster goes with the options that name a server");
+    return settings->mode != CLI_MODE_CLUSTER || (count >= least && count <= most) ||
+           bzt_error_set(error, "cluster %s takes %s", tasks[settings->task].name,
+                         tasks[settings->task].usage);
 }
 
 /** Checks what no option knows alone. */
@@ -96,6 +143,9 @@ bool cli_settings_read(struct cli_settings *settings, int argc, char **argv, str
         if (!take_option(settings, &repeat, &arguments, error))
             return false;
     }
+    take_task(settings, &arguments);
+    if (settings->mode == CLI_MODE_CLUSTER && !take_operands(settings, &repeat, &arguments, error))
+        return false;
     settings->argc = argc - arguments.index;
     settings->argv = argv + arguments.index;
     return read_repeat(settings, repeat, error) && check(settings, error);
@@ -122,6 +172,7 @@ void cli_settings_print_help(FILE *out) {
         "\n"
         "How:\n"
         "  --raw, --no-raw, --json    form of the replies (raw unless on a terminal)\n"
+        "  -c                         follows MOVED and ASK to the server that has the key\n"
         "  -e                         exit status 1 if a command is answered with an error\n"
         "  -r COUNT                   repeats the command; -1: for ever\n"
         "  -i SECONDS                 waits between repetitions, or between the lines of --stat\n"
@@ -142,6 +193,13 @@ void cli_settings_print_help(FILE *out) {
         "  --latency-history          a line about that every 15 seconds (-i)\n"
         "    --samples NUMBER, --duration SECONDS    of these two: ends after that\n"
         "  --help, --version\n"
+        "\n"
+        "A group, by way of any of its members:\n"
+        "  cluster status             members, term, lag and slots; exit status 1 unless all is well\n"
+        "  cluster add ADDRESS        adds an empty server, and waits until it votes\n"
+        "  cluster remove ADDRESS     removes a member\n"
+        "  cluster hand-over [ADDRESS]       lets another member lead\n"
+        "  cluster move FIRST LAST ADDRESS   moves these slots to the group of that server\n"
         "\n"
         "Exit status: 0; 1 no connection, or an error with -e; 2 wrong usage; 130 Ctrl-C.\n",
         out);

@@ -18,8 +18,19 @@ enum cli_mode {
     CLI_MODE_MEMKEYS,
     CLI_MODE_LATENCY,
     CLI_MODE_LATENCY_HISTORY,
+    CLI_MODE_CLUSTER,
     CLI_MODE_HELP,
     CLI_MODE_VERSION,
+};
+
+/** The word behind `cluster`. */
+enum cli_task {
+    CLI_TASK_STATUS,
+    CLI_TASK_ADD,
+    CLI_TASK_REMOVE,
+    CLI_TASK_HAND_OVER,
+    CLI_TASK_MOVE,
+    CLI_TASKS
 };
 
 /** The settings; texts are borrowed from the arguments. */
@@ -31,6 +42,7 @@ struct cli_settings {
 
     enum cli_form form;
     bool fails_on_error;  /**< -e */
+    bool follows_moves;   /**< -c */
     bool last_from_input; /**< -x */
     bool is_ascii;        /**< --ascii: no other characters are drawn */
     bool has_repeat;
@@ -41,6 +53,9 @@ struct cli_settings {
     uint64_t count;             /**< --count of SCAN; 0: the server's */
     uint64_t samples;           /**< --samples; 0: no limit */
     double duration_s;          /**< --duration; 0: no limit */
+
+    enum cli_task task;
+    const char *operands[3]; /**< of the task; NULL: left out */
 
     const char *script; /**< --eval: a file; the command is its keys, a comma and its arguments */
     int argc;           /**< the command */

@@ -16,6 +16,7 @@ add_library(
     bzt_json.c
     bzt_histogram.c
     bzt_client.c
+    bzt_group.c
     progress_line.c)
 target_include_directories(blitzdb_tools_common PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(

@@ -278,6 +278,10 @@ void bzt_client_take_any_size(struct bzt_client *client) {
     client->reader.memory_max = SIZE_MAX / 2;
 }
 
+void bzt_client_set_timeout(struct bzt_client *client, unsigned timeout_ms) {
+    client->read_timeout_ms = timeout_ms;
+}
+
 unsigned bzt_client_protocol(const struct bzt_client *client) {
     return client->protocol;
 }

@@ -85,6 +85,9 @@ enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, stru
 /** From now on a reply may be as large as memory allows. */
 void bzt_client_take_any_size(struct bzt_client *client);
 
+/** Replaces the read timeout of the endpoint; 0: no limit. */
+void bzt_client_set_timeout(struct bzt_client *client, unsigned timeout_ms);
+
 /** 2 or 3. */
 unsigned bzt_client_protocol(const struct bzt_client *client);
 /** Takes note of a HELLO that was sent as any command. */

@@ -266,6 +266,23 @@ bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error
     return endpoint->user == NULL || endpoint->password != NULL || set_text(&endpoint->password, "", error);
 }
 
+bool bzt_endpoint_turn_to(struct bzt_endpoint *endpoint, const char *address, struct bzt_error *error) {
+    char host[BZT_ENDPOINT_NAME_SIZE];
+    const char *colon = strrchr(address, ':');
+    uint64_t port;
+    if (colon == NULL || (size_t)(colon - address) >= sizeof host ||
+        !bzt_number_read("", colon + 1, 1, UINT16_MAX, &port, NULL))
+        return bzt_error_set(error, "'%s' is no address; one looks like HOST:PORT", address);
+    int bracket = address[0] == '[' && colon[-1] == ']';
+    (void)snprintf(host, sizeof host, "%.*s", (int)(colon - address) - 2 * bracket, address + bracket);
+    free(endpoint->socket);
+    endpoint->socket = NULL;
+    return (host[0] == '\0' || set_text(&endpoint->host, host, error)) &&
+           set_text(&endpoint->port, colon + 1, error) &&
+           (endpoint->tls_context == NULL ||
+            bzt_tls_context_expect(endpoint->tls_context, endpoint->host, error));
+}
+
 void bzt_endpoint_name(const struct bzt_endpoint *endpoint, char name_out[BZT_ENDPOINT_NAME_SIZE]) {
     if (endpoint->socket != NULL)
         snprintf(name_out, BZT_ENDPOINT_NAME_SIZE, "%s", endpoint->socket);

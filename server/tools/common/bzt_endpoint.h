@@ -84,6 +84,10 @@ const char *bzt_endpoint_warning(const struct bzt_endpoint *endpoint);
  * options are read, before connecting. */
 bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error);
 
+/** Names another server, with the same login and TLS: "host:port" as MOVED says it, or with brackets around
+ * the host. An empty host is the present one. False with an error. */
+bool bzt_endpoint_turn_to(struct bzt_endpoint *endpoint, const char *address, struct bzt_error *error);
+
 /** "127.0.0.1:6379", "[::1]:6379" or the path of the socket. */
 void bzt_endpoint_name(const struct bzt_endpoint *endpoint, char name_out[BZT_ENDPOINT_NAME_SIZE]);
 

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 bool bzt_info_next(const char **rest, struct bzt_info_line *line_out) {
@@ -21,6 +22,19 @@ bool bzt_info_next(const char **rest, struct bzt_info_line *line_out) {
 
 bool bzt_info_is(const struct bzt_info_line *line, const char *name) {
     return line->name_size == strlen(name) && memcmp(line->name, name, line->name_size) == 0;
+}
+
+void bzt_info_text(const char *info, const char *name, char *text_out, size_t size) {
+    text_out[0] = '\0';
+    for (struct bzt_info_line line; bzt_info_next(&info, &line);)
+        if (bzt_info_is(&line, name))
+            (void)snprintf(text_out, size, "%.*s", (int)line.value_size, line.value);
+}
+
+uint64_t bzt_info_number(const char *info, const char *name) {
+    char digits[24];
+    bzt_info_text(info, name, digits, sizeof digits);
+    return strtoull(digits, NULL, 10);
 }
 
 bool bzt_info_keyspace(const struct bzt_info_line *line, unsigned *number_out, uint64_t *keys_out) {

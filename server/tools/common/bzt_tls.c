@@ -91,8 +91,9 @@ static bool load_identity(struct bzt_tls_context *context, struct bzt_error *err
                          prefix, prefix, culprit, file_reason(culprit, result));
 }
 
-static bool expect_server(struct bzt_tls_context *context, const char *name, struct bzt_error *error) {
+bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error) {
     static unsigned char purpose[] = GNUTLS_KP_TLS_WWW_SERVER;
+    const char *name = context->settings.server_name != NULL ? context->settings.server_name : host;
     size_t size = strlen(name);
     if (size == 0 || size >= NAME_ROOM)
         return bzt_error_set(error, "%ssni needs a name of 1 to %d bytes", context->settings.prefix,
@@ -122,8 +123,8 @@ struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *se
     if (context->credentials != NULL &&
         is_set_up(gnutls_priority_init2(&context->priority, versions, NULL, GNUTLS_PRIORITY_INIT_DEF_APPEND),
                   error) &&
-        expect_server(context, settings->server_name != NULL ? settings->server_name : host, error) &&
-        load_authorities(context, error) && load_identity(context, error))
+        bzt_tls_context_expect(context, host, error) && load_authorities(context, error) &&
+        load_identity(context, error))
         return context;
     bzt_tls_context_destroy(context);
     return NULL;

@@ -34,6 +34,8 @@ struct bzt_tls;
 struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
                                                struct bzt_error *error);
 void bzt_tls_context_destroy(struct bzt_tls_context *context);
+/** Serves another server from now on; false with an error. */
+bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error);
 
 /** One connection; NULL with an error. */
 struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error);

@@ -4,10 +4,18 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "check_directory.h"
 #include "library_entry.h"
 #include "stream_entry.h"
 
+bool bzx_database_is_single(const char *dir, struct bzx_failure *failure) {
+    const char *refusal = bzk_member_refusal(dir);
+    return refusal == NULL || bzx_fail(failure, BZX_EXIT_FAILED, "%s %s", dir, refusal);
+}
+
 blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bzx_failure *failure) {
+    if (!bzx_database_is_single(dir, failure))
+        return NULL;
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
     blitzdb_error error = {0};
     blitzdb *db = NULL;

@@ -19,6 +19,9 @@ enum bzx_database_use {
     BZX_DATABASE_WRITE, /**< it is created if absent */
 };
 
+/** False with a failure for the directory of a member of a group. */
+bool bzx_database_is_single(const char *dir, struct bzx_failure *failure);
+
 /** Opens the database of a directory; NULL with a failure. */
 blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bzx_failure *failure);
 

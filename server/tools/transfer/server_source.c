@@ -42,8 +42,9 @@ struct server_source {
     size_t at;               /* the first key behind the group */
     size_t group[GROUP_KEYS_MAX];
     size_t group_size, group_at;
+    size_t owed;                     /* transactions of one key each: a shard takes none of several slots */
     struct bzt_reply *values;        /* answer to EXEC: expiry and value in turns; or to a DUMP alone */
-    const struct bzt_reply *answers; /* these, in `values` or `alone` */
+    const struct bzt_reply *answers; /* the next two of these, in `values` or `alone` */
     struct bzt_reply alone[2];       /* borrows from `values` */
     struct bzx_packing elements;
     int64_t now_ms; /* of the server, without PEXPIRETIME */
@@ -221,6 +222,11 @@ static bool next_batch(struct server_source *self, bool *is_end_out, struct bzx_
            measure(self, failure);
 }
 
+static bool append_end(struct server_source *self) {
+    return bzt_client_append_words(self->client, "TIME", NULL) &&
+           bzt_client_append_words(self->client, "EXEC", NULL);
+}
+
 /* Appends the transaction of the next group of keys; false: no memory. */
 static bool append_group(struct server_source *self) {
     const struct bzt_reply *keys = batch_keys(self);
@@ -235,6 +241,9 @@ static bool append_group(struct server_source *self) {
         size_t size = probe->size;
         if (self->group_size > 0 && size > GROUP_BYTES_MAX - bytes)
             break;
+        if (self->keyspaces.is_shard && self->group_size > 0 &&
+            !(append_end(self) && bzt_client_append_words(self->client, "MULTI", NULL)))
+            return false;
         const struct bzt_reply *key = &keys->elements[self->at];
         if (!append_key(self, self->has_expire_time ? "PEXPIRETIME" : "PTTL", key) ||
             !append_key(self, probe->kind == KEY_STRING ? "GET" : "DUMP", key))
@@ -242,8 +251,7 @@ static bool append_group(struct server_source *self) {
         self->group[self->group_size++] = self->at;
         bytes += size < GROUP_BYTES_MAX - bytes ? size : GROUP_BYTES_MAX - bytes;
     }
-    return bzt_client_append_words(self->client, "TIME", NULL) &&
-           bzt_client_append_words(self->client, "EXEC", NULL);
+    return append_end(self);
 }
 
 static bool take_time(struct server_source *self, const struct bzt_reply *time) {
@@ -257,12 +265,10 @@ static bool take_time(struct server_source *self, const struct bzt_reply *time) 
     return is_time;
 }
 
-static bool fetch_group(struct server_source *self, struct bzx_failure *failure) {
+static bool read_transaction(struct server_source *self, size_t keys, struct bzx_failure *failure) {
     bzt_reply_destroy(self->values);
     self->values = NULL;
-    if (!append_group(self))
-        return bzx_fail_memory(failure);
-    size_t queued = 2 * self->group_size + 1;
+    size_t queued = 2 * keys + 1;
     for (size_t i = 0; i < 1 + queued; i++)
         if (!expect(self, "MULTI", failure))
             return false;
@@ -273,6 +279,13 @@ static bool fetch_group(struct server_source *self, struct bzx_failure *failure)
                     take_time(self, &self->values->elements[queued - 1]);
     self->answers = self->values->elements;
     return is_right || fail_answer(self, "EXEC", failure);
+}
+
+static bool fetch_group(struct server_source *self, struct bzx_failure *failure) {
+    if (!append_group(self))
+        return bzx_fail_memory(failure);
+    self->owed = self->keyspaces.is_shard ? self->group_size : 0;
+    return self->owed > 0 || read_transaction(self, self->group_size, failure);
 }
 
 static bool read_expiry(struct server_source *self, int64_t *time_out, struct bzx_failure *failure) {
@@ -333,8 +346,13 @@ static bool unpack(struct server_source *self, struct bzx_entry *entry, struct b
 
 /* Puts an entry together; false: the key is not one any more, or something is wrong. */
 static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, struct bzx_failure *failure) {
-    const struct bzt_reply *expiry = &self->answers[2 * self->group_at];
-    const struct bzt_reply *value = expiry + 1;
+    if (self->owed > 0) {
+        self->owed--;
+        if (!read_transaction(self, 1, failure))
+            return false;
+    }
+    const struct bzt_reply *expiry = self->answers++;
+    const struct bzt_reply *value = self->answers++;
     size_t index = self->group[self->group_at++];
     const struct bzt_reply *key = &batch_keys(self)->elements[index];
     bool is_string = self->probes[index].kind == KEY_STRING;
@@ -441,7 +459,7 @@ static bool ask_expire_time(struct server_source *self, struct bzx_failure *fail
     struct bzt_reply *reply = bzt_client_read(self->client, &error);
     if (reply == NULL)
         return bzx_server_fail(self->client, &error, failure);
-    self->has_expire_time = reply->type == BZT_INTEGER;
+    self->has_expire_time = reply->type == BZT_INTEGER || self->keyspaces.is_shard;
     bzt_reply_destroy(reply);
     return true;
 }
@@ -474,6 +492,8 @@ struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, co
         close_source(&self->source);
         return NULL;
     }
+    if (self->keyspaces.is_shard)
+        bzx_tally_skip(tally, "what the other groups hold", 1);
     if (strcmp(self->keyspaces.run_id, "-") != 0)
         self->source.run_id = self->keyspaces.run_id;
     if (keyspace >= 0)

@@ -164,7 +164,8 @@ static bool count_entries(struct bzx_work *work, const char *dir) {
 static bool show_directory(struct bzx_work *work, const char *dir) {
     struct bzx_byte_buffer text = {NULL, 0, 0};
     struct bzx_manifest_text manifest;
-    bool is_read = read_head(dir, "MANIFEST", MANIFEST_MAX, &text, &work->failure);
+    bool is_read = bzx_database_is_single(dir, &work->failure) &&
+                   read_head(dir, "MANIFEST", MANIFEST_MAX, &text, &work->failure);
     if (is_read && !bzx_manifest_text_read((const char *)text.data, &manifest))
         is_read = bzx_fail(&work->failure, BZX_EXIT_DAMAGED,
                            "%.150s: its MANIFEST cannot be read; `blitzdb-check %.150s` tells more, and "
@@ -201,7 +202,10 @@ static void print_info(const char *info) {
                                          "keyspace_misses",
                                          "expired_keys",
                                          "evicted_keys",
-                                         "role"};
+                                         "role",
+                                         "group_state",
+                                         "group_term",
+                                         "group_leader"};
     struct bzt_info_line line;
     while (bzt_info_next(&info, &line)) {
         unsigned keyspace;

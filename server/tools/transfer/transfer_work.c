@@ -5,11 +5,17 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
 #include "server_keyspaces.h"
 #include "server_sink.h"
 #include "server_source.h"
+
+static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error) {
+    (void)(bzt_interrupted() ? bzx_fail_stopped(&work->failure)
+                             : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error->text));
+}
 
 struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *endpoint,
                                     bool is_interruptible) {
@@ -21,9 +27,20 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
     struct bzt_client *client =
         bzt_endpoint_prepare(endpoint, &error) ? bzt_client_open(endpoint, &error) : NULL;
     if (client == NULL)
-        (void)(bzt_interrupted() ? bzx_fail_stopped(&work->failure)
-                                 : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error.text));
+        fail_to_connect(work, &error);
     return client;
+}
+
+/* The data of a group are read and written at its leader. */
+static struct bzt_client *connect_to_data(struct bzx_work *work, struct bzt_endpoint *endpoint,
+                                          bool is_interruptible) {
+    struct bzt_visit visit = {.endpoint = endpoint,
+                              .client = bzx_work_connect(work, endpoint, is_interruptible)};
+    if (visit.client == NULL || bzt_visit_leader(&visit))
+        return visit.client;
+    fail_to_connect(work, &visit.error);
+    bzt_client_close(visit.client);
+    return NULL;
 }
 
 /* A torn write at the end of the log, as a crash leaves it, is left out; that is said and counted. */
@@ -47,7 +64,7 @@ bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_end
                                                &work->failure);
         return work->source != NULL;
     }
-    struct bzt_client *client = bzx_work_connect(work, endpoint, true);
+    struct bzt_client *client = connect_to_data(work, endpoint, true);
     if (client != NULL)
         work->source =
             bzx_server_source(client, options->keyspace, options->pattern, &work->tally, &work->failure);
@@ -87,6 +104,11 @@ static bool admit_server(struct bzx_work *work, struct bzx_put_rule *rule, struc
     if (work->source->run_id != NULL && strcmp(work->source->run_id, target.run_id) == 0)
         return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
                         bzt_client_name(client));
+    if (target.is_shard)
+        return bzx_fail(
+            &work->failure, BZX_EXIT_FAILED,
+            "%.200s is of one group among several; put the data into a group that is alone, then move slots",
+            bzt_client_name(client));
     bool is_another_run = state->position[0] != '\0' && strcmp(state->to_run, target.run_id) != 0;
     if (is_another_run && !begin_anew(work, rule, target.keys))
         return false;
@@ -101,7 +123,7 @@ bool bzx_work_open_sink(struct bzx_work *work) {
         work->sink = bzx_database_sink_open(options->dir, &rule, &work->tally, &work->failure);
         return work->sink != NULL;
     }
-    struct bzt_client *client = bzx_work_connect(work, &options->server, false);
+    struct bzt_client *client = connect_to_data(work, &options->server, false);
     if (client != NULL && !admit_server(work, &rule, client))
         bzt_client_close(client);
     else if (client != NULL)

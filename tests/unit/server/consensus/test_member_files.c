@@ -146,6 +146,25 @@ Test(member_files, missing_or_short) {
     }
 }
 
+/* A whole record in a torn tail does not come back when a new one fills the hole before it. */
+Test(member_files, torn_tail_stays_away) {
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.term = 1, .size = 5}, "first"), 0);
+    cr_assert_eq(store(2, 1), 0);
+    flip(OLDEST, 0, 1);
+
+    cr_assert(reopen(SEGMENT_BYTES) && store(1, 2) == 0 && reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_last(journal), 1);
+}
+
+/* What an open that failed has left is made durable by the next. */
+Test(member_files, open_syncs_names) {
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_SYNC_DIR, .nth = 2, .error = EIO});
+
+    cr_assert(!reopen(SEGMENT_BYTES) && reopen(SEGMENT_BYTES));
+    cr_assert_eq(mem_env_pending(disk), 0);
+}
+
 /* Damage that comes while it is open is not handed out. */
 Test(member_files, damaged_later) {
     char bytes[5];

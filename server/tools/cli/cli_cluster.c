@@ -1,0 +1,264 @@
+/* cluster status, add, remove, hand-over and move: each gives its order to the right leader and sees it
+ * through. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "bzt_group.h"
+#include "bzt_info.h"
+#include "bzt_interrupt.h"
+#include "cli_modes.h"
+#include "cli_nodes.h"
+#include "progress_line.h"
+
+enum { SILENCE_MAX_MS = 60000, LOOKS_MAX = 200, NUMBER_SIZE = 24 };
+
+struct task {
+    struct bzt_visit visit;
+    struct progress_line progress;
+    const char *given;                    /**< the address among the operands, or NULL */
+    char address[BZT_ENDPOINT_NAME_SIZE]; /**< the same as the group lists it */
+    uint64_t first, last;                 /**< the slots that are still to move */
+};
+
+static bool order(struct task *task, const char *const words[]) {
+    struct bzt_reply *reply = bzt_visit_call(&task->visit, words);
+    bool is_done = reply != NULL;
+    bzt_reply_destroy(reply);
+    return is_done;
+}
+
+static bool look_again(struct task *task) {
+    return !bzt_interrupt_wait(BZT_GROUP_PAUSE_MS) && bzt_visit_leader(&task->visit);
+}
+
+static const struct bzt_member *find_member(const struct task *task) {
+    const struct bzt_group *group = &task->visit.group;
+    for (unsigned i = 0; i < group->count; i++)
+        if (cli_address_is(group->members[i].address, task->address))
+            return &group->members[i];
+    return NULL;
+}
+
+/* ---- Members ---- */
+
+/** Returns how many are silent or do not vote. */
+static unsigned print_group(const struct bzt_group *group) {
+    unsigned unwell = 0;
+    printf("group %s, term %" PRIu64 "\n", group->id, group->term);
+    printf("  %-24s %-9s %14s %12s %10s\n", "member", "role", "position", "lag (bytes)", "heard (ms)");
+    for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
+        bool is_silent = member->silent_ms > group->lag_max_ms;
+        printf("  %-24s %-9s %14" PRIu64 " %12" PRIu64 " %10" PRIu64 "%s\n", member->address, member->role,
+               member->position, member->lag_bytes, member->silent_ms, is_silent ? "  silent" : "");
+        unwell += is_silent || strcmp(member->role, "joining") == 0;
+    }
+    return unwell;
+}
+
+static bool status(struct task *task) {
+    unsigned unwell = print_group(&task->visit.group);
+    struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
+    if (nodes == NULL)
+        return false;
+    struct cli_node node;
+    for (const char *rest = nodes->text; cli_nodes_next(&rest, &node);)
+        if (node.is_leader)
+            printf("slots of %s:%.*s%s\n", node.is_myself ? "this group" : node.address,
+                   (int)(rest - node.slots), node.slots, rest == node.slots ? " none" : "");
+    bzt_reply_destroy(nodes);
+    return unwell == 0 || bzt_error_set(&task->visit.error, "silent or still joining: %u of %u members",
+                                        unwell, task->visit.group.count);
+}
+
+static bool add(struct task *task) {
+    if (find_member(task) == NULL &&
+        !order(task, (const char *[]){"CLUSTER", "MEMBER", "ADD", task->given, NULL}))
+        return false;
+    progress_line_begin(&task->progress, "catching up", false);
+    while (look_again(task)) {
+        const struct bzt_member *member = find_member(task);
+        if (member == NULL || member->silent_ms > SILENCE_MAX_MS)
+            return bzt_error_set(&task->visit.error, "%s %s; see its log, and `cluster status`",
+                                 task->address,
+                                 member == NULL ? "is not listed any more" : "is listed, but silent");
+        if (strcmp(member->role, "joining") != 0) {
+            progress_line_clear(&task->progress);
+            printf("%s votes; members: %u\n", task->address, task->visit.group.count);
+            return true;
+        }
+        char detail[64];
+        snprintf(detail, sizeof detail, "%" PRIu64 " bytes behind", member->lag_bytes);
+        progress_line_show(&task->progress, -1, member->position > 0 ? detail : "fetching the data");
+    }
+    return false;
+}
+
+static bool hand_over_to(struct task *task, const char *address) {
+    if (!order(task, (const char *[]){"CLUSTER", "HANDOVER", address, NULL}) ||
+        !bzt_visit_leader(&task->visit))
+        return false;
+    printf("%s leads, in term %" PRIu64 "\n", task->visit.group.leader, task->visit.group.term);
+    return true;
+}
+
+static bool hand_over(struct task *task) {
+    return hand_over_to(task, task->given);
+}
+
+static bool remove_member(struct task *task) {
+    bool leads = cli_address_is(task->visit.group.leader, task->address);
+    if (leads && task->visit.group.count == 1)
+        return bzt_error_set(&task->visit.error, "%s is the only member; a group cannot be empty",
+                             task->address);
+    if ((leads && !hand_over_to(task, NULL)) ||
+        !order(task, (const char *[]){"CLUSTER", "MEMBER", "REMOVE", task->given, NULL}))
+        return false;
+    printf("%s is removed and can be stopped; members: %u\n", task->address, task->visit.group.count - 1);
+    return true;
+}
+
+/* ---- Slots ---- */
+
+/** Where the next slots stand, by the map of the leader that is visited. */
+struct stretch {
+    struct cli_node owner;
+    uint64_t last;
+    bool knows_target, is_at_target;
+};
+
+static bool read_stretch(struct task *task, struct stretch *stretch) {
+    struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
+    if (nodes == NULL)
+        return false;
+    struct cli_node target;
+    *stretch = (struct stretch){.knows_target = cli_nodes_find(nodes->text, task->address, &target)};
+    bool has_owner = cli_nodes_owner(nodes->text, task->first, &stretch->owner, &stretch->last);
+    bzt_reply_destroy(nodes);
+    stretch->last = stretch->last < task->last ? stretch->last : task->last;
+    stretch->is_at_target = stretch->knows_target && strcmp(target.leader_id, stretch->owner.leader_id) == 0;
+    return has_owner ||
+           bzt_error_set(&task->visit.error, "no leader is known to have slot %" PRIu64, task->first);
+}
+
+static bool meet(struct task *task) {
+    char host[BZT_ENDPOINT_NAME_SIZE];
+    const char *colon = strrchr(task->address, ':'), *at = strchr(task->given, '@');
+    int bracket = task->address[0] == '[';
+    snprintf(host, sizeof host, "%.*s", (int)(colon - task->address) - 2 * bracket, task->address + bracket);
+    return order(task,
+                 (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
+}
+
+/** Goes to the leader that has the next slots and knows the target; maps take a moment to spread. */
+static bool find_stretch(struct task *task, struct stretch *stretch) {
+    bool has_met = false;
+    for (unsigned looks = 0; looks < LOOKS_MAX; looks++) {
+        if (!read_stretch(task, stretch))
+            return false;
+        if (stretch->knows_target && stretch->owner.is_myself)
+            return true;
+        bool is_fine = stretch->owner.is_myself ? has_met || (has_met = meet(task))
+                                                : bzt_visit_turn_to(&task->visit, stretch->owner.address);
+        if (!is_fine || !look_again(task))
+            return false;
+    }
+    return bzt_error_set(&task->visit.error,
+                         "the group with slot %" PRIu64 " was not found, or has not met %s", task->first,
+                         task->address);
+}
+
+/** Waits until the visited group moves nothing, also through a change of its leader. */
+static bool watch_move(struct task *task, struct bzt_error *reason_out) {
+    progress_line_begin(&task->progress, "moving", false);
+    while (look_again(task)) {
+        struct bzt_reply *info = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "INFO", NULL});
+        if (info == NULL && task->visit.client != NULL)
+            return false;
+        if (info == NULL)
+            continue;
+        char state[16], detail[64];
+        bzt_info_text(info->text, "cluster_move_state", state, sizeof state);
+        bzt_info_text(info->text, "cluster_move_error", reason_out->text, sizeof reason_out->text);
+        snprintf(detail, sizeof detail, "%s, %" PRIu64 " keys", state,
+                 bzt_info_number(info->text, "cluster_move_keys"));
+        bzt_reply_destroy(info);
+        if (strcmp(state, "none") == 0)
+            return true;
+        progress_line_show(&task->progress, -1, detail);
+    }
+    return false;
+}
+
+static bool move_stretch(struct task *task, struct stretch *stretch) {
+    char first[NUMBER_SIZE], last[NUMBER_SIZE];
+    struct bzt_error reason = {""};
+    snprintf(first, sizeof first, "%" PRIu64, task->first);
+    snprintf(last, sizeof last, "%" PRIu64, stretch->last);
+    if (!order(task, (const char *[]){"CLUSTER", "MOVE", first, last, task->given, NULL}) ||
+        !watch_move(task, &reason) || !read_stretch(task, stretch))
+        return false;
+    progress_line_clear(&task->progress);
+    return stretch->is_at_target ||
+           bzt_error_set(&task->visit.error, "slots %s-%s stay where they were: %s", first, last,
+                         reason.text[0] != '\0' ? reason.text : "the move was given up; try again");
+}
+
+static bool move(struct task *task) {
+    for (struct stretch stretch = {0}; task->first <= task->last; task->first = stretch.last + 1) {
+        if (!find_stretch(task, &stretch) || (!stretch.is_at_target && !move_stretch(task, &stretch)))
+            return false;
+        printf("slots %" PRIu64 "-%" PRIu64 " belong to the group of %s\n", task->first, stretch.last,
+               task->address);
+    }
+    return true;
+}
+
+/* ---- All tasks ---- */
+
+/** As for the server, an address without a port has that of the leader. */
+static void complete_address(struct task *task) {
+    const char *colon = strrchr(task->given, ':'), *port = strrchr(task->visit.group.leader, ':');
+    if (colon != NULL && strchr(colon, ']') == NULL)
+        port = "";
+    snprintf(task->address, sizeof task->address, "%.*s%s", (int)strcspn(task->given, "@"), task->given,
+             port != NULL ? port : "");
+}
+
+static bool run(struct task *task, enum cli_task kind) {
+    static bool (*const runners[CLI_TASKS])(struct task *) = {[CLI_TASK_STATUS] = status,
+                                                              [CLI_TASK_ADD] = add,
+                                                              [CLI_TASK_REMOVE] = remove_member,
+                                                              [CLI_TASK_HAND_OVER] = hand_over,
+                                                              [CLI_TASK_MOVE] = move};
+    struct bzt_visit *visit = &task->visit;
+    if (!bzt_visit_leader(visit)) {
+        if (kind == CLI_TASK_STATUS && visit->group.count > 0)
+            (void)print_group(&visit->group);
+        return false;
+    }
+    if (visit->group.state[0] == '\0')
+        return bzt_error_set(&visit->error, "%s is no member of a BlitzDB group",
+                             bzt_client_name(visit->client));
+    if (task->given != NULL)
+        complete_address(task);
+    if (task->given != NULL && strchr(task->address, ':') == NULL)
+        return bzt_error_set(&visit->error, "an address looks like HOST:PORT");
+    return runners[kind](task);
+}
+
+int cli_cluster(struct cli_session *session) {
+    const char *const *operands = session->settings->operands;
+    bool is_move = session->settings->task == CLI_TASK_MOVE;
+    struct task task = {.visit.endpoint = session->endpoint, .given = operands[is_move ? 2 : 0]};
+    struct bzt_error *error = &task.visit.error;
+    if (is_move &&
+        !(bzt_number_read("the first slot", operands[0], 0, CLI_SLOTS - 1, &task.first, error) &&
+          bzt_number_read("the last slot", operands[1], task.first, CLI_SLOTS - 1, &task.last, error))) {
+        fprintf(stderr, "blitzdb-cli: %s\n", error->text);
+        return CLI_EXIT_USAGE;
+    }
+    bool is_done = run(&task, session->settings->task);
+    progress_line_clear(&task.progress);
+    bzt_client_close(task.visit.client);
+    return is_done ? CLI_EXIT_OK : cli_mode_fail(error);
+}

@@ -1,0 +1,58 @@
+#include "cli_nodes.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+bool cli_address_is(const char *address, const char *other) {
+    for (;; address++, other++) {
+        address += strspn(address, "[]");
+        other += strspn(other, "[]");
+        if (tolower((unsigned char)*address) != tolower((unsigned char)*other))
+            return false;
+        if (*address == '\0')
+            return true;
+    }
+}
+
+bool cli_nodes_next(const char **rest, struct cli_node *node_out) {
+    _Static_assert(sizeof node_out->address == 300 && sizeof node_out->leader_id == 48, "the widths below");
+    char id[48], flags[48];
+    int size = 0;
+    if (sscanf(*rest, "%47s %299[^@ ]%*[^ ] %47s %47s %*s %*s %*s %*s%n", id, node_out->address, flags,
+               node_out->leader_id, &size) != 4 ||
+        size == 0)
+        return false;
+    node_out->is_leader = strstr(flags, "master") != NULL;
+    node_out->is_myself = strstr(flags, "myself") != NULL;
+    if (node_out->is_leader)
+        memcpy(node_out->leader_id, id, sizeof id);
+    node_out->slots = *rest + size;
+    *rest = node_out->slots + strcspn(node_out->slots, "\n");
+    return true;
+}
+
+bool cli_nodes_find(const char *nodes, const char *address, struct cli_node *node_out) {
+    while (cli_nodes_next(&nodes, node_out))
+        if (cli_address_is(node_out->address, address))
+            return true;
+    return false;
+}
+
+static bool has_slot(const char *ranges, uint64_t slot, uint64_t *last_out) {
+    for (char *end; ranges[0] == ' ' && isdigit((unsigned char)ranges[1]); ranges = end) {
+        uint64_t first = strtoull(ranges, &end, 10);
+        *last_out = *end == '-' ? strtoull(end + 1, &end, 10) : first;
+        if (slot >= first && slot <= *last_out)
+            return true;
+    }
+    return false;
+}
+
+bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out, uint64_t *last_out) {
+    while (cli_nodes_next(&nodes, node_out))
+        if (has_slot(node_out->slots, slot, last_out))
+            return true;
+    return false;
+}

@@ -1,0 +1,31 @@
+/**
+ * @file
+ * @brief Takes the answer to CLUSTER NODES apart: who is there, and who has which slots.
+ */
+#ifndef BLITZDB_CLI_NODES_H
+#define BLITZDB_CLI_NODES_H
+
+#include "bzt_endpoint.h"
+
+/** Number of slots. */
+enum { CLI_SLOTS = 16384 };
+
+/** One line. */
+struct cli_node {
+    char address[BZT_ENDPOINT_NAME_SIZE];
+    char leader_id[48]; /**< the same for all of a group */
+    bool is_leader, is_myself;
+    const char *slots; /**< in the answer, up to the end of the line; each range has a blank before it */
+};
+
+/** Whether two addresses are the same but for case and brackets. */
+bool cli_address_is(const char *address, const char *other);
+
+/** Reads the next line and moves `rest` behind it; false: there is none. */
+bool cli_nodes_next(const char **rest, struct cli_node *node_out);
+/** Finds a node by its address. */
+bool cli_nodes_find(const char *nodes, const char *address, struct cli_node *node_out);
+/** Finds the leader that has a slot, and the last slot of that range. */
+bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out, uint64_t *last_out);
+
+#endif
