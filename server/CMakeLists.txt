@@ -72,6 +72,7 @@ set(folders
     settings
     telemetry
     tls
+    transport
     consensus
     group
     database
@@ -101,6 +102,9 @@ target_link_libraries(
 
 add_executable(blitzdb-server main.c)
 target_link_libraries(blitzdb-server PRIVATE blitzdb_server_core blitzdb_warnings blitzdb_hardening)
+if(BLITZDB_HAS_GROUP)
+    target_link_libraries(blitzdb-server PRIVATE blitzdb_group)
+endif()
 if(BLITZDB_INSTALL)
     add_dependencies(blitzdb-installed blitzdb-server)
     install(TARGETS blitzdb-server RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -1,11 +1,7 @@
-# Bytes in, bytes out: transports, input, output.
+# Bytes in, bytes out: input, output.
 target_sources(
     blitzdb_server_core
-    PRIVATE listener.c
-            transport.c
-            transport_plain.c
-            transport_tls.c
-            ring.c
+    PRIVATE ring.c
             connection.c
             connection_input.c)
 

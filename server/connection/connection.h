@@ -27,10 +27,10 @@
 
 #include "base/input.h"
 #include "base/link.h"
-#include "connection/transport.h"
 #include "protocol/reply.h"
 #include "protocol/resp.h"
 #include "session/session.h"
+#include "transport/transport.h"
 
 struct bzs_resp_batch;
 

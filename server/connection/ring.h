@@ -8,7 +8,7 @@
 #ifndef BLITZDB_SERVER_RING_H
 #define BLITZDB_SERVER_RING_H
 
-#include "connection/transport.h"
+#include "transport/transport.h"
 
 /** Most transfers in one call. */
 enum { BZS_TRANSFERS_MAX = 64 };

@@ -1,2 +1,11 @@
-# The threads and links of a member.
+# The threads and links of a member. Only blitzdb-server gets these objects, and then leaves group_absent.c in the archive;
+# the tools and libblitzdb-serve take that, and so nothing of libraft.
 target_sources(blitzdb_server_core PRIVATE group_absent.c)
+if(BLITZDB_HAS_GROUP)
+    add_library(blitzdb_group OBJECT wire.c parcel.c dial.c talk.c links.c group.c)
+    target_include_directories(blitzdb_group PRIVATE ${PROJECT_SOURCE_DIR}/lib)
+    target_link_libraries(
+        blitzdb_group
+        PUBLIC blitzdb_server_core
+        PRIVATE PkgConfig::sodium blitzdb_warnings blitzdb_hardening)
+endif()

@@ -38,8 +38,7 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, bl
 void bzs_group_stop(struct bzs_group_thread *group);
 
 /** Carries out `group-recover` on the directory of a member that does not run. False: see `error`. */
-bool bzs_group_recover(const struct bzs_config *config, const struct bzs_messages *messages,
-                       blitzdb_error *error);
+bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error);
 
 /** The own address. */
 const char *bzs_group_address(const struct bzs_group_thread *group);

@@ -3,8 +3,7 @@
 
 #include "group/group.h"
 
-bool bzs_group_recover(const struct bzs_config *config, const struct bzs_messages *messages,
-                       blitzdb_error *error) {
+bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error) {
     (void)config, (void)messages;
     error->status = BLITZDB_INVALID;
     snprintf(error->text, sizeof(error->text),

@@ -8,8 +8,8 @@
 #ifndef BLITZDB_SERVER_ADMISSION_H
 #define BLITZDB_SERVER_ADMISSION_H
 
-#include "connection/listener.h"
 #include "net/loop.h"
+#include "transport/listener.h"
 
 /** Where connections come in, and which loops they may go to. */
 struct bzs_entrance {

@@ -37,7 +37,7 @@ static bool holds(const char *path, const char *pattern) {
 }
 
 static bool holds_database(const char *path) {
-    return holds(path, "*.wal") || holds(path, "*.snapshot");
+    return holds(path, "MANIFEST") || holds(path, "log-0*") || holds(path, "snapshot-0*");
 }
 
 static bool suits_single_server(const struct check *check) {
@@ -63,8 +63,9 @@ static bool suits_member(const struct check *check) {
     const struct bzs_config *config = check->config;
     const struct bzs_group_settings *group = &config->group;
     const char *recovery_source = bzs_config_place_of(config, "group-recover", check->otherwise).source;
-    bool checks_clients = config->has_password || config->aclfile != NULL || config->user_count > 0 ||
-                          (config->port == 0 && config->tls.auth_clients == BZS_AUTH_CLIENTS_YES);
+    bool checks_clients =
+        config->has_password || config->aclfile != NULL || config->user_count > 0 ||
+        (!group->speaks_tls && config->port == 0 && config->tls.auth_clients == BZS_AUTH_CLIENTS_YES);
     const struct {
         bool is_broken;
         const char *setting, *why;
@@ -86,8 +87,9 @@ static bool suits_member(const struct check *check) {
         {group->speaks_tls && (config->tls.cert_file == NULL || config->tls.key_file == NULL ||
                                (config->tls.ca_file == NULL && config->tls.ca_folder == NULL)),
          "group-tls", "needs 'tls-cert-file', 'tls-key-file' and 'tls-ca-cert-file'"},
-        {checks_clients && !bzs_group_is_guarded(group), "group-address",
-         "would let anybody in as a member, while clients have to log in: set the same 'group-secret' on all "
+        {checks_clients && group->secret == NULL, "group-address",
+         "would let any client in as a member, while clients have to log in: set the same 'group-secret' on "
+         "all "
          "members"},
         {holds_database(config->dir), "dir",
          "holds the database of a single server: give the member an empty directory, and import the data "

@@ -93,9 +93,9 @@ static int follow_version(gnutls_session_t session) {
 static int verify(gnutls_session_t session) {
     struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
     unsigned count = 0;
-    if (peer->context->request == GNUTLS_CERT_REQUIRE ||
+    if (peer->is_member || peer->context->request == GNUTLS_CERT_REQUIRE ||
         bzs_gnutls.certificate_get_peers(session, &count) != NULL)
-        peer->doubt = bzs_credentials_doubt(session);
+        peer->doubt = bzs_credentials_doubt(session, peer->is_called);
     return peer->doubt != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
 }
 
@@ -107,29 +107,34 @@ static int keep_secret(gnutls_session_t session, const char *label, const gnutls
     return 0;
 }
 
-static int follow_context(gnutls_session_t session, const struct bzs_tls_context *context) {
+static int follow_context(gnutls_session_t session, const struct bzs_tls_peer *peer) {
+    const struct bzs_tls_context *context = peer->context;
     bzs_gnutls.session_set_keylog_function(session, keep_secret);
     bzs_gnutls.session_set_verify_function(session, verify);
     bzs_gnutls.handshake_set_post_client_hello_function(session, follow_version);
     bzs_gnutls.handshake_set_timeout(session, 0); /* the loop watches the time */
-    bzs_gnutls.certificate_server_set_request(session, context->request);
+    if (!peer->is_called)
+        bzs_gnutls.certificate_server_set_request(session,
+                                                  peer->is_member ? GNUTLS_CERT_REQUIRE : context->request);
     bzs_gnutls.certificate_send_x509_rdn_sequence(session, 1); /* 1: strangers are not told the authorities */
     int code = bzs_gnutls.priority_set(session, context->priorities[BZS_TLS_1_3]);
     if (code >= 0)
         code = bzs_gnutls.credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials.all);
-    return code >= 0 && context->resumption != NULL ? bzs_resumption_offer(context->resumption, session)
-                                                    : code;
+    return code >= 0 && context->resumption != NULL && !peer->is_member
+               ? bzs_resumption_offer(context->resumption, session)
+               : code;
 }
 
 int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context) {
     peer->context = context;
     gnutls_session_t session;
-    int code = bzs_gnutls.init(&session, GNUTLS_SERVER | GNUTLS_NONBLOCK);
+    unsigned side = peer->is_called ? GNUTLS_CLIENT | GNUTLS_FORCE_CLIENT_CERT : GNUTLS_SERVER;
+    int code = bzs_gnutls.init(&session, side | GNUTLS_NONBLOCK);
     if (code < 0)
         return code;
     peer->session = session;
     bzs_gnutls.session_set_ptr(session, peer);
-    return follow_context(session, peer->context);
+    return follow_context(session, peer);
 }
 
 void bzs_tls_peer_end(struct bzs_tls_peer *peer) {

@@ -27,9 +27,11 @@ struct bzs_tls_peer {
     struct gnutls_session_int *session; /**< NULL: not begun */
     struct bzs_tls_context *context;
     const char *doubt; /**< why its certificate was refused */
+    bool is_member;    /**< of a group: it shows a certificate, and resumes nothing */
+    bool is_called;    /**< this side is the client of TLS */
 };
 
-/** Prepares the server's side of a handshake; a code of GnuTLS. Whatever that is, it has to be ended, which
+/** Prepares a handshake; a code of GnuTLS. Whatever that is, it has to be ended, which
  * releases the context. */
 int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context);
 void bzs_tls_peer_end(struct bzs_tls_peer *peer);

@@ -117,18 +117,19 @@ void bzs_credentials_deinit(struct bzs_credentials *credentials) {
         bzs_gnutls.certificate_free_credentials(credentials->all);
 }
 
-const char *bzs_credentials_doubt(gnutls_session_t session) {
-    static const struct {
+const char *bzs_credentials_doubt(gnutls_session_t session, bool is_server) {
+    const struct {
         unsigned status;
         const char *text;
     } doubts[] = {{GNUTLS_CERT_SIGNER_NOT_FOUND, "its certificate is from an unknown authority"},
                   {GNUTLS_CERT_EXPIRED, "its certificate has expired"},
                   {GNUTLS_CERT_NOT_ACTIVATED, "its certificate is not valid yet"},
-                  {GNUTLS_CERT_PURPOSE_MISMATCH, "its certificate is not meant for a client"},
+                  {GNUTLS_CERT_PURPOSE_MISMATCH, is_server ? "its certificate is not meant for a server"
+                                                           : "its certificate is not meant for a client"},
                   {GNUTLS_CERT_INSECURE_ALGORITHM, "its certificate has a weak key or signature"},
                   {~0U, "its certificate is not valid"}};
-    unsigned char client[] = GNUTLS_KP_TLS_WWW_CLIENT;
-    gnutls_typed_vdata_st purpose = {GNUTLS_DT_KEY_PURPOSE_OID, client, 0};
+    unsigned char client[] = GNUTLS_KP_TLS_WWW_CLIENT, server[] = GNUTLS_KP_TLS_WWW_SERVER;
+    gnutls_typed_vdata_st purpose = {GNUTLS_DT_KEY_PURPOSE_OID, is_server ? server : client, 0};
     unsigned status = 0;
     int code = bzs_gnutls.certificate_verify_peers(session, &purpose, 1, &status);
     if (code < 0)

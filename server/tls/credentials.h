@@ -21,7 +21,7 @@ bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_
                           const struct bzs_config_place *place);
 void bzs_credentials_deinit(struct bzs_credentials *credentials);
 
-/** Why the certificate that a client has shown is not believed; NULL: it is. */
-const char *bzs_credentials_doubt(gnutls_session_t session);
+/** Why the certificate that a client or server has shown is not believed; NULL: it is. */
+const char *bzs_credentials_doubt(gnutls_session_t session, bool is_server);
 
 #endif

@@ -8,13 +8,16 @@
  * So no command hides in the library while the loop waits for the socket, and an idle connection has no
  * buffer.
  */
-#include "connection/transport.h"
+#include "transport/transport.h"
 
-#include "session/address.h"
+#include <netinet/in.h>
+
 #include "tls/tls.h"
 
+enum { ADDRESS_SIZE = INET6_ADDRSTRLEN + sizeof("[]:65535") };
+
 void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tls, const char *why) {
-    char address[BZS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     bzs_stream_describe(stream->fd, true, address, sizeof(address));
     bzs_tls_note_failure(tls, address, why);
 }
@@ -23,7 +26,6 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 
 #include <assert.h>
 #include <errno.h>
-#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -46,7 +48,7 @@ struct channel {
     int fd;            /**< its own, also if the stream has given it away */
     bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
     bool is_over;      /**< it has failed or said farewell: nothing more is sealed or opened */
-    char address[INET6_ADDRSTRLEN + sizeof("[]:65535")]; /**< a socket that was reset no longer tells it */
+    char address[ADDRESS_SIZE]; /**< a socket that was reset no longer tells it */
 };
 
 static struct channel *channel_of(const struct bzs_stream *stream) {
@@ -87,7 +89,8 @@ static void fail(struct bzs_stream *stream, const char *why) {
 static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t alert) {
     const char *name = bzs_gnutls.alert_get_name(alert);
     char why[128];
-    snprintf(why, sizeof(why), "the client says: %s", name != NULL ? name : "an unknown alert");
+    snprintf(why, sizeof(why), "the %s says: %s", channel_of(stream)->peer.is_member ? "member" : "client",
+             name != NULL ? name : "an unknown alert");
     fail(stream, why);
 }
 
@@ -277,7 +280,20 @@ bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
     return true;
 }
 
+bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller) {
+    if (!bzs_stream_accept_tls(stream, tls))
+        return false;
+    channel_of(stream)->peer = (struct bzs_tls_peer){.is_member = true, .is_called = is_caller};
+    stream->has_unsent = is_caller;
+    return !is_caller || shake_hands(stream) == GNUTLS_E_AGAIN;
+}
+
 #else
+
+bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller) {
+    (void)is_caller;
+    return bzs_stream_accept_tls(stream, tls);
+}
 
 bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
     (void)stream;

@@ -63,6 +63,9 @@ extern const struct bzs_transport bzs_transport_plain;
 /** Makes a new plain stream the server's side of TLS; false if memory ran out. */
 bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls);
 
+/** The same between members, of which both show certificates. The caller's side has something to send. */
+bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller);
+
 /** bzs_tls_note_failure() for the peer of a stream. */
 void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tls, const char *why);
 

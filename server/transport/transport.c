@@ -1,4 +1,4 @@
-#include "connection/transport.h"
+#include "transport/transport.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -5,9 +5,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "connection/transport.h"
 #include "refuse_allocations.h"
 #include "tls/tls.h"
+#include "transport/transport.h"
 
 static void put(FILE *file, gnutls_datum_t text) {
     fwrite(text.data, 1, text.size, file);

@@ -1,7 +1,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "connection/transport.h"
+#include "transport/transport.h"
 
 static ssize_t receive_plain(struct bzs_stream *stream, void *room, size_t size) {
     return recv(stream->fd, room, size, 0);

@@ -1,4 +1,4 @@
-#include "connection/listener.h"
+#include "transport/listener.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -45,8 +45,8 @@ static int port_of(int fd) {
 /** What helps where an address cannot be had. */
 static const char *advice_for(int reason) {
     if (reason == EADDRINUSE)
-        return "; stop the other server or choose another --port";
-    return reason == EACCES ? "; ports below 1024 are for privileged processes, choose another --port" : "";
+        return "; stop the other server or choose another ";
+    return reason == EACCES ? "; ports below 1024 are for privileged processes, choose another " : "";
 }
 
 /** Binds one word of the setting `bind`; a minus in front makes a missing address no failure. */
@@ -70,8 +70,9 @@ static bool open_address(struct bzs_listener *listener, const char *word, bool s
     int listen_errno = errno;
     freeaddrinfo(found);
     if (fd < 0) {
-        bzs_say(messages, BZS_WARNING, "cannot listen on %s port %s: %s%s", host, port,
-                strerror(listen_errno), advice_for(listen_errno));
+        const char *advice = advice_for(listen_errno);
+        bzs_say(messages, BZS_WARNING, "cannot listen on %s port %s: %s%s%s", host, port,
+                strerror(listen_errno), advice, advice[0] != '\0' ? listener->option : "");
         return optional && (listen_errno == EADDRNOTAVAIL || listen_errno == EAFNOSUPPORT);
     }
     listener->sockets[listener->count++] = (struct bzs_socket){.fd = fd, .speaks_tls = speaks_tls};
@@ -80,12 +81,11 @@ static bool open_address(struct bzs_listener *listener, const char *word, bool s
     return true;
 }
 
-static bool open_addresses(struct bzs_listener *listener, const struct bzs_config *config,
-                           const struct bzs_messages *messages) {
-    bool has_tls = config->tls.port != 0;
+static bool open_addresses(struct bzs_listener *listener, const char *hosts, bool has_tls,
+                           const struct bzs_config *config, const struct bzs_messages *messages) {
     bool has_plain = config->port != 0 || !has_tls;
     char words[1024];
-    snprintf(words, sizeof(words), "%s", config->bind != NULL ? config->bind : "");
+    snprintf(words, sizeof(words), "%s", hosts != NULL ? hosts : "");
     char *rest = NULL;
     for (char *word = strtok_r(words, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest)) {
         if (listener->count + 2 >= BZS_LISTENER_SOCKETS_MAX) {
@@ -165,11 +165,7 @@ static bool open_unix(struct bzs_listener *listener, const struct bzs_config *co
     return true;
 }
 
-bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
-                       const struct bzs_messages *messages) {
-    *listener = (struct bzs_listener){.port = (int)config->port};
-    bool opened = open_addresses(listener, config, messages) &&
-                  (config->unixsocket == NULL || open_unix(listener, config, messages));
+static bool finish_opening(struct bzs_listener *listener, bool opened, const struct bzs_messages *messages) {
     if (opened && listener->count == 0) {
         bzs_say(messages, BZS_WARNING, "none of the addresses in 'bind' could be bound");
         opened = false;
@@ -177,6 +173,23 @@ bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *c
     if (!opened)
         bzs_listener_close(listener);
     return opened;
+}
+
+bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
+                       const struct bzs_messages *messages) {
+    *listener = (struct bzs_listener){.port = (int)config->port, .option = "--port"};
+    bool opened = open_addresses(listener, config->bind, config->tls.port != 0, config, messages) &&
+                  (config->unixsocket == NULL || open_unix(listener, config, messages));
+    return finish_opening(listener, opened, messages);
+}
+
+bool bzs_listener_open_for_members(struct bzs_listener *listener, const struct bzs_config *config,
+                                   const struct bzs_messages *messages) {
+    struct bzs_member_address own;
+    (void)bzs_member_address_parse(config->group.address, &own);
+    const char *hosts = bzs_group_is_guarded(&config->group) ? config->bind : own.host;
+    *listener = (struct bzs_listener){.port = (int)config->group.port, .option = "--group-port"};
+    return finish_opening(listener, open_addresses(listener, hosts, false, config, messages), messages);
 }
 
 /** True if the name still leads to the socket made here: somebody may have removed it and made another. */

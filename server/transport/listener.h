@@ -13,9 +13,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "connection/transport.h"
 #include "settings/config.h"
 #include "telemetry/messages.h"
+#include "transport/transport.h"
 
 /** Most sockets: 15 addresses with two ports each, and one in the file system. */
 #define BZS_LISTENER_SOCKETS_MAX 31
@@ -32,6 +32,7 @@ struct bzs_listener {
     struct bzs_socket sockets[BZS_LISTENER_SOCKETS_MAX];
     size_t count;
     int port;              /**< the plain TCP port in use, 0: none */
+    const char *option;    /**< that chooses it */
     const char *unix_path; /**< borrowed from the configuration; removed when closed */
     dev_t unix_device;     /**< with the inode: which file `unix_path` was when it was made */
     ino_t unix_inode;
@@ -52,6 +53,9 @@ enum bzs_accept_result {
 /** Binds and listens; on failure nothing is left open and the log says what went wrong. */
 bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
                        const struct bzs_messages *messages);
+/** The same for `group-port`. Where members prove nothing, only at the own address, which is loopback. */
+bool bzs_listener_open_for_members(struct bzs_listener *listener, const struct bzs_config *config,
+                                   const struct bzs_messages *messages);
 /** Closes the sockets and removes the one in the file system. */
 void bzs_listener_close(struct bzs_listener *listener);
 

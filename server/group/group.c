@@ -1,0 +1,371 @@
+#include "group/group.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <blitzdb/agreed.h>
+#include <blitzdb/env.h>
+#include <blitzdb/snapshot.h>
+
+#include "base/clock.h"
+#include "group/links.h"
+#include "telemetry/messages.h"
+
+_Static_assert(BZS_CONTACTS_MAX == BZS_MEMBERS_MAX, "settings and member agree");
+_Static_assert((int)BZS_ADDRESS_TEXT_SIZE == (int)BZS_MEMBER_ADDRESS_SIZE, "settings and member agree");
+
+enum { CANCEL_MS = 10 };
+
+/** What writers know of the thread. */
+enum attention {
+    BUSY,   /**< it will look for changes unasked */
+    ASLEEP, /**< it has to be woken */
+    ASKED,  /**< there are changes since it has looked */
+};
+
+/** An order, on the stack of who waits for it. */
+struct request {
+    enum bzs_order order;
+    char address[BZS_ADDRESS_TEXT_SIZE];
+    const char *failure;
+};
+
+/** What other threads have left for the member's. */
+struct mail {
+    struct bzs_parcels notes;
+    const struct request *request;
+    bool wants_image;
+};
+
+struct bzs_group_thread {
+    /* Constant; member and links are used by `thread` */
+    struct bzs_group_place place;
+    blitzdb *db;
+    char dir[PATH_MAX];
+    struct bzs_member *member;
+    struct bzs_links *links;
+    pthread_t thread, worker;
+    bool has_thread, has_worker;
+
+    /* Guarded by mutex, a leaf */
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;
+    struct mail mail;
+    struct request *request; /**< until it is answered */
+    bool has_work, is_over;
+
+    /* Atomic */
+    _Atomic int attention;
+    _Atomic bool has_mail, stops;
+};
+
+/** Sets a flag that somebody waits for. */
+static void announce(struct bzs_group_thread *group, bool *flag) {
+    pthread_mutex_lock(&group->mutex);
+    *flag = true;
+    pthread_cond_broadcast(&group->changed);
+    pthread_mutex_unlock(&group->mutex);
+}
+
+/* ---- The member's host; during a recovery it has no links and nobody to tell ---- */
+
+static void send_letter(void *user, const char *address, const void *bytes, size_t size) {
+    const struct bzs_group_thread *group = user;
+    if (group->links != NULL)
+        bzs_links_send(group->links,
+                       bzs_parcel_create(address, BZS_PARCEL_LETTER, (struct bzs_slice){bytes, size}));
+}
+
+static void tell(void *user, bool is_progress_only) {
+    const struct bzs_group_thread *group = user;
+    if (group->place.tell != NULL)
+        group->place.tell(group->place.user, is_progress_only);
+}
+
+static void begin_work(void *user) {
+    struct bzs_group_thread *group = user;
+    announce(group, &group->has_work);
+}
+
+static void answer(void *user, const char *failure) {
+    struct bzs_group_thread *group = user;
+    pthread_mutex_lock(&group->mutex);
+    group->request->failure = failure;
+    group->request = NULL;
+    pthread_cond_broadcast(&group->changed);
+    pthread_mutex_unlock(&group->mutex);
+}
+
+static void say(void *user, bool is_warning, const char *text) {
+    const struct bzs_group_thread *group = user;
+    bzs_say(group->place.messages, is_warning ? BZS_WARNING : BZS_NOTICE, "group: %s", text);
+}
+
+static const struct bzs_member_host host = {
+    .send = send_letter, .tell = tell, .begin_work = begin_work, .answer = answer, .say = say};
+
+/* ---- The threads ---- */
+
+/** Kinds that a later version has are passed over. */
+static void take_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
+    const struct bzs_group_thread *group = user;
+    if (kind == BZS_PARCEL_LETTER)
+        bzs_member_receive(group->member, message.data, message.size);
+    else if (kind <= BZS_NOTE_SLOTS)
+        group->place.take_note(group->place.user, from, (enum bzs_note_kind)kind, message);
+}
+
+static void take_mail(struct bzs_group_thread *group) {
+    pthread_mutex_lock(&group->mutex);
+    struct mail mail = group->mail;
+    group->mail = (struct mail){0};
+    group->has_mail = false;
+    pthread_mutex_unlock(&group->mutex);
+    while (mail.notes.first != NULL)
+        bzs_links_send(group->links, bzs_parcels_take(&mail.notes));
+    if (mail.wants_image)
+        bzs_member_save(group->member);
+    if (mail.request != NULL) {
+        const struct request request = *mail.request; /* which is gone once it is answered */
+        bzs_member_order(group->member, request.order, request.address);
+    }
+}
+
+/** While the member waits for the others, writers need not wake it: their answers do. */
+static bool may_sleep(struct bzs_group_thread *group) {
+    return atomic_exchange(&group->attention, ASLEEP) != ASKED;
+}
+
+static void *run(void *argument) {
+    struct bzs_group_thread *group = argument;
+    (void)pthread_setname_np(pthread_self(), "blitzdb-group");
+    int due_ms = 0;
+    while (due_ms >= 0 && !group->stops) {
+        bzs_links_wait(group->links, due_ms > 0 && may_sleep(group) ? due_ms : 0);
+        (void)atomic_exchange(&group->attention, BUSY); /* reads, so as to see what the writers did */
+        bzs_links_serve(group->links, bzs_clock_ms(CLOCK_MONOTONIC));
+        if (group->has_mail)
+            take_mail(group);
+        due_ms = bzs_member_turn(group->member);
+    }
+    announce(group, &group->is_over);
+    if (due_ms < 0)
+        group->place.give_up(group->place.user);
+    return NULL;
+}
+
+static bool await_work(struct bzs_group_thread *group) {
+    pthread_mutex_lock(&group->mutex);
+    while (!group->has_work && !group->is_over)
+        pthread_cond_wait(&group->changed, &group->mutex);
+    bool has_work = group->has_work;
+    group->has_work = false;
+    pthread_mutex_unlock(&group->mutex);
+    return has_work;
+}
+
+static void *work(void *argument) {
+    struct bzs_group_thread *group = argument;
+    while (await_work(group)) {
+        bzs_member_work(group->member);
+        bzs_links_wake(group->links);
+    }
+    return NULL;
+}
+
+/* ---- For other threads ---- */
+
+static void ring(struct bzs_group_thread *group) {
+    if (!atomic_exchange(&group->has_mail, true))
+        bzs_links_wake(group->links);
+}
+
+const char *bzs_group_address(const struct bzs_group_thread *group) {
+    return group->place.config->group.address;
+}
+
+void bzs_group_propose(struct bzs_group_thread *group) {
+    if (atomic_exchange(&group->attention, ASKED) == ASLEEP)
+        bzs_links_wake(group->links);
+}
+
+void bzs_group_save(struct bzs_group_thread *group) {
+    announce(group, &group->mail.wants_image);
+    ring(group);
+}
+
+void bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
+                         struct bzs_slice note) {
+    struct bzs_parcel *parcel = bzs_parcel_create(address, (uint8_t)kind, note);
+    if (parcel == NULL)
+        return;
+    pthread_mutex_lock(&group->mutex);
+    (void)bzs_parcels_add(&group->mail.notes, parcel);
+    pthread_mutex_unlock(&group->mutex);
+    ring(group);
+}
+
+/** A member that is listed is found without its second port, so any will do. */
+static const char *address_request(const struct bzs_group_thread *group, struct request *request,
+                                   const char *address) {
+    char text[2 * BZS_ADDRESS_TEXT_SIZE];
+    if (request->order == BZS_ORDER_HAND_OVER && address[0] == '\0')
+        return NULL;
+    snprintf(text, sizeof(text), "%s%s", address,
+             request->order != BZS_ORDER_ADD && strchr(address, '@') == NULL ? "@1" : "");
+    return bzs_group_complete_address(&group->place.config->group, text, request->address);
+}
+
+const char *bzs_group_order(struct bzs_group_thread *group, enum bzs_order order, const char *address) {
+    struct request request = {.order = order, .failure = "this member has ended"};
+    const char *why = address_request(group, &request, address);
+    if (why != NULL)
+        return why;
+    pthread_mutex_lock(&group->mutex);
+    while (group->request != NULL && !group->is_over)
+        pthread_cond_wait(&group->changed, &group->mutex);
+    group->mail.request = group->request = &request;
+    ring(group);
+    while (group->request == &request && !group->is_over)
+        pthread_cond_wait(&group->changed, &group->mutex);
+    if (group->is_over)
+        group->mail.request = group->request = NULL;
+    pthread_mutex_unlock(&group->mutex);
+    return request.failure;
+}
+
+/* ---- Beginning and end ---- */
+
+/** True for 0; an errno is written into the error. */
+static bool succeeds(int failure, const char *needed, blitzdb_error *error) {
+    if (failure == 0)
+        return true;
+    error->status = failure == EADDRINUSE ? BLITZDB_BUSY : failure == ENOMEM ? BLITZDB_NO_MEMORY : BLITZDB_IO;
+    error->system_errno = failure;
+    snprintf(error->text, sizeof(error->text), "the member cannot have its %s: %s", needed,
+             failure == EADDRINUSE ? "see above" : strerror(failure));
+    return false;
+}
+
+static struct bzs_group_thread *create(const struct bzs_group_place *place, blitzdb *db,
+                                       blitzdb_error *error) {
+    struct bzs_group_thread *group = malloc(sizeof(*group));
+    if (group == NULL) {
+        succeeds(ENOMEM, "memory", error);
+        return NULL;
+    }
+    *group = (struct bzs_group_thread){.place = *place, .db = db};
+    pthread_mutex_init(&group->mutex, NULL);
+    pthread_cond_init(&group->changed, NULL);
+    return group;
+}
+
+/** Makes `dir`, in which the member makes its own; 0, or an errno. */
+static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
+    const char *dir = group->place.config->dir;
+    char parent[PATH_MAX];
+    if (snprintf(group->dir, sizeof(group->dir), "%s/group", dir) >= (int)sizeof(group->dir))
+        return ENAMETOOLONG;
+    snprintf(parent, sizeof(parent), "%s/..", dir);
+    int failure = env->make_dir(env->user, dir);
+    if (failure != 0)
+        return failure;
+    failure = env->sync_dir(env->user, parent);
+    return failure == EIO ? failure : 0; /* Around a directory that others have made, less may be allowed. */
+}
+
+static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
+    const struct bzs_group_settings *settings = &group->place.config->group;
+    struct bzs_member_setup setup = {
+        .env = blitzdb_env_default(),
+        .dir = group->dir,
+        .db = group->db,
+        .standing = group->place.standing,
+        .host = &host,
+        .user = group,
+        .address = settings->address,
+        .contact_count = settings->contact_count,
+        .election_ms = (unsigned)settings->election_ms,
+        .lag_max_ms = (unsigned)settings->lag_max_ms,
+        .trusts_itself = settings->reads_locally != 0,
+        .recovers = settings->recovers != 0,
+        .journal_bytes = (uint64_t)settings->journal_bytes,
+    };
+    memcpy(setup.contacts, settings->contacts, sizeof(setup.contacts));
+    if (succeeds(prepare_dir(group, setup.env), "'dir'", error))
+        group->member = bzs_member_open(&setup, error);
+    return group->member != NULL;
+}
+
+static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
+    const struct bzs_group_place *place = &group->place;
+    group->links = bzs_links_open(
+        &(struct bzs_talk_place){place->config, place->messages, place->tls, take_message, group});
+    if (group->links == NULL)
+        succeeds(errno, "'group-port'", error);
+    return group->links != NULL;
+}
+
+static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) {
+    group->has_worker = succeeds(pthread_create(&group->worker, NULL, work, group), "threads", error);
+    group->has_thread =
+        group->has_worker && succeeds(pthread_create(&group->thread, NULL, run, group), "threads", error);
+    return group->has_thread;
+}
+
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db,
+                                         blitzdb_error *error) {
+    struct bzs_group_thread *group = create(place, db, error);
+    if (group != NULL && open_links(group, error) && open_member(group, error) && start_threads(group, error))
+        return group;
+    bzs_group_stop(group);
+    return NULL;
+}
+
+/** Cancels again and again: the snapshot may not have begun yet. */
+static void end_worker(struct bzs_group_thread *group) {
+    announce(group, &group->is_over);
+    while (blitzdb_snapshot_cancel(group->db) == BLITZDB_OK) {
+        int64_t until_ms = bzs_clock_ms(CLOCK_REALTIME) + CANCEL_MS;
+        const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
+        if (pthread_timedjoin_np(group->worker, NULL, &until) == 0)
+            return;
+    }
+    pthread_join(group->worker, NULL);
+}
+
+void bzs_group_stop(struct bzs_group_thread *group) {
+    if (group == NULL)
+        return;
+    group->stops = true;
+    if (group->has_thread) {
+        bzs_links_wake(group->links);
+        pthread_join(group->thread, NULL);
+    }
+    if (group->has_worker)
+        end_worker(group);
+    bzs_member_close(group->member);
+    bzs_links_close(group->links);
+    bzs_parcels_clear(&group->mail.notes);
+    pthread_cond_destroy(&group->changed);
+    pthread_mutex_destroy(&group->mutex);
+    free(group);
+}
+
+bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error) {
+    struct bzs_standing standing;
+    const struct bzs_group_place place = {.config = config, .messages = messages, .standing = &standing};
+    const blitzdb_options options = {
+        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
+    blitzdb *db = NULL;
+    if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
+        return false;
+    bzs_standing_init(&standing);
+    struct bzs_group_thread *group = create(&place, db, error);
+    bool has_recovered = group != NULL && open_member(group, error);
+    bzs_group_stop(group);
+    bzs_standing_deinit(&standing);
+    return blitzdb_close(db) == BLITZDB_OK && has_recovered;
+}

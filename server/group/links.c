@@ -1,0 +1,377 @@
+#include "group/links.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "group/dial.h"
+#include "transport/listener.h"
+
+enum {
+    REST_MS = 50,           /* between two calls */
+    LOOK_UP_MS = 1000,      /* between two questions for a name */
+    PATIENCE_MIN_MS = 2000, /* for a handshake, and for bytes to be confirmed; a quarter of it to connect */
+    IDLE_MS = 60000,        /* the called side waits twice as long, so it never cuts off a message */
+    WARNING_MS = 5000,      /* between two about callers, or about lost notes */
+    STRANGERS_MAX = 32,
+    ACCEPTS_MAX = 8,
+    EVENTS_MAX = 64,
+};
+
+enum purpose { LETTERS, NOTES, LISTENING };
+enum stage { UNUSED, LOOKING_UP, CONNECTING, TALKING, RESTING };
+
+struct link {
+    struct link *next;
+    enum purpose purpose;
+    enum stage stage;
+    int64_t due_ms; /**< when the stage is over */
+    struct bzs_talk talk;
+
+    /* Of a caller */
+    struct bzs_parcels parcels;
+    struct bzs_targets targets;
+    unsigned tried; /**< of them, in this call */
+    int64_t look_up_ms;
+    const char *trouble; /**< what the log has been told last; only compared */
+};
+
+struct bzs_links {
+    struct bzs_talk_place place;
+    struct bzs_listener listener;
+    int epoll_fd, wake_fd, patience_ms;
+    struct link *newest;
+    int64_t now_ms, due_ms, warning_ms;
+    bool has_new_notes;
+    int event_count;
+    struct epoll_event events[EVENTS_MAX];
+};
+
+/* ---- One link ---- */
+
+static void enter(struct bzs_links *links, struct link *link, enum stage stage, int duration_ms) {
+    link->stage = stage;
+    link->due_ms = links->now_ms + duration_ms;
+    if (link->due_ms < links->due_ms)
+        links->due_ms = link->due_ms;
+}
+
+static struct link *add_link(struct bzs_links *links, enum purpose purpose) {
+    struct link *link = malloc(sizeof(*link));
+    if (link == NULL)
+        return NULL;
+    *link = (struct link){.next = links->newest,
+                          .purpose = purpose,
+                          .talk.stream = {.transport = &bzs_transport_plain, .fd = -1}};
+    links->newest = link;
+    return link;
+}
+
+/** Of a flood only some are warnings. */
+static enum bzs_message_level choose_level(struct bzs_links *links) {
+    if (links->now_ms < links->warning_ms)
+        return BZS_VERBOSE;
+    links->warning_ms = links->now_ms + WARNING_MS;
+    return BZS_WARNING;
+}
+
+static void say_trouble(struct bzs_links *links, struct link *link, const char *why) {
+    char caller[BZS_ADDRESS_TEXT_SIZE];
+    if (link->purpose == LISTENING && !link->talk.stream.has_ended) {
+        bzs_stream_describe(link->talk.stream.fd, true, caller, sizeof(caller));
+        bzs_say(links->place.messages, choose_level(links), "group: ended the link from %s: %s",
+                link->talk.is_open ? link->talk.address : caller, why);
+    } else if (link->purpose != LISTENING && why != link->trouble) {
+        bzs_say(links->place.messages, BZS_WARNING, "group: no link to %s: %s", link->talk.address, why);
+        link->trouble = why;
+    }
+}
+
+/** The link itself stays until keep_time(): an event may still name it. */
+static void fail(struct bzs_links *links, struct link *link, const char *why) {
+    say_trouble(links, link, why);
+    bzs_talk_end(&link->talk);
+    bzs_parcels_clear(&link->parcels);
+    if (link->purpose == LISTENING)
+        enter(links, link, UNUSED, 0);
+    else
+        enter(links, link, RESTING, REST_MS);
+}
+
+static bool watch(const struct bzs_links *links, int operation, int fd, struct epoll_event event) {
+    return epoll_ctl(links->epoll_fd, operation, fd, &event) == 0;
+}
+
+static void await(struct bzs_links *links, struct link *link, uint16_t interest) {
+    struct bzs_stream *stream = &link->talk.stream;
+    int operation = stream->interest == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
+    if (stream->fd >= 0 && (interest == stream->interest ||
+                            watch(links, operation, stream->fd, (struct epoll_event){interest, {link}})))
+        stream->interest = interest;
+    else
+        fail(links, link, strerror(errno));
+}
+
+/** Sends what there is to send, also the last words if there is a `failure`. */
+static void go_on(struct bzs_links *links, struct link *link, const char *failure) {
+    const char *why = bzs_talk_send(&link->talk, &link->parcels);
+    if (failure != NULL || why != NULL) {
+        fail(links, link, failure != NULL ? failure : why);
+        return;
+    }
+    if (link->talk.is_open) {
+        if (link->trouble != NULL)
+            bzs_say(links->place.messages, BZS_NOTICE, "group: linked to %s", link->talk.address);
+        link->trouble = NULL;
+        enter(links, link, TALKING, link->purpose == LISTENING ? 2 * IDLE_MS : IDLE_MS);
+    }
+    await(links, link, bzs_talk_has_output(&link->talk, &link->parcels) ? EPOLLIN | EPOLLOUT : EPOLLIN);
+}
+
+static void begin_talk(struct bzs_links *links, struct link *link) {
+    enter(links, link, TALKING, links->patience_ms);
+    go_on(links, link, bzs_talk_begin(&link->talk, &links->place, link->purpose != LISTENING));
+}
+
+/* ---- Calling ---- */
+
+/** Tries the next target; `failure` is the errno of the one before. */
+static void dial(struct bzs_links *links, struct link *link, int failure) {
+    bzs_talk_end(&link->talk);
+    while (link->tried < link->targets.count) {
+        link->talk.stream.fd = bzs_dial(&link->targets.each[link->tried++], links->patience_ms);
+        if (link->talk.stream.fd >= 0) {
+            enter(links, link, CONNECTING, links->patience_ms / 4);
+            await(links, link, EPOLLOUT);
+            return;
+        }
+        failure = errno;
+    }
+    fail(links, link, failure != 0 ? strerror(failure) : "its name cannot be resolved");
+}
+
+static void call(struct bzs_links *links, struct link *link) {
+    struct bzs_member_address address;
+    char text[BZS_ADDRESS_TEXT_SIZE];
+    const char *why = bzs_group_complete_address(&links->place.config->group, link->talk.address, text);
+    link->tried = 0;
+    if (why != NULL) {
+        fail(links, link, why);
+    } else if (links->now_ms < link->look_up_ms) {
+        dial(links, link, 0);
+    } else {
+        (void)bzs_member_address_parse(text, &address);
+        link->talk.stream.fd = bzs_dial_look_up(&address);
+        enter(links, link, LOOKING_UP, IDLE_MS);
+        await(links, link, EPOLLIN);
+    }
+}
+
+/** While a name cannot be resolved, it means what it did. */
+static void take_targets(struct bzs_links *links, struct link *link) {
+    struct bzs_targets targets;
+    if (read(link->talk.stream.fd, &targets, sizeof(targets)) == sizeof(targets) && targets.count > 0)
+        link->targets = targets;
+    link->look_up_ms = links->now_ms + LOOK_UP_MS;
+    dial(links, link, 0);
+}
+
+static void finish_dialing(struct bzs_links *links, struct link *link) {
+    int failure = bzs_dial_result(link->talk.stream.fd);
+    if (failure == 0)
+        begin_talk(links, link);
+    else
+        dial(links, link, failure);
+}
+
+static struct link *link_for(struct bzs_links *links, const struct bzs_parcel *parcel) {
+    enum purpose purpose = parcel->kind == BZS_PARCEL_LETTER ? LETTERS : NOTES;
+    for (struct link *link = links->newest; link != NULL; link = link->next)
+        if (link->purpose == purpose && strcmp(link->talk.address, parcel->address) == 0)
+            return link;
+    struct link *link = add_link(links, purpose);
+    if (link != NULL)
+        snprintf(link->talk.address, sizeof(link->talk.address), "%s", parcel->address);
+    return link;
+}
+
+static void send_parcels(struct bzs_links *links, struct link *link) {
+    if (link->parcels.first != NULL && link->talk.is_open && (link->talk.stream.interest & EPOLLOUT) == 0)
+        go_on(links, link, NULL);
+}
+
+void bzs_links_send(struct bzs_links *links, struct bzs_parcel *parcel) {
+    struct link *link = parcel != NULL ? link_for(links, parcel) : NULL;
+    if (link == NULL) {
+        free(parcel);
+        return;
+    }
+    if (!bzs_parcels_add(&link->parcels, parcel) && link->purpose == NOTES)
+        bzs_say(links->place.messages, choose_level(links),
+                "group: the link to %s is crowded; published messages are lost", link->talk.address);
+    if (link->stage == UNUSED)
+        call(links, link);
+    else if (link->purpose == LETTERS)
+        send_parcels(links, link);
+    else
+        links->has_new_notes = true;
+}
+
+/* ---- Being called ---- */
+
+/** The oldest go, so that silent ones cannot keep a member out. */
+static void limit_strangers(struct bzs_links *links) {
+    unsigned count = 0;
+    for (struct link *link = links->newest; link != NULL; link = link->next)
+        if (link->purpose == LISTENING && link->stage == TALKING && !link->talk.is_open &&
+            ++count > STRANGERS_MAX)
+            fail(links, link, "too many callers have not said who they are");
+}
+
+/** By its edge: without descriptors the next try comes with the next caller, not at once. */
+static bool watch_port(const struct bzs_links *links, int operation, struct bzs_socket *socket) {
+    return watch(links, operation, socket->fd, (struct epoll_event){EPOLLIN | EPOLLET, {socket}});
+}
+
+static void admit(struct bzs_links *links, struct bzs_socket *socket) {
+    struct bzs_stream stream;
+    for (int i = 0; i < ACCEPTS_MAX; i++) {
+        if (bzs_listener_accept(socket, links->place.config, &stream) != BZS_ACCEPT_DONE)
+            return;
+        struct link *link = add_link(links, LISTENING);
+        if (link == NULL) {
+            close(stream.fd);
+            continue;
+        }
+        link->talk.stream = stream;
+        begin_talk(links, link);
+        limit_strangers(links);
+    }
+    (void)watch_port(links, EPOLL_CTL_MOD, socket); /* which reports the rest again */
+}
+
+/* ---- All links ---- */
+
+/** Ends a stage whose time is over; false if the link is of no more use. */
+static bool move_on(struct bzs_links *links, struct link *link) {
+    if (link->stage == UNUSED || link->talk.is_open)
+        return false;
+    if (link->stage == CONNECTING)
+        dial(links, link, ETIMEDOUT);
+    else if (link->stage != RESTING)
+        fail(links, link, "it does not answer in time");
+    else if (link->parcels.first != NULL)
+        call(links, link);
+    else
+        enter(links, link, UNUSED, IDLE_MS);
+    return true;
+}
+
+static void remove_link(struct link **place) {
+    struct link *link = *place;
+    *place = link->next;
+    bzs_talk_end(&link->talk);
+    bzs_parcels_clear(&link->parcels);
+    free(link);
+}
+
+static void keep_time(struct bzs_links *links) {
+    links->due_ms = INT64_MAX;
+    for (struct link **place = &links->newest; *place != NULL;) {
+        struct link *link = *place;
+        if (link->due_ms <= links->now_ms && !move_on(links, link)) {
+            remove_link(place);
+            continue;
+        }
+        if (link->due_ms < links->due_ms)
+            links->due_ms = link->due_ms;
+        place = &link->next;
+    }
+}
+
+static void serve_link(struct bzs_links *links, struct link *link, uint32_t events) {
+    if (link->stage == TALKING)
+        go_on(links, link, events != EPOLLOUT ? bzs_talk_receive(&link->talk) : NULL);
+    else if (link->stage == CONNECTING)
+        finish_dialing(links, link);
+    else if (link->stage == LOOKING_UP)
+        take_targets(links, link);
+}
+
+void bzs_links_serve(struct bzs_links *links, int64_t now_ms) {
+    links->now_ms = now_ms;
+    for (int i = 0; i < links->event_count; i++) {
+        void *source = links->events[i].data.ptr;
+        if (bzs_listener_has(&links->listener, source))
+            admit(links, source);
+        else if (source != NULL)
+            serve_link(links, source, links->events[i].events);
+    }
+    if (now_ms >= links->due_ms)
+        keep_time(links);
+}
+
+void bzs_links_wait(struct bzs_links *links, int timeout_ms) {
+    for (struct link *link = links->newest; links->has_new_notes && link != NULL; link = link->next)
+        send_parcels(links, link);
+    links->has_new_notes = false;
+    if (links->due_ms - links->now_ms < timeout_ms)
+        timeout_ms = (int)(links->due_ms - links->now_ms);
+    links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, timeout_ms);
+    if (links->event_count < 0) /* The process was stopped: it listens before it misses anybody. */
+        links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, 0);
+}
+
+void bzs_links_wake(const struct bzs_links *links) {
+    eventfd_write(links->wake_fd, 1); /* Each write is an edge, so nobody has to read. */
+}
+
+/** 0, or an errno. */
+static int open_descriptors(struct bzs_links *links) {
+    links->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    links->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    if (links->epoll_fd < 0 || links->wake_fd < 0 ||
+        !watch(links, EPOLL_CTL_ADD, links->wake_fd, (struct epoll_event){EPOLLIN | EPOLLET, {NULL}}))
+        return errno;
+    if (!bzs_listener_open_for_members(&links->listener, links->place.config, links->place.messages))
+        return EADDRINUSE;
+    for (size_t i = 0; i < links->listener.count; i++)
+        if (!watch_port(links, EPOLL_CTL_ADD, &links->listener.sockets[i]))
+            return errno;
+    return 0;
+}
+
+struct bzs_links *bzs_links_open(const struct bzs_talk_place *place) {
+    int patience_ms = 4 * (int)place->config->group.election_ms;
+    struct bzs_links *links = sodium_init() >= 0 ? malloc(sizeof(*links)) : NULL;
+    if (links == NULL)
+        return NULL;
+    *links = (struct bzs_links){.place = *place,
+                                .patience_ms = patience_ms > PATIENCE_MIN_MS ? patience_ms : PATIENCE_MIN_MS,
+                                .now_ms = bzs_clock_ms(CLOCK_MONOTONIC),
+                                .due_ms = INT64_MAX};
+    int failure = open_descriptors(links);
+    if (failure == 0)
+        return links;
+    bzs_links_close(links);
+    errno = failure;
+    return NULL;
+}
+
+void bzs_links_close(struct bzs_links *links) {
+    if (links == NULL)
+        return;
+    bzs_listener_close(&links->listener);
+    while (links->newest != NULL)
+        remove_link(&links->newest);
+    if (links->wake_fd >= 0)
+        close(links->wake_fd);
+    if (links->epoll_fd >= 0)
+        close(links->epoll_fd);
+    free(links);
+}
