@@ -73,6 +73,7 @@ set(folders
     telemetry
     tls
     transport
+    journal
     consensus
     group
     database

@@ -1,9 +1,8 @@
 # How members agree. A library of its own, without threads and sockets, for the simulation.
-add_library(blitzdb_consensus STATIC standing.c files.c ballot.c journal.c journal_segment.c journal_open.c image.c audit.c)
-target_include_directories(blitzdb_consensus PRIVATE ${PROJECT_SOURCE_DIR}/lib)
+add_library(blitzdb_consensus STATIC standing.c)
 target_link_libraries(
     blitzdb_consensus
-    PUBLIC blitzdb_server_base
+    PUBLIC blitzdb_journal
     PRIVATE blitzdb_warnings blitzdb_hardening)
 target_link_libraries(blitzdb_server_core PUBLIC blitzdb_consensus)
 if(NOT BLITZDB_HAS_GROUP)

@@ -2,8 +2,8 @@
 
 #include <endian.h>
 
-#include "consensus/image.h"
-#include "consensus/journal.h"
+#include "journal/image.h"
+#include "journal/journal.h"
 
 #define AT(field) offsetof(struct bzs_letter, field)
 

@@ -11,10 +11,10 @@
 
 #include <raft.h>
 
-#include "consensus/image.h"
-#include "consensus/journal.h"
 #include "consensus/letter.h"
 #include "consensus/member.h"
+#include "journal/image.h"
+#include "journal/journal.h"
 
 /** What was heard from another member in this term. */
 struct bzs_contact {

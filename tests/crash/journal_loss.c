@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "consensus/journal.h"
 #include "expect.h"
+#include "journal/journal.h"
 #include "mem_env.h"
 #include "rng.h"
 

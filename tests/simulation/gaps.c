@@ -5,7 +5,7 @@
  */
 #include <blitzdb/agreed.h>
 
-#include "consensus/journal.h"
+#include "journal/journal.h"
 #include "machine.h"
 #include "snapshot/pace.h"
 

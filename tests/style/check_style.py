@@ -59,7 +59,7 @@ SHARED_HEADERS = {"base/codec.h", "base/crc32c.h", "base/siphash.h"}
 # Folders of server/tools/, and what each knows beside itself and server/base/: other ones of them, and single headers.
 TOOL_FOLDERS = {
     "benchmark": ("common",),
-    "check": ("common", "server/consensus/audit.h"),
+    "check": ("common", "server/journal/audit.h"),
     "cli": ("common", "check", "transfer", "server/process/embedded.h"),
     "common": (),
     "crashtest": ("common",),

@@ -9,7 +9,7 @@
 
 #include <blitzdb/check.h>
 
-#include "consensus/audit.h"
+#include "journal/audit.h"
 #include "progress_line.h"
 
 /* What is asked for, and what the callbacks need. */

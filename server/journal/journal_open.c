@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "consensus/journal_state.h"
+#include "journal/journal_state.h"
 
 enum { REWRITE_BYTES = 1 << 20 };
 

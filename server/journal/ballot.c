@@ -1,9 +1,9 @@
-#include "consensus/ballot.h"
+#include "journal/ballot.h"
 
 #include <errno.h>
 
 #include "base/codec.h"
-#include "consensus/files.h"
+#include "journal/files.h"
 
 enum { COPY_SIZE = 80, COPY_DISTANCE = 4096 };
 

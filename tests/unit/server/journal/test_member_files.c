@@ -3,8 +3,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "consensus/audit.h"
-#include "consensus/image.h"
+#include "journal/audit.h"
+#include "journal/image.h"
 #include "mem_env.h"
 #include "raw_file.h"
 

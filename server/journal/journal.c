@@ -1,10 +1,10 @@
-#include "consensus/journal.h"
+#include "journal/journal.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <string.h>
 
-#include "consensus/journal_state.h"
+#include "journal/journal_state.h"
 
 enum { PREPARE_BYTES_MAX = 256 << 10 };
 

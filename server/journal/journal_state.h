@@ -13,8 +13,8 @@
 #ifndef BLITZDB_SERVER_JOURNAL_STATE_H
 #define BLITZDB_SERVER_JOURNAL_STATE_H
 
-#include "consensus/ballot.h"
-#include "consensus/files.h"
+#include "journal/ballot.h"
+#include "journal/files.h"
 
 /** Bytes before those of the entry. */
 enum { BZS_RECORD_HEADER_SIZE = 48 };

@@ -1,9 +1,9 @@
-#include "consensus/audit.h"
+#include "journal/audit.h"
 
 #include <errno.h>
 
-#include "consensus/files.h"
-#include "consensus/image.h"
+#include "journal/files.h"
+#include "journal/image.h"
 
 static int stop_at_any(void *caller, const char *name) {
     (void)caller;

@@ -1,4 +1,4 @@
-#include "consensus/files.h"
+#include "journal/files.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,10 +1,10 @@
-#include "consensus/image.h"
+#include "journal/image.h"
 
 #include <errno.h>
 #include <string.h>
 
 #include "base/crc32c.h"
-#include "consensus/files.h"
+#include "journal/files.h"
 
 enum { MEMBERS_OFFSET = 64, HEADER_SIZE = 4096, SYNC_EVERY_BYTES = 4 << 20 };
 _Static_assert(MEMBERS_OFFSET + BZS_MEMBERS_SIZE_MAX <= HEADER_SIZE, "the members fit the header");

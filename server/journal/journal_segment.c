@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/crc32c.h"
-#include "consensus/journal_state.h"
+#include "journal/journal_state.h"
 
 enum { READ_AHEAD_BYTES = 64 << 10, FLUSHED_OFFSET = 40 };
 

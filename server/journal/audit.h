@@ -5,7 +5,7 @@
 #ifndef BLITZDB_SERVER_AUDIT_H
 #define BLITZDB_SERVER_AUDIT_H
 
-#include "consensus/journal.h"
+#include "journal/journal.h"
 
 /** What they hold. */
 struct bzs_audit {

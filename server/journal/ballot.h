@@ -8,7 +8,7 @@
 #ifndef BLITZDB_SERVER_BALLOT_H
 #define BLITZDB_SERVER_BALLOT_H
 
-#include "consensus/journal.h"
+#include "journal/journal.h"
 
 /** Its name. */
 #define BZS_BALLOT_NAME "ballot"

@@ -1,0 +1,16 @@
+# The files of a member of a group. A library of its own, without libraft, for blitzdb-check.
+add_library(
+    blitzdb_journal STATIC
+    files.c
+    ballot.c
+    journal.c
+    journal_segment.c
+    journal_open.c
+    image.c
+    audit.c)
+# Numbers and checksums stand in them as in the library's own files: SHARED_HEADERS of tests/style/check_style.py.
+target_include_directories(blitzdb_journal PRIVATE ${PROJECT_SOURCE_DIR}/lib)
+target_link_libraries(
+    blitzdb_journal
+    PUBLIC blitzdb_server_base
+    PRIVATE blitzdb_warnings blitzdb_hardening)
