@@ -52,7 +52,7 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
     return code;
 }
 
-static int recover(const struct bzs_config *config, const struct bzs_messages *messages) {
+static int recover(struct bzs_config *config, struct bzs_messages *messages) {
     blitzdb_error error = {0};
     if (bzs_group_recover(config, messages, &error))
         return 0;

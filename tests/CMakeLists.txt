@@ -516,6 +516,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
     blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
+    if(BLITZDB_HAS_GROUP)
+        blitzdb_add_script(
+            integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+    endif()
     if(BLITZDB_HAS_LUA)
         blitzdb_add_script(integration 600 attempts ${BLITZDB_PYTHON} ${scripts}/attempts.py ${server} ${gate})
     endif()

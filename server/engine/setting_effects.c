@@ -118,7 +118,7 @@ static bool follow_each(struct bzs_server *server, struct bzs_config_change *cha
 bool bzs_setting_effects(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {
     struct bzs_tls_settings settings;
     *name_out = bzs_config_change_tls(change, &settings);
-    if (*name_out == NULL || settings.port == 0)
+    if (*name_out == NULL || (settings.port == 0 && !server->config->group.speaks_tls))
         return follow_each(server, change, name_out);
     struct bzs_tls_context *context = bzs_tls_context_create(&settings, &change->error);
     if (context == NULL || !follow_each(server, change, name_out)) {
