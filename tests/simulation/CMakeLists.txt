@@ -22,12 +22,12 @@ if(CMAKE_CROSSCOMPILING OR NOT BLITZDB_PYTHON OR CMAKE_C_FLAGS MATCHES "-fsaniti
 endif()
 blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/campaign.sh $<TARGET_FILE:simulate> 60 20 1)
 
-# What mistakes.py needs to build the program with one source exchanged: its name, then the command, a word on each line.
+# What mistakes.py needs to build the program with one source exchanged: its name, then the command.
 set(recipe
-    $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE
-    "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,\n-I>" ${gaps} $<TARGET_OBJECTS:simulate>
+    $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE -I${PROJECT_SOURCE_DIR}/lib
+    "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${gaps} $<TARGET_OBJECTS:simulate>
     $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_journal>
     $<TARGET_FILE:blitzdb_server_base>
     $<TARGET_FILE:blitzdb_test_support> $<TARGET_FILE:blitzdb_static> ${BLITZDB_RAFT} -pthread)
-file(GENERATE OUTPUT recipe.txt CONTENT "$<JOIN:${recipe},\n>")
+file(GENERATE OUTPUT recipe.txt CONTENT "${recipe}")
 blitzdb_add_script(crash 900 simulate_mistakes ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.py ${PROJECT_BINARY_DIR})

@@ -28,7 +28,7 @@ static struct machine *choose_machine(void) {
     unsigned first = below(machine_count), tries = one_in(4) ? 0 : machine_count;
     for (unsigned i = 0; i < tries; i++) {
         struct machine *machine = &machines[(first + i) % machine_count];
-        if (machine->process.standing.duty == BZS_DUTY_LEADS && world.now >= machine->faults.paused_until)
+        if (machine->process.standing.duty == BZS_DUTY_LEADS)
             return machine;
     }
     return &machines[first];
@@ -75,7 +75,7 @@ static void change(struct client *client) {
 
 static enum step run(struct client *client) {
     client->sight = look(client->machine->process.db);
-    if (client->is_on_leader && !one_in(3))
+    if (client->is_on_leader && world.now >= client->machine->faults.only_read_until && !one_in(3))
         change(client);
     return STEP_POSITION;
 }

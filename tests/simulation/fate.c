@@ -16,14 +16,16 @@ static struct machine *any_machine(void) {
     return &machines[below(machine_count - !fate.has_added)];
 }
 
-static int64_t some_time_ahead(const struct machine *machine, const char *what) {
+static int64_t some_time_ahead(struct machine *machine, const char *what) {
     int64_t until = world.now + below(4 * TIMEOUT);
     trace("m%u %s until %" PRId64, machine->number, what, until / MS);
+    if (one_in(3))
+        machine->faults.only_read_until = until;
     return until;
 }
 
 /** Parts two sets of machines, each a bit for a number, in one direction or both. */
-static void cut(const struct machine *machine, unsigned side, unsigned other_side) {
+static void cut(struct machine *machine, unsigned side, unsigned other_side) {
     int64_t until = some_time_ahead(machine, "is cut off");
     unsigned ways = one_in(2) ? 3 : 1 + below(2);
     trace("   machines %#x %s %#x", side, ways == 3 ? "and" : ways == 1 ? "to" : "from", other_side);

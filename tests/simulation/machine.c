@@ -163,10 +163,18 @@ static void run(void *user) {
     }
 }
 
+static bool is_amid_turn(void) {
+    for (unsigned i = 0; i < machine_count; i++)
+        if (machines[i].turn.is_acting)
+            return true;
+    return false;
+}
+
+/** It seldom begins inside a turn, which could not go on before its end. */
 static void work(void *user) {
     struct machine *machine = user;
-    if (machine->process.member == NULL) {
-        wake(&machine->work, world.now + MS);
+    if (is_amid_turn() && (world.is_calm || !one_in(16))) {
+        wake(&machine->work, world.now + 10 * MS);
         return;
     }
     trace("m%u begins work", machine->number);

@@ -20,6 +20,7 @@ enum ending { ENDING_NONE, ENDING_KILL, ENDING_POWER, ENDING_WIPE };
 /** Zeroed: none. Those that end in `_in` count down calls. */
 struct faults {
     int64_t paused_until, slow_until, full_until, down_until;
+    int64_t only_read_until;         /**< a write would hold back all answers of a leader that is cut off */
     int64_t cut_until[MACHINES_MAX]; /**< of what it sends to another */
     unsigned file_call_ends_in, turn_ends_in, sync_fails_in, memory_fails_in;
     bool is_lied_to;

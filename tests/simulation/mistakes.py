@@ -13,32 +13,32 @@ import sys
 import tempfile
 from pathlib import Path
 
-SOURCES = Path(__file__).resolve().parents[2] / "server/consensus"
-RUNS_MAX = 100000
+SOURCES = Path(__file__).resolve().parents[2] / "server"
+RUNS_MAX = 10000
 
-# name: (file in server/consensus, text, what takes its place). White space in the text stands for any.
+# name: (file in server, text, what takes its place). White space in the text stands for any.
 MISTAKES = {
     "acknowledge_before_majority": (
-        "showing.c", "standing->agreed = view->applied;", "standing->agreed = member->replica.proposed;"),
-    "read_without_lease": ("showing.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
-    "lease_outlasts_promise": ("outbox.c", "* PROMISE_PERCENT / 100", "* 4"),
-    "vote_despite_promise": ("inbox.c", "is_canvass && is_bound(member, letter)", "false"),
-    "lead_before_barrier": ("member.c", "member->replica.applied == last", "true"),
-    "follower_lags_without_bound": ("showing.c", "+ member->setup.lag_max_ms", "+ INT32_MAX"),
-    "keep_unproposed_changes": ("replica.c", "blitzdb_log_position(db) != member->replica.proposed", "false"),
-    "keep_replaced_changes": ("replica.c", "is_own && entry.term != replica->own_term", "false"),
-    "follower_shows_own_changes": ("replica.c", "replica->applied >= replica->own_last", "true"),
-    "reign_goes_on": ("replica.c", "standing->reign++;", ""),
-    "agreement_of_another_reign": ("standing.c", "reign == standing->led_reign ? standing->agreed : 0", "standing->agreed"),
-    "forget_sync_of_journal": ("journal.c", "bzs_file_sync(journal->env, journal->newest)", "0"),
-    "forget_sync_of_directory": ("journal.c", "bzs_file_sync_names(env, journal->dir)", "0"),
-    "forget_sync_of_ballot": ("ballot.c", "bzs_file_sync(env, root->file)", "0"),
-    "forget_sync_of_image": ("image.c", "failure : bzs_file_sync(draft->env, draft->file)", "failure : 0"),
-    "forget_sync_at_start": ("journal_open.c", "bzs_file_sync(env, journal->newest)", "0"),
-    "ignore_failed_sync": ("files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
-    "forget_vote": ("steps.c", "raft_voted_for(&member->raft)", "0"),
-    "vote_for_shorter_journal": ("inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
-    "image_lacks_late_changes": ("draft.c", ".position < draft->end;", ".position < draft->begin;"),
+        "consensus/showing.c", "bzs_state_entry(member, member->replica.applied)", "bzs_state_entry(member, member->raft.last_stored)"),
+    "read_without_lease": ("consensus/showing.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
+    "lease_outlasts_promise": ("consensus/outbox.c", "* PROMISE_PERCENT / 100", "* 4"),
+    "vote_despite_promise": ("consensus/inbox.c", "is_canvass && is_bound(member, letter)", "false"),
+    "lead_before_barrier": ("consensus/member.c", "member->replica.applied == last", "true"),
+    "follower_lags_without_bound": ("consensus/showing.c", "+ member->setup.lag_max_ms", "+ INT32_MAX"),
+    "keep_unproposed_changes": ("consensus/replica.c", "blitzdb_log_position(db) != member->replica.proposed", "false"),
+    "keep_replaced_changes": ("consensus/replica.c", "is_own && entry.term != replica->own_term", "false"),
+    "follower_shows_own_changes": ("consensus/replica.c", "replica->applied >= replica->own_last", "true"),
+    "reign_goes_on": ("consensus/replica.c", "standing->reign++;", ""),
+    "agreement_of_another_reign": ("consensus/standing.c", "reign == standing->led_reign ? standing->agreed : 0", "standing->agreed"),
+    "forget_sync_of_journal": ("journal/journal.c", "bzs_file_sync(journal->env, journal->newest)", "0"),
+    "forget_sync_of_directory": ("journal/journal.c", "bzs_file_sync_names(env, journal->dir)", "0"),
+    "forget_sync_of_ballot": ("journal/ballot.c", "bzs_file_sync(env, root->file)", "0"),
+    "forget_sync_of_image": ("journal/image.c", "failure : bzs_file_sync(draft->env, draft->file)", "failure : 0"),
+    "forget_sync_at_start": ("journal/journal_open.c", "bzs_file_sync(env, journal->newest)", "0"),
+    "ignore_failed_sync": ("journal/files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
+    "forget_vote": ("consensus/steps.c", "raft_voted_for(&member->raft)", "0"),
+    "vote_for_shorter_journal": ("consensus/inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
+    "image_lacks_late_changes": ("consensus/draft.c", ".position < draft->end;", ".position < draft->begin;"),
 }
 RARE: set[str] = set()
 
@@ -50,8 +50,8 @@ def build(name, command, folder):
     text, count = re.subn(pattern, wrong, (SOURCES / file).read_text(encoding="utf-8"))
     if count != 1:
         sys.exit(f"{name}: {file} has '{right}' {count} times")
-    (folder / file).write_text(text, encoding="utf-8")
-    subprocess.run([command[0], "-w", "-s", "-o", folder / "simulate", folder / file, *command[1:]], check=True)
+    (folder / "wrong.c").write_text(text, encoding="utf-8")
+    subprocess.run([command[0], "-w", "-s", "-o", folder / "simulate", folder / "wrong.c", *command[1:]], check=True)
     return folder / "simulate"
 
 
@@ -69,7 +69,7 @@ def main():
     parser.add_argument("--all", action="store_true")
     parser.add_argument("names", nargs="*")
     options = parser.parse_args()
-    program, *command = (options.build / "tests/simulation/recipe.txt").read_text(encoding="utf-8").splitlines()
+    program, *command = (options.build / "tests/simulation/recipe.txt").read_text(encoding="utf-8").split(";")
     names = options.names or [name for name in MISTAKES if options.all or name not in RARE]
     with tempfile.TemporaryDirectory(prefix="blitzdb-mistakes-") as folder:
         caught = sum(is_caught(name, build(name, command, Path(folder)), program) for name in names)
