@@ -138,7 +138,7 @@ static int64_t election_due_ms(struct bzs_member *member) {
 }
 
 /** One frame is under way at a time: what is written meanwhile shares the next syncs. */
-static bool may_propose(const struct bzs_member *member) {
+bool bzs_member_may_propose(const struct bzs_member *member) {
     uint64_t last = bzs_journal_last(member->journal);
     bool is_amid_frame = bzs_state_entry(member, last).kind == BZS_ENTRY_PART;
     return bzs_state_is_well(member) && bzs_state_reigns(member) &&
@@ -146,7 +146,7 @@ static bool may_propose(const struct bzs_member *member) {
 }
 
 static void propose(struct bzs_member *member) {
-    while (may_propose(member)) {
+    while (bzs_member_may_propose(member)) {
         size_t size = 0;
         uint64_t position = 0;
         blitzdb_status status = blitzdb_agreed_propose(member->setup.db, member->body,

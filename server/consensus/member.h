@@ -72,6 +72,9 @@ void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t siz
  * something arrives or is written; below 0: it has failed for good, and has said why. */
 int bzs_member_turn(struct bzs_member *member);
 
+/** False: what is written now waits for a message, and needs no turn of its own. */
+bool bzs_member_may_propose(const struct bzs_member *member);
+
 /** Does what takes long, in another thread; blitzdb_snapshot_cancel() shortens it. */
 void bzs_member_work(struct bzs_member *member);
 

@@ -109,6 +109,7 @@ void bzs_showing_update(struct bzs_member *member) {
     }
     memcpy(&standing->view, view,
            offsetof(struct bzs_group_view, fellows) + view->count * sizeof(view->fellows[0]));
+    standing->filled = standing->duty == BZS_DUTY_FOLLOWS && view->applied != 0 ? member->setup.db : NULL;
     standing->fresh_until_ms = until_ms;
     standing->counts_copies &= changes == 0;
     pthread_mutex_unlock(&standing->mutex);

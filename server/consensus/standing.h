@@ -19,6 +19,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <blitzdb/durability.h>
+
 /** An address is "host:port@port": for clients, then for members. */
 enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
 
@@ -59,6 +61,7 @@ struct bzs_standing {
     _Atomic uint64_t reign;
     _Atomic int duty;               /**< ::bzs_duty */
     _Atomic int64_t fresh_until_ms; /**< end of a leader's lease, or of the lag that a follower may have */
+    _Atomic(blitzdb *) filled;      /**< the database of a follower, once it has had changes */
     pthread_mutex_t mutex;          /**< a leaf; guards the rest */
     uint64_t led_reign, agreed;     /**< the last reign as leader, and how far it came */
     bool counts_copies;             /**< somebody was told of too few, and the host hears of the next */
@@ -74,7 +77,9 @@ struct bzs_progress {
 
 /** Whether what was read in a reign before a moment is fresh enough. */
 static inline bool bzs_standing_holds(const struct bzs_standing *standing, uint64_t reign, int64_t now_ms) {
-    return now_ms < standing->fresh_until_ms && reign == standing->reign;
+    blitzdb *filled = standing->filled; /* one that is refused memory empties itself before the reign ends */
+    return (filled == NULL || blitzdb_log_position(filled) != 0) && now_ms < standing->fresh_until_ms &&
+           reign == standing->reign;
 }
 
 /** Begins without a duty. */
