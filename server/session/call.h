@@ -10,6 +10,7 @@
 #include "catalog/declaration.h"
 #include "engine/worker.h"
 #include "protocol/reply.h"
+#include "session/multi.h"
 #include "session/session.h"
 
 /** One command being run; borrowed for the call of its handler. */
@@ -36,6 +37,17 @@ static inline void bzs_call_hit(const struct bzs_call *call) {
 /** Counts a look-up for reading that found no key (`keyspace_misses` of INFO). */
 static inline void bzs_call_miss(const struct bzs_call *call) {
     bzs_counter_add(&call->session->worker->counters.misses, 1);
+}
+
+/** Keeps a command to run it when its wait is over. Without memory for that the session ends. */
+static inline void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call,
+                                       int64_t until_ms) {
+    size_t size;
+    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
+    if (session->postponed == NULL)
+        session->close_now = true;
+    else
+        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
 }
 
 #endif

@@ -7,7 +7,6 @@
 #include "engine/worker.h"
 #include "push/peer.h"
 #include "push/tracking.h"
-#include "session/call.h"
 #include "session/errand.h"
 #include "session/multi.h"
 
@@ -243,15 +242,6 @@ enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
     if (blocked != BZS_NOT_BLOCKED)
         atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
     return blocked;
-}
-
-void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call, int64_t until_ms) {
-    size_t size;
-    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
-    if (session->postponed == NULL)
-        session->close_now = true;
-    else
-        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
 }
 
 /** Who waits for keys was blocked when it joined their queues, and may have been served since. */

@@ -26,7 +26,6 @@
 #include "protocol/reply.h"
 #include "session/waiting.h"
 
-struct bzs_call;
 struct bzs_command;
 struct bzs_errand;
 struct bzs_multi;
@@ -205,9 +204,6 @@ void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how
 
 /** Ends that, and tells what it was. Also for the thread that serves it. */
 enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session);
-
-/** Keeps a command to run it when its wait is over. Without memory for that the session ends. */
-void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call, int64_t until_ms);
 
 /** Joins the sessions of the worker that wait, for what `wait` says. */
 void bzs_session_begin_wait(struct bzs_session *session);

@@ -13,13 +13,13 @@ import socket
 import subprocess
 import sys
 import threading
-import types
 
 sys.dont_write_bytecode = True
 from collection_run import CollectionRun  # noqa: E402
 from collection_stream import CollectionGenerator  # noqa: E402
-from group_process import LINK_OFFSET, Group, Member, ask_all, reserve_port, until  # noqa: E402
+from group_process import LINK_OFFSET, PATIENT_MS, Group, Member, ask_all, reserve_port, until  # noqa: E402
 from redis_process import RedisProcess, need_redis, redis_release  # noqa: E402
+from replies import COMPARE  # noqa: E402
 from server_process import TIMEOUT_S, stopped_at_end  # noqa: E402
 from side_by_side import Connection  # noqa: E402
 from stream_run import StreamGenerator, StreamRun  # noqa: E402
@@ -203,10 +203,12 @@ def replies_wait_for_agreement(group, leader, follower):
 def unagreed_writes_are_bounded(group, leader, follower):
     client = leader.client()
     flood = encode("CLIENT", "REPLY", "OFF") + (encode("SET", "k", b"x" * (1 << 20)) + encode("INCR", "n")) * 20
+    sender = threading.Thread(target=client.connection.sendall, args=(flood,), daemon=True)
     with paused(*group.followers()):
-        client.connection.sendall(flood)
+        sender.start()
         await_blocked(leader, 1)
         expect(int(leader.info("persistence")["blitzdb_log_unsynced_bytes"]) < 18 << 20, "the writer waits")
+    sender.join()
     equal(talk(client, "CLIENT REPLY ON; GET n"), [b"OK", b"20"])
 
 
@@ -281,16 +283,22 @@ def scripts_and_functions_follow(group, leader, follower):
     equal(follower.ask("FCALL", "f", 0), 3)
 
 
-def the_leader_answers_like_redis(group, leader, follower):
-    def side(name, address):
-        server = types.SimpleNamespace(name=name, address=address)
-        server.connect = lambda: Connection(server)
-        return server
+class Side:
+    """A server of a differential run."""
 
+    def __init__(self, name, server):
+        self.name, self.address = name, server.socket
+
+    def connect(self):
+        return Connection(self)
+
+
+def the_leader_answers_like_redis(group, leader, follower):
+    COMPARE[b"hello"] = lambda _, ours, theirs: ours[:2] == theirs[:2]  # mode and version are its own
     program = need_redis("redis-server")
     with stopped_at_end(RedisProcess(program=program)) as redis:
         for kind, generator in ((CollectionRun, CollectionGenerator), (StreamRun, StreamGenerator)):
-            run = kind(side("the leader", leader.socket), side("Redis", redis.socket), generator(17, redis_release(program)))
+            run = kind(Side("the leader", leader), Side("Redis", redis), generator(17, redis_release(program)))
             run.everything(2000)
             group.digest()
 
@@ -356,12 +364,23 @@ CASES = [
     errors_mean_not_done,
     scripts_and_functions_follow,
     the_leader_answers_like_redis,
-    data_outlive_their_leaders,
-    a_lonely_leader_tells_nothing,
-    a_taken_port_ends_the_start,
     keys_expire_and_are_evicted,
     unagreed_writes_are_bounded,
 ]
+WITH_ELECTIONS = [data_outlive_their_leaders, a_lonely_leader_tells_nothing, a_taken_port_ends_the_start]
+LONG_LEASE_MS = 6000  # outlasts what a case does while both followers sleep
+
+
+def run_cases(options, cases, election_ms):
+    is_built = {scripts_and_functions_follow: options.scripts, proxies_find_the_leader: options.http}
+    member = WatchedMember if options.http else Member
+    with Group(options.server, "--threads", 2, election_ms=election_ms, member=member) as group:
+        for case in cases:
+            if is_built.get(case, True) and (not options.cases or case.__name__ in options.cases):
+                leader = group.settle()
+                after(leader, "FLUSHALL; WAIT 2 0; CONFIG RESETSTAT; CONFIG SET notify-keyspace-events KEA")
+                case(group, leader, group.followers()[0])
+                print("%s: passed" % case.__name__, flush=True)
 
 
 def main():
@@ -371,14 +390,8 @@ def main():
     parser.add_argument("--http", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    is_built = {scripts_and_functions_follow: options.scripts, proxies_find_the_leader: options.http}
-    with Group(options.server, "--threads", 2, member=WatchedMember if options.http else Member) as group:
-        for case in CASES:
-            if is_built.get(case, True) and (not options.cases or case.__name__ in options.cases):
-                leader = group.settle()
-                after(leader, "FLUSHALL; WAIT 2 0; CONFIG RESETSTAT; CONFIG SET notify-keyspace-events KEA")
-                case(group, leader, group.followers()[0])
-                print("%s: passed" % case.__name__, flush=True)
+    run_cases(options, CASES, LONG_LEASE_MS)
+    run_cases(options, WITH_ELECTIONS, PATIENT_MS)
 
 
 if __name__ == "__main__":
