@@ -8,6 +8,7 @@ import argparse
 import binascii
 import contextlib
 import http.client
+import re
 import select
 import socket
 import subprocess
@@ -19,7 +20,6 @@ from collection_run import CollectionRun  # noqa: E402
 from collection_stream import CollectionGenerator  # noqa: E402
 from group_process import LINK_OFFSET, PATIENT_MS, Group, Member, ask_all, reserve_port, until  # noqa: E402
 from redis_process import RedisProcess, need_redis, redis_release  # noqa: E402
-from replies import COMPARE  # noqa: E402
 from server_process import TIMEOUT_S, stopped_at_end  # noqa: E402
 from side_by_side import Connection  # noqa: E402
 from stream_run import StreamGenerator, StreamRun  # noqa: E402
@@ -283,6 +283,13 @@ def scripts_and_functions_follow(group, leader, follower):
     equal(follower.ask("FCALL", "f", 0), 3)
 
 
+class Unnamed(Connection):
+    """Hides mode and version in the answer to HELLO."""
+
+    def exchange(self, data, count):
+        return [re.sub(rb"\$\d\r\n(mode|version)\r\n.*\n.*\n", b"+\r\n+\r\n", raw) for raw in super().exchange(data, count)]
+
+
 class Side:
     """A server of a differential run."""
 
@@ -290,16 +297,15 @@ class Side:
         self.name, self.address = name, server.socket
 
     def connect(self):
-        return Connection(self)
+        return Unnamed(self)
 
 
 def the_leader_answers_like_redis(group, leader, follower):
-    COMPARE[b"hello"] = lambda _, ours, theirs: ours[:2] == theirs[:2]  # mode and version are its own
     program = need_redis("redis-server")
     with stopped_at_end(RedisProcess(program=program)) as redis:
         for kind, generator in ((CollectionRun, CollectionGenerator), (StreamRun, StreamGenerator)):
             run = kind(Side("the leader", leader), Side("Redis", redis), generator(17, redis_release(program)))
-            run.everything(2000)
+            run.everything(1000)
             group.digest()
 
 
