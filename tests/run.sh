@@ -49,6 +49,7 @@ libredis-perl perl -MRedis -e 1
 lua-redis command -v lua5.1 && lua5.1 -l redis -e ''
 lua5.1 command -v lua5.1
 redis-server command -v redis-server
+haproxy test -x /usr/sbin/haproxy
 memcached command -v memcached
 redis-tools command -v redis-cli && command -v redis-benchmark
 mandoc command -v mandoc
@@ -96,6 +97,13 @@ install_redis_8() {
     [ ! -x build/redis-8.8/bin/redis-server ] && command -v micromamba >/dev/null || return 0
     echo "== installing redis-server 8.8 from conda-forge"
     micromamba create -y -q -p "$PWD/build/redis-8.8" -c conda-forge redis-server=8.8 </dev/null
+}
+
+# A newer redis-py than Debian's, as a client of groups.
+install_redis_py() {
+    [ ! -d build/redis-py/redis ] && command -v micromamba >/dev/null || return 0
+    echo "== installing redis-py 7.4 from conda-forge"
+    micromamba create -y -q -p "$PWD/build/redis-py" -c conda-forge --no-deps redis-py=7.4 </dev/null
 }
 
 # note PRESET PASSED FAILED [TEXT]: one line of the summary.
@@ -173,7 +181,9 @@ for name; do
     esac
 done
 install_missing "$needed" || exit 1
+install_libraft || exit 1
 install_redis_8 || exit 1
+install_redis_py || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do
     finish "$preset" "$status"

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "group/links.h"
+#include "journal/files.h"
 #include "telemetry/messages.h"
 
 _Static_assert(BZS_CONTACTS_MAX == BZS_MEMBERS_MAX, "settings and member agree");
@@ -135,7 +136,7 @@ static void take_mail(struct bzs_group_thread *group) {
 
 /** While the member waits for the others, writers need not wake it: their answers do. */
 static bool may_sleep(struct bzs_group_thread *group) {
-    return atomic_exchange(&group->attention, ASLEEP) != ASKED;
+    return !bzs_member_may_propose(group->member) || atomic_exchange(&group->attention, ASLEEP) != ASKED;
 }
 
 static void *run(void *argument) {
@@ -266,7 +267,7 @@ static struct bzs_group_thread *create(const struct bzs_group_place *place, blit
 static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
     const char *dir = group->place.config->dir;
     char parent[PATH_MAX];
-    if (snprintf(group->dir, sizeof(group->dir), "%s/group", dir) >= (int)sizeof(group->dir))
+    if (snprintf(group->dir, sizeof(group->dir), "%s/" BZS_GROUP_FOLDER, dir) >= (int)sizeof(group->dir))
         return ENAMETOOLONG;
     snprintf(parent, sizeof(parent), "%s/..", dir);
     int failure = env->make_dir(env->user, dir);
@@ -360,11 +361,17 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
     const blitzdb_options options = {
         .struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
     blitzdb *db = NULL;
+    messages->to_terminal = config->logfile != NULL;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;
     bzs_standing_init(&standing);
     struct bzs_group_thread *group = create(&place, db, error);
     bool has_recovered = group != NULL && open_member(group, error);
+    if (has_recovered)
+        say(group, true,
+            "this member is now a group by itself. Acknowledged writes that had not reached it are lost, and "
+            "unacknowledged ones may appear. Start it without 'group-recover', and add the others with empty "
+            "directories");
     bzs_group_stop(group);
     bzs_standing_deinit(&standing);
     return blitzdb_close(db) == BLITZDB_OK && has_recovered;

@@ -72,6 +72,8 @@ static bool suits_member(const struct check *check) {
     } rules[] = {
         {!BZS_HAS_GROUP, "group-address",
          "cannot be set: this program was built without libraft (libraft-dev)"},
+        {group->speaks_tls && !BZS_HAS_TLS, "group-tls",
+         "cannot be set: this program was built without GnuTLS (libgnutls28-dev)"},
         {config->dir == NULL, "group-address", "needs a directory: set 'dir'"},
         {config->port == 0 && config->tls.port == 0, "port",
          "of a member must be known to the others: not 0"},

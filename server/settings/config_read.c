@@ -118,8 +118,9 @@ static bool parse_line(struct bzs_config *config, const struct bzs_config_place 
                                : bzs_config_refuse(place, "'include' takes exactly one name");
     if (strcasecmp(name, "rename-command") == 0)
         return rename_command(config, place, &line);
-    config->password_in_file |=
-        strcasecmp(name, "requirepass") == 0 || strcasecmp(name, "requirepass-hash") == 0;
+    config->password_in_file |= strcasecmp(name, "requirepass") == 0 ||
+                                strcasecmp(name, "requirepass-hash") == 0 ||
+                                strcasecmp(name, "group-secret") == 0;
     config->password_in_file |= strcasecmp(name, "user") == 0 && strpbrk(line.words[1], ">#") != NULL;
     if (bzs_setting_find(name) != NULL && has_comment(&line))
         return bzs_config_refuse(place, "'%s': a comment needs a line of its own", name);

@@ -33,7 +33,7 @@ static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settin
                     const struct bzs_config_place *place) {
     const char *trouble = bzs_gnutls_load();
     if (trouble != NULL)
-        return bzs_config_refuse(place, "'tls-port' needs GnuTLS (libgnutls30): %s", trouble);
+        return bzs_config_refuse(place, "TLS needs GnuTLS (libgnutls30): %s", trouble);
     context->request = settings->auth_clients == BZS_AUTH_CLIENTS_NO         ? GNUTLS_CERT_IGNORE
                        : settings->auth_clients == BZS_AUTH_CLIENTS_OPTIONAL ? GNUTLS_CERT_REQUEST
                                                                              : GNUTLS_CERT_REQUIRE;

@@ -15,7 +15,7 @@
 struct bzs_tls {
     const struct bzs_messages *messages;
     pthread_mutex_t mutex;           /**< a leaf */
-    struct bzs_tls_context *context; /**< guarded by it; NULL: there is no tls-port */
+    struct bzs_tls_context *context; /**< guarded by it; NULL: no TLS is spoken */
 
     /* Atomic */
     _Atomic unsigned greeting; /**< connections that are not through their handshake */

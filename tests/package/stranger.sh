@@ -11,15 +11,6 @@ source=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/common.sh
 . "$source/tests/common.sh"
 
-# The machine's Debian: lines "URI SUITE" of its release, of its updates and of its security fixes.
-sources_of_machine() {
-    # shellcheck disable=SC1091
-    codename=$(. /etc/os-release && echo "$VERSION_CODENAME")
-    # shellcheck disable=SC2016 # apt fills it in
-    apt-get indextargets --format '$(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
-        awk -v name="$codename" '$3 == "main" && ($2 == name || index($2, name "-") == 1) { print $1, $2 }' | sort -u
-}
-
 # Whether the machine trusts what nobody has signed.
 trusts_all() {
     grep -rqsiE '^Trusted: *yes|^deb .*\[[^]]*trusted=yes' /etc/apt/sources.list /etc/apt/sources.list.d

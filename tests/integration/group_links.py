@@ -1,0 +1,100 @@
+"""Who gets into a group, and which directory a member takes: group_links.py SERVER [tls]"""
+
+import pathlib
+import shutil
+import socket
+import subprocess
+import sys
+
+from certificates import Certificates
+from group_process import LINK_OFFSET, Group, until
+from server_process import TIMEOUT_S
+from wire import expect
+
+SECRET = "what-only-members-know"
+
+
+def founder(program, *arguments):
+    """A group of one, which needs no election."""
+    return Group(program, *arguments, size=1, election_ms=1000)
+
+
+def expect_joining(group, *arguments):
+    leader = group.leader()
+    leader.ask("SET", "large", "x" * 3000000)
+    group.newcomer("--group-join", leader.address, *arguments)
+    group.settle()
+    group.digest()
+
+
+def expect_refusal(group, reason, *arguments):
+    newcomer = group.newcomer("--group-join", group.leader().address, *arguments)
+    until(lambda: reason in newcomer.said(), "it says: " + reason)
+    expect(len(group.leader().fellows()) == 1, "it is no member")
+    newcomer.end()
+
+
+def expect_exit(command, status, text):
+    ended = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
+    said = ended.stdout + ended.stderr
+    expect(ended.returncode == status and text in said, "%s: %r" % (text, (ended.returncode, said)))
+
+
+def call(member):
+    return socket.create_connection((member.host, member.port + LINK_OFFSET), TIMEOUT_S)
+
+
+def secret(program):
+    with founder(program, "--group-secret", SECRET) as group:
+        leader = group.leader()
+        shown = pathlib.Path("/proc/%d/cmdline" % leader.process.pid).read_text(encoding="utf-8")
+        expect(SECRET not in shown + repr(leader.ask("CONFIG", "GET", "*")) + leader.said(), "the secret is hidden")
+        expect_refusal(group, "'group-secret' is another", "--group-secret", SECRET.upper())
+        with call(leader) as connection:
+            connection.sendall(bytes(range(256)))
+            expect(connection.recv(1) == b"", "garbage gets no answer")
+        expect_joining(group)
+
+
+def tls(program):
+    def showing(identity):
+        return "--tls-cert-file", identity[0], "--tls-key-file", identity[1]
+
+    with Certificates() as ours, Certificates() as theirs:
+        with founder(program, "--group-tls", "yes", "--loglevel", "verbose", *ours.server_arguments(0, auth_clients="no")) as group:
+            leader = group.leader()
+            expect_refusal(group, "unknown authority", "--tls-ca-cert-file", theirs.ca)
+            expect_refusal(group, "no link to", *showing(theirs.server))
+            until(lambda: "unknown authority" in leader.said(), "the called side names the cause")
+            expect_refusal(group, "'group-tls' is another", "--group-tls", "no")
+            with ours.context().wrap_socket(call(leader), server_hostname="localhost"):
+                until(lambda: "Certificate is required" in leader.said(), "a caller needs a certificate")
+            expect_joining(group)
+            expect_joining(group, "--tls-protocols", "TLSv1.2", *showing(ours.client))
+
+
+def directories(program):
+    with founder(program) as group:
+        member = group.leader()
+        member.ask("SET", "a", "kept")
+        recovery = [*member.command(), "--group-recover", "yes"]
+        expect_exit(recovery, 3, "in use")
+        member.end()
+        expect_exit([program, "--port", "0", "--dir", member.data], 1, "set 'group-address'")
+        with socket.create_server((member.host, member.port + LINK_OFFSET)):
+            expect_exit(member.command(), 2, "--group-port")
+        expect_exit(recovery, 0, "lost")
+        member.start()
+        expect(group.leader().ask("GET", "a") == b"kept", "a recovery keeps the data")
+
+        member.wipe()
+        expect_exit(recovery, 1, "the 'dir' of a member")
+        shutil.copytree(pathlib.Path(__file__).parents[1] / "golden/v1/snapshot_and_log", member.data)
+        expect_exit(member.command(), 1, "an empty directory")
+
+
+if __name__ == "__main__":
+    secret(sys.argv[1])
+    directories(sys.argv[1])
+    if "tls" in sys.argv[2:]:
+        tls(sys.argv[1])
