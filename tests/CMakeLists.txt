@@ -695,7 +695,8 @@ if(thread_sanitizer_at EQUAL -1)
 endif()
 
 if(TARGET blitzdb_consensus AND BLITZDB_HAS_GROUP AND thread_sanitizer_at EQUAL -1)
-    add_subdirectory(simulation EXCLUDE_FROM_ALL)
+    add_subdirectory(simulation)
+    blitzdb_add_fuzz_target(member blitzdb_simulation)
 endif()
 
 # ---------------------------------------------------------------------------------------------------------

@@ -26,12 +26,13 @@
     X(lost_letters, 1)                                                                                       \
     X(doubled_letters, 1)                                                                                    \
     X(late_letters, 1)                                                                                       \
-    X(cuts, 1) X(pauses, 1) X(clock_jumps, 1) X(kills, 1) X(power_failures, 1) X(blackouts, 1)               \
-        X(ends_at_file_calls, 1) X(torn_files, 1) X(damaged_tails, 1) X(slow_syncs, 1) X(full_disks, 1)      \
-            X(failed_syncs, 1) X(refused_memory, 1) X(failed_members, 1) X(wipes, 1) X(additions, 1)         \
-                X(removals, 1) X(hand_overs, 1) X(elections, 1) X(reloads, 1) X(images_written, 1)           \
-                    X(images_installed, 1) X(fuzzy_images, 1) X(writes, 1) X(reads, 1) X(follower_reads, 1)  \
-                        X(unknown_outcomes, 1) X(undone_writes, 1)
+    X(cuts, 1)                                                                                               \
+    X(pauses, 1) X(clock_jumps, 1) X(kills, 1) X(power_failures, 1) X(blackouts, 1) X(ends_at_file_calls, 1) \
+        X(torn_files, 1) X(damaged_tails, 1) X(slow_syncs, 1) X(full_disks, 1) X(failed_syncs, 1)            \
+            X(refused_memory, 1) X(failed_members, 1) X(wipes, 1) X(additions, 1) X(removals, 1)             \
+                X(hand_overs, 1) X(elections, 1) X(reloads, 1) X(images_written, 1) X(images_installed, 1)   \
+                    X(fuzzy_images, 1) X(writes, 1) X(reads, 1) X(follower_reads, 1) X(unknown_outcomes, 1)  \
+                        X(undone_writes, 1)
 
 /** Sums over all runs. */
 extern struct counts {
