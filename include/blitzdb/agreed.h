@@ -100,8 +100,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_propose(blitzdb *db,
  *
  * @param[in] db handle.
  * @param[in] position from blitzdb_agreed_propose(); one that is durable already changes nothing.
+ * One behind every frame that was given out is ::BLITZDB_INVALID.
  * @retval BLITZDB_OK noted.
- * @retval BLITZDB_INVALID the position is behind every frame that was given out.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
  * @common_call
  * @any_thread

@@ -13,7 +13,7 @@
 
 #define OK(call) check(call, #call)
 
-enum { WRITERS = 3, REIGNS = 60, FRAMES = 12 };
+enum { WRITERS = 3, REIGNS = 100, FRAMES = 12 };
 
 static blitzdb *dbs[2];
 static atomic_bool is_over;
@@ -22,6 +22,8 @@ static _Thread_local bool sees_all; /* also what has expired */
 
 static int64_t now_ms(void *unused) {
     (void)unused;
+    if (!sees_all) /* mostly under a lock, for which writers that were admitted then wait */
+        (void)sched_yield();
     return sees_all ? 1 : MEM_ENV_START_MS + calls;
 }
 
