@@ -1,2 +1,14 @@
-# Several groups that share the slots.
-target_sources(blitzdb_server_core PRIVATE slot.c)
+# Several groups that share the slots: who has which, and how they move.
+target_sources(
+    blitzdb_server_core
+    PRIVATE slot.c
+            atlas.c
+            note.c
+            key_set.c
+            state.c
+            gate.c
+            office.c
+            arrival.c
+            envoy.c
+            departure.c
+            cluster.c)

@@ -7,6 +7,7 @@
 #ifndef BLITZDB_SERVER_CLUSTER_H
 #define BLITZDB_SERVER_CLUSTER_H
 
+#include "cluster/atlas.h"
 #include "group/group.h"
 
 /** What a cluster works with; borrowed. */
@@ -25,6 +26,8 @@ struct bzs_cluster_place {
     void *user;
 };
 
+enum { BZS_CLUSTER_ERROR_SIZE = 160 };
+
 struct bzs_cluster;
 
 /** Before the group starts. NULL: no memory. */
@@ -41,5 +44,31 @@ void bzs_cluster_stop(struct bzs_cluster *cluster);
 void bzs_cluster_tell(struct bzs_cluster *cluster, bool is_progress_only);
 /** Takes a note of the kind ::BZS_NOTE_SLOTS. */
 void bzs_cluster_take_note(struct bzs_cluster *cluster, struct bzs_slice note);
+
+/** Sends a note to all members of the other groups. */
+void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice note);
+
+/** What an operator asks of a leader. */
+struct bzs_cluster_order {
+    enum { BZS_CLUSTER_MEET, BZS_CLUSTER_MOVE, BZS_CLUSTER_FORGET } kind;
+    char address[BZS_MEMBER_ADDRESS_SIZE]; /**< of any member of the other group, in full */
+    struct bzs_slots slots;
+    bool is_over;
+    char error[BZS_CLUSTER_ERROR_SIZE];
+};
+
+/** Waits until it is carried out, or a move has begun. False: see its error. In no worker. */
+bool bzs_cluster_order(struct bzs_cluster *cluster, struct bzs_cluster_order *order);
+
+/** All that clients are told. Too large for a stack. */
+struct bzs_survey {
+    struct bzs_group_view view;
+    const char *move_state;
+    uint64_t moved_keys;
+    char move_error[BZS_CLUSTER_ERROR_SIZE];
+    struct bzs_atlas atlas; /**< with the members of the view; without a leader this one stands first */
+};
+
+void bzs_cluster_survey(struct bzs_cluster *cluster, struct bzs_survey *survey_out);
 
 #endif

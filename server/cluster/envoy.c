@@ -1,0 +1,220 @@
+#include "cluster/envoy.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "cluster/arrival.h"
+
+enum {
+    LATER_MS = 20,
+    BYTES_PER_MS = 4096, /* what a large request is granted to arrive and be agreed on */
+};
+
+static bool copy_group(struct bzs_cluster *cluster, unsigned index, struct bzs_atlas_group *group_out) {
+    pthread_mutex_lock(&cluster->mutex);
+    bool exists = index < cluster->atlas->count;
+    group_out->count = 0;
+    if (exists && bzs_atlas_lists(cluster->atlas, index))
+        *group_out = cluster->atlas->groups[index];
+    pthread_mutex_unlock(&cluster->mutex);
+    return exists;
+}
+
+void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice bytes) {
+    struct bzs_atlas_group group;
+    for (unsigned index = 1; cluster->is_split && copy_group(cluster, index, &group); index++)
+        for (unsigned i = 0; i < group.count; i++)
+            bzs_group_send_note(cluster->group, group.members[i].address, kind, bytes);
+}
+
+/** To everybody if the address is NULL. Without memory the note is lost, as it may be anyway. */
+static void send_note(struct bzs_office *office, const char *address, const struct bzs_note *note) {
+    struct bzs_rdb_payload encoded = bzs_note_encode(note, &office->atlas);
+    struct bzs_slice bytes = {encoded.data, encoded.size};
+    if (bytes.data != NULL && address != NULL)
+        bzs_group_send_note(office->cluster->group, address, BZS_NOTE_SLOTS, bytes);
+    else if (bytes.data != NULL)
+        bzs_envoy_spread(office->cluster, BZS_NOTE_SLOTS, bytes);
+    free(encoded.data);
+}
+
+static void answer(struct bzs_office *office, const struct bzs_note *request, enum bzs_purpose kind) {
+    if (!bzs_office_lasts(office))
+        return;
+    const struct bzs_note note = {kind, request->attempt, request->step,
+                                  bzs_slice_of(kind >= BZS_SAY_ANEW ? office->error : "")};
+    bool is_alone = office->atlas.cluster_id == 0;
+    if (is_alone)
+        bzs_office_found(office); /* a refusal needs a sender, too */
+    send_note(office, office->heard.groups[BZS_OWN_GROUP].members[0].address, &note);
+    if (is_alone)
+        bzs_office_revert(office);
+}
+
+/* ---- Listening ---- */
+
+static bool enter(struct bzs_office *office) {
+    struct bzs_atlas *atlas = &office->atlas;
+    (void)bzs_office_describe(office);
+    atlas->cluster_id = office->heard.cluster_id;
+    atlas->count = 1;
+    memset(atlas->versions, 0, sizeof(atlas->versions));
+    (void)bzs_atlas_merge(atlas, &office->heard);
+    atlas->has_strays = false;
+    return bzs_office_save(office);
+}
+
+static bool has_no_keys(struct bzs_office *office) {
+    return bzs_office_is_empty(office, 0) || bzs_office_refuse(office, "it is not empty");
+}
+
+static bool join(struct bzs_office *office) {
+    if (office->atlas.cluster_id == office->heard.cluster_id)
+        return true;
+    if (office->cluster->is_split || office->request.kind == BZS_ASK_JOIN)
+        return bzs_office_refuse(office, "it is a part of another cluster");
+    if (office->heard.count == BZS_GROUPS_MAX)
+        return bzs_office_refuse(office, "there is no room for one more");
+    bool has_joined = has_no_keys(office) &&
+                      bzs_office_guard(office, BZS_GUARD_HOLDS, (struct bzs_slots){0, BZS_SLOTS - 1}) &&
+                      has_no_keys(office) && enter(office);
+    bzs_office_lift(office);
+    return has_joined;
+}
+
+/** Merges the atlas that was heard. Returns its group; or -1, and then the note has to be ignored. */
+static int learn(struct bzs_office *office) {
+    struct bzs_atlas *atlas = &office->atlas;
+    if (office->heard.cluster_id != atlas->cluster_id)
+        return -1;
+    bool is_news = bzs_atlas_merge(atlas, &office->heard);
+    int sender = bzs_atlas_find(atlas, office->heard.groups[BZS_OWN_GROUP].name);
+    if (bzs_arrival_is_over(office, (unsigned)sender)) {
+        bzs_arrival_end(office);
+        is_news = true;
+    }
+    if ((is_news && !bzs_office_save(office)) || sender <= BZS_OWN_GROUP)
+        return -1;
+    office->heard_ms[sender] = bzs_clock_ms(CLOCK_MONOTONIC);
+    return sender;
+}
+
+static bool is_open(const struct bzs_note *request) {
+    return request->kind != BZS_TELL_NEWS && request->kind < BZS_SAY_DONE;
+}
+
+static void take_answer(struct bzs_office *office, unsigned sender, const struct bzs_note *note) {
+    struct bzs_note *request = &office->request;
+    if (!is_open(request) || note->attempt != request->attempt || note->step != request->step)
+        return;
+    request->kind = note->kind;
+    office->respondent = sender;
+    snprintf(office->objection, sizeof(office->objection), "the other group: %.*s", (int)note->body.size,
+             note->body.data);
+    office->objection[strcspn(office->objection, "\r\n")] = '\0';
+}
+
+static void take(struct bzs_office *office, const struct bzs_note *note) {
+    int sender = learn(office);
+    if (note->kind == BZS_ASK_JOIN)
+        answer(office, note, join(office) ? BZS_SAY_DONE : BZS_SAY_REFUSED);
+    else if (is_open(note) && sender >= 0)
+        answer(office, note, bzs_arrival_serve(office, (unsigned)sender, note));
+    else if (note->kind == BZS_SAY_REFUSED || (note->kind >= BZS_SAY_DONE && sender >= 0))
+        take_answer(office, (unsigned)sender, note);
+}
+
+/** True if the atlas has changed. Keys that are still arriving may be dropped: nothing was promised. */
+static bool notice_silence(struct bzs_office *office, int64_t now_ms) {
+    struct bzs_atlas *atlas = &office->atlas;
+    bool is_news = false;
+    for (unsigned i = 1; i < atlas->count; i++) {
+        office->heard_ms[i] = office->heard_ms[i] != 0 ? office->heard_ms[i] : now_ms;
+        bool is_silent = now_ms - office->heard_ms[i] > BZS_SILENT_TIMEOUTS * office->cluster->election_ms;
+        is_news |= atlas->groups[i].is_silent != is_silent;
+        atlas->groups[i].is_silent = is_silent;
+    }
+    if (atlas->move.stage != BZS_MOVE_ARRIVING ||
+        now_ms - office->heard_ms[atlas->move.partner] <= 2 * bzs_office_patience_ms(office))
+        return is_news;
+    bzs_arrival_end(office);
+    return true;
+}
+
+static void keep_in_touch(struct bzs_office *office) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (office->atlas.cluster_id == 0)
+        return;
+    bool is_news = notice_silence(office, now_ms);
+    if (bzs_office_describe(office) || is_news)
+        (void)bzs_office_save(office);
+    if (now_ms < office->news_due_ms)
+        return;
+    office->news_due_ms = now_ms + office->cluster->election_ms;
+    send_note(office, NULL, &(struct bzs_note){.kind = BZS_TELL_NEWS});
+}
+
+void bzs_envoy_attend(struct bzs_office *office) {
+    struct bzs_received *received;
+    while (bzs_office_lasts(office) && (received = bzs_cluster_next_note(office->cluster)) != NULL) {
+        struct bzs_note note;
+        if (bzs_note_decode((struct bzs_slice){received->bytes, received->size}, &note, &office->heard))
+            take(office, &note);
+        free(received);
+    }
+    keep_in_touch(office);
+}
+
+void bzs_envoy_pass_on(struct bzs_cluster *cluster) {
+    for (struct bzs_received *received; (received = bzs_cluster_next_note(cluster)) != NULL; free(received)) {
+        struct bzs_slice bytes = {received->bytes, received->size};
+        struct bzs_group_view view;
+        if (bzs_note_purpose(bytes) != BZS_ASK_JOIN)
+            continue;
+        bzs_standing_view(cluster->place.standing, &view);
+        for (unsigned i = 0; i < view.count; i++)
+            if (view.fellows[i].id == view.leader_id && view.leader_id != view.id)
+                bzs_group_send_note(cluster->group, view.fellows[i].address, BZS_NOTE_SLOTS, bytes);
+    }
+}
+
+/* ---- Asking ---- */
+
+/** Sends the request, from a moment on, until there is an answer or the patience ends. */
+static void insist(struct bzs_office *office, const char *address, int64_t delay_ms) {
+    struct bzs_cluster *cluster = office->cluster;
+    int64_t way_ms = (int64_t)(office->request.body.size / BYTES_PER_MS);
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC), due_ms = now_ms + delay_ms;
+    int64_t until_ms = due_ms + way_ms + bzs_office_patience_ms(office);
+    while (is_open(&office->request) && now_ms < until_ms && bzs_office_lasts(office)) {
+        if (now_ms >= due_ms) {
+            send_note(office, address, &office->request);
+            due_ms = now_ms + way_ms + cluster->election_ms / 2;
+        }
+        bzs_cluster_rest(cluster, LATER_MS);
+        now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+        bzs_cluster_answer(cluster, bzs_cluster_next_order(cluster), BZS_CLUSTER_BUSY);
+        bzs_envoy_attend(office);
+    }
+}
+
+bool bzs_envoy_ask(struct bzs_office *office, const char *address, enum bzs_purpose kind,
+                   struct bzs_slice body) {
+    struct bzs_note *request = &office->request;
+    *request = (struct bzs_note){kind, request->attempt, request->step + 1, body};
+    insist(office, address, 0);
+    while (request->kind == BZS_SAY_LATER) {
+        request->kind = kind;
+        insist(office, address, LATER_MS);
+    }
+    enum bzs_purpose said = request->kind;
+    request->kind = BZS_TELL_NEWS;
+    if (!bzs_office_lasts(office))
+        return false;
+    if (said == BZS_SAY_DONE)
+        return true;
+    const char *error = said == kind ? "the other group does not answer" : office->objection;
+    bool is_hopeless = said == BZS_SAY_REFUSED || said == BZS_ASK_BEGIN;
+    return is_hopeless ? bzs_office_refuse(office, error) : bzs_office_fail(office, error);
+}
