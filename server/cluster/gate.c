@@ -34,11 +34,24 @@ static enum bzs_gate_verdict redirect(struct bzs_cluster *cluster, struct bzs_pa
     return BZS_GATE_REFUSED;
 }
 
+static enum bzs_gate_verdict wait_unless(bool is_down, struct bzs_passage *passage) {
+    return is_down ? refuse(passage, "CLUSTERDOWN The cluster is down") : BZS_GATE_WAIT;
+}
+
 /** The keys of a command. */
 struct keys {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     size_t count;
 };
+
+/** Shard channels go where keys of their names would. */
+static void find_keys(const struct bzs_passage *passage, struct keys *keys) {
+    const struct bzs_key_spec *first = &passage->command->keys[0];
+    keys->count = bzs_keys_find(passage->command, passage->argv, passage->argc, keys->ranges);
+    if ((first->flags & BZS_NOT_KEY) != 0 && passage->argc > 1)
+        keys->ranges[keys->count++] =
+            (struct bzs_key_range){1, first->last < 0 ? passage->argc - 1 : 1, 1, first->flags};
+}
 
 static bool share_a_slot(struct bzs_passage *passage, const struct keys *keys) {
     for (const struct bzs_key_range *range = keys->ranges; range < keys->ranges + keys->count; range++)
@@ -61,9 +74,9 @@ static void note_all(struct bzs_cluster *cluster, const struct bzs_passage *pass
 }
 
 /** A flush, or a change of the functions: no list of keys tells what it does, so a move begins anew. */
-static enum bzs_gate_verdict judge_sweeping(struct bzs_cluster *cluster) {
-    if (cluster->guard >= BZS_GUARD_SEALS || cluster->awaits_slots)
-        return BZS_GATE_WAIT;
+static enum bzs_gate_verdict judge_sweeping(struct bzs_cluster *cluster, struct bzs_passage *passage) {
+    if (cluster->guard >= BZS_GUARD_SEALS || cluster->arrived != BZS_SLOT_OWN)
+        return wait_unless(cluster->arrived == BZS_SLOT_IN_DOUBT, passage);
     cluster->is_disturbed = true;
     return BZS_GATE_OPEN;
 }
@@ -72,11 +85,10 @@ static enum bzs_gate_verdict judge_sweeping(struct bzs_cluster *cluster) {
 static enum bzs_gate_verdict judge(struct bzs_cluster *cluster, struct bzs_passage *passage, int holding) {
     struct keys keys;
     bool writes = (passage->command->flags & BZS_WRITE) != 0;
-    keys.count = bzs_keys_find(passage->command, passage->argv, passage->argc, keys.ranges);
+    find_keys(passage, &keys);
     if (keys.count == 0)
-        return writes && !bzs_keys_are_declared(passage->command) ? judge_sweeping(cluster) : BZS_GATE_OPEN;
-    if (!is_known(cluster))
-        return refuse(passage, "CLUSTERDOWN The cluster is down");
+        return writes && !bzs_keys_are_declared(passage->command) ? judge_sweeping(cluster, passage)
+                                                                  : BZS_GATE_OPEN;
     if (!share_a_slot(passage, &keys))
         return refuse(passage, "CROSSSLOT Keys in request don't hash to the same slot");
     if (passage->keyspace != 0)
@@ -87,20 +99,20 @@ static enum bzs_gate_verdict judge(struct bzs_cluster *cluster, struct bzs_passa
     int tenure = cluster->tenures[passage->slot];
     if (tenure == BZS_SLOT_FOREIGN)
         return redirect(cluster, passage);
-    if (tenure == BZS_SLOT_AWAITED || guard >= holding)
-        return BZS_GATE_WAIT;
+    if (tenure != BZS_SLOT_OWN || guard >= holding)
+        return wait_unless(tenure == BZS_SLOT_IN_DOUBT, passage);
     if (guard != BZS_GUARD_NONE && writes)
         note_all(cluster, passage, &keys);
     return BZS_GATE_OPEN;
 }
 
-bool bzs_gate_matters(struct bzs_cluster *cluster) {
+enum bzs_gate_verdict bzs_gate_admit(struct bzs_cluster *cluster, struct bzs_passage *passage) {
     if (!is_known(cluster))
         bzs_cluster_refresh(cluster);
-    return !is_known(cluster) || cluster->guard != BZS_GUARD_NONE || cluster->is_split;
-}
-
-enum bzs_gate_verdict bzs_gate_admit(struct bzs_cluster *cluster, struct bzs_passage *passage) {
+    if (!is_known(cluster))
+        return is_on_data(passage->command) ? wait_unless(cluster->reign == 0, passage) : BZS_GATE_OPEN;
+    if (cluster->guard == BZS_GUARD_NONE && !cluster->is_split)
+        return BZS_GATE_OPEN;
     if ((passage->command->traits & BZS_RUNS_SCRIPT) != 0 && cluster->guard >= BZS_GUARD_HOLDS)
         return BZS_GATE_WAIT;
     return judge(cluster, passage, BZS_GUARD_HOLDS);

@@ -33,14 +33,11 @@ struct bzs_passage {
 
 enum { BZS_GATE_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };
 
-/** False while all passes anyway. Asked after the reign was taken, and in no section. */
-bool bzs_gate_matters(struct bzs_cluster *cluster);
-
-/** Judges a command of a client, if the gate matters. */
+/** Judges a command of a client, for a member that is on duty. In no section. */
 enum bzs_gate_verdict bzs_gate_admit(struct bzs_cluster *cluster, struct bzs_passage *passage);
 
 /** Judges what runs as a part of an admitted command: a call of its script, a blocked command that it serves.
- * False: see the error. Also in a section. */
+ * False: see the error. Only with several groups; also in a section. */
 bool bzs_gate_admit_part(struct bzs_cluster *cluster, struct bzs_passage *passage);
 
 /** How often the group has lost slots, by the data as they are now. No move waits for the reads of a

@@ -219,7 +219,7 @@ bool bzs_office_is_empty(struct bzs_office *office, unsigned first_keyspace) {
     for (unsigned keyspace = first_keyspace; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         blitzdb *db;
         uint64_t count;
-        if (blitzdb_select(office->cluster->place.db, keyspace, &db) != BLITZDB_OK ||
+        if (blitzdb_keyspace(office->cluster->place.db, keyspace, &db) != BLITZDB_OK ||
             blitzdb_count(db, &count, NULL) != BLITZDB_OK || count > 0)
             return false;
     }

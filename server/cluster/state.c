@@ -20,8 +20,9 @@ static struct bzs_atlas *read_atlas(struct bzs_slice stored) {
 static enum bzs_tenure tenure_of(const struct bzs_atlas *atlas, int slot) {
     if (atlas->owners[slot] == BZS_OWN_GROUP)
         return BZS_SLOT_OWN;
-    bool is_awaited = atlas->move.stage == BZS_MOVE_ARRIVED && bzs_slots_have(atlas->move.slots, slot);
-    return is_awaited ? BZS_SLOT_AWAITED : BZS_SLOT_FOREIGN;
+    if (atlas->move.stage != BZS_MOVE_ARRIVED || !bzs_slots_have(atlas->move.slots, slot))
+        return BZS_SLOT_FOREIGN;
+    return atlas->groups[atlas->move.partner].is_silent ? BZS_SLOT_IN_DOUBT : BZS_SLOT_AWAITED;
 }
 
 /** Under the mutex. Who finds the new serial or reign finds the rest. Returns the old atlas. */
@@ -35,7 +36,8 @@ static struct bzs_atlas *exchange(struct bzs_cluster *cluster, uint64_t reign, s
             cluster->tenures[slot] = (uint8_t)tenure_of(atlas, slot);
     cluster->atlas = atlas;
     cluster->is_split = is_split;
-    cluster->awaits_slots = atlas->move.stage == BZS_MOVE_ARRIVED;
+    cluster->arrived =
+        atlas->move.stage == BZS_MOVE_ARRIVED ? (int)tenure_of(atlas, atlas->move.slots.first) : BZS_SLOT_OWN;
     cluster->losses = atlas->losses;
     cluster->serial = atlas->serial;
     cluster->reign = reign;

@@ -18,7 +18,12 @@
 #define BZS_CLUSTER_BUSY "a move or another order is under way"
 
 /** What the atlas says of a slot. */
-enum bzs_tenure { BZS_SLOT_OWN, BZS_SLOT_FOREIGN, BZS_SLOT_AWAITED };
+enum bzs_tenure {
+    BZS_SLOT_OWN,
+    BZS_SLOT_FOREIGN,
+    BZS_SLOT_AWAITED,  /**< its keys have arrived, and its owner decides */
+    BZS_SLOT_IN_DOUBT, /**< and has fallen silent */
+};
 
 /** What the gate does for a move; each includes those before it. */
 enum bzs_guard {
@@ -48,7 +53,8 @@ struct bzs_cluster {
     /* Atomic: of the atlas, and written with it */
     _Atomic uint64_t reign; /**< in which it was read; 0: that failed */
     _Atomic uint64_t serial, losses;
-    _Atomic bool is_split, awaits_slots;
+    _Atomic bool is_split;
+    _Atomic int arrived; /**< the tenure of slots that have arrived; without any, ::BZS_SLOT_OWN */
     _Atomic uint8_t tenures[BZS_SLOTS];
 
     /* Atomic */

@@ -63,6 +63,9 @@ target_sources(
             connection/multi.c
             connection/pubsub.c
             connection/wait.c
+            cluster/topology.c
+            cluster/orders.c
+            cluster/cluster.c
             scripts/script.c
             scripts/function.c
             server/server.c
@@ -78,7 +81,6 @@ target_sources(
             server/latency.c
             server/memory.c
             server/acl.c
-            server/cluster.c
             server/module.c
             server/command.c
             server/document.c

@@ -3,7 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster/gate.h"
 #include "commands/command.h"
+#include "engine/shared.h"
 
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out) {
     bool parsed = bzs_parse_integer(call->argv[index], number_out);
@@ -25,6 +27,13 @@ bool bzs_arg_at_least(struct bzs_call *call, size_t index, int64_t least, const 
                       int64_t *number_out) {
     return (bzs_parse_integer(call->argv[index], number_out) && *number_out >= least) ||
            bzs_refuse(call, error);
+}
+
+bool bzs_call_has_keyspaces(struct bzs_call *call, const char *name) {
+    if (!bzs_gate_is_split(call->server->cluster))
+        return true;
+    bzs_reply_error(call->reply, "ERR %s is not allowed in cluster mode", name);
+    return false;
 }
 
 bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_out) {

@@ -39,6 +39,8 @@ static inline bool bzs_refuse(struct bzs_call *call, const char *error) {
 /** Reads the number of a keyspace; false: the error reply, `-ERR DB index is out of range` or so, is written.
  */
 bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_out);
+/** For a command about other keyspaces, which several groups do not have. */
+bool bzs_call_has_keyspaces(struct bzs_call *call, const char *name);
 /** `-ERR wrong number of arguments for '...' command`, for what the arity in the table cannot say. */
 void bzs_reply_arity_error(struct bzs_call *call);
 /** `-ERR unknown subcommand or wrong number of arguments for '...'. Try ... HELP.`, said by subcommands. */

@@ -1,5 +1,6 @@
 #include "dispatch/aside.h"
 
+#include "cluster/gate.h"
 #include "dispatch/serving.h"
 #include "dispatch/stand_in.h"
 
@@ -13,6 +14,7 @@ static void run(struct bzs_job *job) {
         bzs_stand_in_run(errand);
     if (!server->side.stopping)
         bzs_serving_follow(server, queued->command, queued->argv, queued->argc);
+    bzs_gate_return_ticket(server->cluster, errand->ticket);
     bzs_errand_send_back(errand);
 }
 
@@ -23,5 +25,9 @@ bool bzs_aside_takes(struct bzs_call *call) {
     if (errand == NULL)
         return false;
     errand->job.run = run;
-    return bzs_stand_in_hand_over(errand, &call->server->side, call->server->worker_count);
+    uint64_t ticket = errand->ticket = bzs_gate_take_ticket(call->server->cluster, call->command);
+    if (bzs_stand_in_hand_over(errand, &call->server->side, call->server->worker_count))
+        return true;
+    bzs_gate_return_ticket(call->server->cluster, ticket);
+    return false;
 }

@@ -6,6 +6,7 @@
 #include "dispatch/accounting.h"
 #include "dispatch/modes.h"
 #include "dispatch/monitor.h"
+#include "dispatch/routing.h"
 #include "dispatch/serving.h"
 #include "dispatch/write_stop.h"
 #include "engine/effects.h"
@@ -207,6 +208,8 @@ static const char *charge(struct bzs_attempt *attempt, const struct bzs_call *ca
 static bool admits(struct bzs_attempt *attempt, struct bzs_call *call) {
     const char *error = objection(call);
     if (error == NULL && bzs_rights_refuse(attempt->call->session, call, BZS_FROM_SCRIPT))
+        return false;
+    if (error == NULL && call->server->cluster != NULL && !bzs_routing_admit_part(call, true))
         return false;
     if (error == NULL && (attempt->script.flags & BZS_ATTEMPT_NO_WRITES) != 0 &&
         ((call->command->flags & BZS_WRITE) != 0 || (call->command->traits & BZS_PUBLISHES) != 0))

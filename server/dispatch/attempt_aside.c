@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "cluster/gate.h"
 #include "dispatch/accounting.h"
 #include "dispatch/attempt_runs.h"
 #include "dispatch/stand_in.h"
@@ -40,6 +41,7 @@ static void handle(struct bzs_call *call) {
 
 static void destroy(struct journey *journey) {
     bzs_long_scripts_leave(journey->errand->worker->server, &journey->script);
+    bzs_gate_return_ticket(journey->errand->worker->server->cluster, journey->errand->ticket);
     bzs_multi_destroy(journey->queue);
     bzs_peer_release(journey->peer);
     free(journey);
@@ -68,6 +70,7 @@ static struct journey *create(const struct bzs_attempt *attempt, struct bzs_erra
                                 .modes = session->modes};
     snprintf(journey->address, BZS_ADDRESS_SIZE, "%s", session->address);
     errand->user = journey;
+    errand->ticket = bzs_gate_take_ticket(attempt->call->server->cluster, attempt->call->command);
     bzs_long_scripts_join(attempt->call->server, &journey->script);
     return journey;
 }

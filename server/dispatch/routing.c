@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "catalog/key_search.h"
-#include "cluster/slot.h"
+#include "cluster/gate.h"
 #include "engine/membership.h"
 #include "push/peer.h"
 #include "session/multi.h"
@@ -138,11 +138,11 @@ static void redirect(struct bzs_call *call, int slot, const struct bzs_member_ad
     refuse(call, error);
 }
 
-static bool admit_as_other(struct bzs_call *call, enum need need) {
+static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
     const struct bzs_slice *key = key_of(call);
     struct bzs_member_address leader;
-    if (need == FRESH_DATA && is_on_duty(session->worker, BZS_DUTY_FOLLOWS) &&
+    if (need == FRESH_DATA && follows &&
         (key == NULL || (session->accepts_lag && !may_block(call) && !is_tracked(session))))
         return true;
     if (!find_other_leader(session->worker, &leader))
@@ -164,13 +164,71 @@ static bool admit_as_leader(struct bzs_call *call, enum need need) {
     return false;
 }
 
+static struct bzs_passage passage_of(const struct bzs_call *call, char *error) {
+    return (struct bzs_passage){call->command,           call->argv,  call->argc,
+                                call->session->keyspace, BZS_NO_SLOT, error};
+}
+
+/** Whether the worker has dealt with all slots that have gone (net/reign.h). For a follower that takes a look
+ * at the data, so once in a batch is enough. */
+static bool knows_losses(struct bzs_worker *worker) {
+    if ((!worker->reign.leads && worker->reign.saw_data) ||
+        bzs_gate_losses(worker->server->cluster) == worker->reign.losses)
+        return true;
+    bzs_membership_stir(worker->server);
+    return false;
+}
+
+static bool passes_gate(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    const struct bzs_multi *queue = queue_of(call);
+    char error[BZS_GATE_ERROR_SIZE];
+    struct bzs_passage passage = passage_of(call, error);
+    enum bzs_gate_verdict verdict = call->session->is_on_data && !knows_losses(worker)
+                                        ? BZS_GATE_WAIT
+                                        : bzs_gate_admit(call->server->cluster, &passage);
+    for (size_t i = 0; verdict == BZS_GATE_OPEN && queue != NULL && i < queue->command_count; i++) {
+        passage.command = queue->commands[i]->command;
+        passage.argv = queue->commands[i]->argv;
+        passage.argc = queue->commands[i]->argc;
+        verdict = bzs_gate_admit(call->server->cluster, &passage);
+    }
+    if (verdict == BZS_GATE_REFUSED)
+        refuse(call, error);
+    else if (verdict == BZS_GATE_WAIT)
+        put_off(call, worker->tick_ms + call->server->config->group.election_ms);
+    return verdict == BZS_GATE_OPEN;
+}
+
+/** A script may have written already, so it must get no error that makes a client send it again. */
+bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script) {
+    char error[BZS_GATE_ERROR_SIZE];
+    struct bzs_passage passage = passage_of(call, error);
+    if (!bzs_gate_is_split(call->server->cluster) || bzs_gate_admit_part(call->server->cluster, &passage))
+        return true;
+    if (!is_of_script)
+        bzs_reply_error(call->reply, "%s", error);
+    else if (strncmp(error, "CROSSSLOT", strlen("CROSSSLOT")) == 0)
+        bzs_reply_error(
+            call->reply,
+            "ERR Command '%s' in script attempted to access keys that don't hash to the same slot",
+            call->command->name);
+    else
+        bzs_reply_error(call->reply, "ERR Script attempted to access a non local key in a cluster node");
+    return false;
+}
+
 bool bzs_routing_admit(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     enum need need = need_of(call);
     call->session->is_on_data = need != NOTHING;
+    bool leads = is_on_duty(worker, BZS_DUTY_LEADS);
+    bool follows = !leads && is_on_duty(worker, BZS_DUTY_FOLLOWS);
+    if ((leads || follows) && !passes_gate(call))
+        return false;
     if (need == NOTHING)
         return true;
-    bool runs = is_on_duty(worker, BZS_DUTY_LEADS) ? admit_as_leader(call, need) : admit_as_other(call, need);
+    bool runs = leads ? admit_as_leader(call, need) : admit_as_other(call, need, follows);
     worker->reign.saw_data |= runs;
     return runs;
 }

@@ -13,6 +13,9 @@
 /** False if the command must not run now: it was answered, or put off. */
 bool bzs_routing_admit(struct bzs_call *call);
 
+/** For a call of a script, or a blocked command that is served; false: the error has been answered. */
+bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script);
+
 /** True if the command that was put off should be tried again. */
 bool bzs_routing_has_news(const struct bzs_session *session);
 

@@ -25,7 +25,8 @@ static inline void add(struct bzs_scope *scope, const struct bzs_command *comman
                        const struct bzs_slice *argv, size_t argc, unsigned keyspace) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     bool is_script = (command->traits & BZS_RUNS_SCRIPT) != 0;
-    if (!is_script && (command->flags & (BZS_WRITE | BZS_READONLY)) == 0)
+    if ((command->flags & (BZS_WRITE | BZS_READONLY)) == 0 &&
+        (command->traits & (BZS_RUNS_SCRIPT | BZS_MORE_KEYS)) == 0)
         return;
     size_t count = bzs_keys_find(command, argv, argc, ranges);
     scope->whole |= !is_script && (count == 0 || (command->traits & BZS_MORE_KEYS) != 0);

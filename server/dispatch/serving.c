@@ -1,6 +1,7 @@
 #include "dispatch/serving.h"
 
 #include "catalog/key_search.h"
+#include "dispatch/routing.h"
 #include "dispatch/stand_in.h"
 #include "engine/news.h"
 #include "session/rights.h"
@@ -77,7 +78,8 @@ static void run_if_permitted(struct bzs_call *call) {
         bzs_user_release(errand->caller);
         errand->caller = stand_in->user;
     }
-    if (!bzs_rights_refuse(stand_in, call, BZS_FROM_CLIENT))
+    if (!bzs_rights_refuse(stand_in, call, BZS_FROM_CLIENT) &&
+        (call->server->cluster == NULL || bzs_routing_admit_part(call, false)))
         call->command->handler(call);
 }
 

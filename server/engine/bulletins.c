@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/cluster.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "group/group.h"
@@ -78,6 +79,8 @@ static void publish(struct bzs_server *server, const struct bulletin *bulletin) 
     for (unsigned i = 0; i < view.count; i++)
         if (view.fellows[i].id != view.id)
             bzs_group_send_note(server->group, view.fellows[i].address, BZS_NOTE_PUBLISH, note);
+    if (note.data[0] == BZS_BULLETIN_MESSAGE)
+        bzs_cluster_spread(server->cluster, BZS_NOTE_PUBLISH, note);
 }
 
 static struct bulletin *create(enum bzs_bulletin_kind kind, struct bzs_slice channel,

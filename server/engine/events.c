@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/gate.h"
 #include "engine/effects.h"
 #include "engine/shared.h"
 #include "push/tracking.h"
@@ -91,6 +92,10 @@ void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_
     if (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) == 0)
         return;
     struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
+    if (event == BLITZDB_KEY_EVICTED)
+        bzs_gate_note(server->cluster, told.key);
+    if (bzs_gate_hides(server->cluster, told.key))
+        return;
     if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
         bzs_events_tell(server, &told);
     else

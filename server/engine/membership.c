@@ -1,5 +1,9 @@
 #include "engine/membership.h"
 
+#include <stdio.h>
+
+#include "cluster/cluster.h"
+#include "engine/events.h"
 #include "engine/worker.h"
 #include "group/group.h"
 
@@ -11,6 +15,7 @@ void bzs_membership_stir(struct bzs_server *server) {
 static void tell(void *user, bool is_progress_only) {
     struct bzs_server *server = user;
     server->advances++;
+    bzs_cluster_tell(server->cluster, is_progress_only);
     if (is_progress_only)
         bzs_workers_wake_holders(server);
     else
@@ -18,9 +23,12 @@ static void tell(void *user, bool is_progress_only) {
 }
 
 static void take_note(void *user, const char *from, enum bzs_note_kind kind, struct bzs_slice note) {
+    struct bzs_server *server = user;
     (void)from;
     if (kind == BZS_NOTE_PUBLISH)
-        bzs_bulletins_take_note(user, note);
+        bzs_bulletins_take_note(server, note);
+    else if (kind == BZS_NOTE_SLOTS)
+        bzs_cluster_take_note(server->cluster, note);
 }
 
 static void give_up(void *user) {
@@ -28,6 +36,51 @@ static void give_up(void *user) {
     server->group_status = BLITZDB_IO;
     server->stopping = true;
     bzs_workers_wake(server);
+}
+
+static void stir_for_slots(void *user, bool has_lost_slots) {
+    if (has_lost_slots)
+        bzs_events_flushed(user);
+    bzs_membership_stir(user);
+}
+
+static bool call_roll(void *user, bool begins) {
+    struct bzs_server *server = user;
+    unsigned calls = 0;
+    for (unsigned i = 0; i < server->worker_count; i++) {
+        if (begins)
+            bzs_worker_call(server->workers[i], BZS_CALL_ROLL);
+        calls |= server->workers[i]->calls;
+    }
+    return (calls & BZS_CALL_ROLL) == 0;
+}
+
+static void renew_functions(void *user) {
+    struct bzs_server *server = user;
+    server->functions_version++;
+    server->functions_counted = 0;
+}
+
+static bool start_threads(struct bzs_server *server, const struct bzs_group_place *place,
+                          blitzdb_error *error) {
+    server->cluster = bzs_cluster_create(&(struct bzs_cluster_place){.config = server->config,
+                                                                     .messages = server->messages,
+                                                                     .standing = server->standing,
+                                                                     .db = server->loader.db,
+                                                                     .stir = stir_for_slots,
+                                                                     .call_roll = call_roll,
+                                                                     .renew_functions = renew_functions,
+                                                                     .user = server});
+    if (server->cluster != NULL) {
+        server->group = bzs_group_start(place, server->loader.db, error);
+        if (server->group == NULL)
+            return false;
+        if (bzs_cluster_start(server->cluster, server->group))
+            return true;
+    }
+    error->status = BLITZDB_NO_MEMORY;
+    snprintf(error->text, sizeof(error->text), "%s", blitzdb_status_text(error->status));
+    return false;
 }
 
 bool bzs_membership_start(struct bzs_server *server) {
@@ -44,8 +97,7 @@ bool bzs_membership_start(struct bzs_server *server) {
     bzs_opener_join(&server->loader);
     if (server->loader.db == NULL)
         return false;
-    server->group = bzs_group_start(&place, server->loader.db, error);
-    if (server->group != NULL)
+    if (start_threads(server, &place, error))
         return true;
     bzs_say(server->messages, BZS_WARNING, "it cannot be a member of its group: %s", error->text);
     server->group_status = error->status;

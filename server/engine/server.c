@@ -10,6 +10,7 @@
 
 #include "access/user_file.h"
 #include "base/clock.h"
+#include "cluster/cluster.h"
 #include "engine/events.h"
 #include "engine/long_scripts.h"
 #include "engine/membership.h"
@@ -264,6 +265,7 @@ bool bzs_server_save_rest(struct bzs_server *server) {
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
+    bzs_cluster_stop(server->cluster); /* first: side threads may wait for it */
     bzs_side_stop(&server->hasher);
     bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
@@ -288,6 +290,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_long_scripts_deinit(&server->long_scripts);
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);
+    bzs_cluster_destroy(server->cluster);
     bzs_bulletins_deinit(&server->bulletins);
     if (server->standing != NULL)
         bzs_standing_deinit(server->standing);

@@ -37,6 +37,7 @@ enum bzs_calls {
     BZS_CALL_WAITS = 4,   /**< a wait may be over */
     BZS_CALL_ERRANDS = 8, /**< errands have come back */
     BZS_CALL_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
+    BZS_CALL_ROLL = 32,   /**< nothing: that the flag goes shows that the worker was between two commands */
 };
 
 /** What the owner of a worker does for it. */
@@ -68,6 +69,7 @@ struct bzs_script_buffers {
 struct bzs_reign {
     uint64_t number;
     uint64_t agreed;       /**< at least */
+    uint64_t losses;       /**< of slots, that its sessions have been reviewed for */
     uint64_t stirs_seen;   /**< of the server */
     int64_t down_since_ms; /**< since when commands find no leader; 0: they do */
     bool leads;

@@ -1,5 +1,7 @@
 #include "net/reign.h"
 
+#include "catalog/key_search.h"
+#include "cluster/gate.h"
 #include "engine/shared.h"
 #include "push/peer.h"
 #include "scripting/function_store.h"
@@ -52,14 +54,26 @@ static bool ask_again(struct bzs_session *session) {
 }
 
 /** Those that need more join the turn: the waiters are not locked under the list of sessions. */
+static void unsettle(struct bzs_loop *loop, struct bzs_session *session) {
+    if (session->multi != NULL)
+        session->multi->has_lost_watch = session->multi->watch_count > 0;
+    if (session->close_when_sent || session->errand != NULL)
+        bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
+}
+
 static void review(void *user, struct bzs_session *session) {
     struct bzs_loop *loop = user;
     session->wrote_up_to = 0;
-    if (session->multi != NULL)
-        session->multi->has_lost_watch = session->multi->watch_count > 0;
     session->close_when_sent |= loop->worker.reign.leads && listens_to_keys(session);
-    if (session->close_when_sent || session->errand != NULL)
-        bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
+    unsettle(loop, session);
+}
+
+static bool awaits_lost_key(const struct bzs_session *session) {
+    const struct bzs_queued *queued = session->errand->queued;
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    return session->wait.kind == BZS_WAIT_KEYS &&
+           bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
+           bzs_gate_hides(session->worker->server->cluster, queued->argv[ranges[0].first]);
 }
 
 static void end_errands(struct bzs_loop *loop) {
@@ -85,4 +99,32 @@ void bzs_reign_renew(struct bzs_loop *loop) {
     reign->in_doubt = false;
     bzs_bulletins_enter(reign->leads ? reign->number : 0);
     bzs_function_store_forget(loop->worker.server);
+}
+
+static void leave_if_lost(void *user, struct bzs_slice channel) {
+    struct bzs_session *session = user;
+    session->close_when_sent |= bzs_gate_hides(session->worker->server->cluster, channel);
+}
+
+static void review_slots(void *user, struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    if (peer != NULL)
+        bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_SHARD], leave_if_lost, session);
+    unsettle(user, session);
+}
+
+void bzs_reign_follow_slots(struct bzs_loop *loop) {
+    struct bzs_reign *reign = &loop->worker.reign;
+    uint64_t losses = bzs_gate_losses(loop->worker.server->cluster);
+    if (losses == reign->losses)
+        return;
+    reign->losses = losses;
+    bzs_sessions_of_worker(&loop->worker, review_slots, loop);
+    if (!reign->leads) /* the move has waited for the errands of the leader only */
+        end_errands(loop);
+    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
+        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;
+        if (session->errand != NULL && awaits_lost_key(session))
+            (void)ask_again(session);
+    }
 }

@@ -13,4 +13,8 @@
 /** Goes over to the member's present reign. No reply is held any more. */
 void bzs_reign_renew(struct bzs_loop *loop);
 
+/** If slots have gone: ends all watches, and sends on who waits for their keys or listens to their channels.
+ */
+void bzs_reign_follow_slots(struct bzs_loop *loop);
+
 #endif

@@ -1,5 +1,6 @@
 #include "net/settle.h"
 
+#include "cluster/gate.h"
 #include "dispatch/modes.h"
 #include "dispatch/routing.h"
 #include "engine/shared.h"
@@ -40,7 +41,8 @@ static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) 
     uint64_t position = blitzdb_log_position(server->db);
     if (connection->session.wrote)
         connection->session.wrote_up_to = position;
-    if (is_fresh(&loop->worker)) {
+    bool has_slots = reign->leads || bzs_gate_losses(server->cluster) == reign->losses;
+    if (has_slots && is_fresh(&loop->worker)) {
         if (reign->leads && position > reign->agreed)
             hold(loop, connection, position);
     } else if (!reign->leads) {
@@ -174,6 +176,7 @@ static void follow_group(struct bzs_loop *loop) {
         end_waits(loop, progress.agreed, false);
         bzs_reign_renew(loop);
     }
+    bzs_reign_follow_slots(loop);
     if (reign->down_since_ms != 0 && bzs_routing_has_leader(worker))
         reign->down_since_ms = 0;
 }

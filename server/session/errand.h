@@ -27,6 +27,7 @@ struct bzs_errand {
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
+    uint64_t ticket;         /**< of a long one, see cluster/gate.h */
     uint64_t led_reign;      /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */

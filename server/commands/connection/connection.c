@@ -52,7 +52,7 @@ static void run_reset(struct bzs_call *call) {
 
 static void run_select(struct bzs_call *call) {
     unsigned keyspace;
-    if (!bzs_arg_keyspace(call, 1, &keyspace))
+    if (!bzs_arg_keyspace(call, 1, &keyspace) || (keyspace != 0 && !bzs_call_has_keyspaces(call, "SELECT")))
         return;
     if (bzs_session_select(call->session, keyspace))
         bzs_reply_simple(call->reply, "OK");

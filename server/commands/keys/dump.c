@@ -1,79 +1,19 @@
 /**
  * @file
- * @brief DUMP and RESTORE: values as Redis packs them; see rdb/payload.h.
- *
- * A collection is packed from a frozen view and unpacked into a value without a key: no lock is held
- * meanwhile.
+ * @brief DUMP and RESTORE: values as Redis packs them; see rdb/key.h.
  */
 #include <stdlib.h>
 
 #include "commands/data.h"
 #include "commands/long.h"
-#include "rdb/stream_write.h"
+#include "rdb/key.h"
 #include "session/changes.h"
-
-/** A key that is being packed. */
-struct packing {
-    struct bzs_rdb_outline outline; /**< without a count: the key is absent */
-    struct bzs_rdb_payload payload;
-};
-
-/** Notes the type, and packs a string. */
-static void look_at(void *user, const blitzdb_view_entry *entry) {
-    struct packing *packing = user;
-    packing->outline.type = entry->type;
-    if (entry->type != BLITZDB_TYPE_STRING)
-        return;
-    packing->outline.count = 1;
-    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
-    (void)bzs_rdb_payload_add(&packing->payload,
-                              &(blitzdb_element){.data = entry->value, .size = entry->value_size});
-}
-
-static blitzdb_status show_all(blitzdb_value *value, blitzdb_element_fn see, void *user) {
-    return blitzdb_collection_range(blitzdb_value_handle(value), NULL, 0, BLITZDB_TYPE_NONE, NULL, see, user,
-                                    NULL);
-}
-
-static blitzdb_status pack_elements(blitzdb_value *value, struct packing *packing) {
-    blitzdb_status status = show_all(value, bzs_rdb_outline_add, &packing->outline);
-    if (status != BLITZDB_OK)
-        return status;
-    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
-    return show_all(value, bzs_rdb_payload_add, &packing->payload);
-}
-
-static blitzdb_status pack_stream(struct bzs_call *call, blitzdb_value *value, struct packing *packing) {
-    const struct bzs_rdb_stream_options options = {.version_max =
-                                                       (unsigned)call->server->config->dump_stream_version,
-                                                   .is_for_valkey = packing->outline.is_for_valkey};
-    blitzdb_status status = bzs_rdb_stream_write(&packing->payload, blitzdb_value_handle(value), options);
-    packing->outline.count = status != BLITZDB_NOT_FOUND; /* it may have gone since the look at it */
-    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
-}
-
-/** ::BLITZDB_WRONG_TYPE: the key was replaced between the look at it and its freezing. */
-static blitzdb_status pack(struct bzs_call *call, struct packing *packing) {
-    blitzdb_value *value = NULL;
-    blitzdb_status status = bzs_data_view(call, 1, look_at, packing);
-    uint32_t type = packing->outline.type;
-    if (status != BLITZDB_OK || type == BLITZDB_TYPE_NONE || type == BLITZDB_TYPE_STRING)
-        return status;
-    status = blitzdb_value_freeze(call->db, call->argv[1].data, call->argv[1].size, type, &value);
-    if (status == BLITZDB_OK)
-        status =
-            type == BLITZDB_TYPE_STREAM ? pack_stream(call, value, packing) : pack_elements(value, packing);
-    blitzdb_value_destroy(value);
-    return status;
-}
 
 /** A large payload passes to the reply, and is not copied. */
 static void reply_payload(struct bzs_call *call, struct bzs_rdb_payload *payload) {
     enum { COPIED_MAX = 1 << 16 };
     bzs_call_hit(call);
-    if (!bzs_rdb_payload_end(payload)) {
-        bzs_reply_status(call, BLITZDB_NO_MEMORY);
-    } else if (payload->size <= COPIED_MAX) {
+    if (payload->size <= COPIED_MAX) {
         bzs_reply_bulk(call->reply, payload->data, payload->size);
     } else {
         bzs_reply_bulk_kept(call->reply, payload->data, payload->size, free, payload->data);
@@ -82,12 +22,11 @@ static void reply_payload(struct bzs_call *call, struct bzs_rdb_payload *payload
 }
 
 static void run_dump(struct bzs_call *call) {
-    struct packing packing = {.outline.is_for_valkey = call->server->config->dumps_for_valkey != 0};
-    blitzdb_status status;
-    do
-        status = pack(call, &packing);
-    while (status == BLITZDB_WRONG_TYPE);
-    if (status == BLITZDB_OK && packing.outline.count == 0) {
+    const struct bzs_config *config = call->server->config;
+    struct bzs_rdb_packing packing = {.options = {.version_max = (unsigned)config->dump_stream_version,
+                                                  .is_for_valkey = config->dumps_for_valkey != 0}};
+    blitzdb_status status = bzs_rdb_key_pack(call->db, call->argv[1], &packing);
+    if (status == BLITZDB_NOT_FOUND) {
         bzs_call_missed(call, call->argv[1]);
         bzs_reply_null(call->reply);
     } else if (bzs_data_succeeded(call, status)) {
@@ -152,14 +91,14 @@ static bool parse_expiry(struct bzs_call *call, const struct options *options, b
 }
 
 /** Answers a payload that cannot be taken; true if it can. */
-static bool is_good(struct bzs_call *call, enum bzs_rdb_result result) {
-    if (result == BZS_RDB_BAD_CHECKSUM)
-        bzs_reply_error(call->reply, "ERR DUMP payload version or checksum are wrong");
-    else if (result == BZS_RDB_NO_MEMORY)
-        bzs_reply_status(call, BLITZDB_NO_MEMORY);
-    else if (result != BZS_RDB_OK)
-        bzs_reply_error(call->reply, "ERR Bad data format");
-    return result == BZS_RDB_OK;
+static bool is_good(struct bzs_call *call, const struct bzs_rdb_unpacked *value, blitzdb_status status) {
+    if (value->from.result == BZS_RDB_BAD_CHECKSUM)
+        return bzs_refuse(call, "ERR DUMP payload version or checksum are wrong");
+    if (status == BLITZDB_CORRUPT)
+        return bzs_refuse(call, "ERR Bad data format");
+    if (status == BLITZDB_OUT_OF_RANGE)
+        return bzs_refuse(call, "ERR invalid expire time in 'restore' command");
+    return bzs_data_succeeded(call, status);
 }
 
 static void reply_busy(struct bzs_call *call) {
@@ -177,62 +116,14 @@ static void replace_by_nothing(struct bzs_call *call, bool replaces) {
         bzs_reply_simple(call->reply, "OK");
 }
 
-/** What a payload holds. */
-struct unpacked {
-    blitzdb_element string;
-    blitzdb_value *collection; /**< NULL: it is a string */
-    uint64_t length;           /**< of the collection, without fields that have expired */
-};
-
-static bool unpack_stream(struct bzs_call *call, struct bzs_rdb_unpack *unpack, struct unpacked *value) {
-    struct bzs_rdb_cursor *from = unpack->from;
-    blitzdb_status status = blitzdb_value_create(call->db, &value->collection);
-    if (status == BLITZDB_OK)
-        status = bzs_rdb_stream_read(from, unpack->encoding, blitzdb_value_handle(value->collection));
-    bzs_rdb_require(from, from->at == from->end);
-    value->length = 1; /* it is kept without entries, too */
-    return bzs_data_succeeded(call, status) && is_good(call, from->result);
-}
-
-/** False: the error reply has been written. */
-static bool unpack_all(struct bzs_call *call, struct bzs_rdb_unpack *unpack, struct unpacked *value) {
-    struct bzs_rdb_cursor *from = unpack->from;
-    blitzdb_element *element = &value->string;
-    if (unpack->type == BLITZDB_TYPE_STREAM)
-        return unpack_stream(call, unpack, value);
-    if (!bzs_rdb_require(from, bzs_rdb_unpack_next(unpack, element)) || unpack->type == BLITZDB_TYPE_STRING)
-        return is_good(call, from->result);
-    blitzdb_status status = blitzdb_value_create(call->db, &value->collection);
-    for (bool has_more = true; status == BLITZDB_OK && has_more;
-         has_more = bzs_rdb_unpack_next(unpack, element))
-        status = bzs_rdb_collect(value->collection, unpack->type, element);
-    bzs_rdb_require(from, status == BLITZDB_OK ? from->at == from->end : status != BLITZDB_CORRUPT);
-    if (status == BLITZDB_OK)
-        status = blitzdb_collection_length(blitzdb_value_handle(value->collection), NULL, 0, unpack->type,
-                                           &value->length);
-    if (status != BLITZDB_OUT_OF_RANGE)
-        return is_good(call, from->result) && bzs_data_succeeded(call, status);
-    bzs_reply_error(call->reply, "ERR invalid expire time in 'restore' command");
-    return false;
-}
-
-static blitzdb_status write_value(struct bzs_call *call, const struct unpacked *value,
-                                  const blitzdb_set_options *how) {
-    const struct bzs_slice *key = &call->argv[1];
-    if (value->collection == NULL)
-        return blitzdb_set_with(call->db, key->data, key->size, value->string.data, value->string.size, how);
-    return blitzdb_value_store(call->db, key->data, key->size, value->collection, how->expire_at_ms,
-                               how->condition == BLITZDB_IF_ANY ? BLITZDB_COPY_REPLACE : 0);
-}
-
 /** Stores the value; a key that came in between is still in the way. */
-static void store(struct bzs_call *call, const struct unpacked *value, blitzdb_set_options how) {
+static void store(struct bzs_call *call, const struct bzs_rdb_unpacked *value, blitzdb_set_options how) {
     const struct bzs_slice *key = &call->argv[1];
     bool needs_deadline = value->collection != NULL && how.ttl_ms != 0;
 
     if (needs_deadline && !bzs_data_deadline(call, 2, BZS_TIME_RELATIVE, &how.expire_at_ms))
         return;
-    blitzdb_status status = write_value(call, value, &how);
+    blitzdb_status status = bzs_rdb_key_store(call->db, *key, value, &how);
 
     if (status == BLITZDB_CONDITION_FAILED) {
         reply_busy(call);
@@ -243,20 +134,16 @@ static void store(struct bzs_call *call, const struct unpacked *value, blitzdb_s
 }
 
 static void restore(struct bzs_call *call, const blitzdb_set_options *how) {
-    struct bzs_rdb_cursor payload = bzs_rdb_over(call->argv[3]);
-    struct bzs_rdb_unpack unpack;
-    struct unpacked value = {.collection = NULL};
+    struct bzs_rdb_unpacked value;
 
-    bzs_rdb_payload_open(&unpack, &payload);
-    if (unpack_all(call, &unpack, &value)) {
+    if (is_good(call, &value, bzs_rdb_key_unpack(call->db, call->argv[3], &value))) {
         bool has_expired = how->expire_at_ms != 0 && how->expire_at_ms <= bzs_call_now_ms(call);
         if (has_expired || (value.collection != NULL && value.length == 0))
             replace_by_nothing(call, how->condition == BLITZDB_IF_ANY);
         else
             store(call, &value, *how);
     }
-    blitzdb_value_destroy(value.collection);
-    bzs_rdb_unpack_end(&unpack);
+    bzs_rdb_key_release(&value);
 }
 
 static void run_restore(struct bzs_call *call) {

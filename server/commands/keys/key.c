@@ -2,6 +2,7 @@
  * @file
  * @brief DEL, EXISTS, RENAME, COPY and their relatives: commands on keys whatever the value.
  */
+#include "cluster/gate.h"
 #include "commands/data.h"
 #include "commands/long.h"
 #include "session/changes.h"
@@ -177,7 +178,7 @@ static void reply_same_object(struct bzs_call *call) {
 static void run_move(struct bzs_call *call) {
     unsigned keyspace = 0;
 
-    if (!bzs_arg_keyspace(call, 2, &keyspace))
+    if (!bzs_call_has_keyspaces(call, "MOVE") || !bzs_arg_keyspace(call, 2, &keyspace))
         return;
     if (keyspace == bzs_data_keyspace(call)) {
         reply_same_object(call);
@@ -204,6 +205,8 @@ static bool parse_copy_options(struct bzs_call *call, unsigned *keyspace_out, un
         } else if (bzs_arg_is(call->argv[i], "db") && i + 1 < call->argc) {
             if (!bzs_arg_keyspace(call, ++i, keyspace_out))
                 return false;
+            if (*keyspace_out != 0 && bzs_gate_is_split(call->server->cluster))
+                return bzs_refuse(call, "ERR DB index is out of range");
         } else {
             bzs_reply_syntax_error(call);
             return false;

@@ -52,7 +52,8 @@ static void run_swapdb(struct bzs_call *call) {
     int first = 0;
     int second = 0;
 
-    if (!parse_index(call, 1, "first", &first) || !parse_index(call, 2, "second", &second))
+    if (!bzs_call_has_keyspaces(call, "SWAPDB") || !parse_index(call, 1, "first", &first) ||
+        !parse_index(call, 2, "second", &second))
         return;
     if (first < 0 || first >= BLITZDB_KEYSPACES || second < 0 || second >= BLITZDB_KEYSPACES) {
         bzs_reply_error(call->reply, "ERR DB index is out of range");

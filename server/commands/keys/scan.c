@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster/gate.h"
 #include "commands/long.h"
+#include "engine/shared.h"
 
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024
@@ -16,6 +18,9 @@
 static void add_finding(void *user, const blitzdb_scan_entry *entry) {
     struct bzs_scan *scan = user;
 
+    if (scan->cluster != NULL &&
+        bzs_gate_hides(scan->cluster, (struct bzs_slice){entry->key, entry->key_size}))
+        return;
     bzs_reply_bulk(&scan->found, entry->key, entry->key_size);
     scan->found_count++;
 }
@@ -55,7 +60,7 @@ static void reply_findings(struct bzs_call *call, const struct bzs_scan *scan) {
 }
 
 static void run_keys(struct bzs_call *call) {
-    struct bzs_scan scan = {.count = KEYS_STEP, .pattern = call->argv[1]};
+    struct bzs_scan scan = {.cluster = call->server->cluster, .count = KEYS_STEP, .pattern = call->argv[1]};
     blitzdb_status status = BLITZDB_OK;
 
     bzs_reply_init(&scan.found);
@@ -108,7 +113,7 @@ static bool parse_count(struct bzs_call *call, size_t index, size_t *count_out) 
 }
 
 bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index) {
-    *scan = (struct bzs_scan){.count = 10};
+    *scan = (struct bzs_scan){.cluster = call->server->cluster, .count = 10};
     bzs_reply_init(&scan->found);
     return parse_cursor(call->argv[index], &scan->cursor) || bzs_refuse(call, "ERR invalid cursor");
 }

@@ -11,6 +11,7 @@
 
 /** One step of a scan. */
 struct bzs_scan {
+    const struct bzs_cluster *cluster; /**< which may hide keys */
     uint64_t cursor;
     size_t count;
     struct bzs_slice pattern; /**< data NULL: everything */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "access/check.h"
+#include "cluster/gate.h"
 #include "commands/collections/elements.h"
 #include "commands/keys/sorter.h"
 #include "commands/long.h"
@@ -50,6 +51,22 @@ static bool may_follow_pattern(struct bzs_sort *sort, struct bzs_slice word) {
     return false;
 }
 
+/** The same for the slot of the keys that its pattern, in this argument, names. */
+static bool stays_in_slot(struct bzs_call *call, size_t index) {
+    struct bzs_slice word = call->argv[index - 1], pattern = call->argv[index];
+    if (!bzs_gate_is_split(call->server->cluster) || bzs_arg_is(word, "store"))
+        return true;
+    bool is_by = bzs_arg_is(word, "by");
+    bool names_keys = is_by ? memchr(pattern.data, '*', pattern.size) != NULL : !bzs_arg_is(pattern, "#");
+    if (!names_keys || bzs_slot_of_pattern(pattern) == bzs_slot_of(call->argv[1]))
+        return true;
+    bzs_reply_error(call->reply,
+                    "ERR %s option of SORT denied in Cluster mode when keys formed by the pattern may be in "
+                    "different slots.",
+                    is_by ? "BY" : "GET");
+    return false;
+}
+
 /** Reads the words behind the key; false: the error reply has been written. */
 static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
     bool is_checked = false;
@@ -67,6 +84,8 @@ static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
             i += 2;
         } else if (i + 1 == call->argc || !take_pair(sort, i++)) {
             return bzs_refuse(call, "ERR syntax error");
+        } else if (!stays_in_slot(call, i)) {
+            return false;
         } else if (!is_checked && (sort->reads_keys || sort->get_count > 0)) {
             if (!may_follow_pattern(sort, word))
                 return false;

@@ -1,0 +1,173 @@
+/**
+ * @file
+ * @brief CLUSTER: what its subcommands are, and those about keys.
+ */
+#include "cluster/key_set.h"
+#include "commands/cluster/handlers.h"
+#include "commands/long.h"
+
+static void refuse(struct bzs_call *call) {
+    if (bzs_call_has_cluster(call))
+        bzs_reply_error(call->reply, "ERR '%s' is not available in a group. Try CLUSTER HELP.",
+                        call->command->name);
+}
+
+static void run_cluster_help(struct bzs_call *call) {
+    static const char *const alone[] = {"(any subcommand of Redis)", "    Refused: there is no cluster.",
+                                        NULL};
+    static const char *const lines[] = {
+        "INFO | NODES | SHARDS | SLOTS | MYID | MYSHARDID | REPLICAS <id>",
+        "    Tell the groups, their members and their slots.",
+        "KEYSLOT <key> | COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>",
+        "    Tell which keys are in which slot.",
+        "MEMBER ADD|REMOVE <address>",
+        "    Changes the members of this group.",
+        "HANDOVER [<address>]",
+        "    Lets another member lead.",
+        "MEET <host> <port> [<group-port>]",
+        "    Makes an empty group a part of this cluster.",
+        "MOVE <first> <last> <address>",
+        "    Begins to move slots to the group of that member.",
+        "FORGET <address>",
+        "    Drops a group without slots.",
+        NULL};
+    bzs_reply_help(call, call->server->cluster != NULL ? lines : alone);
+}
+
+static void run_keyslot(struct bzs_call *call) {
+    if (bzs_call_has_cluster(call))
+        bzs_reply_integer(call->reply, bzs_slot_of(call->argv[2]));
+}
+
+static bool is_slot(const void *wanted, int slot) {
+    return slot == *(const int64_t *)wanted;
+}
+
+static void reply_keys(struct bzs_call *call, const struct bzs_key_set *keys, size_t most) {
+    bzs_reply_array(call->reply, keys->map.count < most ? keys->map.count : most);
+    for (const struct bzs_key_name *key = keys->first; key != NULL && most > 0; key = key->next, most--)
+        bzs_reply_bulk(call->reply, key->data, key->size);
+}
+
+/** GETKEYSINSLOT, and COUNTKEYSINSLOT, which needs the names as well: a scan may show one twice. */
+static void run_keys_in_slot(struct bzs_call *call) {
+    bool lists = call->argc == 4;
+    int64_t slot = 0, most = INT64_MAX;
+    if (!bzs_call_has_cluster(call) || !bzs_arg_integer(call, 2, &slot) ||
+        (lists && !bzs_arg_integer(call, 3, &most)))
+        return;
+    if (slot < 0 || slot >= BZS_SLOTS || most < 0) {
+        bzs_reply_error(call->reply, "ERR Invalid slot%s", lists ? " or number of keys" : "");
+        return;
+    }
+    struct bzs_key_set keys = {.secret = &call->server->hash_key};
+    struct bzs_slot_walk walk = {call->db, is_slot, &slot, 0};
+    blitzdb_status status;
+    do
+        status = bzs_key_set_gather(&keys, &walk);
+    while (status == BLITZDB_OK && walk.cursor != 0 && keys.map.count < (size_t)most);
+    if (status != BLITZDB_OK)
+        bzs_reply_status(call, status);
+    else if (lists)
+        reply_keys(call, &keys, (size_t)most);
+    else
+        bzs_reply_integer(call->reply, (int64_t)keys.map.count);
+    bzs_key_set_clear(&keys);
+}
+
+static bool is_long(const struct bzs_call *call) {
+    return call->server->cluster != NULL && bzs_long_once_loaded(call);
+}
+
+enum {
+    TELLS = BZS_STALE,
+    STEERS = BZS_ADMIN | BZS_STALE | BZS_NO_ASYNC_LOADING,
+};
+
+#define CLUSTER(subcommand, run, text, ...)                                                                  \
+    { .name = "cluster|" subcommand, .handler = (run), .summary = (text), __VA_ARGS__ }
+#define REFUSED(subcommand, ...)                                                                             \
+    CLUSTER(subcommand, refuse, "Refused: groups are steered otherwise.", __VA_ARGS__)
+
+static const struct bzs_command cluster_commands[] = {
+    REFUSED("addslots", .arity = -3, .flags = STEERS, .since = "3.0.0", .arguments = "*slot:integer"),
+    REFUSED("addslotsrange", .arity = -4, .flags = STEERS, .since = "7.0.0",
+            .arguments = "*start-slot_end-slot{start-slot:integer end-slot:integer}"),
+    REFUSED("bumpepoch", .arity = 2, .flags = STEERS, .since = "3.0.0", .tips = "nondeterministic_output"),
+    REFUSED("count-failure-reports", .arity = 3, .flags = BZS_ADMIN | BZS_STALE, .since = "3.0.0",
+            .arguments = "node-id", .tips = "nondeterministic_output"),
+    CLUSTER("countkeysinslot", run_keys_in_slot, "Counts the keys of a slot.", .is_long = is_long,
+            .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .complexity = "O(N) for N keys of the database",
+            .arity = 3, .flags = TELLS, .since = "3.0.0", .arguments = "slot:integer"),
+    REFUSED("delslots", .arity = -3, .flags = STEERS, .since = "3.0.0", .arguments = "*slot:integer"),
+    REFUSED("delslotsrange", .arity = -4, .flags = STEERS, .since = "7.0.0",
+            .arguments = "*start-slot_end-slot{start-slot:integer end-slot:integer}"),
+    REFUSED("failover", .arity = -2, .flags = STEERS, .since = "3.0.0",
+            .arguments = "?options(force=FORCE takeover=TAKEOVER)"),
+    REFUSED("flushslots", .arity = 2, .flags = STEERS, .since = "3.0.0"),
+    CLUSTER("forget", bzs_run_cluster_forget, "Drops a group without slots.", .is_long = is_long, .arity = 3,
+            .flags = STEERS, .since = "3.0.0", .arguments = "node-id"),
+    CLUSTER("getkeysinslot", run_keys_in_slot, "Lists keys of a slot.", .is_long = is_long,
+            .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .complexity = "O(N) for N keys of the database",
+            .arity = 4, .flags = TELLS, .since = "3.0.0", .arguments = "slot:integer count:integer",
+            .tips = "nondeterministic_output"),
+    CLUSTER("handover", bzs_run_cluster_handover, "Lets another member lead.", .is_long = is_long,
+            .arity = -2, .flags = STEERS, .since = "0.1.1", .arguments = "?address"),
+    {.name = "cluster|help",
+     .handler = run_cluster_help,
+     .arity = 2,
+     .flags = BZS_LOADING | BZS_STALE,
+     .since = "5.0.0",
+     .summary = "Explains the subcommands."},
+    CLUSTER("info", bzs_run_cluster_info, "Tells the state of the cluster and of a move.", .arity = 2,
+            .flags = TELLS, .since = "3.0.0", .tips = "nondeterministic_output"),
+    CLUSTER("keyslot", run_keyslot, "Tells the slot of a key.", .arity = 3, .flags = TELLS, .since = "3.0.0",
+            .arguments = "key"),
+    REFUSED("links", .arity = 2, .flags = TELLS, .since = "7.0.0", .tips = "nondeterministic_output"),
+    CLUSTER("meet", bzs_run_cluster_meet, "Makes an empty group a part of the cluster.", .is_long = is_long,
+            .arity = -4, .flags = STEERS, .since = "3.0.0",
+            .arguments = "ip port:integer ?cluster_bus_port:integer@4.0.0",
+            .history = "4.0.0 port of the cluster bus"),
+    CLUSTER("member", bzs_run_cluster_member, "Adds a member to this group, or removes one.",
+            .is_long = is_long, .arity = 4, .flags = STEERS, .since = "0.1.1",
+            .arguments = "change(add=ADD remove=REMOVE) address"),
+    CLUSTER("move", bzs_run_cluster_move, "Begins to move slots to another group.", .is_long = is_long,
+            .arity = 5, .flags = STEERS, .since = "0.1.1", .arguments = "first:integer last:integer address"),
+    CLUSTER("myid", bzs_run_cluster_myid, "Tells the id of this member.", .arity = 2, .flags = TELLS,
+            .since = "3.0.0"),
+    CLUSTER("myshardid", bzs_run_cluster_myshardid, "Tells the id of this group.", .arity = 2, .flags = TELLS,
+            .since = "7.2.0", .tips = "nondeterministic_output"),
+    CLUSTER("nodes", bzs_run_cluster_nodes, "Lists all members, a line each.", .arity = 2, .flags = TELLS,
+            .since = "3.0.0", .tips = "nondeterministic_output"),
+    CLUSTER("replicas", bzs_run_cluster_replicas, "Lists the followers of a leader.", .arity = 3,
+            .flags = BZS_ADMIN | BZS_STALE, .since = "5.0.0", .arguments = "node-id",
+            .tips = "nondeterministic_output"),
+    REFUSED("replicate", .arity = 3, .flags = STEERS, .since = "3.0.0", .arguments = "node-id"),
+    REFUSED("reset", .arity = -2, .flags = BZS_ADMIN | BZS_STALE | BZS_NOSCRIPT, .since = "3.0.0",
+            .arguments = "?hard_soft(hard=HARD soft=SOFT)"),
+    REFUSED("saveconfig", .arity = 2, .flags = STEERS, .since = "3.0.0"),
+    REFUSED("set-config-epoch", .arity = 3, .flags = STEERS, .since = "3.0.0",
+            .arguments = "config-epoch:integer"),
+    REFUSED("setslot", .arity = -4, .flags = STEERS, .since = "3.0.0",
+            .arguments = "slot:integer subcommand(node-id:string=IMPORTING node-id:string=MIGRATING "
+                         "node-id:string=NODE stable=STABLE)"),
+    CLUSTER("shards", bzs_run_cluster_shards, "Lists the groups with their slots and members.", .arity = 2,
+            .flags = TELLS, .since = "7.0.0", .tips = "nondeterministic_output"),
+    CLUSTER("slaves", bzs_run_cluster_replicas, "Lists the followers of a leader.", .arity = 3,
+            .flags = BZS_ADMIN | BZS_STALE, .since = "3.0.0", .arguments = "node-id",
+            .tips = "nondeterministic_output", .replaced = "5.0.0 CLUSTER REPLICAS"),
+    CLUSTER("slots", bzs_run_cluster_slots, "Lists the ranges of slots with their members.", .arity = 2,
+            .flags = TELLS, .since = "3.0.0", .history = "4.0.0 node numbers|7.0.0 more about the network",
+            .tips = "nondeterministic_output", .replaced = "7.0.0 CLUSTER SHARDS"),
+    {.name = NULL},
+};
+
+const struct bzs_command bzs_commands_cluster[] = {
+    {.name = "cluster",
+     .arity = -2,
+     .subcommands = cluster_commands,
+     .group = BZS_GROUP_CLUSTER,
+     .since = "3.0.0",
+     .summary = "Groups the commands about the cluster."},
+    {.name = NULL},
+};

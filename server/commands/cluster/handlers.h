@@ -1,0 +1,37 @@
+/**
+ * @file
+ * @brief The subcommands of CLUSTER that cluster.c declares.
+ */
+#ifndef BLITZDB_SERVER_CLUSTER_HANDLERS_H
+#define BLITZDB_SERVER_CLUSTER_HANDLERS_H
+
+#include "cluster/cluster.h"
+#include "commands/command.h"
+#include "engine/shared.h"
+
+/** False for a server alone: the error reply has been written. */
+static inline bool bzs_call_has_cluster(struct bzs_call *call) {
+    return call->server->cluster != NULL ||
+           bzs_refuse(call, "ERR This instance has cluster support disabled");
+}
+
+/* Who there is (topology.c) */
+void bzs_run_cluster_info(struct bzs_call *call);
+void bzs_run_cluster_myid(struct bzs_call *call);
+void bzs_run_cluster_myshardid(struct bzs_call *call);
+void bzs_run_cluster_nodes(struct bzs_call *call);
+void bzs_run_cluster_replicas(struct bzs_call *call);
+void bzs_run_cluster_shards(struct bzs_call *call);
+void bzs_run_cluster_slots(struct bzs_call *call);
+
+/** Takes an argument that is an address, or the id of a node; false: the error reply has been written. */
+bool bzs_arg_member(struct bzs_call *call, size_t index, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
+
+/* What an operator changes (orders.c) */
+void bzs_run_cluster_forget(struct bzs_call *call);
+void bzs_run_cluster_handover(struct bzs_call *call);
+void bzs_run_cluster_meet(struct bzs_call *call);
+void bzs_run_cluster_member(struct bzs_call *call);
+void bzs_run_cluster_move(struct bzs_call *call);
+
+#endif
