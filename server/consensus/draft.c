@@ -173,7 +173,8 @@ static void begin_if_due(struct bzs_member *member) {
     uint64_t index = member->replica.applied, bytes = member->view.journal_bytes;
     bool is_due =
         member->wants_image || (bytes >= member->setup.journal_bytes && bytes >= member->image.size);
-    if (!is_due || member->now_ms < member->next_image_ms || member->setup.standing->duty == BZS_DUTY_NONE)
+    if (!is_due || member->now_ms < member->draft.offered_until_ms ||
+        member->now_ms < member->next_image_ms || member->setup.standing->duty == BZS_DUTY_NONE)
         return;
     while (is_amid_frame(member, index))
         index--;
@@ -237,6 +238,7 @@ static void begin_to_fetch(struct bzs_member *member, const struct bzs_letter *o
 
 void bzs_draft_take_offer(struct bzs_member *member, const struct bzs_letter *offer) {
     struct bzs_draft *draft = &member->draft;
+    draft->offered_until_ms = member->now_ms + member->setup.election_ms;
     if (is_fetched(draft, offer)) {
         if (!bzs_state_is_within(member, draft->asked_ms, ASK_AGAIN_BEATS))
             ask(member, offer);

@@ -38,7 +38,7 @@ static bool name_if_empty(struct bzs_member *member) {
         return true;
     if (member->setup.recovers)
         return bzs_state_fail(member, "recovering",
-                              "this member is empty; take the one with the highest position");
+                              "this member is empty; blitzdb-check DIR shows which has most");
     bzs_journal_set_ballot(member->journal, (struct bzs_ballot){.id = id != 0 ? id : bzs_state_draw(member)});
     return !member->has_failed;
 }

@@ -55,10 +55,11 @@ struct bzs_draft {
     _Atomic bool is_at_work, is_abandoned;
     struct bzs_image image;
     int error;
-    uint64_t begin, end;     /**< positions of the snapshot */
-    uint64_t index;          /**< of the last entry that it has */
-    struct bzs_letter offer; /**< without what it borrows */
-    int64_t asked_ms;        /**< for the next piece */
+    uint64_t begin, end;      /**< positions of the snapshot */
+    uint64_t index;           /**< of the last entry that it has */
+    struct bzs_letter offer;  /**< without what it borrows */
+    int64_t offered_until_ms; /**< none is written from the own data before */
+    int64_t asked_ms;         /**< for the next piece */
 };
 
 /** The order that is being carried out. */
