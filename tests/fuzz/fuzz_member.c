@@ -10,7 +10,7 @@
 
 #include "consensus/letter.h"
 #include "data.h"
-#include "machine.h"
+#include "network.h"
 
 enum { FOUNDERS = 3, LETTERS_MAX = 16 };
 
@@ -28,13 +28,10 @@ static void forge(struct machine *to, struct machine *from, const uint8_t *diffe
                                 .address = from->setup.address};
     char room[BZS_LETTER_HEAD_MAX + UINT8_MAX] = {0};
     const char *head = bzs_letter_encode_head(&letter, room + BZS_LETTER_HEAD_MAX);
-    uint8_t *bytes = resize(NULL, size);
+    uint8_t bytes[UINT8_MAX];
     for (size_t i = 0; i < size; i++)
         bytes[i] = (uint8_t)head[i] ^ difference[i];
-    if (machine_is_up(to))
-        bzs_member_receive(to->process.member, bytes, size);
-    wake(&to->turn, world.now);
-    free(bytes);
+    network_send(from, to->setup.address, bytes, size);
 }
 
 static void use_leader(uint8_t how) {

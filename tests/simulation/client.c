@@ -15,6 +15,7 @@ static struct client {
     struct machine *machine;
     unsigned starts; /**< of the machine */
     int64_t began;
+    int64_t sloth; /**< how late it notices what its member tells */
     bool is_on_leader, has_written;
     uint64_t reign, position;
     struct sight sight;
@@ -46,6 +47,7 @@ static enum step begin(struct client *client) {
                               .machine = machine,
                               .starts = machine->starts,
                               .began = world.now,
+                              .sloth = !world.is_calm && one_in(32) ? below(4 * TIMEOUT) : 0,
                               .reign = standing->reign,
                               .is_on_leader = standing->duty == BZS_DUTY_LEADS};
     bool may_run = client->is_on_leader || (standing->duty == BZS_DUTY_FOLLOWS && holds(client));
@@ -70,7 +72,8 @@ static void change(struct client *client) {
         fail("a write has not done what it answers: %s", blitzdb_status_name(status));
     if (client->has_written)
         history_write(before, client->sight);
-    wake(&machine->turn, world.now + up_to(20 * MS));
+    if (machine->turn.is_acting || bzs_member_may_propose(process->member))
+        wake(&machine->turn, world.now + up_to(20 * MS));
 }
 
 static enum step run(struct client *client) {
@@ -152,7 +155,7 @@ void clients_begin(void) {
 void clients_tell(const struct machine *machine) {
     for (struct client *client = clients; client < clients + CLIENTS; client++)
         if (client->step == STEP_WAIT && client->machine == machine && client->actor.due == NEVER)
-            wake(&client->actor, world.now + up_to(one_in(32) ? 4 * TIMEOUT : MS));
+            wake(&client->actor, world.now + up_to(MS) + client->sloth);
 }
 
 static bool has_new_write(void) {

@@ -20,9 +20,9 @@ WRAPPED(bzd_pace_step);
 WRAPPED(bzs_journal_restart);
 
 static blitzdb_status amid_others(blitzdb_status (*call)(blitzdb *), blitzdb *db) {
-    world_pass(up_to(TIMEOUT / 8));
+    linger(TIMEOUT / 8);
     blitzdb_status status = call(db);
-    world_pass(up_to(TIMEOUT / 8));
+    linger(TIMEOUT / 8);
     return status;
 }
 
@@ -58,7 +58,7 @@ blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size
 /** A snapshot is between two shards. */
 void __wrap_bzd_pace_step(struct bzd_pace *pace) {
     __real_bzd_pace_step(pace);
-    world_pass(up_to(TIMEOUT / 2));
+    linger(TIMEOUT / 2);
 }
 
 /** Only an image of another member replaces a whole journal. */

@@ -163,17 +163,17 @@ static void run(void *user) {
     }
 }
 
-static bool is_amid_turn(void) {
+static bool would_hold_up(const struct machine *worker) {
     for (unsigned i = 0; i < machine_count; i++)
-        if (machines[i].turn.is_acting)
+        if (machines[i].turn.is_acting || (machines[i].work.is_acting && &machines[i] != worker))
             return true;
     return false;
 }
 
-/** It seldom begins inside a turn, which could not go on before its end. */
+/** It seldom begins inside a turn or other work, which could not go on before its end. */
 static void work(void *user) {
     struct machine *machine = user;
-    if (is_amid_turn() && (world.is_calm || !one_in(16))) {
+    if (would_hold_up(machine) && !one_in(64)) {
         wake(&machine->work, world.now + 10 * MS);
         return;
     }

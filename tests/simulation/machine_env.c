@@ -69,18 +69,18 @@ static int fill_randomly(void *user, void *buffer, size_t size) {
 }
 
 void machine_dawdle(void) {
-    if (!world.is_calm && one_in(32))
-        world_pass(up_to(one_in(64) ? 4 * TIMEOUT : 10 * MS));
+    if (one_in(32))
+        linger(one_in(64) ? 4 * TIMEOUT : 10 * MS);
 }
 
 static void take_time(const struct machine *machine, enum disk_call call) {
     if (call == DISK_SYNCS && world.now < machine->faults.slow_until) {
         counts.slow_syncs++;
-        world_pass(up_to(3 * TIMEOUT));
+        linger(3 * TIMEOUT);
     } else if (machine->work.is_acting && !machine->turn.is_acting) {
-        world_pass(up_to(TIMEOUT / 2));
+        linger(TIMEOUT / 2);
     } else if (call == DISK_SYNCS) {
-        world_pass(up_to(4 * MS));
+        linger(4 * MS);
     } else {
         machine_dawdle();
     }

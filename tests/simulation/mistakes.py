@@ -3,7 +3,7 @@
 
 mistakes.py BUILD_DIR [--all] [name...]
 
-Mistakes that take thousands of runs to show are tried with --all, or by name.
+Mistakes that take hundreds of runs or more to show are tried with --all, or by name.
 """
 
 import argparse
@@ -40,7 +40,7 @@ MISTAKES = {
     "vote_for_shorter_journal": ("consensus/inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
     "image_lacks_late_changes": ("consensus/draft.c", ".position < draft->end;", ".position < draft->begin;"),
 }
-RARE: set[str] = set()
+RARE = {"vote_despite_promise", "follower_shows_own_changes", "agreement_of_another_reign", "forget_vote"}
 
 
 def build(name, command, folder):

@@ -21,18 +21,20 @@
 
 /** What is counted, and how often a thousand runs must see it. */
 #define WORLD_COUNTS(X)                                                                                      \
-    X(turns, 1)                                                                                              \
-    X(letters, 1)                                                                                            \
-    X(lost_letters, 1)                                                                                       \
-    X(doubled_letters, 1)                                                                                    \
-    X(late_letters, 1)                                                                                       \
-    X(cuts, 1)                                                                                               \
-    X(pauses, 1) X(clock_jumps, 1) X(kills, 1) X(power_failures, 1) X(blackouts, 1) X(ends_at_file_calls, 1) \
-        X(torn_files, 1) X(damaged_tails, 1) X(slow_syncs, 1) X(full_disks, 1) X(failed_syncs, 1)            \
-            X(refused_memory, 1) X(failed_members, 1) X(wipes, 1) X(additions, 1) X(removals, 1)             \
-                X(hand_overs, 1) X(elections, 1) X(reloads, 1) X(images_written, 1) X(images_installed, 1)   \
-                    X(fuzzy_images, 1) X(writes, 1) X(reads, 1) X(follower_reads, 1) X(unknown_outcomes, 1)  \
-                        X(undone_writes, 1)
+    X(turns, 500000)                                                                                         \
+    X(letters, 500000)                                                                                       \
+    X(lost_letters, 15000)                                                                                   \
+    X(doubled_letters, 15000)                                                                                \
+    X(late_letters, 15000)                                                                                   \
+    X(cuts, 1500)                                                                                            \
+    X(pauses, 500)                                                                                           \
+    X(clock_jumps, 500) X(kills, 1500) X(power_failures, 1500) X(blackouts, 150) X(ends_at_file_calls, 1000) \
+        X(torn_files, 300) X(damaged_tails, 100) X(slow_syncs, 1500) X(full_disks, 4000)                     \
+            X(failed_syncs, 300) X(refused_memory, 500) X(failed_members, 800) X(wipes, 150)                 \
+                X(additions, 150) X(removals, 80) X(hand_overs, 300) X(elections, 2500) X(reloads, 500)      \
+                    X(images_written, 3000) X(images_installed, 200) X(fuzzy_images, 1000) X(writes, 15000)  \
+                        X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000)                   \
+                            X(undone_writes, 1000)
 
 /** Sums over all runs. */
 extern struct counts {
@@ -94,6 +96,12 @@ static inline bool one_in(unsigned calls) {
 /** A span of which small ones are as likely as large ones, over some orders of magnitude. */
 static inline int64_t up_to(int64_t span) {
     return 1 + below((uint64_t)span >> below(8));
+}
+
+/** Lets up to so much time pass, unless the world is calm. */
+static inline void linger(int64_t span) {
+    if (!world.is_calm)
+        world_pass(up_to(span));
 }
 
 #endif
