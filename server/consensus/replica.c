@@ -14,6 +14,7 @@ static void change_reign(struct bzs_member *member, enum bzs_duty duty) {
     pthread_mutex_lock(&standing->mutex);
     standing->duty = BZS_DUTY_NONE;
     standing->fresh_until_ms = 0;
+    standing->filled = NULL;
     standing->reign++;
     if (duty == BZS_DUTY_LEADS) {
         standing->led_reign = standing->reign;

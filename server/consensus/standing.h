@@ -19,7 +19,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <blitzdb/durability.h>
+#include <blitzdb/changes.h>
 
 /** An address is "host:port@port": for clients, then for members. */
 enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
@@ -78,7 +78,7 @@ struct bzs_progress {
 /** Whether what was read in a reign before a moment is fresh enough. */
 static inline bool bzs_standing_holds(const struct bzs_standing *standing, uint64_t reign, int64_t now_ms) {
     blitzdb *filled = standing->filled; /* one that is refused memory empties itself before the reign ends */
-    return (filled == NULL || blitzdb_log_position(filled) != 0) && now_ms < standing->fresh_until_ms &&
+    return (filled == NULL || blitzdb_changes_position(filled) != 0) && now_ms < standing->fresh_until_ms &&
            reign == standing->reign;
 }
 
