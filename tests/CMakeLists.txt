@@ -238,6 +238,8 @@ if(TARGET blitzdb_server_core)
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_unit_test(server/settings/config_group blitzdb_server_core -Wl,--wrap=strdup)
         blitzdb_add_unit_test(server/group/links blitzdb_group -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+        blitzdb_add_unit_test(server/group/group_start blitzdb_group
+                              -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)
     endif()
     blitzdb_add_unit_test(server/net/http_absent blitzdb_server_core)
     if(TARGET test_http_absent)

@@ -349,8 +349,10 @@ static int open_descriptors(struct bzs_links *links) {
 struct bzs_links *bzs_links_open(const struct bzs_talk_place *place) {
     int patience_ms = 4 * (int)place->config->group.election_ms;
     struct bzs_links *links = sodium_init() >= 0 ? malloc(sizeof(*links)) : NULL;
-    if (links == NULL)
+    if (links == NULL) {
+        errno = ENOMEM;
         return NULL;
+    }
     *links = (struct bzs_links){.place = *place,
                                 .patience_ms = patience_ms > PATIENCE_MIN_MS ? patience_ms : PATIENCE_MIN_MS,
                                 .now_ms = bzs_clock_ms(CLOCK_MONOTONIC),

@@ -1,0 +1,58 @@
+/* A member that cannot start; those that run are in integration/. */
+#include <criterion/criterion.h>
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <blitzdb/agreed.h>
+
+#include "group/group.h"
+#include "refuse_allocations.h"
+#include "telemetry/messages.h"
+#include "tmpdir.h"
+
+static int threads_left;
+
+__typeof__(pthread_create) __real_pthread_create, __wrap_pthread_create;
+
+int __wrap_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *argument) {
+    return threads_left-- > 0 ? __real_pthread_create(thread, attributes, run, argument) : EAGAIN;
+}
+
+static int lowest_free_descriptor(void) {
+    int fd = dup(STDERR_FILENO);
+    close(fd);
+    return fd;
+}
+
+/* Whichever allocation or thread is refused, that is said, and descriptors and directory are given back. */
+Test(group_start, gives_everything_back) {
+    struct tmpdir dir;
+    struct bzs_standing standing;
+    char address[] = "127.0.0.1:1@2";
+    struct bzs_messages silence = {.level = BZS_ALWAYS};
+    struct bzs_config config = {.dir = dir.path, .group = {.address = address, .election_ms = 500}};
+    const struct bzs_group_place place = {.config = &config, .messages = &silence, .standing = &standing};
+    const blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED};
+    blitzdb *db;
+    tmpdir_create(&dir);
+    bzs_standing_init(&standing);
+    cr_assert_eq(blitzdb_open(NULL, &options, &db), BLITZDB_OK);
+    int free_fd = lowest_free_descriptor();
+
+    for (int allocations = 0, threads = 0; threads < 2; allocations++) {
+        blitzdb_error error = {0};
+        allocations_left = allocations;
+        threads_left = threads;
+        const struct bzs_group_thread *group = bzs_group_start(&place, db, &error);
+        allocations_left = -1;
+        cr_assert(group == NULL && error.text[0] != '\0' && allocations < 100, "%s", error.text);
+        cr_assert_eq(lowest_free_descriptor(), free_fd);
+        threads += strstr(error.text, "threads") != NULL;
+    }
+
+    cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
+    bzs_standing_deinit(&standing);
+    tmpdir_remove(&dir);
+}
