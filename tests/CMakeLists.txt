@@ -215,6 +215,7 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/catalog blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/lookup blitzdb_server_core)
     blitzdb_add_unit_test(server/net/metrics blitzdb_server_core)
+    blitzdb_add_unit_test(server/net/reign blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/console/tunnels blitzdb_server_core
                           -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)
     blitzdb_add_unit_test(server/engine/login_limit blitzdb_server_core)

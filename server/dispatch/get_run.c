@@ -5,6 +5,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "catalog/lookup.h"
+#include "cluster/gate.h"
 #include "dispatch/accounting.h"
 #include "dispatch/modes.h"
 #include "engine/worker.h"
@@ -60,13 +61,20 @@ static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
     return end - from;
 }
 
+/** A leader that has all slots admits reads with the command before them: they are settled together. */
+static bool is_admitted_along(const struct bzs_call *call) {
+    const struct bzs_reign *reign = &call->session->worker->reign;
+    return reign->leads && reign->saw_data && call->session->modes == 0 &&
+           call->server->hub.watching == BZS_WATCHING_GROUP && !bzs_gate_is_split(call->server->cluster);
+}
+
 /** Whether these commands are GETs, and nothing but their answer is asked for. */
 static bool is_plain(struct bzs_call *call) {
     const struct bzs_session *session = call->session;
     call->command = bzs_command_find(call->argv[0]);
-    return call->command != NULL && (call->command->traits & BZS_GETS) != 0 && !bzs_modes_matter(call) &&
-           session->multi == NULL && !session->worker->loading &&
-           bzs_group_takes(&session->worker->account->group, call);
+    return call->command != NULL && (call->command->traits & BZS_GETS) != 0 &&
+           (!bzs_modes_matter(call) || is_admitted_along(call)) && session->multi == NULL &&
+           !session->worker->loading && bzs_group_takes(&session->worker->account->group, call);
 }
 
 /** How many of the first GETs the user may run; the next one is refused by itself. */

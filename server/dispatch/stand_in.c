@@ -1,5 +1,6 @@
 #include "dispatch/stand_in.h"
 
+#include "engine/bulletins.h"
 #include "engine/shared.h"
 
 struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {

@@ -9,14 +9,8 @@
 #ifndef BLITZDB_SERVER_BULLETINS_H
 #define BLITZDB_SERVER_BULLETINS_H
 
-#include <pthread.h>
-#include <stdatomic.h>
-#include <stdint.h>
-
-#include "base/link.h"
 #include "base/slice.h"
-
-struct bzs_server;
+#include "engine/shared.h"
 
 /** Whom it is for; the first two are part of notes. */
 enum bzs_bulletin_kind {
@@ -25,18 +19,10 @@ enum bzs_bulletin_kind {
     BZS_BULLETIN_EVENT,       /**< a keyspace event: the leader's own clients */
 };
 
-/** Those that are kept back. */
-struct bzs_bulletins {
-    pthread_mutex_t mutex; /**< after the locks of keys, before those of topics */
-    struct bzs_link queue;
-    _Atomic size_t size_bytes;
-};
-
 void bzs_bulletins_init(struct bzs_bulletins *bulletins);
 void bzs_bulletins_deinit(struct bzs_bulletins *bulletins);
 
-/** The commands of this thread belong to a reign as leader from now on; 0: to none. Returns the one before.
- */
+/** The commands of this thread belong to this reign as leader; 0: to none. Returns the one before. */
 uint64_t bzs_bulletins_enter(uint64_t reign);
 
 /** Publishes, on a server alone at once; returns how many of its own clients listen. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cluster/gate.h"
+#include "engine/bulletins.h"
 #include "engine/effects.h"
 #include "engine/shared.h"
 #include "push/tracking.h"

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "cluster/cluster.h"
+#include "engine/bulletins.h"
 #include "engine/events.h"
 #include "engine/worker.h"
 #include "group/group.h"

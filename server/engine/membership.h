@@ -2,7 +2,7 @@
  * @file
  * @brief The server as a member: it starts and ends its group's thread, and tells the workers what that says.
  *
- * What a member may answer is decided in dispatch/routing.h, and when in net/reign.h.
+ * What a member may answer is decided in dispatch/routing.h, and when in net/settle.h.
  */
 #ifndef BLITZDB_SERVER_MEMBERSHIP_H
 #define BLITZDB_SERVER_MEMBERSHIP_H

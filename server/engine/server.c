@@ -11,6 +11,7 @@
 #include "access/user_file.h"
 #include "base/clock.h"
 #include "cluster/cluster.h"
+#include "engine/bulletins.h"
 #include "engine/events.h"
 #include "engine/long_scripts.h"
 #include "engine/membership.h"

@@ -34,7 +34,6 @@
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
-#include "engine/bulletins.h"
 #include "engine/login_limit.h"
 #include "engine/numbers.h"
 #include "engine/side.h"
@@ -57,6 +56,13 @@ struct bzs_long_scripts {
     pthread_cond_t has_left;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
+};
+
+/** What a leader has yet to publish; see bulletins.h. */
+struct bzs_bulletins {
+    pthread_mutex_t mutex; /**< after the locks of keys, before those of topics */
+    struct bzs_link queue;
+    _Atomic size_t size_bytes;
 };
 
 /** The server. */

@@ -2,6 +2,7 @@
 
 #include "catalog/key_search.h"
 #include "cluster/gate.h"
+#include "engine/bulletins.h"
 #include "engine/shared.h"
 #include "push/peer.h"
 #include "scripting/function_store.h"

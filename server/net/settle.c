@@ -3,6 +3,7 @@
 #include "cluster/gate.h"
 #include "dispatch/modes.h"
 #include "dispatch/routing.h"
+#include "engine/bulletins.h"
 #include "engine/shared.h"
 #include "group/group.h"
 #include "net/reign.h"

@@ -7,6 +7,7 @@
 
 #include "commands/command.h"
 #include "dispatch/modes.h"
+#include "engine/bulletins.h"
 #include "engine/effects.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
