@@ -76,10 +76,6 @@ bool bzs_cluster_order(struct bzs_cluster *cluster, struct bzs_cluster_order *or
 /** False if there is nothing to do, or it cannot be done now. */
 static bool work(struct bzs_office *office) {
     const struct bzs_atlas *atlas = &office->atlas;
-    if (atlas->move.stage == BZS_MOVE_ARRIVING && office->stored_step == 0) { /* under an earlier leader */
-        bzs_arrival_end(office);
-        return bzs_office_save(office);
-    }
     bzs_envoy_attend(office);
     struct bzs_cluster_order *order = bzs_cluster_next_order(office->cluster);
     if (order != NULL)

@@ -157,6 +157,11 @@ static void keep_in_touch(struct bzs_office *office) {
 
 void bzs_envoy_attend(struct bzs_office *office) {
     struct bzs_received *received;
+    if (office->atlas.move.stage == BZS_MOVE_ARRIVING &&
+        office->stored_step == 0) { /* under an earlier leader */
+        bzs_arrival_end(office);
+        (void)bzs_office_save(office);
+    }
     while (bzs_office_lasts(office) && (received = bzs_cluster_next_note(office->cluster)) != NULL) {
         struct bzs_note note;
         if (bzs_note_decode((struct bzs_slice){received->bytes, received->size}, &note, &office->heard))

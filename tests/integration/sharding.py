@@ -1,0 +1,380 @@
+"""CLUSTER, and slots that move between groups while clients work: sharding.py SERVER [--rounds N]."""
+
+import argparse
+import binascii
+import collections
+import concurrent.futures
+import contextlib
+import itertools
+import logging
+import subprocess
+import threading
+
+import redis
+from group_process import Group, ask_all, fingerprints, until
+from redis_process import need_redis
+from wire import Failure, encode, expect, receive_rest
+
+ALL, LOWER, UPPER = (0, 16383), (0, 8191), (8192, 16383)  # "b" and "c" are in the lower half, "a" in the upper
+LIBRARY = "#!lua name=%s\nredis.register_function('%s', function(keys) return redis.call('INCR', keys[1]) end)"
+
+
+def slot_of(tag):
+    return binascii.crc_hqx(tag.encode(), 0) % 16384
+
+
+def same(got, wanted):
+    expect(got == wanted, "got %.300r, not %.300r" % (got, wanted))
+
+
+def refused(reply, text):
+    expect(isinstance(reply, Failure) and text in reply, "got %r, not the error %r" % (reply, text))
+
+
+def moved(tag, member):
+    return "MOVED %d %s" % (slot_of(tag), member.address)
+
+
+def has_scripts(member):
+    return member.ask("EVAL_RO", "return 1", 0) == 1
+
+
+def info(member, name):
+    return dict(line.split(":", 1) for line in member.ask("CLUSTER", "INFO").decode().splitlines())["cluster_" + name]
+
+
+def ranges(member):
+    return [(first, last, leader[1]) for first, last, leader, *_ in member.ask("CLUSTER", "SLOTS")]
+
+
+def flags(member, other):
+    lines = [line.split() for line in member.ask("CLUSTER", "NODES").decode().splitlines()]
+    return next((words[2] for words in lines if words[1].startswith(other.address + "@")), None)
+
+
+def meet(member, other):
+    return member.ask("CLUSTER", "MEET", other.host, other.port)
+
+
+def begin_move(source, slots, target):
+    same(source.ask("CLUSTER", "MOVE", *slots, target.address), b"OK")
+
+
+def rest(*members):
+    until(lambda: all(info(member, "move_state") == "none" for member in members), "the move is over")
+
+
+def move(source, slots, target):
+    """Returns why it failed."""
+    begin_move(source, slots, target)
+    rest(source, target)
+    return info(source, "move_error")
+
+
+def fill(member, count):
+    ask_all(member.client(), [("SET", "filler%d" % number, "x" * 500) for number in range(count)])
+
+
+def one_group(group):
+    leader, (follower, other) = group.leader(), group.followers()
+    name = leader.ask("CLUSTER", "MYID")
+    [(*slots, first, _, _)] = follower.ask("CLUSTER", "SLOTS")
+    same((tuple(slots), first), (ALL, [b"127.0.0.1", leader.port, name, []]))
+    [shard] = follower.client(3).ask("CLUSTER", "SHARDS")
+    same([node[b"role"] for node in shard[b"nodes"]], [b"master", b"replica", b"replica"])
+    same((flags(follower, follower), flags(follower, leader)), ("myself,slave", "master"))
+    same([line.split()[3] for line in other.ask("CLUSTER", "REPLICAS", name)], [name, name])
+    same(leader.ask("CLUSTER", "MYSHARDID"), other.ask("CLUSTER", "MYSHARDID"))
+    same((info(other, "state"), info(other, "known_nodes")), ("ok", "3"))
+    for key, tag in (("", ""), ("x{ä}{b}", "ä"), ("{}{b}", "{}{b}"), ("{{b}}", "{b"), ("}{", "}{")):
+        same(other.ask("CLUSTER", "KEYSLOT", key), slot_of(tag))
+    same(leader.ask("MSET", "a", 1, "{a}2", 2, "b", 3), b"OK")
+    same(leader.ask("CLUSTER", "GETKEYSINSLOT", slot_of("b"), 9), [b"b"])
+    same(len(leader.ask("CLUSTER", "GETKEYSINSLOT", slot_of("a"), 1)), 1)
+    queue = [("GET", "b"), ("CLUSTER", "COUNTKEYSINSLOT", slot_of("a")), ("CLUSTER", "HANDOVER")]
+    *_, (_, count, order) = ask_all(leader.client(), [("MULTI",), *queue, ("EXEC",)])
+    same(count, 2)
+    refused(order, "transaction")
+    refused(follower.ask("CLUSTER", "HANDOVER"), leader.address)
+    for words, error in (
+        (("COUNTKEYSINSLOT", 16384), "Invalid slot"),
+        (("GETKEYSINSLOT", 1, -1), "number of keys"),
+        (("REPLICAS", other.ask("CLUSTER", "MYID")), "not a master"),
+        (("FORGET", "f" * 40), "Unknown node"),
+        (("MEMBER", "DROP", other.address), "syntax"),
+        (("MEET", other.host, 65536), "Invalid base port"),
+        (("MEET", other.host, other.port), "of this group"),
+        (("MOVE", 2, 1, other.address), "out of range"),
+        (("MOVE", 1, 2, other.address), "no member of another"),
+        (("ADDSLOTS", 1), "not available"),
+    ):
+        refused(leader.ask("CLUSTER", *words), error)
+    same(leader.ask("FLUSHALL"), b"OK")
+    same(leader.ask("CLUSTER", "HANDOVER", other.ask("CLUSTER", "MYID")), b"OK")
+    same(group.settle(), other)
+
+
+def meeting(one, two):
+    two.ask("SET", "a", 1)
+    refused(meet(one, two), "not empty")
+    two.ask("FLUSHALL")
+    early = one.client()
+    ask_all(early, [("SELECT", 1), ("SET", "a", 1)])
+    refused(meet(one, two), "database 0 only")
+    one.ask("FLUSHALL")
+    same([meet(one, two), meet(one, two)], [b"OK", b"OK"])
+    refused(early.ask("SET", "a", 1), "only database 0")
+    same(two.ask("GET", "a"), moved("a", one))
+    one.restart()
+    until(lambda: one.state() == "leader", "it leads again")
+    same(move(one, UPPER, two), "")
+    same(one.ask("GET", "a"), moved("a", two))
+
+
+def rules(one, two):
+    client = one.client()
+    for words, error in (
+        (("MGET", "b", "c"), "CROSSSLOT"),
+        (("SELECT", 1), "SELECT is not allowed"),
+        (("MOVE", "b", 1), "MOVE is not allowed"),
+        (("SWAPDB", 0, 1), "SWAPDB is not allowed"),
+        (("COPY", "b", "{b}2", "DB", 1), "out of range"),
+        (("SORT", "b", "BY", "*{b}"), "BY option"),
+        (("SORT", "b", "GET", "{c}*"), "GET option"),
+        (("SSUBSCRIBE", "a"), moved("a", two)),
+        (("SPUBLISH", "a", "b"), moved("a", two)),
+        (("CLUSTER", "MOVE", *ALL, two.address), "not all of these"),
+        (("CLUSTER", "FORGET", two.address), "has slots"),
+    ):
+        refused(client.ask(*words), error)
+    ask_all(client, [("SELECT", 0), ("SORT", "b", "BY", "{b}*", "GET", "#"), ("MULTI",), ("GET", "b"), ("GET", "c")])
+    refused(client.ask("EXEC"), "CROSSSLOT")
+    if has_scripts(one):
+        same(client.ask("EVAL", "return redis.call('EXISTS', 'c')", 1, "b"), 0)
+        refused(client.ask("EVAL", "return redis.call('SET', 'a', 1)", 0), "non local key")
+    client.ask("SUBSCRIBE", "news")
+    two.ask("PUBLISH", "news", "good")
+    same(client.read(), [b"message", b"news", b"good"])
+
+
+def all_types(one, two):
+    later_ms = 4102444800000
+    writes = [
+        ("SET", "", ""),
+        ("SET", "{b}text", "x" * 600000, "PXAT", later_ms),
+        ("RPUSH", "{b}list", *range(1000)),
+        ("PEXPIREAT", "{b}list", later_ms),
+        ("HSET", "{b}hash", "f", 1, "g", 2),
+        ("HPEXPIREAT", "{b}hash", later_ms, "FIELDS", 1, "f"),
+        ("SADD", "{b}set", 1, "two"),
+        ("ZADD", "{b}sorted", "-inf", "low", 0.1, "high"),
+        ("XADD", "{b}stream", "1-1", "f", "v"),
+        ("XGROUP", "CREATE", "{b}stream", "g", 0),
+        ("XREADGROUP", "GROUP", "g", "reader", "STREAMS", "{b}stream", ">"),
+        ("XGROUP", "CREATE", "{b}empty", "g", 0, "MKSTREAM"),
+    ]
+    ask_all(one.client(), writes)
+    keys = one.ask("KEYS", "*")
+    before = list(fingerprints(one.client(), keys))
+    listeners = {member: member.client() for member in (one, two)}
+    for listener in listeners.values():
+        ask_all(listener, [("CONFIG", "SET", "notify-keyspace-events", "EAn"), ("PSUBSCRIBE", "*")])
+    same(move(one, LOWER, two), "")
+    same(list(fingerprints(two.client(), keys)), before)
+    same(two.ask("HPEXPIRETIME", "{b}hash", "FIELDS", 2, "f", "g"), [later_ms, -1])
+    same((one.ask("DBSIZE"), two.ask("DBSIZE")), (0, len(keys)))
+    for member, listener in listeners.items():
+        ask_all(member.client(), [("CONFIG", "SET", "notify-keyspace-events", ""), ("PUBLISH", "no event", "")])
+        same(listener.read()[2], b"no event")
+    same(move(two, LOWER, one), "")
+
+
+def sessions(one, two):
+    blocked, patient, watcher, queuer, subscriber, cacher = (one.client(3 if at == 5 else 2) for at in range(6))
+    blocked.connection.sendall(encode("BLPOP", "b", 0))
+    patient.connection.sendall(encode("BLPOP", "c", 0))
+    until(lambda: one.info("clients")["blocked_clients"] == "2", "both wait")
+    ask_all(watcher, [("WATCH", "b"), ("MULTI",), ("SET", "c", 1)])
+    ask_all(queuer, [("MULTI",), ("SET", "b", 1)])
+    ask_all(cacher, [("CLIENT", "TRACKING", "ON"), ("GET", "b")])
+    subscriber.ask("SSUBSCRIBE", "b")
+    same(move(one, [slot_of("b")] * 2, two), "")
+    same((blocked.read(), queuer.ask("EXEC"), watcher.ask("EXEC")), (moved("b", two), moved("b", two), None))
+    same((cacher.reader.readline(), cacher.read(), cacher.read()), (b">2\r\n", b"invalidate", None))
+    same(receive_rest(subscriber.connection), b"")
+    one.ask("RPUSH", "c", "x")
+    same(patient.read(), [b"c", b"x"])
+    same(move(two, [slot_of("b")] * 2, one), "")
+
+
+def refusals(one, two):
+    fill_lower = [("SET", "{b}%d" % number, "x" * 100000) for number in range(60)]
+    ask_all(one.client(), [("FLUSHALL",), *fill_lower])
+    same(two.ask("CONFIG", "SET", "maxmemory", "3mb"), b"OK")
+    expect("memory" in move(one, LOWER, two), "a full group takes no slots")
+    same((one.ask("DBSIZE"), two.ask("DBSIZE"), one.ask("STRLEN", "{b}1")), (60, 0, 100000))
+    two.ask("CONFIG", "SET", "maxmemory", 0)
+    one.ask("FLUSHALL")
+    if has_scripts(one):
+        one.ask("FUNCTION", "LOAD", LIBRARY % ("first", "first"))
+        two.ask("FUNCTION", "LOAD", LIBRARY % ("second", "second"))
+        expect("other functions" in move(one, LOWER, two), "functions are not mixed")
+        one.ask("FUNCTION", "LOAD", LIBRARY % ("second", "second"))
+        same((move(one, LOWER, two), two.ask("FCALL", "first", 1, "b")), ("", 1))
+        same(move(two, LOWER, one), "")
+
+
+class Load(contextlib.ExitStack):
+    """Threads that each repeat a step."""
+
+    def __init__(self, *steps):
+        super().__init__()
+        self.counts = collections.Counter()
+        self.is_over = threading.Event()
+        self.callback(lambda: [future.result() for future in self.futures.values()])
+        pool = self.enter_context(concurrent.futures.ThreadPoolExecutor(len(steps)))
+        self.callback(self.is_over.set)
+        self.futures = {step: pool.submit(self.repeat, step) for step in steps}
+
+    def repeat(self, step):
+        while not self.is_over.wait(0.001):  # spares the processor
+            step(self.counts[step])
+            self.counts[step] += 1
+
+    def go_on(self):
+        before = self.counts.copy()
+        steps = self.futures.items()
+        until(lambda: all(self.counts[step] > before[step] or future.done() for step, future in steps), "all work")
+
+
+def under_load(one, two, rounds):
+    """redis-py as it comes: it sees no error, and each answer is the only possible one."""
+    logging.getLogger("redis").setLevel(logging.CRITICAL)  # it logs each redirection
+    cluster = redis.RedisCluster(one.host, one.port, reinitialize_steps=1000)
+
+    def count(step):
+        same(cluster.incr("count%d" % (step % 20)), step // 20 + 1)
+
+    def create_and_delete(step):
+        same(cluster.delete("gone") if step % 2 else cluster.setnx("gone", 1), 1)
+
+    def produce(step):
+        cluster.rpush("{q}in", step)
+
+    def consume(step):
+        if cluster.execute_command("BLMOVE", "{q}in", "{q}out%d" % len(consumed), "LEFT", "RIGHT", 0.05):
+            same(cluster.lrange("{q}out%d" % len(consumed), 0, -1), [b"%d" % len(consumed)])
+            consumed.append("{q}out%d" % len(consumed))
+
+    def run_long_script(step):
+        script = "local n = redis.call('INCR', '{s}undeclared'); for _ = 1, 20000 do redis.call('PING') end; return n"
+        same(cluster.eval(script, 1, "s"), step + 1)
+
+    consumed = []
+    same(move(two, UPPER, one), "")
+    fill(one, 500)
+    with Load(count, create_and_delete, produce, consume, *[run_long_script] * has_scripts(one)) as load:
+        for source, target in [(one, two), (two, one)] * 2 * rounds:
+            load.go_on()
+            same(move(source, ALL, target), "")
+        load.go_on()
+    same((one.ask("EXISTS", "{q}none", *consumed), two.ask("DBSIZE")), (len(consumed), 0))
+
+
+def recovery(one, two):
+    name = one.ask("CLUSTER", "MYSHARDID")
+    one.end()
+    subprocess.run([*one.command(), "--group-recover", "yes"], check=True, capture_output=True)
+    one.start()
+    until(lambda: one.state() == "leader", "it leads again")
+    same((move(one, ALL, two), one.ask("CLUSTER", "MYSHARDID")), ("", name))
+    same(two.ask("CLUSTER", "FORGET", one.ask("CLUSTER", "MYID")), b"OK")
+    same((flags(two, one), two.ask("EXISTS", "filler1", "filler2")), (None, 2))
+    refused(meet(two, one), "forgotten")
+
+
+class Ledger:
+    """Counts at any member that will, and knows between which numbers each counter must be."""
+
+    def __init__(self, members):
+        self.members = itertools.cycle(members)
+        self.client = None
+        self.least, self.most = collections.Counter(), collections.Counter()
+
+    def increment(self, key):
+        try:
+            self.client = self.client or next(self.members).client()
+            self.most[key] += 1
+            reply = self.client.ask("INCR", key)
+        except (OSError, AssertionError):
+            reply = None
+        if isinstance(reply, int):
+            expect(self.least[key] < reply <= self.most[key], "%s went from %d to %d" % (key, self.least[key], reply))
+            self.least[key] = self.most[key] = reply
+            return True
+        self.most[key] -= isinstance(reply, Failure)
+        self.client = None
+        return False
+
+    def __call__(self, step):
+        until(lambda: self.increment("count%d" % (step % 20)), "somebody counts")
+
+
+def lost_leaders(source, target, rounds):
+    """Wherever the kill strikes, the move goes on; tests/unit/server/cluster tries every moment."""
+    same(meet(source.leader(), target.followers()[0]), b"OK")
+    fill(source.leader(), 1000)
+    ledger = Ledger(source.members + target.members)
+    with Load(ledger) as load:
+        for turn in range(2 * rounds):
+            giver, taker = source.settle(), target.settle()
+            victim = (giver, taker)[turn % 2]
+            begin_move(giver, ALL, taker)
+            keys = (1, 1001)[turn // 2 % 2]
+            until(lambda: int(info(giver, "move_keys")) >= keys, "keys are on their way", pause_max_s=0.001)
+            victim.kill()
+            until(lambda: ranges(source.leader()) == [(*ALL, target.leader().port)], "the slots have moved")
+            rest(source.leader(), target.leader())
+            if turn == 0:
+                until(lambda: flags(taker, victim) == "slave,fail", "the other group knows who is silent")
+            victim.start()
+            load.go_on()
+            source, target = target, source
+    for step in range(20):
+        ledger(step)
+    same((source.settle().ask("DBSIZE"), target.settle().ask("DBSIZE")), (1020, 0))
+    reader = source.followers()[0].client()
+    reader.ask("READONLY")
+    until(lambda: reader.ask("STRLEN", "filler1") == 500, "a follower reads")
+    same(move(source.leader(), [slot_of("filler1")] * 2, target.leader()), "")
+    rest(*source.members)
+    same(reader.ask("STRLEN", "filler1"), moved("filler1", target.leader()))
+
+
+def check_by_redis(members):
+    until(lambda: len({repr(member.ask("CLUSTER", "SLOTS")) for member in members}) == 1, "all know the same")
+    said = subprocess.run(["redis-cli", "--cluster", "check", members[0].address], capture_output=True, text=True)
+    expect(said.returncode == 0 and "All nodes agree" in said.stdout, said.stdout + said.stderr)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("server")
+    parser.add_argument("--rounds", type=int, default=1)
+    options = parser.parse_args()
+    need_redis("redis-cli")
+    server = (options.server, "--threads", 2)
+    with Group(*server, size=1) as first, Group(*server, size=1) as second:
+        pair = first.leader(), second.leader()
+        for case in (meeting, rules, all_types, sessions, refusals):
+            case(*pair)
+        under_load(*pair, options.rounds)
+        recovery(*pair)
+    with Group(*server) as first, Group(*server) as second:
+        one_group(first)
+        lost_leaders(first, second, options.rounds)
+        check_by_redis(first.members + second.members)
+
+
+if __name__ == "__main__":
+    main()
