@@ -7,6 +7,7 @@
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "dispatch/accounting.h"
+#include "engine/membership.h"
 #include "engine/shared.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
@@ -304,7 +305,7 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_slowlog(server->telemetry, text);
     if (server->standing != NULL)
         put_group(server, text);
-    if (atomic_load(&server->loading) || blitzdb_stats(server->db, &stats) != BLITZDB_OK)
+    if (atomic_load(&server->loading) || bzs_membership_stats(server, server->db, &stats) != BLITZDB_OK)
         return;
     put_memory(server, &stats, text);
     put_persistence(server, &stats, text);

@@ -12,6 +12,7 @@ import threading
 import time
 
 from console_http import Port
+from group_process import Group
 from monitoring import SKIPPED, need
 from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
 from wire import Client, expect
@@ -273,10 +274,21 @@ CASES = (case_login, case_curves, case_types, case_pages, case_markup_stays_text
          case_phone, case_few_rights, case_no_complaints, case_other_origin)
 
 
+def check_group(browser, program):
+    port = Port()
+    with Group(program, *port.options, size=1, election_ms=200) as group:
+        page = Page(browser, "http://%s/" % port.host)
+        browser.get(page.url)
+        page.submit(password="")
+        page.sees("#overview-panel tr", "%s\tleader" % group.leader())
+        page.sees("#overview-panel dt", "Term")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True)
     parser.add_argument("--screenshots", metavar="FOLDER")
+    parser.add_argument("--group", type=int, help="1: the server can be a member of one")
     options = parser.parse_args()
     need("chromium")
     need("chromedriver")
@@ -291,6 +303,8 @@ def main():
             case(page, client)
         if options.screenshots:
             take_screenshots(page, client, options.screenshots)
+        if options.group:
+            check_group(browser, options.server)
 
 
 if __name__ == "__main__":

@@ -140,7 +140,9 @@ export function startOverview(ask) {
     let showGroup;
     return () => {
         const info = ask("INFO").then(readInfo);
-        info.then((now) => now.group_state && (showGroup ??= card("Group", group))(info), () => showGroup?.(info));
+        info.then((now) => {
+            if (now.group_state) (showGroup ??= card("Group", group))(info);
+        }, () => showGroup?.(info));
         return Promise.all([showLatency(ask("LATENCY", "HISTOGRAM").then(readHistogram)), ...ofInfo.map((show) => show(info))]);
     };
 }

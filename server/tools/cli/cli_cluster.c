@@ -41,22 +41,35 @@ static const struct bzt_member *find_member(const struct task *task) {
 
 /* ---- Members ---- */
 
-/** Returns how many are silent or do not vote. */
-static unsigned print_group(const struct bzt_group *group) {
+/** Asks a member itself: its leader cannot tell that it has just ended, or still loads. */
+static const char *state_of(const struct bzt_member *member, struct bzt_visit *aside) {
+    uint64_t silence_max_ms = aside->group.lag_max_ms;
+    if (!bzt_visit_turn_to(aside, member->address) || !bzt_visit_ask(aside))
+        return "unreachable";
+    if (strcmp(aside->group.state, "follower") != 0)
+        return aside->group.state;
+    return member->silent_ms > silence_max_ms ? "silent" : member->role;
+}
+
+/** Returns how many members neither lead nor follow. */
+static unsigned print_group(const struct bzt_visit *visit) {
+    const struct bzt_group *group = &visit->group;
     unsigned unwell = 0;
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
-    printf("  %-24s %-9s %14s %12s %10s\n", "member", "role", "position", "lag (bytes)", "heard (ms)");
+    printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
-        bool is_silent = member->silent_ms > group->lag_max_ms;
-        printf("  %-24s %-9s %14" PRIu64 " %12" PRIu64 " %10" PRIu64 "%s\n", member->address, member->role,
-               member->position, member->lag_bytes, member->silent_ms, is_silent ? "  silent" : "");
-        unwell += is_silent || strcmp(member->role, "joining") == 0;
+        struct bzt_visit aside = {.endpoint = visit->endpoint, .group = *group};
+        const char *state = state_of(member, &aside);
+        bzt_client_close(aside.client);
+        printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "\n", member->address, state,
+               member->position, member->lag_bytes, member->silent_ms);
+        unwell += strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
     return unwell;
 }
 
 static bool status(struct task *task) {
-    unsigned unwell = print_group(&task->visit.group);
+    unsigned unwell = print_group(&task->visit);
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
@@ -66,8 +79,8 @@ static bool status(struct task *task) {
             printf("slots of %s:%.*s%s\n", node.is_myself ? "this group" : node.address,
                    (int)(rest - node.slots), node.slots, rest == node.slots ? " none" : "");
     bzt_reply_destroy(nodes);
-    return unwell == 0 || bzt_error_set(&task->visit.error, "silent or still joining: %u of %u members",
-                                        unwell, task->visit.group.count);
+    return unwell == 0 ||
+           bzt_error_set(&task->visit.error, "not ready: %u of %u members", unwell, task->visit.group.count);
 }
 
 static bool add(struct task *task) {
@@ -233,7 +246,7 @@ static bool run(struct task *task, enum cli_task kind) {
     struct bzt_visit *visit = &task->visit;
     if (!bzt_visit_leader(visit)) {
         if (kind == CLI_TASK_STATUS && visit->group.count > 0)
-            (void)print_group(&visit->group);
+            (void)print_group(visit);
         return false;
     }
     if (visit->group.state[0] == '\0')

@@ -62,7 +62,8 @@ static bool contain(const struct cli_words *words, size_t from, const char *word
 
 bool cli_words_are_secret(const struct cli_words *words) {
     static const char *const settings[] = {"requirepass", "requirepass-hash",  "masterauth",
-                                           "masteruser",  "tls-key-file-pass", "tls-client-key-file-pass"};
+                                           "masteruser",  "tls-key-file-pass", "tls-client-key-file-pass",
+                                           "group-secret"};
     if (cli_words_has(words, 0, "auth"))
         return true;
     if (cli_words_has(words, 0, "hello") || cli_words_has(words, 0, "migrate"))

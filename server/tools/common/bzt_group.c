@@ -70,8 +70,7 @@ static void set_timeouts(struct bzt_visit *visit, unsigned connect_ms, unsigned 
         bzt_client_set_timeout(visit->client, read_ms);
 }
 
-/** Brings `group` up to date. A member that hangs is soon given up if there are others. */
-static bool ask(struct bzt_visit *visit) {
+bool bzt_visit_ask(struct bzt_visit *visit) {
     unsigned connect_ms = visit->endpoint->connect_timeout_ms, read_ms = visit->endpoint->read_timeout_ms;
     if (visit->group.count > 1)
         set_timeouts(visit, SILENCE_MS, SILENCE_MS);
@@ -98,7 +97,7 @@ bool bzt_visit_leader(struct bzt_visit *visit) {
     int64_t end_ms = patience_ms > 0 ? bzs_clock_ms(CLOCK_MONOTONIC) + patience_ms : INT64_MAX;
     struct bzt_error reason = {""};
     for (unsigned asked = 0, turn = 0;; asked++) {
-        bool has_answer = ask(visit);
+        bool has_answer = bzt_visit_ask(visit);
         if (group->state[0] == '\0' || (has_answer && strcmp(group->state, "leader") == 0))
             return has_answer;
         if (!has_answer)

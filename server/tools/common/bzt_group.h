@@ -40,6 +40,9 @@ bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
 /** Runs a command of up to five words, which end with NULL, and returns its text. An error reply fails. */
 struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const words[]);
 
+/** Brings `group` up to date. A member that hangs is soon given up if there are others. */
+bool bzt_visit_ask(struct bzt_visit *visit);
+
 /** Goes to the leader, and waits for one as long as for a connection. Stays at a server without a group. */
 bool bzt_visit_leader(struct bzt_visit *visit);
 

@@ -86,6 +86,7 @@ Test(cli_words, secrets) {
         "AUTH user pw",
         "HELLO 3 AUTH u p",
         "config set requirepass x",
+        "config set group-secret x",
         "CONFIG SET maxmemory 1 RequirePass x",
         "config set masterauth x",
         "acl SETUSER ann on >pw",
