@@ -1,6 +1,7 @@
 # Groups in one thread, with simulated time, network and disks; world.h is the place to begin.
 add_library(
-    blitzdb_simulation OBJECT world.c disk.c history.c data.c machine_env.c gaps.c machine.c network.c client.c fate.c)
+    blitzdb_simulation OBJECT
+    world.c disk.c history.c data.c machine_env.c gaps.c pledges.c machine.c network.c client.c fate.c)
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
 set(gaps blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot blitzdb_changes_apply

@@ -6,6 +6,7 @@
 
 #include "client.h"
 #include "network.h"
+#include "pledges.h"
 
 struct machine machines[MACHINES_MAX];
 unsigned machine_count;
@@ -89,6 +90,7 @@ static void start(struct machine *machine) {
     else if (machine->setup.recovers)
         machine_stop(machine, ENDING_POWER, 0);
     machine->setup.recovers = false;
+    pledges_check_start(machine);
     wake(&machine->turn, world.now);
 }
 
@@ -122,14 +124,6 @@ static void clear_away(struct machine *machine) {
     wake(&machine->turn, world.now);
 }
 
-static void note_election(struct process *process) {
-    const struct bzs_group_view *view = &process->standing.view;
-    if (process->standing.duty == BZS_DUTY_LEADS && process->led_term != view->term) {
-        process->led_term = view->term;
-        counts.elections++;
-    }
-}
-
 static void take_turn(struct machine *machine) {
     struct process *process = &machine->process;
     network_deliver(machine, world.now);
@@ -139,7 +133,7 @@ static void take_turn(struct machine *machine) {
         bzs_member_order(process->member, process->order, address);
     counts.turns++;
     int wait_ms = bzs_member_turn(process->member);
-    note_election(process);
+    pledges_check_turn(machine);
     if (wait_ms < 0)
         give_up(machine, process->last_words);
     else if (strikes(&machine->faults.turn_ends_in))
@@ -224,7 +218,7 @@ struct machine *machines_leader(void) {
     struct machine *leader = NULL;
     for (struct machine *machine = machines; machine < machines + machine_count; machine++)
         if (machine_is_up(machine) && machine->process.standing.duty == BZS_DUTY_LEADS &&
-            (leader == NULL || machine->process.led_term > leader->process.led_term))
+            (leader == NULL || machine->led_term > leader->led_term))
             leader = machine;
     return leader;
 }

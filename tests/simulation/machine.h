@@ -10,6 +10,7 @@
 
 #include "consensus/member.h"
 #include "disk.h"
+#include "journal/journal.h"
 #include "world.h"
 
 enum { MACHINES_MAX = 6 };
@@ -35,7 +36,6 @@ struct process {
     bool may_fail; /**< it was refused something that it cannot do without */
     bool has_work;
     long block_count;
-    uint64_t led_term;
     enum bzs_order order;      /**< until it is answered */
     const char *order_address; /**< until it is given */
     const char *order_failure;
@@ -51,6 +51,8 @@ struct machine {
     struct faults faults;
     struct actor turn, work;
     struct letter *inbox;
+    uint64_t led_term;
+    struct bzs_ballot last_vote;
     struct process process;
 };
 

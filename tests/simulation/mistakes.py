@@ -14,12 +14,13 @@ import tempfile
 from pathlib import Path
 
 SOURCES = Path(__file__).resolve().parents[2] / "server"
-RUNS_MAX = 10000
+RUNS_MAX = 50000
 
 # name: (file in server, text, what takes its place). White space in the text stands for any.
 MISTAKES = {
     "acknowledge_before_majority": (
-        "consensus/showing.c", "bzs_state_entry(member, member->replica.applied)", "bzs_state_entry(member, member->raft.last_stored)"),
+        "consensus/showing.c", "bzs_state_entry(member, member->replica.applied)",
+        "bzs_state_entry(member, member->raft.last_stored)"),
     "read_without_lease": ("consensus/showing.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
     "lease_outlasts_promise": ("consensus/outbox.c", "* PROMISE_PERCENT / 100", "* 4"),
     "vote_despite_promise": ("consensus/inbox.c", "is_canvass && is_bound(member, letter)", "false"),
@@ -29,7 +30,8 @@ MISTAKES = {
     "keep_replaced_changes": ("consensus/replica.c", "is_own && entry.term != replica->own_term", "false"),
     "follower_shows_own_changes": ("consensus/replica.c", "replica->applied >= replica->own_last", "true"),
     "reign_goes_on": ("consensus/replica.c", "standing->reign++;", ""),
-    "agreement_of_another_reign": ("consensus/standing.c", "reign == standing->led_reign ? standing->agreed : 0", "standing->agreed"),
+    "agreement_of_another_reign": (
+        "consensus/standing.c", "reign == standing->led_reign ? standing->agreed : 0", "standing->agreed"),
     "forget_sync_of_journal": ("journal/journal.c", "bzs_file_sync(journal->env, journal->newest)", "0"),
     "forget_sync_of_directory": ("journal/journal.c", "bzs_file_sync_names(env, journal->dir)", "0"),
     "forget_sync_of_ballot": ("journal/ballot.c", "bzs_file_sync(env, root->file)", "0"),
@@ -37,10 +39,11 @@ MISTAKES = {
     "forget_sync_at_start": ("journal/journal_open.c", "bzs_file_sync(env, journal->newest)", "0"),
     "ignore_failed_sync": ("journal/files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
     "forget_vote": ("consensus/steps.c", "raft_voted_for(&member->raft)", "0"),
-    "vote_for_shorter_journal": ("consensus/inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
+    "vote_for_shorter_journal": (
+        "consensus/inbox.c", "letter->index, letter->index_term, true,", "INT32_MAX, letter->term, true,"),
     "image_lacks_late_changes": ("consensus/draft.c", ".position < draft->end;", ".position < draft->begin;"),
 }
-RARE = {"vote_despite_promise", "follower_shows_own_changes", "agreement_of_another_reign", "forget_vote"}
+RARE = {"vote_despite_promise", "follower_shows_own_changes", "agreement_of_another_reign"}
 
 
 def build(name, command, folder):

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "pledges.h"
+
 static struct {
     unsigned loses_one_in, doubles_one_in, delays_one_in;
     int64_t latency;
@@ -41,13 +43,12 @@ static void post(unsigned sender, struct machine *to, const void *bytes, size_t 
 
 void network_send(void *user, const char *address, const void *bytes, size_t size) {
     struct machine *from = user, *to = machine_at(address);
-    if (size == 0 || size > BZS_LETTER_SIZE_MAX)
-        fail("m%u sends %zu bytes", from->number, size);
     machine_dawdle();
     if (to == NULL || from->process.ending != ENDING_NONE || world.now < from->faults.cut_until[to->number] ||
         happens(network.loses_one_in, &counts.lost_letters))
         return;
     counts.letters++;
+    pledges_check_letter(from, bytes, size);
     post(from->number, to, bytes, size, happens(network.delays_one_in, &counts.late_letters));
     if (happens(network.doubles_one_in, &counts.doubled_letters))
         post(from->number, to, bytes, size, true);

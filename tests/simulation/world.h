@@ -28,13 +28,28 @@
     X(late_letters, 15000)                                                                                   \
     X(cuts, 1500)                                                                                            \
     X(pauses, 500)                                                                                           \
-    X(clock_jumps, 500) X(kills, 1500) X(power_failures, 1500) X(blackouts, 150) X(ends_at_file_calls, 1000) \
-        X(torn_files, 300) X(damaged_tails, 100) X(slow_syncs, 1500) X(full_disks, 4000)                     \
-            X(failed_syncs, 300) X(refused_memory, 500) X(failed_members, 800) X(wipes, 150)                 \
-                X(additions, 150) X(removals, 80) X(hand_overs, 300) X(elections, 2500) X(reloads, 500)      \
-                    X(images_written, 3000) X(images_installed, 200) X(fuzzy_images, 1000) X(writes, 15000)  \
-                        X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000)                   \
-                            X(undone_writes, 1000)
+    X(clock_jumps, 500)                                                                                      \
+    X(kills, 1500)                                                                                           \
+    X(power_failures, 1500)                                                                                  \
+    X(blackouts, 150)                                                                                        \
+    X(ends_at_file_calls, 1000)                                                                              \
+    X(torn_files, 300)                                                                                       \
+    X(damaged_tails, 100)                                                                                    \
+    X(slow_syncs, 1500)                                                                                      \
+    X(full_disks, 4000)                                                                                      \
+    X(failed_syncs, 300)                                                                                     \
+    X(refused_memory, 500)                                                                                   \
+    X(failed_members, 800)                                                                                   \
+    X(wipes, 150)                                                                                            \
+    X(additions, 150)                                                                                        \
+    X(removals, 80)                                                                                          \
+    X(hand_overs, 300)                                                                                       \
+    X(elections, 2500)                                                                                       \
+    X(reloads, 500)                                                                                          \
+    X(images_written, 3000)                                                                                  \
+    X(images_installed, 200)                                                                                 \
+    X(fuzzy_images, 1000)                                                                                    \
+    X(writes, 15000) X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000) X(undone_writes, 1000)
 
 /** Sums over all runs. */
 extern struct counts {
