@@ -5,7 +5,7 @@ target_sources(
             atlas.c
             note.c
             key_set.c
-            state.c
+            common.c
             gate.c
             office.c
             arrival.c

@@ -1,6 +1,6 @@
 #include "cluster/arrival.h"
 
-#include "rdb/key.h"
+#include "rdb/keyed.h"
 #include "rdb/libraries.h"
 
 /* ---- Functions ---- */
@@ -65,7 +65,7 @@ static blitzdb_status put(blitzdb *db, void *user) {
     const struct delivery *delivery = user;
     const blitzdb_set_options how = {.struct_size = sizeof(how),
                                      .expire_at_ms = delivery->parcel.expire_at_ms};
-    return bzs_rdb_key_store(db, delivery->parcel.key, &delivery->value, &how);
+    return bzs_rdb_keyed_store(db, delivery->parcel.key, &delivery->value, &how);
 }
 
 static bool store_next(struct bzs_office *office, struct bzs_rdb_cursor *body) {
@@ -77,10 +77,10 @@ static bool store_next(struct bzs_office *office, struct bzs_rdb_cursor *body) {
     office->cluster->moved_keys++;
     if (parcel->payload.size == 0)
         return bzs_office_delete(office, parcel->key);
-    blitzdb_status status = bzs_rdb_key_unpack(office->cluster->place.db, parcel->payload, &delivery.value);
+    blitzdb_status status = bzs_rdb_keyed_unpack(office->cluster->place.db, parcel->payload, &delivery.value);
     bool is_stored =
         bzs_office_check(office, status) && bzs_office_write(office, &parcel->key, put, &delivery);
-    bzs_rdb_key_release(&delivery.value);
+    bzs_rdb_keyed_release(&delivery.value);
     return is_stored;
 }
 

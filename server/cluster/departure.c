@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "cluster/envoy.h"
-#include "rdb/key.h"
+#include "rdb/keyed.h"
 #include "rdb/libraries.h"
 #include "telemetry/messages.h"
 
@@ -44,7 +44,7 @@ static bool send_batch(struct departure *departure) {
 static blitzdb_status pack(struct departure *departure, struct bzs_slice key) {
     struct bzs_cluster *cluster = departure->office->cluster;
     struct bzs_rdb_packing packing = {.options.version_max = BZS_RDB_REDIS_8_8};
-    blitzdb_status status = bzs_rdb_key_pack(cluster->place.db, key, &packing);
+    blitzdb_status status = bzs_rdb_keyed_pack(cluster->place.db, key, &packing);
     struct bzs_slice payload = {packing.payload.data, status == BLITZDB_OK ? packing.payload.size : 0};
     bzs_note_put_parcel(&departure->batch, &(struct bzs_parcel){key, packing.expire_at_ms, payload});
     free(packing.payload.data);

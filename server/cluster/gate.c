@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "catalog/key_search.h"
-#include "cluster/state.h"
+#include "cluster/common.h"
 #include "settings/member_address.h"
 
 static bool is_known(const struct bzs_cluster *cluster) {

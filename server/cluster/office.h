@@ -8,7 +8,7 @@
 #ifndef BLITZDB_SERVER_OFFICE_H
 #define BLITZDB_SERVER_OFFICE_H
 
-#include "cluster/state.h"
+#include "cluster/common.h"
 
 /** Election timeouts for which an answer or a long command is waited for: while clients wait, and else. */
 enum { BZS_HASTE_TIMEOUTS = 2, BZS_PATIENCE_TIMEOUTS = 20 };

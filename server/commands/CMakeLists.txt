@@ -64,8 +64,8 @@ target_sources(
             connection/pubsub.c
             connection/wait.c
             cluster/topology.c
-            cluster/orders.c
-            cluster/cluster.c
+            cluster/steering.c
+            cluster/subcommands.c
             scripts/script.c
             scripts/function.c
             server/server.c

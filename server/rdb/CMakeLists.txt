@@ -6,7 +6,7 @@ target_sources(
             libraries.c packed.c
             unpack.c
             payload.c
-            key.c
+            keyed.c
             stream_read.c
             stream_write.c
             rdb_file.c)

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief DUMP and RESTORE: values as Redis packs them; see rdb/key.h.
+ * @brief DUMP and RESTORE: values as Redis packs them; see rdb/keyed.h.
  */
 #include <stdlib.h>
 
 #include "commands/data.h"
 #include "commands/long.h"
-#include "rdb/key.h"
+#include "rdb/keyed.h"
 #include "session/changes.h"
 
 /** A large payload passes to the reply, and is not copied. */
@@ -25,7 +25,7 @@ static void run_dump(struct bzs_call *call) {
     const struct bzs_config *config = call->server->config;
     struct bzs_rdb_packing packing = {.options = {.version_max = (unsigned)config->dump_stream_version,
                                                   .is_for_valkey = config->dumps_for_valkey != 0}};
-    blitzdb_status status = bzs_rdb_key_pack(call->db, call->argv[1], &packing);
+    blitzdb_status status = bzs_rdb_keyed_pack(call->db, call->argv[1], &packing);
     if (status == BLITZDB_NOT_FOUND) {
         bzs_call_missed(call, call->argv[1]);
         bzs_reply_null(call->reply);
@@ -123,7 +123,7 @@ static void store(struct bzs_call *call, const struct bzs_rdb_unpacked *value, b
 
     if (needs_deadline && !bzs_data_deadline(call, 2, BZS_TIME_RELATIVE, &how.expire_at_ms))
         return;
-    blitzdb_status status = bzs_rdb_key_store(call->db, *key, value, &how);
+    blitzdb_status status = bzs_rdb_keyed_store(call->db, *key, value, &how);
 
     if (status == BLITZDB_CONDITION_FAILED) {
         reply_busy(call);
@@ -136,14 +136,14 @@ static void store(struct bzs_call *call, const struct bzs_rdb_unpacked *value, b
 static void restore(struct bzs_call *call, const blitzdb_set_options *how) {
     struct bzs_rdb_unpacked value;
 
-    if (is_good(call, &value, bzs_rdb_key_unpack(call->db, call->argv[3], &value))) {
+    if (is_good(call, &value, bzs_rdb_keyed_unpack(call->db, call->argv[3], &value))) {
         bool has_expired = how->expire_at_ms != 0 && how->expire_at_ms <= bzs_call_now_ms(call);
         if (has_expired || (value.collection != NULL && value.length == 0))
             replace_by_nothing(call, how->condition == BLITZDB_IF_ANY);
         else
             store(call, &value, *how);
     }
-    bzs_rdb_key_release(&value);
+    bzs_rdb_keyed_release(&value);
 }
 
 static void run_restore(struct bzs_call *call) {

@@ -1,4 +1,4 @@
-#include "cluster/state.h"
+#include "cluster/common.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "rdb/key.h"
+#include "rdb/keyed.h"
 
 /** Notes type and expiry, and packs a string. */
 static void look_at(void *user, const blitzdb_view_entry *entry) {
@@ -45,7 +45,7 @@ static blitzdb_status pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_pac
     return status;
 }
 
-blitzdb_status bzs_rdb_key_pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing) {
+blitzdb_status bzs_rdb_keyed_pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing) {
     blitzdb_status status;
     packing->outline.is_for_valkey = packing->options.is_for_valkey;
     do
@@ -81,7 +81,7 @@ static blitzdb_status unpack_elements(blitzdb *db, struct bzs_rdb_unpacked *valu
                                      &value->length);
 }
 
-blitzdb_status bzs_rdb_key_unpack(blitzdb *db, struct bzs_slice payload, struct bzs_rdb_unpacked *value) {
+blitzdb_status bzs_rdb_keyed_unpack(blitzdb *db, struct bzs_slice payload, struct bzs_rdb_unpacked *value) {
     *value = (struct bzs_rdb_unpacked){.from = bzs_rdb_over(payload)};
     bzs_rdb_payload_open(&value->unpack, &value->from);
     blitzdb_status status =
@@ -91,13 +91,13 @@ blitzdb_status bzs_rdb_key_unpack(blitzdb *db, struct bzs_slice payload, struct 
     return value->from.result == BZS_RDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_CORRUPT;
 }
 
-void bzs_rdb_key_release(struct bzs_rdb_unpacked *value) {
+void bzs_rdb_keyed_release(struct bzs_rdb_unpacked *value) {
     blitzdb_value_destroy(value->collection);
     bzs_rdb_unpack_end(&value->unpack);
 }
 
-blitzdb_status bzs_rdb_key_store(blitzdb *db, struct bzs_slice key, const struct bzs_rdb_unpacked *value,
-                                 const blitzdb_set_options *how) {
+blitzdb_status bzs_rdb_keyed_store(blitzdb *db, struct bzs_slice key, const struct bzs_rdb_unpacked *value,
+                                   const blitzdb_set_options *how) {
     if (value->collection == NULL)
         return blitzdb_set_with(db, key.data, key.size, value->string.data, value->string.size, how);
     return blitzdb_value_store(db, key.data, key.size, value->collection, how->expire_at_ms,

@@ -5,8 +5,8 @@
  * A collection is packed from a frozen view and unpacked into a value without a key: no lock is held
  * meanwhile.
  */
-#ifndef BLITZDB_SERVER_RDB_KEY_H
-#define BLITZDB_SERVER_RDB_KEY_H
+#ifndef BLITZDB_SERVER_RDB_KEYED_H
+#define BLITZDB_SERVER_RDB_KEYED_H
 
 #include <blitzdb/blitzdb.h>
 
@@ -21,7 +21,7 @@ struct bzs_rdb_packing {
 };
 
 /** ::BLITZDB_NOT_FOUND: the key is absent. */
-blitzdb_status bzs_rdb_key_pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing);
+blitzdb_status bzs_rdb_keyed_pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing);
 
 /** What a payload holds. */
 struct bzs_rdb_unpacked {
@@ -33,11 +33,11 @@ struct bzs_rdb_unpacked {
 };
 
 /** The payload is borrowed, and the value to be released in any case. ::BLITZDB_CORRUPT: see `from`. */
-blitzdb_status bzs_rdb_key_unpack(blitzdb *db, struct bzs_slice payload, struct bzs_rdb_unpacked *value);
-void bzs_rdb_key_release(struct bzs_rdb_unpacked *value);
+blitzdb_status bzs_rdb_keyed_unpack(blitzdb *db, struct bzs_slice payload, struct bzs_rdb_unpacked *value);
+void bzs_rdb_keyed_release(struct bzs_rdb_unpacked *value);
 
 /** Gives it to a key. A collection takes no `ttl_ms`. */
-blitzdb_status bzs_rdb_key_store(blitzdb *db, struct bzs_slice key, const struct bzs_rdb_unpacked *value,
-                                 const blitzdb_set_options *how);
+blitzdb_status bzs_rdb_keyed_store(blitzdb *db, struct bzs_slice key, const struct bzs_rdb_unpacked *value,
+                                   const blitzdb_set_options *how);
 
 #endif

@@ -6,8 +6,8 @@
  * data are agreed on, and so are a leader's when its reign begins; after that, the thread shows what it has
  * written once that is agreed on.
  */
-#ifndef BLITZDB_SERVER_CLUSTER_STATE_H
-#define BLITZDB_SERVER_CLUSTER_STATE_H
+#ifndef BLITZDB_SERVER_CLUSTER_COMMON_H
+#define BLITZDB_SERVER_CLUSTER_COMMON_H
 
 #include "base/link.h"
 #include "cluster/cluster.h"
