@@ -7,26 +7,7 @@
 #ifndef BLITZDB_SERVER_CLUSTER_H
 #define BLITZDB_SERVER_CLUSTER_H
 
-#include "cluster/atlas.h"
-#include "group/group.h"
-
-/** What a cluster works with; borrowed. */
-struct bzs_cluster_place {
-    struct bzs_config *config;
-    struct bzs_messages *messages;
-    struct bzs_standing *standing;
-    blitzdb *db;
-    /** Has commands that were put off, and blocked ones, routed again. If slots were lost, what clients have
-     * cached is void. */
-    void (*stir)(void *user, bool has_lost_slots);
-    /** With `begins`, calls all workers. Tells whether each has been between two commands since then. */
-    bool (*call_roll)(void *user, bool begins);
-    /** The attachment with the libraries of functions was replaced. */
-    void (*renew_functions)(void *user);
-    void *user;
-};
-
-enum { BZS_CLUSTER_ERROR_SIZE = 160 };
+#include "cluster/place.h"
 
 struct bzs_cluster;
 
@@ -47,15 +28,6 @@ void bzs_cluster_take_note(struct bzs_cluster *cluster, struct bzs_slice note);
 
 /** Sends a note to all members of the other groups. */
 void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice note);
-
-/** What an operator asks of a leader. */
-struct bzs_cluster_order {
-    enum { BZS_CLUSTER_MEET, BZS_CLUSTER_MOVE, BZS_CLUSTER_FORGET } kind;
-    char address[BZS_MEMBER_ADDRESS_SIZE]; /**< of any member of the other group, in full */
-    struct bzs_slots slots;
-    bool is_over;
-    char error[BZS_CLUSTER_ERROR_SIZE];
-};
 
 /** Waits until it is carried out, or a move has begun. False: see its error. In no worker. */
 bool bzs_cluster_order(struct bzs_cluster *cluster, struct bzs_cluster_order *order);

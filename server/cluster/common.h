@@ -10,9 +10,9 @@
 #define BLITZDB_SERVER_CLUSTER_COMMON_H
 
 #include "base/link.h"
-#include "cluster/cluster.h"
 #include "cluster/key_set.h"
 #include "cluster/note.h"
+#include "cluster/place.h"
 
 #define BZS_ATLAS_ATTACHMENT "blitzdb.slots"
 #define BZS_CLUSTER_BUSY "a move or another order is under way"

@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "cluster/cluster.h"
 #include "cluster/departure.h"
 #include "cluster/envoy.h"
 #include "cluster/gate.h"
@@ -235,6 +236,16 @@ static void lose_note(void) {
     drops_note = true;
 }
 
+static void repeat_note(size_t index) {
+    bzs_cluster_take_note(notes[index].to->cluster,
+                          (struct bzs_slice){notes[index].bytes, notes[index].size});
+}
+
+static void repeat_notes(void) {
+    for (size_t i = 0; i < note_count; i++)
+        repeat_note(i);
+}
+
 static void flush_target(void) {
     if (bzs_gate_hides(target.cluster, bzs_slice_of("b")) && admit(&target, &flush, "") == BZS_GATE_OPEN)
         cr_assert_eq(blitzdb_flush_all(target.db), BLITZDB_OK);
@@ -268,6 +279,10 @@ Test(move, survives_a_new_leader_of_the_target) {
 
 Test(move, survives_a_lost_note) {
     sweep(lose_note);
+}
+
+Test(move, survives_repeated_notes) {
+    sweep(repeat_notes);
 }
 
 Test(move, survives_a_flush_of_the_target) {
@@ -308,7 +323,7 @@ Test(move, waits_for_long_commands, .init = set_up, .fini = tear_down) {
 Test(move, is_not_undone_by_old_notes, .init = set_up, .fini = tear_down) {
     run_move(depose_source, 14);
     for (size_t i = 0, count = note_count; i < count; i++) {
-        bzs_cluster_take_note(notes[i].to->cluster, (struct bzs_slice){notes[i].bytes, notes[i].size});
+        repeat_note(i);
         cr_assert_eq(check_outcome(), &target);
     }
 }
