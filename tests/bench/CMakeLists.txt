@@ -113,6 +113,12 @@ target_compile_features(bench_doors PRIVATE c_std_11)
 target_compile_definitions(bench_doors PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_doors PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
+# The clients of bench_group.py.
+add_executable(bench_writers bench_writers.c)
+target_compile_features(bench_writers PRIVATE c_std_11)
+target_compile_definitions(bench_writers PRIVATE _GNU_SOURCE)
+target_link_libraries(bench_writers PRIVATE blitzdb_warnings)
+
 # What misses.sh counts the cache misses of.
 add_executable(bench_misses bench_misses.c)
 target_compile_features(bench_misses PRIVATE c_std_11)

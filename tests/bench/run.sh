@@ -1,12 +1,13 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
 # then the servers, and leaves tables (.txt), figures (.csv) and pictures (.svg) in FOLDER. With --full the stores
 # also hold 10 million items (some 13 GiB of memory; with less they are measured in groups). --server measures only
 # the goals of the server, some ten minutes; --matrix all combinations of its load, some 40 minutes and up to
-# 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes.
+# 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes;
+# --group three servers beside etcd and Redis, three minutes.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -14,13 +15,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group]" >&2
     exit 2
     ;;
 esac
@@ -28,10 +29,7 @@ results=$(realpath -m "$1")
 cd "$(dirname "$0")/../.."
 
 # What is asked for on the machine, and the Debian package that has it.
-missing_packages() {
-    while read -r package probe; do
-        sh -c "$probe" >/dev/null 2>&1 </dev/null || printf '%s ' "$package"
-    done <<'LIST'
+needed="
 gcc command -v cc
 g++ command -v c++
 make command -v make
@@ -52,21 +50,14 @@ python3-matplotlib /usr/bin/python3 -c 'import matplotlib'
 redis-server command -v redis-server
 python3-redis /usr/bin/python3 -c 'import redis'
 memcached command -v memcached
-LIST
-}
-
-packages=$(missing_packages)
-if [ -n "$packages" ]; then
-    as_root=
-    [ "$(id -u)" = 0 ] || as_root=sudo
-    if [ -n "$as_root" ] && ! command -v sudo >/dev/null; then
-        echo "Missing, and neither root nor sudo to install: $packages" >&2
-        exit 1
-    fi
-    echo "== installing $packages"
-    $as_root apt-get update -q
-    # shellcheck disable=SC2086 # words are wanted
-    $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $packages </dev/null
+"
+# shellcheck source=tests/common.sh
+. tests/common.sh
+install_missing "$needed"
+if [ "$wanted" = --group ]; then
+    install_missing "etcd-server command -v etcd
+nghttp2-client command -v h2load"
+    install_libraft
 fi
 
 # The newest Redis and Valkey, which are faster than Debian's Redis.
@@ -136,6 +127,11 @@ case $wanted in
 --scripts)
     /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" >"$results/scripts.md"
     cat "$results/scripts.md"
+    exit
+    ;;
+--group)
+    /usr/bin/python3 tests/bench/bench_group.py --bin "$build/bin" --redis "$redis" --dir "$build" >"$results/group.md"
+    cat "$results/group.md"
     exit
     ;;
 --matrix)
