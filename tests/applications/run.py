@@ -3,6 +3,7 @@
 
     run.py --server build/dev/bin/blitzdb-server NAME...              these; exit status 1 if one does not work
     run.py --server build/dev/bin/blitzdb-server --table PAGE         all, and the table of that page is written anew
+    run.py --server build/dev/bin/blitzdb-server --group [NAME...]    on the leader of three, which must end up equal
     run.py --redis redis-server [NAME...]                             the same on Redis, to see whose fault it is
 
 A file of programs/ finds its server at 127.0.0.1:$PORT and ends with 0 if the job was done. Its first line is a comment,
@@ -27,6 +28,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests/integration"))
+from group_process import Group  # noqa: E402
 from redis_process import RedisProcess  # noqa: E402
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end  # noqa: E402
 from wire import client_of  # noqa: E402
@@ -111,17 +113,26 @@ def reason_in(failure):
     return "it needs " + unknown[1] if unknown else failure.splitlines()[-1]
 
 
-def start(options):
+@contextlib.contextmanager
+def leader_of_three(program):
+    with Group(program, "--threads", "2") as group:
+        yield group.leader()
+        group.digest()
+
+
+def running(options):
     if options.redis:
-        return RedisProcess("--bind", "127.0.0.1", program=options.redis, port=free_port())
-    return ServerProcess(options.server, "--dir", "DATA", "--threads", "2")
+        return stopped_at_end(RedisProcess("--bind", "127.0.0.1", program=options.redis, port=free_port()))
+    if options.group:
+        return leader_of_three(options.server)
+    return stopped_at_end(ServerProcess(options.server, "--dir", "DATA", "--threads", "2"))
 
 
 def try_program(path, options):
     """Answers the cells of its row."""
     title, source, packages, job = re.match(r".*?(?://|#) (.+) \((npm|Debian): (.+?)\): (.+)", path.read_text()).groups()
     version = (install_from_npm if source == "npm" else install_from_debian)(packages.split())
-    with stopped_at_end(start(options)) as server:
+    with running(options) as server:
         failure = execute(path, server.port)
         with contextlib.closing(client_of(server)) as client:
             failure = failure or hidden_errors(client)
@@ -143,6 +154,7 @@ def main():
     servers = parser.add_mutually_exclusive_group(required=True)
     servers.add_argument("--server")
     servers.add_argument("--redis")
+    parser.add_argument("--group", action="store_true")
     parser.add_argument("--table", type=Path)
     parser.add_argument("names", nargs="*", help="of files in programs/, without the ending, or paths of other such files")
     options = parser.parse_args()
