@@ -540,6 +540,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+        # A sanitizer sees each kind of fault once.
+        blitzdb_add_script(
+            integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}
+            --modules ${CMAKE_CURRENT_BINARY_DIR}/clients --redis-py ${PROJECT_SOURCE_DIR}/build/redis-py
+            --failovers $<IF:$<EQUAL:${sanitizer_at},-1>,20,5>)
     endif()
     if(BLITZDB_HAS_LUA)
         blitzdb_add_script(integration 600 attempts ${BLITZDB_PYTHON} ${scripts}/attempts.py ${server} ${gate})
@@ -604,6 +609,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             foreach(name bullmq rq redlock rate-limiter-flexible php-sessions socket-io)
                 blitzdb_add_script(application 600 ${name} ${application} ${name})
             endforeach()
+            if(BLITZDB_HAS_GROUP)
+                blitzdb_add_script(application 600 bullmq_group ${application} --group bullmq)
+            endif()
             blitzdb_add_script(example 600 job_queue ${application} ${PROJECT_SOURCE_DIR}/examples/job_queue.mjs)
         endif()
         blitzdb_add_script(integration 600 redis-cli ${client} redis-cli ${server})
@@ -809,7 +817,7 @@ endif()
 set(cost 100)
 foreach(name IN ITEMS
         integration/end_to_end debian/packages stress/recovery_stress integration/soak integration/crossfire crash/kill
-        integration/faults_strace package/subdirectory crash/power_loss
+        integration/failover integration/faults_strace package/subdirectory crash/power_loss
         model/spin crash/sync_mutants crash/fault_sweep integration/bad_inputs integration/pushes crash/corruption_sweep
         style/lint stress/commit_stress stress/linearizability stress/database_stress crash/call_sweep crash/command_sweep
         crash/backup_loss crash/growth_sweep integration/differential integration/attacks integration/transfer

@@ -181,15 +181,19 @@ def node_packages():
     return ["ioredis@6", "redis@6"] if major >= 20 else ["ioredis@5", "redis@5"]
 
 
-def node_client(server, options, package):
+def install_node_clients(folder):
     need("npm")
-    modules = os.path.join(options.modules, "node_modules")
-    os.makedirs(options.modules, exist_ok=True)
-    with open(os.path.join(options.modules, "lock"), "w") as lock:
+    modules = os.path.join(folder, "node_modules")
+    os.makedirs(folder, exist_ok=True)
+    with open(os.path.join(folder, "lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # two tests may come at once
         if not os.path.isdir(os.path.join(modules, "ioredis")) or not os.path.isdir(os.path.join(modules, "redis")):
             packages = node_packages()
-            run("npm", "install", "--no-audit", "--no-fund", "--prefix", options.modules, *packages)
+            run("npm", "install", "--no-audit", "--no-fund", "--prefix", folder, *packages)
+
+
+def node_client(server, options, package):
+    install_node_clients(options.modules)
     script = os.path.join(options.modules, package + ("_tls.mjs" if server.files else ".mjs"))
     shutil.copyfile(os.path.join(HERE, "client_%s.mjs" % package), script)  # beside its modules, where node looks
     tls = {name: Path(path).read_text() for name, path in zip(("ca", "cert", "key"), server.files)}

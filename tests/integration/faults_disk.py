@@ -25,12 +25,12 @@ BALLAST = 1 << 20
 VALUE = b"x" * 20000
 
 
-def mount_in_namespace():
+def mount_in_namespace(*more_to_unshare):
     """Starts this script again where it may mount; the status of that run, or None in the new one."""
     if os.environ.get("TEST_MAY_MOUNT"):
         return None
     for unshare in (["unshare", "--mount"], ["unshare", "--map-root-user", "--mount"]):
-        command = [*unshare, "--propagation", "private"]
+        command = [*unshare, *more_to_unshare, "--propagation", "private"]
         trial = tempfile.mkdtemp(prefix="blitzdb-mount-")
         mounts = subprocess.run([*command, "mount", "-t", "tmpfs", "none", trial], capture_output=True, check=False)
         os.rmdir(trial)

@@ -1,0 +1,57 @@
+// A cluster client for failover.py: node failover_client.mjs ioredis|node-redis HOST:PORT...
+// Each line of the input is a command in JSON, and is answered by a line [outcome, reply].
+import { createRequire } from 'node:module';
+import { createInterface } from 'node:readline';
+
+const [name, ...addresses] = process.argv.slice(2);
+const nodes = addresses.map((address) => address.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
+const timeouts = { connectTimeout: 500, socketTimeout: 500 };
+// Of both, version 5 is the last for node 18.
+const isOld = (client) => createRequire(import.meta.url)(`${client}/package.json`).version.startsWith('5.');
+
+async function ioredis() {
+  const { default: Redis } = await import('ioredis');
+  const cluster = new Redis.Cluster(nodes, {
+    retryDelayOnFailover: 0, // or it sends again what was under way when a connection broke
+    slotsRefreshTimeout: 500,
+    // Without a leader, version 5 reads from a follower unasked, unless it may not say READONLY.
+    redisOptions: { ...timeouts, ...(isOld('ioredis') && { username: 'strict', password: 'any' }) },
+  });
+  cluster.on('error', () => {});
+  return [([command, ...rest]) => cluster[command.toLowerCase()](...rest), Redis.ReplyError];
+}
+
+async function nodeRedis() {
+  const { createCluster, ErrorReply } = await import('redis');
+  const cluster = createCluster({
+    rootNodes: nodes.map((socket) => ({ socket })),
+    topologyRefreshOnReconnectionAttemptStrategy: 100,
+    defaults: { disableOfflineQueue: true, socket: { ...timeouts, reconnectStrategy: 100 } },
+  });
+  await cluster.on('error', () => {}).connect();
+  // It stays with a member that is cut off as long as that answers at all, so its user has to connect anew.
+  // Version 5 also stays with one that is dead.
+  const isStuck = (error) => isOld('redis') || error.message.startsWith('CLUSTERDOWN');
+  let refusals = 0;
+  async function call(words) {
+    if (refusals === 20) {
+      cluster.destroy();
+      await cluster.connect();
+      refusals = 0;
+    }
+    const reply = cluster.sendCommand(words[1], false, words);
+    refusals = await reply.then(() => 0, (error) => (isStuck(error) ? refusals + 1 : 0));
+    return reply;
+  }
+  return [call, ErrorReply];
+}
+
+const [call, ErrorReply] = await (name === 'ioredis' ? ioredis() : nodeRedis());
+for await (const line of createInterface({ input: process.stdin })) {
+  const result = await call(JSON.parse(line)).then(
+    (reply) => ['done', reply],
+    (error) => [error instanceof ErrorReply ? 'refused' : 'unknown', String(error)],
+  );
+  console.log(JSON.stringify(result));
+}
+process.exit();
