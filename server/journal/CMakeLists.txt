@@ -1,6 +1,7 @@
 # The files of a member of a group. A library of its own, without libraft, for blitzdb-check.
 add_library(
     blitzdb_journal STATIC
+    fifo.c
     files.c
     ballot.c
     journal.c

@@ -8,10 +8,16 @@
 #ifndef BLITZDB_SERVER_BALLOT_H
 #define BLITZDB_SERVER_BALLOT_H
 
-#include "journal/journal.h"
+#include <blitzdb/env.h>
 
 /** Its name. */
 #define BZS_BALLOT_NAME "ballot"
+
+/** Who a member is, and what it has promised. All zero in a new directory. */
+struct bzs_ballot {
+    uint64_t id, group_id;
+    uint64_t term, vote;
+};
 
 /** The file, and what it is to say. */
 struct bzs_ballot_file {

@@ -13,48 +13,9 @@ struct slot {
     uint64_t place;
 };
 
-static void *queue_at(const struct bzs_journal_queue *queue, uint64_t offset) {
-    return queue->memory + queue->skipped + offset;
-}
-
-static int queue_resize(const struct bzs_journal *journal, struct bzs_journal_queue *queue, size_t capacity) {
-    uint8_t *memory = journal->env->realloc(journal->env->user, queue->memory, capacity);
-    if (memory == NULL)
-        return ENOMEM;
-    queue->memory = memory;
-    queue->capacity = capacity;
-    return 0;
-}
-
-int bzs_journal_reserve(const struct bzs_journal *journal, struct bzs_journal_queue *queue, size_t more) {
-    size_t needed = queue->skipped + queue->size + more;
-    return needed <= queue->capacity ? 0 : queue_resize(journal, queue, needed + needed / 2);
-}
-
-static int queue_push(const struct bzs_journal *journal, struct bzs_journal_queue *queue, const void *item,
-                      size_t size) {
-    if (bzs_journal_reserve(journal, queue, size) != 0)
-        return ENOMEM;
-    memcpy(queue_at(queue, queue->size), item, size);
-    queue->size += size;
-    return 0;
-}
-
-static void queue_drop(const struct bzs_journal *journal, struct bzs_journal_queue *queue, size_t size) {
-    queue->skipped += size;
-    queue->size -= size;
-    if (queue->skipped <= queue->size)
-        return;
-    memmove(queue->memory, queue_at(queue, 0), queue->size);
-    queue->skipped = 0;
-    size_t ample = 2 * queue->size + (size_t)journal->segment_bytes / 2;
-    if (queue->capacity > 2 * ample)
-        (void)queue_resize(journal, queue, ample); /* The larger block serves as well. */
-}
-
 static const struct slot *slot_of(const struct bzs_journal *journal, uint64_t index) {
     assert(index >= journal->root.first && index <= bzs_journal_last(journal));
-    return queue_at(&journal->slots, (index - journal->root.first) * sizeof(struct slot));
+    return bzs_fifo_at(&journal->slots, (index - journal->root.first) * sizeof(struct slot));
 }
 
 static size_t segment_count(const struct bzs_journal *journal) {
@@ -63,12 +24,12 @@ static size_t segment_count(const struct bzs_journal *journal) {
 
 /** Where a segment begins, and the one before it ends. */
 static uint64_t segment_place(const struct bzs_journal *journal, size_t number) {
-    const uint64_t *places = queue_at(&journal->segments, 0);
+    const uint64_t *places = bzs_fifo_at(&journal->segments, 0);
     return number < segment_count(journal) ? places[number] : journal->flushed;
 }
 
 static uint8_t *tail_at(const struct bzs_journal *journal, uint64_t place) {
-    return queue_at(&journal->tail, journal->tail.size - (journal->end - place));
+    return bzs_fifo_at(&journal->tail, journal->tail.size - (journal->end - place));
 }
 
 struct bzs_ballot bzs_journal_ballot(const struct bzs_journal *journal) {
@@ -126,14 +87,14 @@ int bzs_journal_list_record(struct bzs_journal *journal, const struct bzs_record
     struct slot slot = {record->entry, journal->end};
     /* If this drops a slot there is room for the new one: a failure changes nothing. */
     journal->slots.size = (size_t)(record->index - journal->root.first) * sizeof slot;
-    int failure = queue_push(journal, &journal->slots, &slot, sizeof slot);
+    int failure = bzs_fifo_push(journal->env, &journal->slots, &slot, sizeof slot);
     if (failure == 0)
         journal->end += BZS_RECORD_HEADER_SIZE + record->entry.size;
     return failure;
 }
 
 int bzs_journal_list_segment(struct bzs_journal *journal) {
-    return queue_push(journal, &journal->segments, &journal->flushed, sizeof journal->flushed);
+    return bzs_fifo_push(journal->env, &journal->segments, &journal->flushed, sizeof journal->flushed);
 }
 
 int bzs_journal_put(struct bzs_journal *journal, uint64_t index, struct bzs_entry entry, const void *bytes) {
@@ -143,8 +104,8 @@ int bzs_journal_put(struct bzs_journal *journal, uint64_t index, struct bzs_entr
     struct bzs_record record = {entry, index, journal->flushed};
     size_t size = BZS_RECORD_HEADER_SIZE + (size_t)entry.size;
     /* With room for one more segment, a flush needs no memory. */
-    if (bzs_journal_reserve(journal, &journal->segments, sizeof place) != 0 ||
-        bzs_journal_reserve(journal, &journal->tail, size) != 0 ||
+    if (bzs_fifo_reserve(journal->env, &journal->segments, sizeof place) != 0 ||
+        bzs_fifo_reserve(journal->env, &journal->tail, size) != 0 ||
         bzs_journal_list_record(journal, &record) != 0)
         return ENOMEM;
     journal->tail.size += size;
@@ -155,8 +116,8 @@ int bzs_journal_put(struct bzs_journal *journal, uint64_t index, struct bzs_entr
 
 void bzs_journal_restart(struct bzs_journal *journal, uint64_t index) {
     bzs_file_close(journal->env, &journal->newest);
-    queue_drop(journal, &journal->slots, journal->slots.size);
-    queue_drop(journal, &journal->tail, journal->tail.size);
+    bzs_fifo_drop(journal->env, &journal->slots, journal->slots.size);
+    bzs_fifo_drop(journal->env, &journal->tail, journal->tail.size);
     journal->segments.size = 0;
     journal->root.begin = journal->root.limit = journal->flushed = journal->end;
     journal->root.first = index;
@@ -177,8 +138,8 @@ void bzs_journal_trim(struct bzs_journal *journal, uint64_t index) {
     /* The ballot is written first, and must name the entry that the other files begin with even then. */
     if (journal->has_replaced && place_of(journal, first) >= journal->flushed)
         return;
-    queue_drop(journal, &journal->slots, (size_t)(first - journal->root.first) * sizeof(struct slot));
-    queue_drop(journal, &journal->segments, sizeof begin);
+    bzs_fifo_drop(journal->env, &journal->slots, (size_t)(first - journal->root.first) * sizeof(struct slot));
+    bzs_fifo_drop(journal->env, &journal->segments, sizeof begin);
     journal->root.first = first;
     journal->root.begin = begin;
     journal->has_new_root = journal->has_strays = true;
@@ -245,7 +206,7 @@ static int flush_tail(struct bzs_journal *journal) {
     journal->has_replaced = false;
     size_t recent = (size_t)journal->segment_bytes / 16;
     if (journal->tail.size > 4 * recent)
-        queue_drop(journal, &journal->tail, journal->tail.size - recent);
+        bzs_fifo_drop(journal->env, &journal->tail, journal->tail.size - recent);
     return 0;
 }
 

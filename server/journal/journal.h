@@ -13,30 +13,8 @@
 
 #include <blitzdb/blitzdb.h>
 
-/** Largest size of an entry. */
-enum { BZS_ENTRY_SIZE_MAX = 1 << 20 };
-
-/** What an entry holds. */
-enum bzs_entry_kind {
-    BZS_ENTRY_CHANGES = 1, /**< a frame of changes, or its end */
-    BZS_ENTRY_BARRIER,     /**< nothing */
-    BZS_ENTRY_MEMBERS,     /**< who is in the group */
-    BZS_ENTRY_PART,        /**< a piece of a frame that goes on */
-};
-
-/** What is known of an entry without reading it. */
-struct bzs_entry {
-    uint64_t term;
-    uint64_t position; /**< of the database behind it */
-    uint32_t size;
-    uint32_t kind;
-};
-
-/** Who a member is, and what it has promised. All zero in a new directory. */
-struct bzs_ballot {
-    uint64_t id, group_id;
-    uint64_t term, vote;
-};
+#include "journal/ballot.h"
+#include "journal/journal_entry.h"
 
 struct bzs_journal;
 

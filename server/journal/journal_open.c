@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "journal/journal.h"
 #include "journal/journal_state.h"
 
 enum { REWRITE_BYTES = 1 << 20 };

@@ -67,7 +67,7 @@ static int fill_window(struct bzs_journal *journal, uint64_t place, size_t size)
         size = (size_t)(window->limit - place);
     window->place = place;
     window->bytes.size = 0;
-    int failure = bzs_journal_reserve(journal, &window->bytes, size);
+    int failure = bzs_fifo_reserve(journal->env, &window->bytes, size);
     if (failure == 0)
         failure =
             bzs_file_read(journal->env, window->file, window->bytes.memory, size, place - window->segment);

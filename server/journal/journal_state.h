@@ -13,8 +13,12 @@
 #ifndef BLITZDB_SERVER_JOURNAL_STATE_H
 #define BLITZDB_SERVER_JOURNAL_STATE_H
 
+#include <stdbool.h>
+
 #include "journal/ballot.h"
+#include "journal/fifo.h"
 #include "journal/files.h"
+#include "journal/journal_entry.h"
 
 /** Bytes before those of the entry. */
 enum { BZS_RECORD_HEADER_SIZE = 48 };
@@ -26,18 +30,12 @@ struct bzs_record {
     uint64_t flushed; /**< the stream was durable up to here when the record was written */
 };
 
-/** Bytes that come at the end and go at the front. */
-struct bzs_journal_queue {
-    uint8_t *memory;
-    size_t skipped, size, capacity;
-};
-
 /** A segment that is being read, and a stretch of it. */
 struct bzs_journal_window {
     blitzdb_file *file;
     uint64_t segment, place;
     uint64_t limit; /**< nothing is read from this place on */
-    struct bzs_journal_queue bytes;
+    struct bzs_fifo bytes;
 };
 
 /** An open journal. */
@@ -49,9 +47,9 @@ struct bzs_journal {
     struct bzs_ballot_file root;
     bool has_new_root, has_strays, has_replaced; /**< since the last flush */
 
-    struct bzs_journal_queue slots;    /**< the entries from root.first on, with their places */
-    struct bzs_journal_queue segments; /**< their places */
-    struct bzs_journal_queue tail;     /**< the stream before `end`: all that is not flushed, and some more */
+    struct bzs_fifo slots;    /**< the entries from root.first on, with their places */
+    struct bzs_fifo segments; /**< their places */
+    struct bzs_fifo tail;     /**< the stream before `end`: all that is not flushed, and some more */
     uint64_t flushed, end;
     blitzdb_file *newest;
     uint64_t prepared; /**< where that file ends */
@@ -64,8 +62,6 @@ struct bzs_segment_name {
     char text[32];
 };
 
-/** Makes room for more bytes; ENOMEM. */
-int bzs_journal_reserve(const struct bzs_journal *journal, struct bzs_journal_queue *queue, size_t more);
 /** Lists a record that stands at `end`, and moves that behind it; ENOMEM. */
 int bzs_journal_list_record(struct bzs_journal *journal, const struct bzs_record *record);
 /** Lists a segment that begins at `flushed`; ENOMEM. */

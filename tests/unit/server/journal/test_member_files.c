@@ -243,7 +243,8 @@ Test(member_files, limits) {
     cr_assert(reopen(SEGMENT_BYTES));
     cr_assert_eq(bzs_journal_put(journal, 2, (struct bzs_entry){0}, NULL), EINVAL);
     cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large + 1}, large), EINVAL);
-    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large}, large), 0);
+    for (int burst = 0; burst < 9; burst++)
+        cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large}, large), 0);
 
     cr_assert(store(2, 1) == 0 && reopen(SEGMENT_BYTES));
     cr_assert(bzs_journal_read(journal, 1, copy) == 0 && memcmp(large, copy, sizeof copy) == 0);
