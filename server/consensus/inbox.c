@@ -20,7 +20,6 @@ static void reply(struct bzs_member *member, const struct bzs_letter *letter, en
 }
 
 static void hear(struct bzs_member *member, struct bzs_contact *contact, const struct bzs_letter *letter) {
-    contact->id = letter->from;
     contact->heard_ms = member->now_ms;
     contact->stamp_ms = letter->stamp_ms;
 }
@@ -33,14 +32,21 @@ static int64_t echoed_ms(const struct bzs_member *member, const struct bzs_lette
 
 /* ---- From the leader ---- */
 
-static void hear_leader(struct bzs_member *member, const struct bzs_letter *letter) {
-    struct bzs_replica *replica = &member->replica;
-    int64_t echo_ms = echoed_ms(member, letter);
+/** Enough to send clients there; it promises nothing. */
+static void name_leader(struct bzs_member *member, const struct bzs_letter *letter) {
     if (member->leader.id != letter->from) {
         snprintf(member->leader_address, sizeof(member->leader_address), "%s", letter->address);
         bzs_state_say(member, false, "%s leads, in term %llu", letter->address,
                       (unsigned long long)letter->term);
     }
+    member->leader.id = letter->from;
+    member->leader.heard_ms = member->now_ms;
+}
+
+static void hear_leader(struct bzs_member *member, const struct bzs_letter *letter) {
+    struct bzs_replica *replica = &member->replica;
+    int64_t echo_ms = echoed_ms(member, letter);
+    name_leader(member, letter);
     hear(member, &member->leader, letter);
     member->leader.is_ready |= echo_ms != 0;
     if (replica->current_ms == replica->next_current_ms && echo_ms > replica->current_ms) {
@@ -190,11 +196,15 @@ static void take_of_this_group(struct bzs_member *member, const struct bzs_lette
 void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t size) {
     struct bzs_letter letter;
     struct bzs_ballot ballot = bzs_journal_ballot(member->journal);
-    if (!bzs_state_is_well(member) || !bzs_letter_decode((struct bzs_slice){bytes, size}, &letter) ||
+    if (member->has_failed || !bzs_letter_decode((struct bzs_slice){bytes, size}, &letter) ||
         letter.from == ballot.id)
         return;
     bzs_state_read_clock(member);
-    if (ballot.group_id == 0) {
+    if (member->view.lacks_space) {
+        if (letter.kind == BZS_LETTER_APPEND && letter.group_id == ballot.group_id &&
+            letter.term >= ballot.term)
+            name_leader(member, &letter);
+    } else if (ballot.group_id == 0) {
         if (bzs_roster_take_as_empty(member, &letter))
             take_of_this_group(member, &letter);
     } else if (letter.kind == BZS_LETTER_HELLO) {

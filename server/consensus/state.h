@@ -130,7 +130,7 @@ static inline bool bzs_state_reigns(const struct bzs_member *member) {
     return member->setup.standing->duty >= BZS_DUTY_LEADS;
 }
 
-/** Whether it may act. One that cannot write its journal is deaf and mute, as if it were paused. */
+/** Whether it may act. One that cannot write its journal is mute, as if it were paused. */
 static inline bool bzs_state_is_well(const struct bzs_member *member) {
     return !member->has_failed && !member->view.lacks_space;
 }
