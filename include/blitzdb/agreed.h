@@ -3,7 +3,7 @@
  * @brief A database whose log is kept by several machines that agree on it, by Raft for example.
  *
  * Opened with ::BLITZDB_OPEN_AGREED it has no files, is empty at position 0, and follows. While it leads,
- * writes are visible at once, and durable when you say that they are agreed on. See @ref changes.
+ * writes are visible at once, and durable when you say that they are agreed on. See docs/changes.md.
  *
  * These go one at a time: leading, following, clearing, proposing, and blitzdb_changes_apply().
  */
@@ -39,8 +39,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_lead(blitzdb *db);
  * @brief Refuses writes, and takes blitzdb_changes_apply() from blitzdb_log_position() on.
  *
  * Nothing else moves that position from here. Writes under way, and waits for an agreement, end with
- * ::BLITZDB_LOG_FAILED; later writes are ::BLITZDB_UNSUPPORTED. What was not proposed stays in the data and
- * is not given out any more. A snapshot that is being given out is canceled.
+ * ::BLITZDB_LOG_FAILED; later ones get ::BLITZDB_UNSUPPORTED as their answer. What was not proposed stays in
+ * the data and is not given out any more. A snapshot that is being given out is canceled.
  *
  * @param[in] db handle.
  * @retval BLITZDB_OK it follows, or did so before.

@@ -3,7 +3,7 @@
  * @brief Replication: a database as a stream of bytes, and a copy that follows it.
  *
  * The source, a database with a log, gives a snapshot and then its durable changes. You carry the bytes, in
- * their order, to a database that was opened with ::BLITZDB_OPEN_COPY. See @ref changes.
+ * their order, to a database that was opened with ::BLITZDB_OPEN_COPY. See docs/changes.md.
  */
 #ifndef BLITZDB_CHANGES_H
 #define BLITZDB_CHANGES_H
@@ -100,6 +100,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @common_call
  * @par Threads
  * one at a time. Once the snapshot is complete, readers see each batch, transaction and section whole.
+ * @par Durability
+ * none: the changes are in memory only.
  * @par Complexity
  * linear in the bytes; every shard is locked for 64 records at a time, or for one larger change.
  * @since 0.1.1

@@ -32,7 +32,7 @@ static void write_snapshot(struct bzs_draft *draft, const struct bzs_member_setu
         draft->error = status == BLITZDB_NO_MEMORY ? ENOMEM : ECANCELED;
 }
 
-void bzs_member_work(struct bzs_member *member) {
+void bzs_draft_work(struct bzs_member *member) {
     if (member->draft.stage == BZS_DRAFT_WRITING)
         write_snapshot(&member->draft, &member->setup);
     else

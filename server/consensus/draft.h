@@ -11,6 +11,8 @@
 
 /** Does a bounded piece of what is due; true if more is to be done at once. */
 bool bzs_draft_advance(struct bzs_member *member);
+/** Does the part that takes long, in another thread. */
+void bzs_draft_work(struct bzs_member *member);
 /** Begins or goes on to fetch an image, whose last entry the journal lacks. */
 void bzs_draft_take_offer(struct bzs_member *member, const struct bzs_letter *offer);
 /** Takes a piece of it; with the last one it replaces journal and data. */

@@ -3,6 +3,7 @@
  * @brief What a member does with a letter. libraft sees only those of its own group and term.
  */
 #include "consensus/draft.h"
+#include "consensus/member.h"
 #include "consensus/roster.h"
 #include "consensus/steps.h"
 

@@ -117,7 +117,7 @@ static void send_heartbeats(struct bzs_member *member) {
     raft_set_heartbeat_timeout(&member->raft, 0);
     time_out(member);
     raft_set_heartbeat_timeout(&member->raft, (unsigned)bzs_state_beat_ms(member));
-    if (bzs_state_is_elected(member) && ++member->beats % BZS_TIMEOUT_BEATS == 0)
+    if (bzs_state_is_elected(member) && ++member->beats % BZS_TIMEOUT_BEATS == 1)
         bzs_outbox_send_news(member);
 }
 
@@ -173,6 +173,7 @@ static void lead(struct bzs_member *member) {
     } else if (!bzs_state_reigns(member) && !member->replica.is_loading && member->replica.applied == last &&
                bzs_roster_is_founded(member)) {
         bzs_replica_reign(member);
+        member->beats = 0;
         member->next_beat_ms = member->now_ms + 1;
     }
     bzs_showing_update(member); /* replies leave while the disk is waited for */
@@ -217,4 +218,14 @@ int bzs_member_turn(struct bzs_member *member) {
 
 void bzs_member_save(struct bzs_member *member) {
     member->wants_image = true;
+}
+
+void bzs_member_order(struct bzs_member *member, enum bzs_order order, const char *address) {
+    bzs_state_read_clock(member);
+    member->task = (struct bzs_task){.order = order, .since_ms = member->now_ms};
+    snprintf(member->task.address, sizeof(member->task.address), "%s", address);
+}
+
+void bzs_member_work(struct bzs_member *member) {
+    bzs_draft_work(member);
 }

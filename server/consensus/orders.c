@@ -123,9 +123,3 @@ void bzs_orders_advance(struct bzs_member *member, bool is_beat) {
     else
         hand_over(member);
 }
-
-void bzs_member_order(struct bzs_member *member, enum bzs_order order, const char *address) {
-    bzs_state_read_clock(member);
-    member->task = (struct bzs_task){.order = order, .since_ms = member->now_ms};
-    snprintf(member->task.address, sizeof(member->task.address), "%s", address);
-}

@@ -11,8 +11,8 @@
 
 #include <raft.h>
 
+#include "consensus/host.h"
 #include "consensus/letter.h"
-#include "consensus/member.h"
 #include "journal/image.h"
 #include "journal/journal.h"
 

@@ -187,7 +187,7 @@ const struct bzs_setting bzs_settings[] = {
     {"enable-debug-command", BZS_CHOICE, AT(debug_command), 0, 0, debug_names, "no", NULL, "no|yes|local",
      "whether DEBUG may be used; local: by connections of this machine", BZS_FIXED},
     {"http-port", BZS_NUMBER, AT(http_port), 0, 65535, NULL, "0", NULL, "PORT",
-     "HTTP port for /metrics, /healthz and /readyz; 0: none", BZS_FIXED},
+     "HTTP port for /metrics, /healthz, /readyz and /leaderz; 0: none", BZS_FIXED},
     {"http-bind", BZS_TEXT, AT(http_bind), 0, 0, NULL, "127.0.0.1", NULL, "ADDRESS", "address of that port",
      BZS_FIXED},
     {"http-console", BZS_CHOICE, AT(http_console), 0, 0, yes_no, "no", NULL, "yes|no",
