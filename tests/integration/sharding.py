@@ -267,7 +267,7 @@ def under_load(one, two, rounds):
             consumed.append("{q}out%d" % len(consumed))
 
     def run_long_script(step):
-        script = "local n = redis.call('INCR', '{s}undeclared'); for _ = 1, 20000 do redis.call('PING') end; return n"
+        script = "local n = redis.call('INCR', '{s}undeclared'); for _ = 1, 3000 do redis.call('PING') end; return n"
         same(cluster.eval(script, 1, "s"), step + 1)
 
     consumed = []
@@ -330,9 +330,11 @@ def lost_leaders(source, target, rounds):
             giver, taker = source.settle(), target.settle()
             victim = (giver, taker)[turn % 2]
             begin_move(giver, ALL, taker)
-            keys = (1, 1001)[turn // 2 % 2]
+            keys = (600, 1001)[turn // 2 % 2]
             until(lambda: int(info(giver, "move_keys")) >= keys, "keys are on their way", pause_max_s=0.001)
             victim.kill()
+            if victim is giver:
+                expect(not taker.ask("KEYS", "*") or ranges(taker) == [(*ALL, taker.port)], "copies are hidden")
             until(lambda: ranges(source.leader()) == [(*ALL, target.leader().port)], "the slots have moved")
             rest(source.leader(), target.leader())
             if turn == 0:

@@ -320,6 +320,26 @@ Test(move, waits_for_long_commands, .init = set_up, .fini = tear_down) {
     cr_assert_not_null(strstr(source.cluster->move_error, "too long"));
 }
 
+/* Once it has sealed, the target neither serves the keys nor drops them, however long the source is silent.
+ */
+static void fall_silent(void) {
+    if (source.office->atlas.move.stage == BZS_MOVE_LEAVING) {
+        moments_left = 0;
+        return;
+    }
+    cr_assert_eq(admit(&target, &write_key, "b"), BZS_GATE_WAIT);
+    skipped_ms += 3600000;
+    attend(&target);
+    cr_assert_eq(admit(&target, &write_key, "b"), BZS_GATE_REFUSED);
+    cr_assert_eq(admit(&target, &flush, ""), BZS_GATE_REFUSED);
+}
+
+Test(move, awaits_the_decision, .init = set_up, .fini = tear_down) {
+    run_move(fall_silent, 0);
+    cr_assert_lt(moments_left, 0);
+    cr_assert_eq(check_outcome(), &target);
+}
+
 Test(move, is_not_undone_by_old_notes, .init = set_up, .fini = tear_down) {
     run_move(depose_source, 14);
     for (size_t i = 0, count = note_count; i < count; i++) {
