@@ -57,7 +57,7 @@ static bool take_functions(struct bzs_office *office, struct bzs_slice libraries
 /* ---- Keys ---- */
 
 struct delivery {
-    struct bzs_parcel parcel;
+    struct bzs_note_parcel parcel;
     struct bzs_rdb_unpacked value;
 };
 
@@ -70,7 +70,7 @@ static blitzdb_status put(blitzdb *db, void *user) {
 
 static bool store_next(struct bzs_office *office, struct bzs_rdb_cursor *body) {
     struct delivery delivery;
-    struct bzs_parcel *parcel = &delivery.parcel;
+    struct bzs_note_parcel *parcel = &delivery.parcel;
     if (!bzs_note_take_parcel(body, parcel) ||
         !bzs_slots_have(office->atlas.move.slots, bzs_slot_of(parcel->key)))
         return bzs_office_check(office, BLITZDB_CORRUPT);
@@ -95,6 +95,7 @@ static bool begin(struct bzs_office *office, unsigned sender, const struct bzs_n
         !bzs_atlas_owns(atlas, sender, told->slots))
         return bzs_office_refuse(office, "the request is outdated");
     office->cluster->is_disturbed = false;
+    office->cluster->is_crowded = false;
     office->cluster->moved_keys = 0;
     if (!bzs_office_guard(office, BZS_GUARD_NONE, told->slots) || !take_functions(office, request->body))
         return false;
@@ -102,17 +103,21 @@ static bool begin(struct bzs_office *office, unsigned sender, const struct bzs_n
     return bzs_office_save(office);
 }
 
+static bool has_all_keys(struct bzs_office *office) {
+    return office->cluster->is_crowded ? bzs_office_refuse(office, "it lacks memory, and evicts what arrives")
+                                       : bzs_office_is_undisturbed(office);
+}
+
 static bool store(struct bzs_office *office, struct bzs_slice parcels) {
     for (struct bzs_rdb_cursor body = bzs_rdb_over(parcels); body.at != body.end;)
         if (!store_next(office, &body))
             return false;
-    return bzs_office_is_undisturbed(office) && bzs_office_agree(office);
+    return has_all_keys(office) && bzs_office_agree(office);
 }
 
 static bool seal(struct bzs_office *office) {
     struct bzs_move *move = &office->atlas.move;
-    bool is_sealed =
-        bzs_office_guard(office, BZS_GUARD_SEALS, move->slots) && bzs_office_is_undisturbed(office);
+    bool is_sealed = bzs_office_guard(office, BZS_GUARD_SEALS, move->slots) && has_all_keys(office);
     if (is_sealed) {
         move->stage = BZS_MOVE_ARRIVED;
         is_sealed = bzs_office_save(office);

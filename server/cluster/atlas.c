@@ -39,6 +39,12 @@ int bzs_atlas_run_end(const struct bzs_atlas *atlas, int first) {
     return last;
 }
 
+bool bzs_atlas_doubts(const struct bzs_atlas *atlas, const struct bzs_atlas_group *group) {
+    int known = bzs_atlas_find(atlas, group->name);
+    return known >= 0 && atlas->groups[known].id != group->id &&
+           bzs_atlas_find_address(atlas, group->members[0].address) != known;
+}
+
 static enum bzs_health health_of(const struct bzs_fellow *fellow, int64_t election_ms) {
     if (fellow->silent_ms > BZS_SILENT_TIMEOUTS * election_ms)
         return BZS_HEALTH_FAILED;
@@ -48,11 +54,12 @@ static enum bzs_health health_of(const struct bzs_fellow *fellow, int64_t electi
 bool bzs_atlas_describe(struct bzs_atlas *atlas, const struct bzs_group_view *view, int64_t election_ms) {
     struct bzs_atlas_group *own = &atlas->groups[BZS_OWN_GROUP];
     uint64_t first_id = view->leader_id != 0 ? view->leader_id : view->id;
-    bool differs = own->count != view->count;
+    bool differs = own->count != view->count || own->id != view->group_id;
     unsigned first = 0;
     while (first < view->count && view->fellows[first].id != first_id)
         first++;
     own->name = own->name != 0 ? own->name : view->group_id;
+    own->id = view->group_id;
     own->count = view->count;
     for (unsigned i = 0; i < view->count; i++) {
         const struct bzs_fellow *fellow = &view->fellows[(first + i) % view->count];
@@ -85,6 +92,7 @@ static bool merge_group(struct bzs_atlas_group *group, const struct bzs_atlas_gr
     group->is_forgotten |= other->is_forgotten;
     if (other->edition > group->edition) {
         group->edition = other->edition;
+        group->id = other->id;
         group->count = other->count;
         memcpy(group->members, other->members, sizeof(group->members));
     }

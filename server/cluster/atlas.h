@@ -28,6 +28,7 @@ struct bzs_atlas_member {
 struct bzs_atlas_group {
     uint64_t name; /**< the id that it had when it came; a recovery gives it another id, but no other name */
     uint64_t edition;
+    uint64_t id;
     bool is_forgotten; /**< for good; it means nothing while the group has slots */
     bool is_silent;    /**< to the own group, which tells nobody */
     unsigned count;
@@ -84,6 +85,9 @@ bool bzs_atlas_has_slots(const struct bzs_atlas *atlas, unsigned group);
 bool bzs_atlas_owns(const struct bzs_atlas *atlas, unsigned group, struct bzs_slots slots);
 /** The last of the slots that have the same owner from this one on. */
 int bzs_atlas_run_end(const struct bzs_atlas *atlas, int first);
+
+/** Whether a group bears the name of a known one, and was recovered at another place: it may be a copy. */
+bool bzs_atlas_doubts(const struct bzs_atlas *atlas, const struct bzs_atlas_group *group);
 
 /** Takes the members of the own group from a view; true if they differ. */
 bool bzs_atlas_describe(struct bzs_atlas *atlas, const struct bzs_group_view *view, int64_t election_ms);

@@ -52,7 +52,7 @@ static bool obey(struct bzs_office *office, const struct bzs_cluster_order *orde
         return meet(office, order->address);
     int group = bzs_atlas_find_address(&office->atlas, order->address);
     if (group <= BZS_OWN_GROUP)
-        return bzs_office_refuse(office, "that is no member of another group of this cluster");
+        return bzs_office_refuse(office, "that is no member of another group that CLUSTER MEET has added");
     return order->kind == BZS_CLUSTER_MOVE ? move(office, (unsigned)group, order->slots)
                                            : forget(office, (unsigned)group);
 }

@@ -60,6 +60,7 @@ struct bzs_cluster {
     /* Atomic */
     _Atomic int guard, guarded_first, guarded_last;
     _Atomic bool is_disturbed; /**< a write without keys was admitted */
+    _Atomic bool is_crowded;   /**< a key that had arrived was evicted */
     _Atomic bool awaits_agreement, is_stopping;
     _Atomic uint64_t moved_keys;
 

@@ -46,7 +46,7 @@ static blitzdb_status pack(struct departure *departure, struct bzs_slice key) {
     struct bzs_rdb_packing packing = {.options.version_max = BZS_RDB_REDIS_8_8};
     blitzdb_status status = bzs_rdb_keyed_pack(cluster->place.db, key, &packing);
     struct bzs_slice payload = {packing.payload.data, status == BLITZDB_OK ? packing.payload.size : 0};
-    bzs_note_put_parcel(&departure->batch, &(struct bzs_parcel){key, packing.expire_at_ms, payload});
+    bzs_note_put_parcel(&departure->batch, &(struct bzs_note_parcel){key, packing.expire_at_ms, payload});
     free(packing.payload.data);
     cluster->moved_keys++;
     if (departure->batch.data == NULL)

@@ -5,9 +5,11 @@
 
 #include "base/clock.h"
 #include "cluster/arrival.h"
+#include "telemetry/messages.h"
 
 enum {
     LATER_MS = 20,
+    WARNING_MS = 60000,
     BYTES_PER_MS = 4096, /* what a large request is granted to arrive and be agreed on */
 };
 
@@ -69,9 +71,20 @@ static bool has_no_keys(struct bzs_office *office) {
     return bzs_office_is_empty(office, 0) || bzs_office_refuse(office, "it is not empty");
 }
 
-static bool join(struct bzs_office *office) {
+/** Who is met again outbids any other that has borne its name. */
+static bool reissue(struct bzs_office *office) {
+    struct bzs_atlas *atlas = &office->atlas;
+    int told = bzs_atlas_find(&office->heard, atlas->groups[BZS_OWN_GROUP].name);
+    if (told >= 0 && office->heard.groups[told].edition > atlas->serial)
+        atlas->serial = office->heard.groups[told].edition;
+    atlas->groups[BZS_OWN_GROUP].edition = bzs_office_advance(office);
+    return bzs_office_save(office);
+}
+
+static bool join(struct bzs_office *office, int sender) {
     if (office->atlas.cluster_id == office->heard.cluster_id)
-        return true;
+        return sender >= 0 ? reissue(office)
+                           : bzs_office_refuse(office, "it knows this group elsewhere: MEET from there");
     if (office->cluster->is_split || office->request.kind == BZS_ASK_JOIN)
         return bzs_office_refuse(office, "it is a part of another cluster");
     if (office->heard.count == BZS_GROUPS_MAX)
@@ -83,11 +96,31 @@ static bool join(struct bzs_office *office) {
     return has_joined;
 }
 
+/** Why the atlas that was heard must not be merged; or NULL. */
+static const char *distrust(const struct bzs_office *office, const struct bzs_note *note) {
+    bool is_invited = office->request.kind == BZS_ASK_JOIN && note->attempt == office->request.attempt;
+    if (office->heard.cluster_id != office->atlas.cluster_id)
+        return "counts this group to its cluster, of which nothing is known here: both may serve the same "
+               "slots";
+    if (!is_invited && bzs_atlas_doubts(&office->atlas, &office->heard.groups[BZS_OWN_GROUP]))
+        return "claims the place of a known group, and is ignored; CLUSTER MEET would give it that place";
+    return NULL;
+}
+
+static bool trusts(struct bzs_office *office, const struct bzs_note *note) {
+    const char *reason = distrust(office, note);
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (reason != NULL && note->kind == BZS_TELL_NEWS && now_ms >= office->warning_due_ms) {
+        office->warning_due_ms = now_ms + WARNING_MS;
+        bzs_say(office->cluster->place.messages, BZS_WARNING, "%s %s",
+                office->heard.groups[BZS_OWN_GROUP].members[0].address, reason);
+    }
+    return reason == NULL;
+}
+
 /** Merges the atlas that was heard. Returns its group; or -1, and then the note has to be ignored. */
 static int learn(struct bzs_office *office) {
     struct bzs_atlas *atlas = &office->atlas;
-    if (office->heard.cluster_id != atlas->cluster_id)
-        return -1;
     bool is_news = bzs_atlas_merge(atlas, &office->heard);
     int sender = bzs_atlas_find(atlas, office->heard.groups[BZS_OWN_GROUP].name);
     if (bzs_arrival_is_over(office, (unsigned)sender)) {
@@ -116,9 +149,9 @@ static void take_answer(struct bzs_office *office, unsigned sender, const struct
 }
 
 static void take(struct bzs_office *office, const struct bzs_note *note) {
-    int sender = learn(office);
+    int sender = trusts(office, note) ? learn(office) : -1;
     if (note->kind == BZS_ASK_JOIN)
-        answer(office, note, join(office) ? BZS_SAY_DONE : BZS_SAY_REFUSED);
+        answer(office, note, join(office, sender) ? BZS_SAY_DONE : BZS_SAY_REFUSED);
     else if (is_open(note) && sender >= 0)
         answer(office, note, bzs_arrival_serve(office, (unsigned)sender, note));
     else if (note->kind == BZS_SAY_REFUSED || (note->kind >= BZS_SAY_DONE && sender >= 0))

@@ -160,6 +160,8 @@ bool bzs_gate_hides(const struct bzs_cluster *cluster, struct bzs_slice key) {
 }
 
 void bzs_gate_note(struct bzs_cluster *cluster, struct bzs_slice key) {
+    if (cluster != NULL && bzs_gate_hides(cluster, key))
+        cluster->is_crowded = true;
     if (cluster == NULL || cluster->guard == BZS_GUARD_NONE || !is_guarded(cluster, bzs_slot_of(key)))
         return;
     pthread_mutex_lock(&cluster->mutex);

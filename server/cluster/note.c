@@ -31,6 +31,7 @@ static int take_slot(struct bzs_rdb_cursor *from, int least) {
 
 static void put_group(struct bzs_rdb_payload *to, const struct bzs_atlas_group *group) {
     bzs_rdb_put_length(to, group->name);
+    bzs_rdb_put_length(to, group->id);
     bzs_rdb_put_length(to, group->edition);
     bzs_rdb_put_length(to, group->is_forgotten);
     bzs_rdb_put_length(to, group->is_silent);
@@ -55,6 +56,7 @@ static void take_member(struct bzs_rdb_cursor *from, struct bzs_atlas_member *me
 
 static void take_group(struct bzs_rdb_cursor *from, struct bzs_atlas_group *group) {
     *group = (struct bzs_atlas_group){.name = bzs_rdb_take_length(from)};
+    group->id = bzs_rdb_take_length(from);
     group->edition = take_within(from, 1, UINT64_MAX);
     group->is_forgotten = take_within(from, 0, 1);
     group->is_silent = take_within(from, 0, 1);
@@ -153,13 +155,13 @@ uint64_t bzs_note_purpose(struct bzs_slice bytes) {
     return number_at(bytes, 2);
 }
 
-void bzs_note_put_parcel(struct bzs_rdb_payload *body, const struct bzs_parcel *parcel) {
+void bzs_note_put_parcel(struct bzs_rdb_payload *body, const struct bzs_note_parcel *parcel) {
     put_slice(body, parcel->key);
     bzs_rdb_put_length(body, (uint64_t)parcel->expire_at_ms);
     put_slice(body, parcel->payload);
 }
 
-bool bzs_note_take_parcel(struct bzs_rdb_cursor *body, struct bzs_parcel *parcel_out) {
+bool bzs_note_take_parcel(struct bzs_rdb_cursor *body, struct bzs_note_parcel *parcel_out) {
     parcel_out->key = take_slice(body);
     parcel_out->expire_at_ms = (int64_t)take_within(body, 0, INT64_MAX);
     parcel_out->payload = take_slice(body);

@@ -6,9 +6,11 @@
  *
  *     head    format (1), serial, kind, attempt, step
  *     atlas   cluster id, losses, has strays, number of groups
- *             each group: name, edition, is forgotten, is silent, number of members; each: id, health,
- * address the move: stage, partner, first slot, last slot, attempt runs of slots, from 0 until all are told:
- * last slot, owner, version body    the rest
+ *             each group: name, id, edition, is forgotten, is silent, number of members
+ *                 each member: id, health, address
+ *             the move: stage, partner, first slot, last slot, attempt
+ *             runs of slots, from 0 until all are told: last slot, owner, version
+ *     body    the rest
  */
 #ifndef BLITZDB_SERVER_NOTE_H
 #define BLITZDB_SERVER_NOTE_H
@@ -49,13 +51,13 @@ uint64_t bzs_note_purpose(struct bzs_slice bytes);
 uint64_t bzs_note_serial(struct bzs_slice bytes);
 
 /** A key on its way. */
-struct bzs_parcel {
+struct bzs_note_parcel {
     struct bzs_slice key;
     int64_t expire_at_ms;
     struct bzs_slice payload; /**< as of DUMP; empty: the key has gone */
 };
 
-void bzs_note_put_parcel(struct bzs_rdb_payload *body, const struct bzs_parcel *parcel);
-bool bzs_note_take_parcel(struct bzs_rdb_cursor *body, struct bzs_parcel *parcel_out);
+void bzs_note_put_parcel(struct bzs_rdb_payload *body, const struct bzs_note_parcel *parcel);
+bool bzs_note_take_parcel(struct bzs_rdb_cursor *body, struct bzs_note_parcel *parcel_out);
 
 #endif

@@ -18,7 +18,7 @@ struct bzs_office {
     uint64_t reign;
     char error[BZS_CLUSTER_ERROR_SIZE];
     bool is_hopeless; /**< another attempt would meet the same error */
-    int64_t news_due_ms;
+    int64_t news_due_ms, warning_due_ms;
     int64_t heard_ms[BZS_GROUPS_MAX];
     struct bzs_note request;                /**< the last own one; its kind becomes that of the answer */
     unsigned respondent;                    /**< the group that has answered it */

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import logging
+import shutil
 import subprocess
 import threading
 
@@ -210,9 +211,10 @@ def sessions(one, two):
 def refusals(one, two):
     fill_lower = [("SET", "{b}%d" % number, "x" * 100000) for number in range(60)]
     ask_all(one.client(), [("FLUSHALL",), *fill_lower])
-    same(two.ask("CONFIG", "SET", "maxmemory", "3mb"), b"OK")
-    expect("memory" in move(one, LOWER, two), "a full group takes no slots")
-    same((one.ask("DBSIZE"), two.ask("DBSIZE"), one.ask("STRLEN", "{b}1")), (60, 0, 100000))
+    for policy in ("allkeys-lru", "noeviction"):
+        same(two.ask("CONFIG", "SET", "maxmemory", "3mb", "maxmemory-policy", policy), b"OK")
+        expect("memory" in move(one, LOWER, two), "a full group takes no slots")
+        same((one.ask("DBSIZE"), two.ask("DBSIZE"), one.ask("STRLEN", "{b}1")), (60, 0, 100000))
     two.ask("CONFIG", "SET", "maxmemory", 0)
     one.ask("FLUSHALL")
     if has_scripts(one):
@@ -281,12 +283,26 @@ def under_load(one, two, rounds):
     same((one.ask("EXISTS", "{q}none", *consumed), two.ask("DBSIZE")), (len(consumed), 0))
 
 
-def recovery(one, two):
+def recover(member):
+    subprocess.run([*member.command(), "--group-recover", "yes"], check=True, capture_output=True)
+    member.start()
+    until(lambda: member.state() == "leader", "it leads again")
+
+
+def recovery(group, two):
+    """In its place a group is known again at once; a copy elsewhere only when it is met."""
+    one, copy = group.leader(), group.new_member()
+    group.members.append(copy)
     name = one.ask("CLUSTER", "MYSHARDID")
     one.end()
-    subprocess.run([*one.command(), "--group-recover", "yes"], check=True, capture_output=True)
-    one.start()
-    until(lambda: one.state() == "leader", "it leads again")
+    shutil.copytree(one.data, copy.data)
+    recover(one)
+    recover(copy)
+    until(lambda: "claims the place" in two.said(), "the copy is heard")
+    refused(meet(copy, two), "elsewhere")
+    same((meet(one, two), ranges(two)), (b"OK", [(*ALL, one.port)]))
+    for member in (copy, one):
+        same((meet(two, member), ranges(two)), (b"OK", [(*ALL, member.port)]))
     same((move(one, ALL, two), one.ask("CLUSTER", "MYSHARDID")), ("", name))
     same(two.ask("CLUSTER", "FORGET", one.ask("CLUSTER", "MYID")), b"OK")
     same((flags(two, one), two.ask("EXISTS", "filler1", "filler2")), (None, 2))
@@ -371,7 +387,7 @@ def main():
         for case in (meeting, rules, all_types, sessions, refusals):
             case(*pair)
         under_load(*pair, options.rounds)
-        recovery(*pair)
+        recovery(first, pair[1])
     with Group(*server) as first, Group(*server) as second:
         one_group(first)
         lost_leaders(first, second, options.rounds)

@@ -8,8 +8,10 @@
 
 static void refuse(struct bzs_call *call) {
     if (bzs_call_has_cluster(call))
-        bzs_reply_error(call->reply, "ERR '%s' is not available in a group. Try CLUSTER HELP.",
-                        call->command->name);
+        bzs_reply_error(
+            call->reply,
+            "ERR '%s' is not available in a group. See CLUSTER HELP for HANDOVER, MEMBER and MOVE.",
+            call->command->name);
 }
 
 static void run_cluster_help(struct bzs_call *call) {
