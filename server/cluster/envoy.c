@@ -56,21 +56,6 @@ static void answer(struct bzs_office *office, const struct bzs_note *request, en
 
 /* ---- Listening ---- */
 
-static bool enter(struct bzs_office *office) {
-    struct bzs_atlas *atlas = &office->atlas;
-    (void)bzs_office_describe(office);
-    atlas->cluster_id = office->heard.cluster_id;
-    atlas->count = 1;
-    memset(atlas->versions, 0, sizeof(atlas->versions));
-    (void)bzs_atlas_merge(atlas, &office->heard);
-    atlas->has_strays = false;
-    return bzs_office_save(office);
-}
-
-static bool has_no_keys(struct bzs_office *office) {
-    return bzs_office_is_empty(office, 0) || bzs_office_refuse(office, "it is not empty");
-}
-
 /** Who is met again outbids any other that has borne its name. */
 static bool reissue(struct bzs_office *office) {
     struct bzs_atlas *atlas = &office->atlas;
@@ -79,6 +64,39 @@ static bool reissue(struct bzs_office *office) {
         atlas->serial = office->heard.groups[told].edition;
     atlas->groups[BZS_OWN_GROUP].edition = bzs_office_advance(office);
     return bzs_office_save(office);
+}
+
+/** At the addresses of a group that is lost, it takes that one's name, and so its slots. */
+static bool inherit(struct bzs_office *office) {
+    struct bzs_atlas_group *own = &office->atlas.groups[BZS_OWN_GROUP];
+    for (unsigned i = 0; i < own->count; i++) {
+        int known = bzs_atlas_find_address(&office->heard, own->members[i].address);
+        if (known < 0)
+            continue;
+        if (!office->heard.groups[known].is_silent)
+            return bzs_office_refuse(office, "it has an address of a group that has not failed");
+        own->name = office->heard.groups[known].name;
+    }
+    return true;
+}
+
+static bool enter(struct bzs_office *office) {
+    struct bzs_atlas *atlas = &office->atlas;
+    (void)bzs_office_describe(office);
+    if (!inherit(office)) {
+        bzs_office_revert(office);
+        return false;
+    }
+    atlas->cluster_id = office->heard.cluster_id;
+    atlas->count = 1;
+    memset(atlas->versions, 0, sizeof(atlas->versions));
+    (void)bzs_atlas_merge(atlas, &office->heard);
+    atlas->has_strays = false;
+    return reissue(office);
+}
+
+static bool has_no_keys(struct bzs_office *office) {
+    return bzs_office_is_empty(office, 0) || bzs_office_refuse(office, "it is not empty");
 }
 
 static bool join(struct bzs_office *office, int sender) {

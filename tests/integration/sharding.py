@@ -303,7 +303,12 @@ def recovery(group, two):
     same((meet(one, two), ranges(two)), (b"OK", [(*ALL, one.port)]))
     for member in (copy, one):
         same((meet(two, member), ranges(two)), (b"OK", [(*ALL, member.port)]))
-    same((move(one, ALL, two), one.ask("CLUSTER", "MYSHARDID")), ("", name))
+    same((move(one, (1, 16383), two), one.ask("CLUSTER", "MYSHARDID")), ("", name))
+    one.wipe()
+    one.start()
+    until(lambda: meet(two, one) == b"OK", "an empty group inherits", pause_max_s=0.5)
+    same(ranges(one), [(0, 0, one.port), (1, 16383, two.port)])
+    same(move(one, (0, 0), two), "")
     same(two.ask("CLUSTER", "FORGET", one.ask("CLUSTER", "MYID")), b"OK")
     same((flags(two, one), two.ask("EXISTS", "filler1", "filler2")), (None, 2))
     refused(meet(two, one), "forgotten")
