@@ -46,9 +46,10 @@ install_missing() {
     need pkg-config pkg-config
     pkg-config --exists libsodium 2>/dev/null || missing="$missing libsodium-dev"
     pkg-config --exists luajit libmd 2>/dev/null || missing="$missing libluajit-5.1-dev libmd-dev"
+    pkg-config --exists gnutls libmicrohttpd 2>/dev/null || missing="$missing libgnutls28-dev libmicrohttpd-dev"
     need redis-cli redis-tools
     if [ -z "$missing" ]; then
-        echo "Nothing to install: cmake, make, a C compiler, pkg-config, libsodium, LuaJIT and redis-cli are there."
+        echo "Nothing to install: cmake, make, a C compiler, pkg-config, the libraries and redis-cli are there."
         return
     fi
     if [ "$(id -u)" -eq 0 ]; then
@@ -230,6 +231,8 @@ stop_server() {
 
 heading "1. What is needed"
 install_missing
+# shellcheck source=tests/common.sh
+(. tests/common.sh && install_libraft) || echo "Without libraft the server will form no groups."
 
 heading "2. Build (cmake --preset release)"
 build

@@ -82,6 +82,14 @@ static void take_news(struct bzs_member *member, const struct bzs_letter *letter
     other->silent_ms = (uint32_t)letter->silent_ms;
 }
 
+static void take_removal(struct bzs_member *member, const struct bzs_letter *letter) {
+    name_leader(member, letter);
+    member->leader.has_removed = true;
+    if (bzs_state_may_nag(member))
+        bzs_state_say(member, true,
+                      "this member was removed from its group: stop it; it can join again with an empty dir");
+}
+
 static void take_from_leader(struct bzs_member *member, const struct bzs_letter *letter) {
     struct raft_timeout_now take_over = {0, letter->term, letter->index, letter->index_term};
     if (letter->kind == BZS_LETTER_APPEND)
@@ -94,9 +102,8 @@ static void take_from_leader(struct bzs_member *member, const struct bzs_letter 
         bzs_draft_take_offer(member, letter);
     else if (letter->kind == BZS_LETTER_PIECE)
         bzs_draft_take_piece(member, letter);
-    else if (letter->kind == BZS_LETTER_REMOVED && bzs_state_may_nag(member))
-        bzs_state_say(member, true,
-                      "this member was removed from its group: stop it; it can join again with an empty dir");
+    else if (letter->kind == BZS_LETTER_REMOVED)
+        take_removal(member, letter);
 }
 
 /* ---- From a follower ---- */

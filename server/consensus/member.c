@@ -23,7 +23,7 @@ static bool fit_journal_to_image(struct bzs_member *member) {
     const struct bzs_image_label *label = &member->image.label;
     if (bzs_journal_first(member->journal) > label->index + 1 ||
         label->term > bzs_journal_ballot(member->journal).term)
-        return bzs_state_fail(member, "opening the files", "image and journal do not belong together");
+        return bzs_state_check(member, "image and journal do not belong together", EBADMSG);
     if (bzs_journal_last(member->journal) < label->index ||
         bzs_state_entry(member, label->index).term != label->term)
         bzs_journal_restart(member->journal, label->index + 1);
@@ -46,7 +46,9 @@ static bool name_if_empty(struct bzs_member *member) {
 static bool has_its_address(struct bzs_member *member) {
     const struct raft_server *listed = bzs_state_find(&member->raft.configuration, member->raft.id);
     return listed == NULL || strcmp(listed->address, member->setup.address) == 0 ||
-           bzs_state_fail(member, "the files are those of another group-address", listed->address);
+           bzs_state_fail(member,
+                          "the files are those of another group-address; correct 'dir', or start it as",
+                          listed->address);
 }
 
 static bool start(struct bzs_member *member) {

@@ -1,10 +1,14 @@
 #include "consensus/replica.h"
 
+#include <errno.h>
+
 #include <blitzdb/agreed.h>
 
 enum { PIECES_AT_ONCE = 8, ENTRY_COST_BYTES = 256 };
 
 static bool check(struct bzs_member *member, const char *doing, blitzdb_status status) {
+    if (status == BLITZDB_CORRUPT)
+        return bzs_state_check(member, doing, EBADMSG);
     return status == BLITZDB_OK || bzs_state_fail(member, doing, blitzdb_status_text(status));
 }
 

@@ -5,7 +5,7 @@
 #include "consensus/start.h"
 #include "consensus/steps.h"
 
-enum { CAUGHT_UP_ENTRIES = 32 };
+enum { CAUGHT_UP_ENTRIES = 32, LISTEN_BEATS = 3 * BZS_TIMEOUT_BEATS };
 
 static bool is_same(const char *one, const char *other) {
     return bzs_slice_equals((struct bzs_slice){one, strcspn(one, "@")},
@@ -18,6 +18,12 @@ static unsigned contact_at(const struct bzs_member_setup *setup, const char *add
     while (i < setup->contact_count && !is_same(setup->contacts[i], address))
         i++;
     return i;
+}
+
+static void miss(struct bzs_member *member, const char *address) {
+    if (!bzs_state_is_within(member, member->opened_ms, LISTEN_BEATS) && bzs_state_may_nag(member))
+        bzs_state_say(member, false, "waiting for %s: a new group needs all its members, an old one a leader",
+                      address);
 }
 
 /* ---- An empty member ---- */
@@ -35,13 +41,11 @@ void bzs_roster_greet(struct bzs_member *member) {
         founds = founds && is_empty && strcmp(setup->address, setup->contacts[i]) < 0;
         bzs_state_send(member, setup->contacts[i],
                        (struct bzs_letter){.kind = BZS_LETTER_HELLO, .to = member->empty_ids[i]});
-        if (!is_empty && !bzs_state_is_within(member, member->opened_ms, 4 * BZS_TIMEOUT_BEATS) &&
-            bzs_state_may_nag(member))
-            bzs_state_say(member, false,
-                          "waiting for %s: a new group needs all its members, an old one a leader",
-                          setup->contacts[i]);
+        if (!is_empty)
+            miss(member, setup->contacts[i]);
     }
-    if (founds)
+    /* With nobody to ask it listens first: it may have had a group, which others have joined. */
+    if (founds && (setup->contact_count > 1 || !bzs_state_is_within(member, member->opened_ms, LISTEN_BEATS)))
         (void)bzs_start_alone(member);
 }
 
@@ -63,7 +67,7 @@ bool bzs_roster_take_as_empty(struct bzs_member *member, const struct bzs_letter
 
 /* ---- The leader ---- */
 
-bool bzs_roster_is_founded(const struct bzs_member *member) {
+bool bzs_roster_is_founded(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     uint64_t last = bzs_journal_last(member->journal);
     unsigned changes = 0;
@@ -72,7 +76,11 @@ bool bzs_roster_is_founded(const struct bzs_member *member) {
         return true;
     for (uint64_t index = 1; index <= last; index++)
         changes += bzs_state_entry(member, index).kind == BZS_ENTRY_MEMBERS;
-    return changes >= 2 * setup->contact_count - 1;
+    bool is_founded = changes >= 2 * setup->contact_count - 1;
+    for (unsigned i = 0; i < setup->contact_count && !is_founded; i++)
+        if (bzs_roster_find(member, setup->contacts[i]) == NULL)
+            miss(member, setup->contacts[i]);
+    return is_founded;
 }
 
 const struct raft_server *bzs_roster_find(const struct bzs_member *member, const char *address) {

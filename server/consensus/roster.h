@@ -19,7 +19,7 @@ void bzs_roster_take_hello(struct bzs_member *member, const struct bzs_letter *h
 /** Gives a vote to a member that has caught up. */
 void bzs_roster_promote(struct bzs_member *member);
 /** False while founders lack their votes: what was acknowledged then would be on too few disks. */
-bool bzs_roster_is_founded(const struct bzs_member *member);
+bool bzs_roster_is_founded(struct bzs_member *member);
 
 /** The member with this address for clients, or NULL. */
 const struct raft_server *bzs_roster_find(const struct bzs_member *member, const char *address);

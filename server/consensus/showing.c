@@ -74,8 +74,8 @@ static uint64_t leader_of(const struct bzs_member *member) {
     if (bzs_state_reigns(member))
         return member->raft.id;
     bool is_listed = bzs_state_find(&member->raft.configuration, member->leader.id) != NULL;
-    return is_listed && bzs_state_is_within(member, member->leader.heard_ms, MISSED_BEATS) ? member->leader.id
-                                                                                           : 0;
+    int beats = member->leader.has_removed ? 3 * BZS_TIMEOUT_BEATS : MISSED_BEATS;
+    return is_listed && bzs_state_is_within(member, member->leader.heard_ms, beats) ? member->leader.id : 0;
 }
 
 static unsigned describe(struct bzs_member *member) {

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <stdarg.h>
 
-enum { NAG_MS = 10000 };
+enum { NAG_MS = 10000, TEXT_SIZE = 1024 };
 
 void bzs_state_read_clock(struct bzs_member *member) {
     const blitzdb_env *env = member->setup.env;
@@ -18,7 +18,7 @@ uint64_t bzs_state_draw(struct bzs_member *member) {
 }
 
 void bzs_state_say(struct bzs_member *member, bool is_warning, const char *format, ...) {
-    char text[1024];
+    char text[TEXT_SIZE];
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
@@ -35,15 +35,19 @@ bool bzs_state_may_nag(struct bzs_member *member) {
 
 bool bzs_state_fail(struct bzs_member *member, const char *doing, const char *why) {
     if (!member->has_failed)
-        bzs_state_say(member, true,
-                      "%s: %s. If that stays so and the others have a leader, remove %s: they fill it again",
-                      doing, why, member->setup.dir);
+        bzs_state_say(member, true, "%s: %s", doing, why);
     member->has_failed = true;
     return false;
 }
 
 bool bzs_state_check(struct bzs_member *member, const char *doing, int error) {
-    return error == 0 || bzs_state_fail(member, doing, error == EBADMSG ? "it is damaged" : strerror(error));
+    if (error == 0)
+        return true;
+    char why[TEXT_SIZE / 2];
+    snprintf(why, sizeof(why),
+             "a file is damaged. If the others have a leader, remove %s: they fill it again",
+             member->setup.dir);
+    return bzs_state_fail(member, doing, error == EBADMSG ? why : strerror(error));
 }
 
 struct bzs_entry bzs_state_entry(const struct bzs_member *member, uint64_t index) {

@@ -26,6 +26,7 @@ struct bzs_contact {
     uint64_t position;   /**< as the leader has told */
     uint32_t silent_ms;  /**< the same */
     bool is_ready;
+    bool has_removed; /**< this member, which hears of it only when it asks for votes */
 };
 
 /** How the database stands to the journal. */

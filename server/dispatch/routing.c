@@ -138,17 +138,24 @@ static void redirect(struct bzs_call *call, int slot, const struct bzs_member_ad
     refuse(call, error);
 }
 
+/** One may read keys that it does not declare. */
+static bool runs_script(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    return ((queue != NULL ? queue->traits : call->command->traits) & BZS_RUNS_SCRIPT) != 0;
+}
+
 static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
     const struct bzs_slice *key = key_of(call);
     struct bzs_member_address leader;
     if (need == FRESH_DATA && follows &&
-        (key == NULL || (session->accepts_lag && !may_block(call) && !is_tracked(session))))
+        ((key == NULL && !runs_script(call)) ||
+         (session->accepts_lag && !may_block(call) && !is_tracked(session))))
         return true;
     if (!find_other_leader(session->worker, &leader))
         await_leader(call);
-    else if (key != NULL)
-        redirect(call, bzs_slot_of(*key), &leader);
+    else if (key != NULL || (need == FRESH_DATA && runs_script(call)))
+        redirect(call, key != NULL ? bzs_slot_of(*key) : 0, &leader);
     else if (need == FRESH_DATA)
         refuse(call, "LOADING This member is catching up with its leader");
     else

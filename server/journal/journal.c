@@ -183,7 +183,7 @@ static int prepare_space(struct bzs_journal *journal) {
     size_t size =
         journal->segment_bytes / 4 < sizeof zeros ? (size_t)journal->segment_bytes / 4 : sizeof zeros;
     uint64_t offset = offset_in_newest(journal, journal->end);
-    if (journal->end <= journal->prepared || journal->end - journal->flushed > size / 4 ||
+    if (journal->end <= journal->prepared || journal->end - journal->flushed > size / 16 ||
         offset >= journal->segment_bytes)
         return 0;
     journal->prepared = journal->end + size;

@@ -106,6 +106,23 @@ static void one_recovers_from_a_lost_majority(void) {
     expect(view_of(survivor)->count == FOUNDERS, "empty ones join");
 }
 
+static void a_wiped_lone_founder_founds_nothing(void) {
+    for (unsigned i = 0; i < FOUNDERS; i++)
+        machines[i].setup.contact_count = 1;
+    uint64_t group_id = view_of(await_leader())->group_id;
+    world_pass(4 * TIMEOUT);
+    machine_stop(&machines[0], ENDING_WIPE, 0);
+    world_pass(10 * TIMEOUT);
+    expect(view_of(&machines[0])->group_id == group_id, "it is back in its group");
+}
+
+static void a_removed_member_names_the_leader(void) {
+    struct machine *leader = await_leader();
+    order(leader, BZS_ORDER_REMOVE, beside(leader)->setup.address, "done");
+    world_pass(5 * TIMEOUT);
+    expect(view_of(beside(leader))->leader_id == view_of(leader)->id, "its clients are sent on");
+}
+
 static void play(void (*scenario)(void), const char *name) {
     puts(name);
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
@@ -123,6 +140,8 @@ static void play(void (*scenario)(void), const char *name) {
 int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;
     PLAY(founders_wait_for_all);
+    PLAY(a_wiped_lone_founder_founds_nothing);
+    PLAY(a_removed_member_names_the_leader);
     PLAY(orders_are_refused);
     PLAY(a_new_member_takes_over);
     PLAY(a_member_that_returns_deposes_nobody);

@@ -42,13 +42,15 @@ static const struct bzt_member *find_member(const struct task *task) {
 /* ---- Members ---- */
 
 /** Asks a member itself: its leader cannot tell that it has just ended, or still loads. */
-static const char *state_of(const struct bzt_member *member, struct bzt_visit *aside) {
-    uint64_t silence_max_ms = aside->group.lag_max_ms;
+static const char *state_of(const struct bzt_group *group, const struct bzt_member *member,
+                            struct bzt_visit *aside) {
     if (!bzt_visit_turn_to(aside, member->address) || !bzt_visit_ask(aside))
         return "unreachable";
+    if (strcmp(aside->group.state, "waiting") != 0 && strcmp(aside->group.id, group->id) != 0)
+        return "foreign";
     if (strcmp(aside->group.state, "follower") != 0)
         return aside->group.state;
-    return member->silent_ms > silence_max_ms ? "silent" : member->role;
+    return member->silent_ms > group->lag_max_ms ? "silent" : member->role;
 }
 
 /** Returns how many members neither lead nor follow. */
@@ -59,7 +61,7 @@ static unsigned print_group(const struct bzt_visit *visit) {
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
         struct bzt_visit aside = {.endpoint = visit->endpoint, .group = *group};
-        const char *state = state_of(member, &aside);
+        const char *state = state_of(group, member, &aside);
         bzt_client_close(aside.client);
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "\n", member->address, state,
                member->position, member->lag_bytes, member->silent_ms);
@@ -74,11 +76,20 @@ static bool status(struct task *task) {
     if (nodes == NULL)
         return false;
     struct cli_node node;
-    for (const char *rest = nodes->text; cli_nodes_next(&rest, &node);)
-        if (node.is_leader)
-            printf("slots of %s:%.*s%s\n", node.is_myself ? "this group" : node.address,
-                   (int)(rest - node.slots), node.slots, rest == node.slots ? " none" : "");
+    bool lacks_slots = false;
+    for (const char *rest = nodes->text; cli_nodes_next(&rest, &node);) {
+        if (!node.is_leader)
+            continue;
+        printf("slots of %s:%.*s%s\n", node.is_myself ? "this group" : node.address, (int)(rest - node.slots),
+               node.slots,
+               rest == node.slots ? " none"
+               : node.has_failed  ? ", silent"
+                                  : "");
+        lacks_slots |= node.has_failed && rest != node.slots;
+    }
     bzt_reply_destroy(nodes);
+    if (lacks_slots)
+        return bzt_error_set(&task->visit.error, "not ready: another group that has slots is silent");
     return unwell == 0 ||
            bzt_error_set(&task->visit.error, "not ready: %u of %u members", unwell, task->visit.group.count);
 }

@@ -26,6 +26,7 @@ bool cli_nodes_next(const char **rest, struct cli_node *node_out) {
         return false;
     node_out->is_leader = strstr(flags, "master") != NULL;
     node_out->is_myself = strstr(flags, "myself") != NULL;
+    node_out->has_failed = strstr(flags, "fail") != NULL;
     if (node_out->is_leader)
         memcpy(node_out->leader_id, id, sizeof id);
     node_out->slots = *rest + size;

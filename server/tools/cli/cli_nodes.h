@@ -14,7 +14,7 @@ enum { CLI_SLOTS = 16384 };
 struct cli_node {
     char address[BZT_ENDPOINT_NAME_SIZE];
     char leader_id[48]; /**< the same for all of a group */
-    bool is_leader, is_myself;
+    bool is_leader, is_myself, has_failed;
     const char *slots; /**< in the answer, up to the end of the line; each range has a blank before it */
 };
 
