@@ -2,6 +2,7 @@
 #include "api/db_copy.h"
 
 #include "store/apply.h"
+#include "table/table_lookup.h"
 #include "write/section.h"
 
 enum {
@@ -68,10 +69,26 @@ static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_recor
     return status;
 }
 
+/** Starts loading the entries that the next records are about. Their shards are locked. */
+static void load_ahead(const struct bzd_store *store, struct bzd_cursor records) {
+    struct bzd_probe probes[RECORDS_AT_ONCE];
+    uint32_t count = 0;
+    for (unsigned i = 0; i < RECORDS_AT_ONCE && bzd_cursor_left(&records) > 0; i++) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        if (!bzd_record_stands_alone(record.type))
+            continue;
+        uint64_t hash = bzd_store_hash(store, record.keyspace, record.key);
+        bzd_probe_begin(&probes[count++], &store->shards[bzd_store_shard_index(store, hash)].table, hash);
+    }
+    bzd_probe_entries(probes, count);
+}
+
 /** Applies some whole changes. Half of one cannot be taken back, and nobody may see it. */
 static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *records) {
     blitzdb_status status = BLITZDB_OK;
     bzd_store_write_acquire_all(&core->store);
+    load_ahead(&core->store, *records);
     for (uint64_t left = RECORDS_AT_ONCE; left > 0 && bzd_cursor_left(records) > 0 && status == BLITZDB_OK;
          left--) {
         struct bzd_record record;
@@ -164,6 +181,7 @@ static void find_needs(const struct bzd_store *store, const struct bzd_wal_group
 static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload, const struct needs *needs) {
     blitzdb_status status = BLITZDB_OK;
     bzd_store_write_acquire(&core->store, &needs->shards);
+    load_ahead(&core->store, bzd_cursor_over(payload));
     for (struct bzd_cursor records = bzd_cursor_over(payload);
          bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;) {
         struct bzd_record record;
