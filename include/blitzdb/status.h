@@ -43,7 +43,8 @@ typedef int blitzdb_status;
     X(BUSY, -18, "the same work is already under way")                                                       \
     X(NOT_A_DATABASE, -19, "the directory holds log or snapshot files but no MANIFEST")                      \
     X(CANCELED, -20, "somebody asked for the end of the work before it was done")                            \
-    X(WRONG_TYPE, -21, "the key holds another type than the call is for; nothing was changed")
+    X(WRONG_TYPE, -21, "the key holds another type than the call is for; nothing was changed")               \
+    X(DUPLICATE, -22, "another key has this value in a unique field of an index; nothing was changed")
 
 /** Status codes. New codes are only ever added at the end. */
 enum blitzdb_status_code {

@@ -1,0 +1,124 @@
+/**
+ * @file
+ * @brief Questions to an index: which keys, in which order, and what they add up to, as of one moment.
+ */
+#ifndef BLITZDB_QUESTION_H
+#define BLITZDB_QUESTION_H
+
+#include <blitzdb/index.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** What a datum is. */
+enum blitzdb_datum_kind {
+    BLITZDB_DATUM_NONE = 0,     /**< absent; as an end of a range: open */
+    BLITZDB_DATUM_INTEGER = 1,  /**< `integer` */
+    BLITZDB_DATUM_UNSIGNED = 2, /**< the bits of `integer`; given out only above INT64_MAX */
+    BLITZDB_DATUM_REAL = 3,     /**< `real` */
+    BLITZDB_DATUM_BYTES = 4,    /**< `bytes` */
+};
+
+/** What a field holds, or is compared with. Numbers of all kinds compare exactly. */
+typedef struct blitzdb_datum {
+    uint32_t kind;       /**< ::blitzdb_datum_kind */
+    int64_t integer;     /**< see there */
+    double real;         /**< given out for every number, rounded if need be */
+    blitzdb_bytes bytes; /**< given out for a number in a hash too: its text */
+} blitzdb_datum;
+
+/** What a filter asks. Of several words in a field one has to pass. */
+enum blitzdb_test {
+    BLITZDB_TEST_EQUAL = 1,   /**< is `value`; a text has the words of `value` in a row */
+    BLITZDB_TEST_RANGE = 2,   /**< a number or word from `value` to `upper` */
+    BLITZDB_TEST_PREFIX = 3,  /**< a word begins with `value` */
+    BLITZDB_TEST_WITHIN = 4,  /**< at most `upper` from `value`: a vector, or two doubles and metres */
+    BLITZDB_TEST_PRESENT = 5, /**< the field is there */
+    BLITZDB_TEST_AND = 6,     /**< all parts pass */
+    BLITZDB_TEST_OR = 7,      /**< one does */
+    BLITZDB_TEST_NOT = 8,     /**< none does */
+};
+
+/** Flags of a range. */
+enum blitzdb_filter_flags {
+    BLITZDB_FILTER_ABOVE = 1, /**< without `value` itself */
+    BLITZDB_FILTER_BELOW = 2, /**< without `upper` itself */
+};
+
+/** Which keys are meant; 64 levels deep at most. */
+typedef struct blitzdb_filter {
+    uint32_t test;                      /**< ::blitzdb_test */
+    uint32_t flags;                     /**< ::blitzdb_filter_flags */
+    const char *field;                  /**< of the index */
+    blitzdb_datum value;                /**< see the test */
+    blitzdb_datum upper;                /**< the same */
+    const struct blitzdb_filter *parts; /**< of AND, OR and NOT */
+    size_t part_count;                  /**< their number */
+} blitzdb_filter;
+
+/** What a column holds. With one from GROUP on, all are such, and a row is a group. */
+enum blitzdb_column_kind {
+    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or else any of the hash */
+    BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct */
+    BLITZDB_COLUMN_DISTANCE = 2, /**< of the field from the question's `near` */
+    BLITZDB_COLUMN_GROUP = 3, /**< keys in which these fields are equal are a group; without any, all are */
+    BLITZDB_COLUMN_COUNT = 4, /**< keys of the group; with a field, those that have it */
+    BLITZDB_COLUMN_SUM = 5,   /**< exact for integers while it fits */
+    BLITZDB_COLUMN_LEAST = 6, /**< none if no key has the field */
+    BLITZDB_COLUMN_GREATEST = 7, /**< the same */
+    BLITZDB_COLUMN_MEAN = 8,     /**< the same */
+};
+
+/** A column of the answer. */
+typedef struct blitzdb_column {
+    const char *field; /**< what it is made of */
+    uint32_t kind;     /**< ::blitzdb_column_kind */
+    int32_t order; /**< 1: rows rise by it, -1: they fall; 2 and -2 decide ties, and so on. Absent is last */
+} blitzdb_column;
+
+/** Flags of a question. */
+enum blitzdb_question_flags {
+    BLITZDB_QUESTION_WHOLE_HASH = 1, /**< behind the columns come name and value of each field of the hash */
+};
+
+/** A question; zero is the default everywhere. */
+typedef struct blitzdb_question {
+    size_t struct_size;            /**< sizeof(blitzdb_question) */
+    const char *index;             /**< its name */
+    const blitzdb_filter *filter;  /**< NULL: all keys of the index */
+    const blitzdb_column *columns; /**< none: only keys */
+    size_t column_count;           /**< their number */
+    uint64_t offset;               /**< rows to pass over */
+    uint64_t limit;                /**< most rows; 0: all */
+    blitzdb_bytes near;            /**< a vector, or two doubles */
+    const char *near_field;        /**< with `nearest` */
+    uint64_t nearest;     /**< only so many keys count, the nearest that pass the filter, in this order */
+    uint32_t timeout_ms;  /**< then ::BLITZDB_CANCELED; 0: never */
+    uint32_t flags;       /**< ::blitzdb_question_flags */
+    uint64_t *total_out;  /**< gets the number of rows without offset and limit; NULL saves counting */
+    blitzdb_error *error; /**< says what is wrong with the question; may be NULL */
+} blitzdb_question;
+
+/** Initializer for blitzdb_question. */
+#define BLITZDB_QUESTION_INIT BLITZDB_INIT(blitzdb_question)
+
+/** A row of the answer; valid during the callback. */
+typedef struct blitzdb_row {
+    blitzdb_bytes key;            /**< a group has none */
+    const blitzdb_datum *columns; /**< as asked */
+    size_t column_count;          /**< their number */
+} blitzdb_row;
+
+/** Takes a row; anything but 0 wants no more. No lock is held: it may use the database. */
+typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
+
+/** Answers; `fn` may be NULL. Helps to finish an index that is being built. NOT_FOUND: no such index. */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question,
+                                                         blitzdb_row_fn fn, void *user);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
