@@ -96,6 +96,7 @@ typedef struct blitzdb_question {
     uint64_t nearest;     /**< only so many keys count, the nearest that pass the filter, in this order */
     uint32_t timeout_ms;  /**< then ::BLITZDB_CANCELED; 0: never */
     uint32_t flags;       /**< ::blitzdb_question_flags */
+    uint64_t effort;      /**< most keys to look at, or else ::BLITZDB_TOO_LARGE before any row; 0: any */
     uint64_t *total_out;  /**< gets the number of rows without offset and limit; NULL saves counting */
     blitzdb_error *error; /**< says what is wrong with the question; may be NULL */
 } blitzdb_question;
