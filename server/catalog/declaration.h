@@ -75,6 +75,7 @@ enum bzs_command_traits {
     BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
     BZS_SHOWS_AND_CHANGES = 1 << 16, /**< its keys, though their flags, those of Redis, say less */
     BZS_SEES_DATA = 1 << 17,         /**< reads the database, though its flags do not say so */
+    BZS_ON_INDEX = 1 << 18,          /**< is about the keys of an index; follows from its group */
 };
 
 /** Categories of access rules, "@read" and so on. */
@@ -100,6 +101,7 @@ enum bzs_command_categories {
     BZS_AT_CONNECTION = 1 << 18,
     BZS_AT_TRANSACTION = 1 << 19,
     BZS_AT_SCRIPTING = 1 << 20,
+    BZS_AT_SEARCH = 1 << 21,
 };
 
 /** Chapters of the documentation; declaration.c has their names and categories. */
@@ -121,6 +123,7 @@ enum bzs_command_group {
     BZS_GROUP_PUBSUB,
     BZS_GROUP_SCRIPTING,
     BZS_GROUP_CLUSTER,
+    BZS_GROUP_SEARCH,
     BZS_GROUP_COUNT
 };
 

@@ -1,0 +1,74 @@
+/**
+ * @file
+ * @brief What the commands on an index share: finding it, reading their arguments, putting the question.
+ *
+ * Functions that answer false or NULL have written the error reply.
+ */
+#ifndef BLITZDB_SERVER_ASKING_H
+#define BLITZDB_SERVER_ASKING_H
+
+#include "commands/command.h"
+#include "search/query.h"
+#include "search/schema.h"
+
+/** One command on an index. */
+struct bzs_asking {
+    struct bzs_call *call;
+    const blitzdb_index_info *info;
+    size_t at;            /**< the next argument; at first the one behind the name of the index */
+    struct bzs_pile pile; /**< given back when the command ends */
+    struct bzs_query_source source;
+    struct bzs_query query;    /**< from bzs_asking_parse() on */
+    blitzdb_question question; /**< columns, offset, limit, flags and total are the command's to fill in */
+};
+
+/** Finds the index that an argument names and, if the user may read all its keys, has `work` answer. */
+void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_asking *asking));
+
+/** Takes the next argument if it is this word; answers nothing. */
+bool bzs_asking_accept(struct bzs_asking *asking, const char *word);
+
+/** Takes the next argument. */
+bool bzs_asking_text(struct bzs_asking *asking, struct bzs_slice *text_out);
+
+/** Takes an integer from 0 to `most`. */
+bool bzs_asking_number(struct bzs_asking *asking, uint64_t most, uint64_t *number_out);
+
+/** Takes a count and that many arguments. */
+bool bzs_asking_list(struct bzs_asking *asking, const struct bzs_slice **items_out, size_t *count_out);
+
+/** Takes PARAMS, DIALECT, TIMEOUT, VERBATIM or the like, and refuses anything else: the last `else`. */
+bool bzs_asking_option(struct bzs_asking *asking);
+
+/** Says that the server does not have this. */
+bool bzs_asking_lacks(struct bzs_asking *asking, struct bzs_slice what);
+
+/** An array of zeros from the pile. */
+void *bzs_asking_take(struct bzs_asking *asking, size_t count, size_t item_size);
+
+/** A name as the library wants it. */
+const char *bzs_asking_name(struct bzs_asking *asking, struct bzs_slice name);
+
+/** Reads the query in argument 2, once the options are known, and puts it into the question. */
+bool bzs_asking_parse(struct bzs_asking *asking);
+
+/** The column that a name without `@` means, once the query is read: its distance, or a field. */
+bool bzs_asking_column(struct bzs_asking *asking, struct bzs_slice name, blitzdb_column *column_out);
+
+/** Puts the question. `fn` gathers in a writer of its own. */
+bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user);
+
+/** Whether what was gathered may be answered; if not, it is released. */
+bool bzs_asking_fits(struct bzs_asking *asking, struct bzs_reply *gathered);
+
+/** True if gathering has to end, because bzs_asking_fits() will refuse. */
+bool bzs_asking_is_full(const struct bzs_asking *asking, const struct bzs_reply *gathered);
+
+/** Writes a column as a bulk string, or as null. `field` is the index's of that name, or NULL. */
+void bzs_asking_reply_datum(struct bzs_asking *asking, struct bzs_reply *reply, const blitzdb_field *field,
+                            const blitzdb_datum *datum);
+
+/** For `is_long` of a command whose argument 1 is an index. */
+bool bzs_asking_is_long(const struct bzs_call *call);
+
+#endif

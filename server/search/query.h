@@ -1,0 +1,47 @@
+/**
+ * @file
+ * @brief The query language of FT.SEARCH and FT.AGGREGATE: a pure function from a text to a filter.
+ *
+ * docs/search.md has the language. Work and memory are linear in the text, and bounded by the limits below.
+ */
+#ifndef BLITZDB_SERVER_QUERY_H
+#define BLITZDB_SERVER_QUERY_H
+
+#include <blitzdb/question.h>
+
+#include "search/pile.h"
+
+enum {
+    BZS_QUERY_SIZE_MAX = 1 << 20, /**< bytes of the text, and of parameters each time they are used */
+    BZS_QUERY_TESTS_MAX = 16384,  /**< a word counts once for each field that it is looked for in */
+    BZS_QUERY_DEPTH_MAX = 60,     /**< of the filter, and of parentheses */
+    BZS_QUERY_PARAMS_MAX = 1024,
+    BZS_QUERY_ERROR_SIZE = 256,
+};
+
+/** A text, and what gives it its meaning. */
+struct bzs_query_source {
+    struct bzs_slice text;
+    const blitzdb_index *index;
+    const struct bzs_slice *params; /**< names and values in turn */
+    size_t param_count;             /**< of both together */
+    int dialect;                    /**< 1 to 4 */
+    uint64_t passed_over;           /**< a bit a field: words without a field are not looked for there */
+    bool keeps_stop_words;
+};
+
+/** What a text asks; it points into its source and into the pile. */
+struct bzs_query {
+    const blitzdb_filter *filter; /**< NULL: every key */
+    blitzdb_bytes near;           /**< the vector of KNN, or of a VECTOR_RANGE that yields its distance */
+    const char *near_field;       /**< NULL: there is no such vector */
+    const char *distance_name;    /**< by which the command knows the distance from it; NULL likewise */
+    uint64_t nearest;             /**< of KNN; 0: there is none */
+    char error[BZS_QUERY_ERROR_SIZE];
+};
+
+/** False: `error` is the reply. */
+bool bzs_query_parse(const struct bzs_query_source *source, struct bzs_pile *pile,
+                     struct bzs_query *query_out);
+
+#endif

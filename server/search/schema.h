@@ -1,0 +1,58 @@
+/**
+ * @file
+ * @brief The declaration of an index as the wire sees it.
+ *
+ * What FT.CREATE says and the library has no use for stands in the declaration's note, which is stored:
+ *
+ *     offset  size  meaning
+ *     0       4     "FT.1": made by FT.CREATE
+ *     4       1     1: it has stop words of its own
+ *     5       64    ::bzs_schema_marks of each field
+ *     69            the stop words, a blank behind each
+ */
+#ifndef BLITZDB_SERVER_SCHEMA_H
+#define BLITZDB_SERVER_SCHEMA_H
+
+#include <blitzdb/index.h>
+
+#include "base/slice.h"
+
+#define BZS_SCHEMA_MAGIC "FT.1"
+
+/** What FT.INFO tells about a field, and nothing else depends on. */
+enum bzs_schema_marks {
+    BZS_SCHEMA_SORTABLE = 1,
+    BZS_SCHEMA_UNF = 2,
+    BZS_SCHEMA_NOSTEM = 4,
+    BZS_SCHEMA_HNSW = 8,
+    BZS_SCHEMA_INDEXMISSING = 16,
+};
+
+/** The note; all bytes, so it may lie anywhere. */
+struct bzs_schema_note {
+    char magic[4];
+    uint8_t has_stop_words;
+    uint8_t marks[64];
+    char stop_words[];
+};
+
+static inline struct bzs_slice bzs_slice_of_bytes(blitzdb_bytes bytes) {
+    return (struct bzs_slice){bytes.size > 0 ? bytes.data : "", bytes.size};
+}
+
+/** NULL: a program has declared the index. */
+const struct bzs_schema_note *bzs_schema_note(const blitzdb_index *index);
+
+/** Its own or the usual ones, with blanks between them; an index of a program has none. */
+struct bzs_slice bzs_schema_stop_words(const blitzdb_index *index);
+
+/** NULL: none has this name. */
+const blitzdb_field *bzs_schema_field(const blitzdb_index *index, struct bzs_slice name);
+
+/** "TAG" and so on, for a ::blitzdb_field_kind. */
+const char *bzs_schema_kind_name(uint32_t kind);
+
+/** "L2" and so on, for a ::blitzdb_metric. */
+const char *bzs_schema_metric_name(uint32_t metric);
+
+#endif
