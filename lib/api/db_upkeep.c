@@ -129,6 +129,7 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
         stats->expired += atomic_load_explicit(&shard->expired, memory_order_relaxed);
         stats->evicted += atomic_load_explicit(&shard->evicted, memory_order_relaxed);
     }
+    stats->table_bytes += atomic_load_explicit(&store->follower_bytes, memory_order_relaxed);
     stats->entry_bytes = bzd_store_data_bytes(store);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         stats->arena_bytes += atomic_load_explicit(&store->arenas[i].held_bytes, memory_order_relaxed);

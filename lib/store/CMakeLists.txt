@@ -5,6 +5,7 @@ target_sources(
             shard.c
             attachment.c
             store.c
+            follower.c
             kept.c
             apply.c
             compact.c

@@ -122,6 +122,70 @@ static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
     free_block(shard, ref, block, size);
 }
 
+/** Puts one entry in the place of another, either of which may be 0, and tells the followers. Returns the one
+ * that the table has now. */
+static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref,
+                               bool may_exchange) {
+    struct bzd_guard *guard = shard->followers->guard;
+    struct bzd_follower *order = shard->followers->order;
+    enum bzd_fate fate = BZD_FATE_FREE;
+    const uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
+    if (before != NULL)
+        count_entry(shard, before, bzd_entry_block_size(before), (uint64_t)-1);
+    if (guard != NULL)
+        fate = guard->change(guard, shard, old_ref, new_ref, may_exchange);
+    bzd_ref stays = fate == BZD_FATE_EXCHANGED ? old_ref : new_ref;
+    if (fate == BZD_FATE_EXCHANGED)
+        before = bzd_arena_at(shard->arena, new_ref);
+    else if (old_ref == 0)
+        bzd_table_insert(&shard->table, hash, new_ref);
+    else if (new_ref == 0)
+        bzd_table_remove(&shard->table, hash, old_ref);
+    else
+        bzd_table_replace(&shard->table, hash, old_ref, new_ref);
+    if (order != NULL)
+        order->change(order, shard, before, stays);
+    if (fate == BZD_FATE_KEPT)
+        guard->retire(guard, shard, old_ref, new_ref != 0);
+    else
+        bzd_shard_drop_entry(shard, fate == BZD_FATE_EXCHANGED ? new_ref : old_ref);
+    return stays;
+}
+
+bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_entry entry;
+    if (bzd_shard_guard(shard) == NULL)
+        return false;
+    bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
+    return bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry));
+}
+
+/** Another block with the same bytes, counted in; 0: no memory. */
+static bzd_ref make_twin(struct bzd_shard *shard, bzd_ref ref) {
+    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+    struct bzd_entry entry;
+    bzd_ref twin = 0;
+    bzd_entry_decode_general(block, &entry);
+    if (bzd_shard_make_entry(shard, &entry, &twin) == BLITZDB_OK)
+        count_entry(shard, block, bzd_entry_size(&entry), 1);
+    return twin;
+}
+
+bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref) {
+    return bzd_shard_guards(shard, ref) ? make_twin(shard, ref) : ref;
+}
+
+bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
+                           const struct bzd_value *value) {
+    struct bzd_entry entry;
+    bzd_shard_anchor(shard, edited, value);
+    if (edited == ref)
+        return ref;
+    bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
+    return change_followed(shard, bzd_hash(shard->home.heap->hash_key, entry.keyspace, entry.key), ref,
+                           edited, true);
+}
+
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
@@ -129,6 +193,10 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, 1);
     bzd_table_expect_size(&shard->table, size);
+    if (shard->followers != NULL) {
+        (void)change_followed(shard, hash, old_ref, new_ref, true);
+        return;
+    }
     if (old_ref == 0) {
         bzd_table_insert(&shard->table, hash, new_ref);
         return;
@@ -147,6 +215,10 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     if (shard->watchers != NULL && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
+    if (shard->followers != NULL) {
+        (void)change_followed(shard, hash, ref, 0, false);
+        return;
+    }
     bzd_table_remove(&shard->table, hash, ref);
     free_entry(shard, ref);
 }
@@ -168,6 +240,10 @@ void bzd_shard_count_evicted(struct bzd_shard *shard) {
 
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
+    if (shard->followers != NULL) {
+        bzd_ref twin = make_twin(shard, ref);
+        return twin != 0 && change_followed(shard, hash, ref, twin, false) == twin;
+    }
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
     bzd_ref moved;

@@ -15,6 +15,7 @@
 
 #include "memory/arena.h"
 #include "os/rwlock.h"
+#include "store/hooks.h"
 #include "store/watch.h"
 #include "table/table.h"
 #include "types/value.h"
@@ -35,17 +36,18 @@ struct bzd_shard {
     /* guarded by `lock` */
     struct bzd_table table;
     struct bzd_arena *arena;
-    struct bzd_watchers *watchers; /**< who watches keys; NULL: nobody */
-    struct bzd_home home;          /**< of the pages that writes to its collections make */
-    uint64_t collections;          /**< entries that are no strings */
-    uint32_t pending_inserts;      /**< of the transaction that holds the write lock */
-    uint32_t sweep_bucket;         /**< the sweep's pass has yet to see the buckets below this one */
-    uint32_t sweep_seen;           /**< entries it has seen */
-    uint32_t sweep_changed;        /**< of these, those it removed or moved */
-    uint32_t sweep_drain;          /**< the drain of the arena that went on when the pass began, 0: none */
-    bool sweep_repeats;            /**< the pass before changed so much that this one is made at once */
-    bool table_rests;              /**< bzd_table_maintain() found nothing to do, the last time */
-    bool is_muted;                 /**< changes may be taken back: `watchers` are not told */
+    struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
+    const struct bzd_followers *followers; /**< of the store; NULL: it has none */
+    struct bzd_home home;                  /**< of the pages that writes to its collections make */
+    uint64_t collections;                  /**< entries that are no strings */
+    uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
+    uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
+    uint32_t sweep_seen;                   /**< entries it has seen */
+    uint32_t sweep_changed;                /**< of these, those it removed or moved */
+    uint32_t sweep_drain; /**< the drain of the arena that went on when the pass began, 0: none */
+    bool sweep_repeats;   /**< the pass before changed so much that this one is made at once */
+    bool table_rests;     /**< bzd_table_maintain() found nothing to do, the last time */
+    bool is_muted;        /**< changes may be taken back: `watchers` are not told */
     struct bzd_noted_table noted;
     blitzdb_key_fn key_fn;         /**< told about keys that come and go by themselves; NULL: nobody is */
     void *key_user;                /**< handed to it */
@@ -96,8 +98,28 @@ static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
         bzd_watchers_note_put(shard->watchers, hash);
 }
 
-/** Publishes an entry in place of `old_ref` (0: the key is new and room is reserved); the old block is freed.
- */
+/** NULL: there is none. */
+static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
+    return __builtin_expect(shard->followers != NULL, 0) ? shard->followers->guard : NULL;
+}
+
+/** Whether a guard covers the value of this type under a key. */
+static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
+                                        struct bzd_slice key, unsigned type) {
+    const struct bzd_guard *guard = bzd_shard_guard(shard);
+    return guard != NULL && guard->covers(guard, keyspace, key, type);
+}
+
+/** The same of an entry. */
+bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref);
+/** The entry whose collection may be edited in place: this one, or a twin if it is guarded. 0: no memory. */
+bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref);
+/** Anchors the value in the entry that was `edited` for `ref`; returns the one that the table has now. */
+bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
+                           const struct bzd_value *value);
+
+/** Publishes an entry in place of `old_ref` (0: the key is new and room is reserved); the old block is freed,
+ * or the new one if a guard has exchanged their bytes. */
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
 /** Writes a value over the one of an entry, which has the same size. */
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);

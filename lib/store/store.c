@@ -188,6 +188,10 @@ void bzd_store_flush(struct bzd_store *store, uint64_t keyspaces) {
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
         if ((keyspaces >> keyspace & 1) == 0)
             others += bzd_store_count(store, keyspace, NULL);
+    if (store->followers.order != NULL)
+        store->followers.order->flush(store->followers.order, keyspaces);
+    if (store->followers.guard != NULL)
+        others += store->followers.guard->flush(store->followers.guard, keyspaces);
     for (uint32_t i = 0; i < store->shard_count; i++)
         if (others == 0)
             bzd_shard_forget(&store->shards[i]);
@@ -236,5 +240,6 @@ uint64_t bzd_store_claimed_bytes(const struct bzd_store *store) {
     uint64_t bytes = atomic_load_explicit(&store->table_claim, memory_order_relaxed);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bytes += atomic_load_explicit(&store->arenas[i].used_bytes, memory_order_relaxed);
-    return bytes;
+    uint64_t retired = atomic_load_explicit(&store->retired_bytes, memory_order_relaxed);
+    return bytes > retired ? bytes - retired : 0;
 }

@@ -1,0 +1,63 @@
+/**
+ * @file
+ * @brief Reads a field from an entry, and makes the codes by which it is sorted.
+ *
+ *     signed     the number with its top bit turned       unsigned   the number
+ *     floating   bzd_code_of_real(); any in a hash        point      that of its latitude
+ *     word       | first 4 bytes | next 3 bytes | size * 2 |   up to 7 bytes: folded, filled with zeros
+ *                | first 4 bytes | 31 bits of hash     | 1 |   longer: others may have the same code
+ *
+ * So numbers are in order, and words by their first four bytes.
+ */
+#ifndef BZD_FIELD_H
+#define BZD_FIELD_H
+
+#include "index/words.h"
+#include "types/value.h"
+
+#define BZD_CODE_SIGN ((uint64_t)1 << 63)
+
+struct bzd_field {
+    blitzdb_field is;        /**< as declared, but a number in a hash is ::BLITZDB_NUMBER_FLOATING */
+    struct bzd_slice source; /**< the field of the hash; `data` is NULL in a struct */
+    struct bzd_heap *heap;
+    bool is_sorted; /**< it has pairs */
+};
+
+/** Not of a NaN. Both zeros have one code. */
+static inline uint64_t bzd_code_of_real(double number) {
+    uint64_t bits = bzd_bits_of_double(number + 0.0);
+    return bits >= BZD_CODE_SIGN ? ~bits : bits | BZD_CODE_SIGN;
+}
+
+static inline double bzd_real_of_code(uint64_t code) {
+    return bzd_double_of_bits(code >= BZD_CODE_SIGN ? code ^ BZD_CODE_SIGN : ~code);
+}
+
+uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word);
+
+/** Whether no other word has it. */
+static inline bool bzd_code_is_whole_word(uint64_t code) {
+    return (code & 1) == 0;
+}
+
+/** The bytes of a field at a moment (0: nothing has expired); `data` is NULL if there are none. Words in a
+ * struct end before a zero; a vector has its size. Nothing is aligned. */
+struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
+/** The code of the number that such bytes are; false: they are absent, or none. */
+bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
+/** The same for longitude and latitude. */
+bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]);
+
+/** Goes through the codes of a sorted field; zeroed but for `bytes` at first. */
+struct bzd_codes {
+    struct bzd_slice bytes;
+    size_t at;
+    struct bzd_slice word;
+    uint64_t code;
+};
+
+/** False: there is no more. */
+bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes);
+
+#endif

@@ -1,0 +1,52 @@
+/**
+ * @file
+ * @brief A set of pairs, each a code and the address of an entry, in this order: a counted B+tree.
+ *
+ * A node with several owners never changes, so whoever has retained a root reads without a lock. Everything
+ * else, retaining and releasing too, is for one thread at a time. The empty tree is NULL.
+ */
+#ifndef BZD_PAIRS_H
+#define BZD_PAIRS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <blitzdb/env.h>
+
+struct bzd_pair {
+    uint64_t code;
+    const uint8_t *entry;
+};
+
+struct bzd_pairs;
+
+/** Pairs that stand side by side. */
+struct bzd_pair_run {
+    const struct bzd_pair *pairs;
+    uint64_t rank; /**< of the first */
+    unsigned count;
+};
+
+uint64_t bzd_pairs_count(const struct bzd_pairs *root);
+/** How many have a smaller code. */
+uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code);
+/** The whole run that a rank below the count is in. */
+struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank);
+
+/** Where the nodes of some trees come from. */
+struct bzd_pair_memory {
+    const blitzdb_env *env;
+    uint64_t bytes; /**< by which changes have made them grow; copies of shared nodes do not count */
+};
+
+/** Adds a pair or removes it, unless that is so already. False: no memory, and the set is as it was. */
+bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,
+                      bool adds);
+/** Starts loading what a change of this pair will need. */
+void bzd_pairs_prefetch(const struct bzd_pairs *root, struct bzd_pair pair);
+
+/** Returns the root. */
+struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);
+void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
+
+#endif

@@ -1,0 +1,38 @@
+/**
+ * @file
+ * @brief A frozen view of an index: its trees as of one moment, and entries that neither change nor go.
+ *
+ * No lock is held while it is open, and its thread may use the database. It stays at its address.
+ */
+#ifndef BZD_VIEW_H
+#define BZD_VIEW_H
+
+#include "index/field.h"
+#include "index/pairs.h"
+
+/** The trees of an index: one for each field, and two behind these. */
+enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
+
+struct bzd_view {
+    const blitzdb_index *declared;
+    const struct bzd_field *fields;
+    struct bzd_heap *heap;
+    int64_t now_ms;
+    bool has_expired;                /**< false: no key and no field has by then, so every pair counts */
+    const struct bzd_pairs *keys[2]; /**< every key is once in one of them */
+    struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< by field: a pair for each code that an entry has */
+    /* of the indexes */
+    struct bzd_index *index;
+    struct bzd_view *older, *newer;
+    struct bzd_retired *retired, *last_retired; /**< entries that it or older ones may read */
+};
+
+/** Opens one through a handle that was entered; allocates nothing if the index is built. BUSY: it is not, and
+ * a piece of that was done: call again. NOT_FOUND. NO_MEMORY. INVALID: a section that is not whole. */
+blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name);
+void bzd_view_close(struct bzd_view *view);
+
+/** Whether the key of an entry is there at the view's moment. */
+bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
+
+#endif

@@ -1,0 +1,48 @@
+#include "store/follower.h"
+
+void bzd_follower_acquire_for(struct bzd_follower_lock *lock, const struct bzd_shard *shard) {
+    size_t index = (size_t)(shard - lock->store->shards);
+    _Atomic uint64_t *word = &lock->touched[index / 64];
+    bzd_rwlock_write_acquire(&lock->lock);
+    atomic_store_explicit(word, atomic_load_explicit(word, memory_order_relaxed) | (uint64_t)1 << index % 64,
+                          memory_order_relaxed);
+}
+
+/** Forgets the touched shards that no writer has; returns the lock of another one, NULL: there is none. */
+static struct bzd_rwlock *find_unsettled(struct bzd_follower_lock *lock) {
+    for (uint32_t word = 0; word * 64 < lock->store->shard_count; word++)
+        for (uint64_t bits = atomic_load(&lock->touched[word]); bits != 0;) {
+            struct bzd_shard *shard = &lock->store->shards[word * 64 + (uint32_t)__builtin_ctzll(bits)];
+            if ((atomic_load(&shard->lock.state) & BZD_RWLOCK_WRITER) != 0)
+                return &shard->lock;
+            bits &= bits - 1;
+            atomic_store_explicit(&lock->touched[word], bits, memory_order_release);
+        }
+    return NULL;
+}
+
+void bzd_follower_acquire_settled(struct bzd_follower_lock *lock, bool shares) {
+    enum { ATTEMPTS = 4 }; /* then all writers are stopped for a moment */
+    void (*acquire)(struct bzd_rwlock *) = shares ? bzd_rwlock_read_acquire : bzd_rwlock_write_acquire;
+    struct bzd_store *store = lock->store;
+    for (unsigned i = 0; i < ATTEMPTS; i++) {
+        acquire(&lock->lock);
+        struct bzd_rwlock *unsettled = find_unsettled(lock);
+        if (unsettled == NULL)
+            return;
+        (shares ? bzd_rwlock_read_release : bzd_rwlock_write_release)(&lock->lock);
+        bzd_rwlock_read_acquire(unsettled);
+        bzd_rwlock_read_release(unsettled);
+    }
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        bzd_rwlock_read_acquire(&store->shards[i].lock);
+    acquire(&lock->lock);
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        bzd_rwlock_read_release(&store->shards[i].lock);
+}
+
+void bzd_followers_announce(struct bzd_store *store) {
+    bool has_any = store->followers.order != NULL || store->followers.guard != NULL;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        store->shards[i].followers = has_any ? &store->followers : NULL;
+}

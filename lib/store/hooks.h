@@ -1,0 +1,55 @@
+/**
+ * @file
+ * @brief What the store calls of its followers (follower.h). The shard is locked for writing; in a flush,
+ * all.
+ */
+#ifndef BZD_HOOKS_H
+#define BZD_HOOKS_H
+
+#include "base/bytes.h"
+#include "memory/arena.h"
+
+struct bzd_shard;
+struct bzd_txn;
+
+/** Follows keys. It is not told when a value changes in place, which leaves the key's expiry as it is. */
+struct bzd_follower {
+    /** A key had the bytes `before` (NULL: it is new), and has the entry `after` now (0: it is gone). */
+    void (*change)(struct bzd_follower *follower, struct bzd_shard *shard, const uint8_t *before,
+                   bzd_ref after);
+    /** Stored keyspaces, a bit each, are about to be emptied. Their keys may still be told as gone. */
+    void (*flush)(struct bzd_follower *follower, uint64_t keyspaces);
+};
+
+/** What has become of an entry that was to leave its table. */
+enum bzd_fate {
+    BZD_FATE_FREE,
+    BZD_FATE_KEPT,      /**< somebody may read it: it is to be retired */
+    BZD_FATE_EXCHANGED, /**< it stays, having exchanged its bytes with the one that was to come */
+};
+
+/** Follows values, and reads them without the lock of their shard: what it covers nobody changes in place. */
+struct bzd_guard {
+    /** Of a ::blitzdb_type; with 0, whether a value of any type might have a unique field. */
+    bool (*covers)(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type);
+    /** One of the entries may be 0. */
+    enum bzd_fate (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
+                            bzd_ref new_ref, bool may_exchange);
+    /** Takes over an entry that has left its table, and frees it when nobody reads it any more. */
+    void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced);
+    /** As a follower's. True: entries are being read, and have to go one by one. */
+    bool (*flush)(struct bzd_guard *guard, uint64_t keyspaces);
+    /** Whether a transaction may be published. May take `struct bzd_core::unique_mutex` for it. */
+    blitzdb_status (*admit)(struct bzd_guard *guard, struct bzd_txn *txn);
+    /** While this is held for writing and there are no `readers`, the pages of covered values may move. */
+    struct bzd_rwlock *lock;
+    _Atomic uint32_t readers;
+};
+
+/** Each may be NULL. Changes under the write locks of all shards. */
+struct bzd_followers {
+    struct bzd_follower *order;
+    struct bzd_guard *guard;
+};
+
+#endif
