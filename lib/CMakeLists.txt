@@ -17,6 +17,7 @@ set(folders
     write
     collections
     streams
+    questions
     api)
 
 # Compiled once; the shared and the static library are made of the same objects.

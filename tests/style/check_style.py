@@ -33,7 +33,7 @@ STANDARD_HEADERS = set(
     "assert ctype errno float inttypes limits locale math setjmp signal stdalign stdarg stdatomic stdbool stddef "
     "stdint stdio stdlib string time".split()
 )
-PROCESSOR_HEADERS = {"emmintrin.h", "smmintrin.h", "nmmintrin.h", "wmmintrin.h", "arm_acle.h", "arm_neon.h", "sys/auxv.h"}
+PROCESSOR_HEADERS = set("emmintrin.h smmintrin.h nmmintrin.h wmmintrin.h immintrin.h arm_acle.h arm_neon.h sys/auxv.h".split())
 # The only door to the threads.
 HEADER_EXCEPTIONS = {"lib/os/lock.h": {"pthread.h", "semaphore.h"}}
 

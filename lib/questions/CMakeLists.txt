@@ -1,0 +1,2 @@
+# Questions to an index, answered from a frozen view.
+target_sources(blitzdb_internal PRIVATE distance.c)
