@@ -10,6 +10,7 @@ target_sources(
             effects.c
             news.c
             bulletins.c
+            cursors.c
             membership.c
             events.c
             worker.c

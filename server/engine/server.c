@@ -77,6 +77,7 @@ static void begin_telemetry(struct bzs_server *server) {
 static void tick(void *user, const blitzdb_stats_info *stats) {
     struct bzs_server *server = user;
     bzs_rates_sample(server, stats);
+    bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
     if (!server->is_guest)
         return;
     pthread_mutex_lock(&server->change_mutex);
@@ -109,6 +110,7 @@ static void begin_parts(struct bzs_server *server) {
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &place);
     bzs_bulletins_init(&server->bulletins);
+    bzs_cursors_init(&server->cursors);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
 }
@@ -293,6 +295,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_lookout_deinit(&server->waiters.lookout);
     bzs_cluster_destroy(server->cluster);
     bzs_bulletins_deinit(&server->bulletins);
+    bzs_cursors_deinit(&server->cursors);
     if (server->standing != NULL)
         bzs_standing_deinit(server->standing);
     free(server->standing);

@@ -34,6 +34,7 @@
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
+#include "engine/cursors.h"
 #include "engine/login_limit.h"
 #include "engine/numbers.h"
 #include "engine/side.h"
@@ -101,6 +102,7 @@ struct bzs_server {
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
     struct bzs_bulletins bulletins;
+    struct bzs_cursors cursors;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_tls tls;
