@@ -6,7 +6,7 @@
 /* A test compiles this file once more with BZD_DISTANCE_PORTABLE. */
 #if !defined(BZD_DISTANCE_PORTABLE) && defined(__x86_64__)
 #include <immintrin.h>
-#define WITH_AVX2
+#define ON_X86
 #endif
 
 /** Bytes of a step: one line of the cache is summed while another is asked for. */
@@ -35,7 +35,8 @@ static double total_of(quad lanes) {
     return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
 }
 
-#ifdef WITH_AVX2
+#ifdef ON_X86
+/** With _mm256_loadu_ps() gcc would load each number twice. */
 __attribute__((target("avx2,fma"))) static struct sums sum_avx2(const struct pair *pair, size_t size) {
     const __m256 weight = _mm256_set1_ps(pair->weight);
     __m256 squares[2] = {{0}}, products[2] = {{0}};
@@ -43,8 +44,8 @@ __attribute__((target("avx2,fma"))) static struct sums sum_avx2(const struct pai
         __builtin_prefetch(pair->ahead + at);
 #pragma GCC unroll 2
         for (size_t i = 0; i < 2; i++) {
-            const __m256 v = _mm256_loadu_ps((const void *)(pair->vector + at + i * sizeof v));
-            const __m256 o = _mm256_loadu_ps((const void *)(pair->origin + at + i * sizeof o));
+            const __m256 v = (__m256)_mm256_lddqu_si256((const void *)(pair->vector + at + i * sizeof v));
+            const __m256 o = (__m256)_mm256_lddqu_si256((const void *)(pair->origin + at + i * sizeof o));
             const __m256 difference = _mm256_fnmadd_ps(weight, o, v);
             squares[i] = _mm256_fmadd_ps(difference, difference, squares[i]);
             products[i] = _mm256_fmadd_ps(v, o, products[i]);
@@ -58,7 +59,7 @@ __attribute__((target("avx2,fma"))) static struct sums sum_avx2(const struct pai
 
 /** Of the first `size` bytes, which are whole steps. */
 static struct sums sum_floats(const struct pair *pair, size_t size) {
-#ifdef WITH_AVX2
+#ifdef ON_X86
     if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma"))
         return sum_avx2(pair, size);
 #endif
@@ -99,10 +100,14 @@ static struct sums sum_pair(const struct pair *pair, size_t size, bool is_tiny) 
     return sums;
 }
 
-/** The square root of a share from 0 to 1, by Heron's method. Half the exponent is a guess within 7 %. */
+/** The square root of a share from 0 to 1. */
 static double root_of(double share) {
     if (share <= 0 || share >= 1)
         return share <= 0 ? 0 : 1;
+#ifdef ON_X86
+    return _mm_cvtsd_f64(_mm_sqrt_pd(_mm_set_sd(share)));
+#else
+    /* Heron's method. Half the exponent is a guess within 7 %. */
     union {
         double real;
         uint64_t bits;
@@ -111,6 +116,7 @@ static double root_of(double share) {
     for (int i = 0; i < 4; i++)
         root.real = (root.real + share / root.real) / 2;
     return root.real;
+#endif
 }
 
 bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size) {

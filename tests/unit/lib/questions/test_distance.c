@@ -134,6 +134,7 @@ Test(distance_m, is_the_haversine) {
         const double got = bzd_distance_m(a, b);
 
         cr_assert(fabs(got - 2 * earth_radius_m * asin(sqrt(haversine))) <= got * 1e-11, "pair %d", i);
+        cr_assert(fabs(got - portable_distance_m(a, b)) <= got * 1e-14);
         cr_assert(got >= fabs(b[1] - a[1]) * BZD_METRES_PER_DEGREE);
     }
 }
