@@ -10,6 +10,7 @@ set(folders
     types
     table
     store
+    order
     log
     snapshot
     recovery

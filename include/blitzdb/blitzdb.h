@@ -71,6 +71,7 @@
 #include <blitzdb/batch.h>       /* changes done together or not at all */
 #include <blitzdb/expiry.h>      /* keys that end by themselves */
 #include <blitzdb/keyspace.h>    /* count, empty or exchange keyspaces */
+#include <blitzdb/order.h>       /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>      /* many keys and values in one piece of memory, for bindings */
 #include <blitzdb/scan.h>        /* walk over the keys, glob patterns */
 #include <blitzdb/section.h>     /* many calls as one, watched keys */

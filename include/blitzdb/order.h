@@ -61,7 +61,7 @@ typedef struct blitzdb_key_range {
  * @any_thread
  * @par Complexity
  * O(N log N) to sort N keys.
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint32_t mode);
 
@@ -70,7 +70,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint
  *
  * @param[in] db handle; of a section only if that has all keys.
  * @param[in] range NULL: all keys.
- * @param[in] scan called for each key. It may write over `*range` and the bytes of `after`.
+ * @param[in] scan called for each key. It may change `*range`, and change or free the bytes of `after`.
  * @param[in] user handed to `scan`.
  * @param[out] count_out the keys visited; fewer than the limit: there are no more. May be NULL.
  * @retval BLITZDB_OK done.
@@ -84,7 +84,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint
  * O(log N + M) for M of N keys, expired ones that are not reclaimed yet included.
  * @par Without a callback
  * blitzdb_order_iterator_create().
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_scan(blitzdb *db, const blitzdb_key_range *range,
                                                                 blitzdb_scan_fn scan, void *user,
@@ -108,7 +108,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_scan(blitzdb *db, con
  * one thread at a time per iterator.
  * @par Complexity
  * linear in the bytes of `range`.
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_iterator_create(blitzdb *db,
                                                                            const blitzdb_key_range *range,

@@ -15,6 +15,7 @@ target_sources(
             db_combine.c
             db_section.c
             db_scan.c
+            db_order.c
             db_keyspace.c
             db_upkeep.c
             db_changes.c

@@ -179,13 +179,23 @@ static void choose_role(struct bzd_core *core, uint32_t flags) {
     bzd_agreement_resign(&core->log);
 }
 
+static blitzdb_status init_store(struct bzd_core *core, uint32_t shard_count) {
+    blitzdb_status status = bzd_orders_init(&core->orders, &core->store);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_store_init(&core->store, &core->env, shard_count);
+    if (status != BLITZDB_OK)
+        bzd_orders_deinit(&core->orders);
+    return status;
+}
+
 /** Makes a zeroed core work. On failure everything is given back but the core itself. */
 static blitzdb_status open_core(struct bzd_core *core, const char *path, const blitzdb_options *options) {
     core->lanes = bzd_lanes_create(&core->env);
     if (core->lanes == NULL)
         return bzd_error_set(options->error, BLITZDB_NO_MEMORY, 0, "mapping a page");
     init_constants(core, options);
-    blitzdb_status status = bzd_store_init(&core->store, &core->env, options->shard_count);
+    blitzdb_status status = init_store(core, options->shard_count);
     if (status != BLITZDB_OK) {
         (void)bzd_error_set(options->error, status, 0, "making the tables");
         goto err_unmap;
@@ -221,6 +231,7 @@ err_log:
 err_close_dir:
     close_dir(core);
     bzd_store_deinit(&core->store);
+    bzd_orders_deinit(&core->orders);
 err_unmap:
     bzd_lanes_destroy(&core->env, core->lanes);
     return status;
@@ -322,6 +333,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_log_deinit(&core->log);
     close_dir(core);
     bzd_store_deinit(&core->store);
+    bzd_orders_deinit(&core->orders);
     bzd_lanes_destroy(&env, core->lanes);
     bzd_free(&env, core);
     bzd_cancel_restore(cancel);

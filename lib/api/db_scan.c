@@ -2,6 +2,7 @@
  */
 #include <blitzdb/packed.h>
 
+#include "api/db_order.h"
 #include "base/glob.h"
 #include "base/struct_size.h"
 #include "write/section.h"
@@ -208,7 +209,9 @@ struct blitzdb_iterator {
     uint64_t cursor;
     bool at_end; /**< the scan is through; what was copied may still be handed out */
     bool has_pattern;
-    struct bzd_buffer pattern;
+    struct bzd_buffer pattern; /**< or the bytes of the range */
+    struct bzd_buffer last;    /**< key, behind which the range goes on */
+    blitzdb_key_range range;   /**< what is left of a walk in order; zeroed: it is none */
     struct bzd_buffer bytes;   /**< keys and values of the entries below */
     struct bzd_buffer entries; /**< array of struct copied */
     size_t next;               /**< entry to hand out next */
@@ -231,6 +234,7 @@ blitzdb_status blitzdb_iterator_create(blitzdb *db, const void *pattern, size_t 
     iterator->has_pattern = pattern != NULL;
     iterator->at_once = ENTRIES_AT_ONCE;
     bzd_buffer_init(&iterator->pattern, env);
+    bzd_buffer_init(&iterator->last, env);
     bzd_buffer_init(&iterator->bytes, env);
     bzd_buffer_init(&iterator->entries, env);
     if (pattern != NULL)
@@ -243,10 +247,42 @@ blitzdb_status blitzdb_iterator_create(blitzdb *db, const void *pattern, size_t 
     return BLITZDB_OK;
 }
 
+/** Lets a part of the range point to a copy, for which room was reserved. */
+static void keep_bound(blitzdb_iterator *iterator, const void **data, size_t size) {
+    const uint8_t *copy = iterator->pattern.data + iterator->pattern.size;
+    (void)bzd_buffer_append(&iterator->pattern, *data, size);
+    *data = *data != NULL ? copy : NULL;
+}
+
+blitzdb_status blitzdb_order_iterator_create(blitzdb *db, const blitzdb_key_range *range,
+                                             blitzdb_iterator **iterator_out) {
+    blitzdb_iterator *iterator;
+    blitzdb_status status =
+        iterator_out != NULL ? blitzdb_iterator_create(db, NULL, 0, &iterator) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    blitzdb_key_range *own = &iterator->range;
+    status = bzd_key_range_read(range, own);
+    if (status == BLITZDB_OK) /* and a byte, so that empty ones have an address */
+        status = bzd_buffer_reserve(&iterator->pattern,
+                                    own->prefix_size + own->low_size + own->high_size + own->after_size + 1);
+    if (status != BLITZDB_OK) {
+        blitzdb_iterator_destroy(iterator);
+        return status;
+    }
+    keep_bound(iterator, &own->prefix, own->prefix_size);
+    keep_bound(iterator, &own->low, own->low_size);
+    keep_bound(iterator, &own->high, own->high_size);
+    keep_bound(iterator, &own->after, own->after_size);
+    *iterator_out = iterator;
+    return BLITZDB_OK;
+}
+
 void blitzdb_iterator_destroy(blitzdb_iterator *iterator) {
     if (iterator == NULL)
         return;
     bzd_buffer_deinit(&iterator->pattern);
+    bzd_buffer_deinit(&iterator->last);
     bzd_buffer_deinit(&iterator->bytes);
     bzd_buffer_deinit(&iterator->entries);
     bzd_free(&iterator->db->core->env, iterator);
@@ -272,28 +308,70 @@ static void copy_entry(void *user, const blitzdb_scan_entry *entry) {
     }
 }
 
-/** Copies the entries of the next buckets; a failure leaves the cursor where it was. */
-static blitzdb_status fill(blitzdb_iterator *iterator) {
-    bzd_buffer_clear(&iterator->bytes, KEEP_BYTES);
-    bzd_buffer_clear(&iterator->entries, KEEP_BYTES);
-    iterator->next = 0;
-    iterator->copy_status = BLITZDB_OK;
+static blitzdb_scan_entry copied_entry(const blitzdb_iterator *iterator, size_t index) {
+    struct copied copied;
+    memcpy(&copied, iterator->entries.data + index * sizeof copied, sizeof copied);
+    /* There is no buffer as long as all keys and values are empty. */
+    const uint8_t *bytes = iterator->bytes.data != NULL ? iterator->bytes.data : (const uint8_t *)"";
+    return (blitzdb_scan_entry){bytes + copied.key_at, copied.key_size, bytes + copied.value_at,
+                                copied.value_size, copied.expire_at_ms};
+}
+
+static blitzdb_status copy_next_buckets(blitzdb_iterator *iterator) {
     uint64_t cursor = iterator->cursor;
     static const char any_key[] = "";
     const void *pattern = iterator->pattern.size > 0 ? (const void *)iterator->pattern.data : any_key;
     blitzdb_status status = blitzdb_scan(iterator->db, &cursor, iterator->has_pattern ? pattern : NULL,
                                          iterator->pattern.size, iterator->at_once, copy_entry, iterator);
+    if (status != BLITZDB_OK || iterator->copy_status != BLITZDB_OK)
+        return status;
+    iterator->cursor = cursor;
+    iterator->at_end = cursor == 0;
+    return BLITZDB_OK;
+}
+
+/** Every shard may be locked meanwhile: what follows a large amount is left for the next call. */
+static void copy_while_small(void *user, const blitzdb_scan_entry *entry) {
+    if (((const blitzdb_iterator *)user)->bytes.size <= KEEP_BYTES)
+        copy_entry(user, entry);
+}
+
+static blitzdb_status copy_next_in_order(blitzdb_iterator *iterator) {
+    blitzdb_key_range *range = &iterator->range, step = *range;
+    size_t seen = 0;
+    step.limit = range->limit < iterator->at_once ? range->limit : iterator->at_once;
+    blitzdb_status status = blitzdb_order_scan(iterator->db, &step, copy_while_small, iterator, &seen);
+    if (status != BLITZDB_OK || iterator->copy_status != BLITZDB_OK)
+        return status;
+    size_t count = iterator->entries.size / sizeof(struct copied);
+    iterator->at_end = count == range->limit || (count == seen && seen < step.limit);
+    if (iterator->at_end)
+        return BLITZDB_OK;
+    blitzdb_scan_entry last = copied_entry(iterator, count - 1);
+    status = bzd_buffer_reserve(&iterator->last, last.key_size + 1);
+    if (status != BLITZDB_OK)
+        return status;
+    range->after = memcpy(iterator->last.data, last.key, last.key_size);
+    range->after_size = last.key_size;
+    range->limit -= count;
+    return BLITZDB_OK;
+}
+
+/** Copies the next entries; a failure leaves the walk where it was. */
+static blitzdb_status fill(blitzdb_iterator *iterator) {
+    bzd_buffer_clear(&iterator->bytes, KEEP_BYTES);
+    bzd_buffer_clear(&iterator->entries, KEEP_BYTES);
+    iterator->next = 0;
+    iterator->copy_status = BLITZDB_OK;
+    blitzdb_status status =
+        iterator->range.limit > 0 ? copy_next_in_order(iterator) : copy_next_buckets(iterator);
     if (status == BLITZDB_OK)
         status = iterator->copy_status;
     bool much = status != BLITZDB_OK || iterator->bytes.size > KEEP_BYTES;
     iterator->at_once = much ? 1 : ENTRIES_AT_ONCE; /* large values come one bucket at a time */
-    if (status != BLITZDB_OK) {
+    if (status != BLITZDB_OK)
         bzd_buffer_clear(&iterator->entries, KEEP_BYTES);
-        return status;
-    }
-    iterator->cursor = cursor;
-    iterator->at_end = cursor == 0;
-    return BLITZDB_OK;
+    return status;
 }
 
 blitzdb_status blitzdb_iterator_next(blitzdb_iterator *iterator, blitzdb_scan_entry *entry_out) {
@@ -306,15 +384,7 @@ blitzdb_status blitzdb_iterator_next(blitzdb_iterator *iterator, blitzdb_scan_en
         if (status != BLITZDB_OK)
             return status;
     }
-    struct copied copied;
-    memcpy(&copied, iterator->entries.data + iterator->next++ * sizeof copied, sizeof copied);
-    /* There is no buffer as long as all keys and values are empty. */
-    const uint8_t *bytes = iterator->bytes.data != NULL ? iterator->bytes.data : (const uint8_t *)"";
-    entry_out->key = bytes + copied.key_at;
-    entry_out->key_size = copied.key_size;
-    entry_out->value = bytes + copied.value_at;
-    entry_out->value_size = copied.value_size;
-    entry_out->expire_at_ms = copied.expire_at_ms;
+    *entry_out = copied_entry(iterator, iterator->next++);
     return BLITZDB_OK;
 }
 

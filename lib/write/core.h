@@ -17,6 +17,7 @@
 #include "base/alloc.h"
 #include "base/logger.h"
 #include "log/agreement.h"
+#include "order/orders.h"
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
@@ -82,6 +83,7 @@ struct bzd_core {
     /* locks of their own */
     struct bzd_store store;
     struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
+    struct bzd_orders orders;
     struct bzd_checkpoint checkpoint;
     struct bzd_compaction compaction;
     /* guarded by all shards' write locks; read under any of them */

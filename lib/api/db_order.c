@@ -1,0 +1,215 @@
+/**
+ * Keys in order: the switch, and the visit of a range at one moment.
+ *
+ * The tree alone answers where no value is asked for and nothing can expire. Otherwise all shards are locked.
+ */
+#include "api/db_order.h"
+
+#include "base/struct_size.h"
+#include "write/spot.h"
+
+blitzdb_status blitzdb_order_set(blitzdb *db, uint32_t mode) {
+    blitzdb_status status = mode <= BLITZDB_ORDER_BACKGROUND ? bzd_enter_outside(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_orders_choose(&db->core->orders, db->keyspace, mode != BLITZDB_ORDER_OFF);
+    return mode == BLITZDB_ORDER_ON ? bzd_orders_sort(&db->core->orders, SIZE_MAX, true) : BLITZDB_OK;
+}
+
+blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_range *range_out) {
+    blitzdb_key_range *range = memset(range_out, 0, sizeof *range);
+    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *range))
+        return BLITZDB_INVALID;
+    if (given != NULL)
+        memmove(range, given, given->struct_size); /* for memcpy() gcc writes a slow string instruction */
+    range->struct_size = sizeof *range;
+    if (range->limit == 0)
+        range->limit = SIZE_MAX;
+    bool is_valid = range->flags < 2 * BLITZDB_KEYS_NO_WAIT && range->reserved == 0 &&
+                    bzd_size_is_valid(range->prefix, range->prefix_size) &&
+                    bzd_size_is_valid(range->low, range->low_size) &&
+                    bzd_size_is_valid(range->high, range->high_size) &&
+                    bzd_size_is_valid(range->after, range->after_size);
+    return is_valid ? BLITZDB_OK : BLITZDB_INVALID;
+}
+
+/** Moves one end of a walk to a key, if there is one and that is inward. */
+static void narrow_walk(struct bzd_key_walk *walk, struct bzd_slice key, bool is_high, bool is_left_out) {
+    const struct bzd_key_gap gap = {key, is_high == is_left_out ? BZD_GAP_BEFORE : BZD_GAP_BEHIND};
+    struct bzd_key_gap *end = is_high ? &walk->high : &walk->low;
+    if (key.data != NULL && bzd_key_gap_precedes(&gap, end) == is_high)
+        *end = gap;
+}
+
+static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) {
+    const struct bzd_slice prefix = {range->prefix != NULL ? range->prefix : "", range->prefix_size};
+    uint32_t flags = range->flags;
+    walk->low = (struct bzd_key_gap){prefix, BZD_GAP_BEFORE};
+    walk->high = (struct bzd_key_gap){prefix, BZD_GAP_BEHIND_ALL};
+    walk->is_reverse = (flags & BLITZDB_KEYS_REVERSE) != 0;
+    walk->left = range->limit;
+    narrow_walk(walk, bzd_slice_of(range->low, range->low_size), false, flags & BLITZDB_KEYS_WITHOUT_LOW);
+    narrow_walk(walk, bzd_slice_of(range->high, range->high_size), true, flags & BLITZDB_KEYS_WITHOUT_HIGH);
+    narrow_walk(walk, bzd_slice_of(range->after, range->after_size), walk->is_reverse, true);
+}
+
+enum { FETCHED_AT_ONCE = 24 };
+
+/** Keys of a walk whose entries are looked up together, so that the cache misses overlap. */
+struct fetching {
+    const struct bzd_store *store;
+    unsigned keyspace; /**< as stored */
+    bool with_values;
+    int64_t now_ms;
+    struct bzd_key_walk walk;          /**< that feeds it */
+    const struct bzd_key_walk *wanted; /**< the caller's */
+    size_t count;
+    struct bzd_slice keys[FETCHED_AT_ONCE];
+    struct bzd_probe probes[FETCHED_AT_ONCE];
+    uint8_t copies[FETCHED_AT_ONCE][BZD_KEY_INLINE];
+};
+
+static void show_fetched(struct fetching *fetching) {
+    const struct bzd_store *store = fetching->store;
+    bzd_probe_entries(fetching->probes, fetching->count);
+    for (size_t i = 0; i < fetching->count; i++) {
+        uint64_t hash = fetching->probes[i].hash;
+        const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
+        bzd_ref ref = bzd_table_find(&shard->table, hash, fetching->keyspace, fetching->keys[i]);
+        BZD_ASSERT(ref != 0);
+        const uint8_t *block = bzd_arena_at(shard->arena, ref);
+        if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
+            fetching->walk.left++;
+            continue;
+        }
+        struct bzd_entry entry;
+        bzd_entry_decode(block, &entry);
+        size_t size = fetching->with_values && entry.collection == 0 ? entry.value.size : 0;
+        blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data, size,
+                                    entry.expire_at_ms};
+        fetching->wanted->fn(fetching->wanted->user, &shown);
+    }
+    fetching->count = 0;
+}
+
+static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
+    struct fetching *fetching = user;
+    const struct bzd_store *store = fetching->store;
+    size_t i = fetching->count++;
+    struct bzd_slice key = {entry->key, entry->key_size};
+    uint64_t hash = bzd_store_hash(store, fetching->keyspace, key);
+    bzd_probe_begin(&fetching->probes[i], &store->shards[bzd_store_shard_index(store, hash)].table, hash);
+    if (key.size <= BZD_KEY_INLINE)
+        key.data = memmove(fetching->copies[i], key.data, key.size);
+    fetching->keys[i] = key;
+    if (fetching->count == FETCHED_AT_ONCE || fetching->walk.left == 0)
+        show_fetched(fetching);
+}
+
+/** Every shard is locked. */
+static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_values,
+                              struct bzd_key_walk *walk) {
+    struct fetching fetching = {.store = &db->core->store,
+                                .keyspace = keyspace,
+                                .with_values = with_values,
+                                .now_ms = bzd_clock_ms(db),
+                                .walk = *walk,
+                                .wanted = walk};
+    fetching.walk.fn = fetch_key;
+    fetching.walk.user = &fetching;
+    bzd_key_tree_walk(&db->core->orders.trees[keyspace], &fetching.walk);
+    show_fetched(&fetching);
+    walk->left = fetching.walk.left;
+}
+
+/** Finds out whether nothing in a keyspace can expire, and notes it. Every shard is locked. */
+static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
+    const struct bzd_store *store = orders->lock.store;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        if (store->shards[i].expiring[keyspace] > 0 || store->shards[i].has_deadlines)
+            return false;
+    orders->timeless |= 1u << keyspace;
+    return true;
+}
+
+/** Whether that still holds. No follower is told when an element gets a deadline. */
+static bool is_timeless(const struct bzd_orders *orders, unsigned keyspace) {
+    const struct bzd_shard *shard = orders->lock.store->shards;
+    for (uint32_t left = orders->lock.store->shard_count; left > 0; left--, shard++)
+        if (shard->has_deadlines)
+            return false;
+    return (orders->timeless >> keyspace & 1) != 0;
+}
+
+static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) {
+    return ((orders->kept & ~orders->unsorted) >> keyspace & 1) != 0;
+}
+
+/** False: the tree is not enough. Who exchanges keyspaces does not touch it, but holds the first shard. */
+static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
+    struct bzd_store *store = &db->core->store;
+    struct bzd_orders *orders = &db->core->orders;
+    bzd_follower_acquire_settled(&orders->lock, true);
+    bool suffices = bzd_rwlock_read_try(&store->shards->lock);
+    if (suffices) {
+        unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+        suffices = has_sorted_tree(orders, keyspace) && is_timeless(orders, keyspace);
+        bzd_rwlock_read_release(&store->shards->lock);
+        if (suffices)
+            bzd_key_tree_walk(&orders->trees[keyspace], walk);
+    }
+    bzd_rwlock_read_release(&orders->lock.lock);
+    return suffices;
+}
+
+/** False: the keys are not sorted. */
+static bool walk_under_shards(const blitzdb *db, bool with_values, struct bzd_key_walk *walk) {
+    struct bzd_store *store = &db->core->store;
+    struct bzd_orders *orders = &db->core->orders;
+    uint32_t shards = db->section == NULL ? store->shard_count : 0;
+    for (uint32_t i = 0; i < shards; i++)
+        bzd_rwlock_read_acquire(&store->shards[i].lock);
+    bzd_rwlock_read_acquire(&orders->lock.lock);
+    unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+    bool is_sorted = has_sorted_tree(orders, keyspace);
+    bool needs_entries = is_sorted && (with_values || !proves_timeless(orders, keyspace));
+    if (needs_entries)
+        walk_with_entries(db, keyspace, with_values, walk);
+    for (uint32_t i = 0; i < shards; i++)
+        bzd_rwlock_read_release(&store->shards[i].lock);
+    if (is_sorted && !needs_entries)
+        bzd_key_tree_walk(&orders->trees[keyspace], walk);
+    bzd_rwlock_read_release(&orders->lock.lock);
+    return is_sorted;
+}
+
+static blitzdb_status walk_in_order(const blitzdb *db, uint32_t flags, struct bzd_key_walk *walk) {
+    struct bzd_orders *orders = &db->core->orders;
+    bool with_values = (flags & BLITZDB_KEYS_WITH_VALUES) != 0, locks = db->section == NULL;
+    blitzdb_status status = BLITZDB_OK;
+    while (status == BLITZDB_OK) {
+        if ((orders->wanted >> db->keyspace & 1) == 0)
+            return BLITZDB_UNSUPPORTED;
+        if ((locks && !with_values && walk_tree_alone(db, walk)) || walk_under_shards(db, with_values, walk))
+            break;
+        status = bzd_orders_sort(orders, (flags & BLITZDB_KEYS_NO_WAIT) != 0 ? 0 : SIZE_MAX, locks);
+    }
+    return status;
+}
+
+blitzdb_status blitzdb_order_scan(blitzdb *db, const blitzdb_key_range *range, blitzdb_scan_fn scan,
+                                  void *user, size_t *count_out) {
+    blitzdb_key_range chosen;
+    blitzdb_status status = bzd_enter(db);
+    if (status == BLITZDB_OK)
+        status =
+            scan != NULL && bzd_may_use_all(db, false) ? bzd_key_range_read(range, &chosen) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_key_walk walk = {.fn = scan, .user = user};
+    aim_walk(&walk, &chosen);
+    status = walk_in_order(db, chosen.flags, &walk);
+    if (status == BLITZDB_OK && count_out != NULL)
+        *count_out = chosen.limit - walk.left;
+    return status;
+}
