@@ -18,6 +18,7 @@ set(folders
     write
     collections
     streams
+    index
     questions
     api)
 
@@ -47,6 +48,7 @@ foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
     if(name MATCHES "check|^snapshot/(backup|manifest|pace)|^log/wal_(reader|spare)|^recovery/(recovery|progress)"
        OR name MATCHES "^log/(agreement|feed|frame|wal_segment)|^api/db_(agreed|changes|copy)"
+       OR name MATCHES "^index/(build|declaration|indexes|unique)|^api/db_index"
        OR name MATCHES "^write/(lane|upkeep|whole)|stream_groups|arena_drain|^store/(attachment|compact)|^os/(fork|mapping)"
        OR name MATCHES "^api/db_(open|options|upkeep|keyspace|value|derive)|^os/(dir|env|file|listing|path|temp)|^base/error")
         set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-Os>)

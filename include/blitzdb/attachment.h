@@ -4,8 +4,8 @@
  *
  * They are for what describes the data, as the version of a schema does. They are in the log, in snapshots
  * and in backups. No flush, expiry or eviction removes them, no scan meets them, and the memory limit does
- * not count them. Names that begin with `blitzdb.` are the server's. The first one makes a directory
- * format 4.
+ * not count them. Names that begin with `blitzdb.` are the server's, and those with `blitzdb.index.` cannot
+ * be set. The first one makes a directory format 4.
  */
 #ifndef BLITZDB_ATTACHMENT_H
 #define BLITZDB_ATTACHMENT_H

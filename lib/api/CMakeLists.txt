@@ -17,6 +17,7 @@ target_sources(
             db_scan.c
             db_order.c
             db_keyspace.c
+            db_index.c
             db_upkeep.c
             db_changes.c
             db_copy.c

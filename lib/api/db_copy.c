@@ -1,6 +1,7 @@
 /** A database as a copy: takes frames, applies their records beside its readers, and takes over. */
 #include "api/db_copy.h"
 
+#include "index/indexes.h"
 #include "store/apply.h"
 #include "table/table_lookup.h"
 #include "write/section.h"
@@ -28,6 +29,7 @@ static __attribute__((cold)) void start_over(struct bzd_core *core) {
     core->copy.sweep_ms = 0;
     bzd_store_flush(store, (1u << BLITZDB_KEYSPACES) - 1);
     bzd_store_clear_away(store);
+    bzd_indexes_forget(core, NULL);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
     if (!core->is_agreed)
@@ -63,7 +65,11 @@ static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_recor
     if (core->copy.complete_to != 0 && lacks_key(store, record))
         return BLITZDB_CONDITION_FAILED;
     uint64_t map = bzd_store_map(store);
+    if (record->type == BZD_RECORD_MAP)
+        bzd_indexes_hold_up(core);
     blitzdb_status status = bzd_store_apply_locked(store, record);
+    if (record->type == BZD_RECORD_ATTACH && status == BLITZDB_OK)
+        status = bzd_indexes_attach(core, record);
     if (record->type == BZD_RECORD_MAP)
         note_map(core, map);
     return status;

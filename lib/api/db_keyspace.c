@@ -1,4 +1,7 @@
 /** Handles of keyspaces, and calls beyond single keys: count, flush, exchange, attachments, a random key. */
+#include "api/db_keyspace.h"
+
+#include "index/indexes.h"
 #include "write/admit.h"
 #include "write/journal.h"
 #include "write/tentative.h"
@@ -36,8 +39,7 @@ blitzdb_status blitzdb_count(blitzdb *db, uint64_t *keys_out, uint64_t *keys_wit
     return BLITZDB_OK;
 }
 
-/** The door of a call that changes whole keyspaces: on OK every shard is locked. */
-static blitzdb_status lock_all(const blitzdb *db) {
+blitzdb_status bzd_lock_all(const blitzdb *db) {
     if (!bzd_may_use_all(db, true))
         return BLITZDB_INVALID;
     blitzdb_status status = bzd_admit(db, 0);
@@ -46,8 +48,7 @@ static blitzdb_status lock_all(const blitzdb *db) {
     return status == BLITZDB_OK && bzd_is_tentative(db) ? bzd_tentative_confirm(db->section) : status;
 }
 
-/** Unlocks every shard and waits for the record's durability. */
-static blitzdb_status unlock_all(const blitzdb *db, blitzdb_status status, uint64_t position) {
+blitzdb_status bzd_unlock_all(const blitzdb *db, blitzdb_status status, uint64_t position) {
     struct bzd_core *core = db->core;
     if (status == BLITZDB_OK)
         bzd_shard_count_write(&core->store.shards[0]);
@@ -63,7 +64,7 @@ static blitzdb_status flush(const blitzdb *db, unsigned selected) {
     struct bzd_core *core = db->core;
     struct bzd_store *store = &core->store;
     uint64_t position = 0;
-    blitzdb_status status = lock_all(db);
+    blitzdb_status status = bzd_lock_all(db);
     if (status != BLITZDB_OK)
         return status;
     struct bzd_record record = {.type = BZD_RECORD_FLUSH, .number = 0xFFFF};
@@ -72,7 +73,7 @@ static blitzdb_status flush(const blitzdb *db, unsigned selected) {
     status = bzd_journal_append(db, &record, &position);
     if (status == BLITZDB_OK)
         bzd_store_flush(store, record.number);
-    return unlock_all(db, status, position);
+    return bzd_unlock_all(db, status, position);
 }
 
 blitzdb_status blitzdb_flush_keyspace(blitzdb *db) {
@@ -99,22 +100,23 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
         return BLITZDB_INVALID;
     struct bzd_core *core = db->core;
     uint64_t position = 0;
-    status = first == second ? bzd_admit(db, 0) : lock_all(db);
+    status = first == second ? bzd_admit(db, 0) : bzd_lock_all(db);
     if (status != BLITZDB_OK || first == second)
         return status;
     struct bzd_record record = {.type = BZD_RECORD_MAP,
                                 .number = exchanged(bzd_store_map(&core->store), first, second)};
     status = bzd_journal_append(db, &record, &position);
     if (status == BLITZDB_OK) {
+        bzd_indexes_hold_up(core);
         atomic_store_explicit(&core->store.keyspace_map, record.number, memory_order_release);
         bzd_core_choose_lanes(core);
         bzd_store_note_exchange(&core->store, first, second);
     }
-    return unlock_all(db, status, position);
+    return bzd_unlock_all(db, status, position);
 }
 
-/** Every shard is locked. A removal that finds nothing has no record, which would raise the format. */
-static blitzdb_status attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
+/** A removal that finds nothing has no record, which would raise the format. */
+blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
     struct bzd_core *core = db->core;
     if (record->value.size == 0 && *bzd_attachment_link(&core->store.attachments, record->key) == NULL)
         return BLITZDB_OK;
@@ -135,14 +137,15 @@ blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name, const void 
     if (status == BLITZDB_OK)
         status = strlen(name) > BLITZDB_SIZE_MAX ? BLITZDB_TOO_LARGE : bzd_check_bytes(value, value_size);
     if (status == BLITZDB_OK)
-        status = lock_all(db);
+        status =
+            bzd_declaration_has_name(bzd_slice_of(name, strlen(name))) ? BLITZDB_INVALID : bzd_lock_all(db);
     if (status != BLITZDB_OK)
         return status;
     const struct bzd_record record = {
         .type = BZD_RECORD_ATTACH, .key = {name, strlen(name)}, .value = {value, value_size}};
     uint64_t position = 0;
-    status = attach(db, &record, &position);
-    return unlock_all(db, status, position);
+    status = bzd_attach(db, &record, &position);
+    return bzd_unlock_all(db, status, position);
 }
 
 /** Makes a copy for the caller, with a zero behind it. */

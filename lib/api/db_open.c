@@ -3,6 +3,7 @@
 
 #include "api/db_options.h"
 #include "base/error.h"
+#include "index/indexes.h"
 #include "os/directory.h"
 #include "os/env_table.h"
 #include "os/path.h"
@@ -209,6 +210,9 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_close_dir;
     bzd_expire_elements(core);
+    status = bzd_indexes_open(core);
+    if (status != BLITZDB_OK)
+        goto err_log;
     choose_role(core, options->flags);
     bzd_lanes_open(core->lanes, &core->store);
     bzd_core_choose_lanes(core);
@@ -227,6 +231,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     (void)bzd_error_set(options->error, status, 0, "starting the background thread");
     bzd_checkpoint_deinit(&core->checkpoint);
 err_log:
+    bzd_indexes_close(core);
     bzd_log_deinit(&core->log);
 err_close_dir:
     close_dir(core);
@@ -327,6 +332,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
         status = bzd_log_seal(&core->log, &is_sealed);
     if (is_sealed)
         seal_manifest(core);
+    bzd_indexes_close(core);
     bzd_buffer_deinit(&core->copy.arrived);
     bzd_buffer_deinit(&core->proposal.group);
     bzd_checkpoint_deinit(&core->checkpoint);

@@ -346,6 +346,8 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     else
         bzd_tentative_discard(section);
     release(section);
+    if (section->held_guard != NULL)
+        section->held_guard->release(section->held_guard);
     if (section->kind != BLITZDB_SECTION_READS)
         (void)bzd_evict_make_room(core, 0);
     if (position != 0)

@@ -136,6 +136,8 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
                                                                    uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
     const uint8_t *block;
+    if (bzd_shard_guards_key(shard, spot->keyspace, key, BLITZDB_TYPE_STRING))
+        return BLITZDB_NOT_FOUND;
     bzd_ref ref = bzd_table_look_up(&shard->table, spot->hash, spot->keyspace, key, &block);
     if (ref != 0)
         bzd_touch(db->core, shard, spot->hash, ref);

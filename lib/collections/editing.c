@@ -62,7 +62,8 @@ static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *ed
     bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
     if (editing->value.trees->root == 0 || edit->count > 1 || (removes && length_of(editing) <= 1))
         return false;
-    return subject->txn == NULL || subject->is_all || subject->draft->staged != 0;
+    return subject->txn == NULL || subject->draft->staged != 0 ||
+           (subject->is_all && !bzd_draft_is_guarded(subject->draft, editing->value.type->number));
 }
 
 bool bzd_editing_ride(struct bzd_editing *editing, const struct bzd_edit *edit) {

@@ -17,6 +17,9 @@
 
 #define BZD_CODE_SIGN ((uint64_t)1 << 63)
 
+/** The trees of an index: one for each field, and two behind these. */
+enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
+
 struct bzd_field {
     blitzdb_field is;        /**< as declared, but a number in a hash is ::BLITZDB_NUMBER_FLOATING */
     struct bzd_slice source; /**< the field of the hash; `data` is NULL in a struct */
@@ -48,6 +51,15 @@ struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *e
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
 /** The same for longitude and latitude. */
 bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]);
+
+/** The bytes, expired or not, in an entry that may be NULL. */
+static inline struct bzd_slice bzd_field_stored(const struct bzd_field *field, const uint8_t *entry) {
+    return entry != NULL ? bzd_field_bytes(field, entry, 0) : bzd_slice_of(NULL, 0);
+}
+
+static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
+    return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
+}
 
 /** Goes through the codes of a sorted field; zeroed but for `bytes` at first. */
 struct bzd_codes {

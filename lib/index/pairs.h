@@ -42,8 +42,6 @@ struct bzd_pair_memory {
 /** Adds a pair or removes it, unless that is so already. False: no memory, and the set is as it was. */
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,
                       bool adds);
-/** Starts loading what a change of this pair will need. */
-void bzd_pairs_prefetch(const struct bzd_pairs *root, struct bzd_pair pair);
 
 /** Returns the root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);

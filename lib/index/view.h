@@ -9,9 +9,7 @@
 
 #include "index/field.h"
 #include "index/pairs.h"
-
-/** The trees of an index: one for each field, and two behind these. */
-enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
+#include "store/hooks.h"
 
 struct bzd_view {
     const blitzdb_index *declared;
@@ -34,5 +32,8 @@ void bzd_view_close(struct bzd_view *view);
 
 /** Whether the key of an entry is there at the view's moment. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
+
+/** The `retire` of the indexes' guard. */
+void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced);
 
 #endif

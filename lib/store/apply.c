@@ -57,10 +57,13 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
     bzd_shard_value(target.shard, target.ref, &value);
     if (value.type->number != record->collection || value.version != record->version)
         return BLITZDB_OK; /* the snapshot has seen the key later */
+    bzd_ref edited = bzd_shard_begin_edit(target.shard, target.ref);
+    if (edited == 0)
+        return BLITZDB_NO_MEMORY;
     blitzdb_status status = bzd_value_apply(&value, record->value);
     value.version++;
     bzd_shard_note_put(target.shard, target.hash);
-    bzd_shard_anchor(target.shard, target.ref, &value);
+    target.ref = bzd_shard_end_edit(target.shard, target.ref, edited, &value);
     return bzd_value_count(&value) == 0 && status == BLITZDB_OK ? remove_entry(target) : status;
 }
 

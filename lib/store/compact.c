@@ -31,14 +31,26 @@ static bool tidy_value(struct piece *piece, bzd_ref ref) {
     return at->tree == BZD_TREES_MAX;
 }
 
+/** The same, but passes over a guarded one that may be being read. */
+static bool tidy_unread(struct piece *piece, bzd_ref ref) {
+    struct bzd_guard *guard = bzd_shard_guard(piece->shard);
+    if (guard == NULL || !bzd_shard_guards(piece->shard, ref))
+        return tidy_value(piece, ref);
+    bzd_rwlock_write_acquire(guard->lock);
+    bool is_through = guard->readers > 0 || tidy_value(piece, ref);
+    bzd_rwlock_write_release(guard->lock);
+    return is_through;
+}
+
 static void visit(void *user, bzd_ref ref) {
     struct piece *piece = user;
     if (piece->entries_seen++ != piece->at->entries_done)
         return;
     piece->cost += COST_ENTRY;
-    if (bzd_entry_is_string(bzd_arena_at(piece->shard->arena, ref)) || tidy_value(piece, ref)) {
+    if (bzd_entry_is_string(bzd_arena_at(piece->shard->arena, ref)) || tidy_unread(piece, ref)) {
         piece->at->entries_done++;
         piece->at->tree = 0;
+        piece->at->rank = 0;
     }
 }
 

@@ -39,11 +39,15 @@ struct bzd_guard {
     void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced);
     /** As a follower's. True: entries are being read, and have to go one by one. */
     bool (*flush)(struct bzd_guard *guard, uint64_t keyspaces);
-    /** Whether a transaction may be published. May take `struct bzd_core::unique_mutex` for it. */
+    /** Whether a transaction may be published. May set its `held_guard`, or that of its section. */
     blitzdb_status (*admit)(struct bzd_guard *guard, struct bzd_txn *txn);
+    /** Lets other writers go on that a held guard has kept waiting. No shard is locked. */
+    void (*release)(struct bzd_guard *guard);
+    /** A round of upkeep; returns whether there is more to do. No shard is locked. */
+    bool (*work)(struct bzd_guard *guard);
     /** While this is held for writing and there are no `readers`, the pages of covered values may move. */
     struct bzd_rwlock *lock;
-    _Atomic uint32_t readers;
+    uint32_t readers;
 };
 
 /** Each may be NULL. Changes under the write locks of all shards. */

@@ -6,8 +6,8 @@
  * `struct blitzdb` is one keyspace of a database; `struct bzd_core` is the database. The store holds the
  * data, the log what must survive; the files of this folder tie the two together and know no file format.
  *
- * Lock order: shard locks ascending, then arena mutex, then log mutex. The wake mutex of the background
- * thread and the mutex of a snapshot's pace are never held together with another one.
+ * Lock order: shard locks ascending, then those of the indexes, then arena mutex, then log mutex. The wake
+ * mutex of the background thread and the mutex of a snapshot's pace are never held together with another one.
  */
 #ifndef BZD_CORE_H
 #define BZD_CORE_H
@@ -88,7 +88,9 @@ struct bzd_core {
     struct bzd_compaction compaction;
     /* guarded by all shards' write locks; read under any of them */
     bool logging; /**< writes append records now */
+    uint32_t unique_indexes_made;
     /* atomic */
+    struct bzd_guard *_Atomic indexes;  /**< NULL until the first one is made */
     _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
     _Atomic uint32_t sweep_shard;       /**< next shard to search for expired entries */
     _Atomic int64_t sweep_beat;         /**< when it last looked around beside a compaction */

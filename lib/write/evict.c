@@ -174,6 +174,11 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
     atomic_store(&core->memory_limit, limit_bytes);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
+    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
         atomic_store(&core->lanes->of[i].tracks_use, core->tracks_use);
+        do { /* again if another thread has set the limit meanwhile */
+            limit_bytes = core->memory_limit;
+            bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_LIMIT, limit_bytes > 0);
+        } while (limit_bytes != core->memory_limit);
+    }
 }

@@ -157,21 +157,34 @@ static __attribute__((cold)) bool expire_logged(const struct piece *piece, bzd_r
     return goes_on;
 }
 
-/** Removes expired elements from some pages of a collection; true: the entry is gone. */
-static bool sweep_elements(struct piece *piece, bzd_ref ref) {
+/** Whether bzd_tree_expire() has something to do. */
+static bool is_due(const struct bzd_value *value, int64_t now_ms) {
+    struct bzd_place place;
+    return bzd_place_at_due(&place, value->trees, now_ms) &&
+           (place.depth > 0 || bzd_tree_count_expired(value->trees, now_ms) > 0);
+}
+
+/** Removes expired elements from some pages of a collection; returns its entry, 0: that is gone. */
+static bzd_ref sweep_elements(struct piece *piece, bzd_ref ref) {
     struct bzd_value value;
     bzd_shard_value(piece->shard, ref, &value);
     if (!bzd_value_has_deadlines(&value))
-        return false;
+        return ref;
+    bool is_idle = bzd_shard_guards(piece->shard, ref) && !is_due(&value, piece->now_ms);
+    bzd_ref edited = is_idle ? 0 : bzd_shard_begin_edit(piece->shard, ref);
+    piece->pages++;
+    if (edited == 0)
+        return ref;
     uint64_t count = bzd_value_count(&value);
     unsigned pages = 0;
     while (pages < PAGES_PER_PIECE && (piece->core->is_agreed ? expire_logged(piece, ref, &value)
                                                               : bzd_tree_expire(value.trees, piece->now_ms)))
         pages++;
     piece->is_unfinished = pages == PAGES_PER_PIECE;
-    piece->pages += pages + 1;
-    bzd_shard_anchor(piece->shard, ref, &value);
-    return bzd_value_count(&value) < count && note_expired_elements(piece, ref, bzd_value_count(&value) == 0);
+    piece->pages += pages;
+    ref = bzd_shard_end_edit(piece->shard, ref, edited, &value);
+    uint64_t left = bzd_value_count(&value);
+    return left < count && note_expired_elements(piece, ref, left == 0) ? 0 : ref;
 }
 
 /** Removes an entry that has expired. Others may be moved. */
@@ -179,10 +192,11 @@ static void sweep_entry(struct piece *piece, bzd_ref ref) {
     struct bzd_shard *shard = piece->shard;
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     bool is_live = bzd_entry_is_live(bzd_entry_expire_at(block), piece->now_ms);
-    if (is_live && !bzd_entry_is_string(block) && shard->has_deadlines && sweep_elements(piece, ref))
+    if (is_live && !bzd_entry_is_string(block) && shard->has_deadlines)
+        ref = sweep_elements(piece, ref);
+    if (ref == 0 || (is_live && !piece->may_move))
         return;
-    if (is_live && !piece->may_move)
-        return;
+    block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
     if (is_live && !bzd_arena_should_move(shard->arena, ref, size))
         return;

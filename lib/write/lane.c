@@ -4,6 +4,13 @@ enum { BYTES = (sizeof(struct bzd_lanes) + 4095) & ~(size_t)4095, PAGE_BYTES = 4
 
 const struct bzd_lane bzd_lane_closed = {0};
 
+void bzd_lane_set_detour(struct bzd_lane *lane, enum bzd_detour detour, bool holds) {
+    if (holds)
+        atomic_fetch_or(&lane->detours, (uint8_t)detour);
+    else
+        atomic_fetch_and(&lane->detours, (uint8_t)~detour);
+}
+
 struct bzd_lanes *bzd_lanes_create(const blitzdb_env *env) {
     struct bzd_lanes *lanes = env->map(env->user, BYTES, PAGE_BYTES, BLITZDB_MAP_WIPE_ON_FORK);
     if (lanes != NULL)

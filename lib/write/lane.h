@@ -15,15 +15,21 @@
 
 #include "store/store.h"
 
+/** Why a write must not take the short path. */
+enum bzd_detour { BZD_DETOUR_LIMIT = 1, BZD_DETOUR_GUARD = 2 };
+
 struct bzd_lane {
     struct bzd_shard *const *shards; /**< by shard index; NULL: closed */
     uint32_t shard_mask;
     uint8_t keyspace;           /**< as stored */
     _Atomic uint8_t tracks_use; /**< as in the database */
+    _Atomic uint8_t detours;
     struct bzd_name_key name_key;
 };
 
 extern const struct bzd_lane bzd_lane_closed;
+
+void bzd_lane_set_detour(struct bzd_lane *lane, enum bzd_detour detour, bool holds);
 
 struct bzd_lanes {
     struct bzd_lane of[BLITZDB_KEYSPACES];

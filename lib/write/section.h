@@ -34,6 +34,7 @@ struct bzd_section {
     bool is_lost;                    /**< the log has failed since the first of them */
     size_t promised;                 /**< bytes that the log keeps free for them; 0: nothing was logged */
     struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
+    struct bzd_guard *held_guard;    /**< to be released at the end */
     struct blitzdb handles[BLITZDB_KEYSPACES]; /**< the first, and those that were asked for, are filled in */
 };
 

@@ -160,6 +160,7 @@ blitzdb_status bzd_tentative_pause(struct bzd_section *section) {
         bzd_log_withdraw(&core->log, section->promised);
     section->promised = 0;
     section->is_lost = false;
+    tentative->unique_indexes_made = core->unique_indexes_made;
     tentative->window = window_of(core);
     tentative->writes = tentative->has_seen_all ? bzd_store_count_writes(&core->store) : 0;
     unlock(section);
@@ -179,6 +180,8 @@ static bool can_go_on(struct bzd_section *section) {
     if (atomic_load(&tentative->has_lost) || tentative->due_ms <= tentative->resumed_ms)
         return false;
     if (tentative->has_seen_all && tentative->writes != bzd_store_count_writes(&core->store))
+        return false;
+    if (tentative->has_changes && tentative->unique_indexes_made != core->unique_indexes_made)
         return false;
     if (tentative->has_changes && (tentative->needs_window || !core->has_log) &&
         tentative->window != window_of(core))
@@ -242,12 +245,27 @@ static bool is_at_hand(const struct bzd_tentative *tentative, const blitzdb_key 
     return false;
 }
 
+/** Whether one of the keys may have a unique field: what it can be set to depends on all others. */
+static bool concerns_all(const struct bzd_section *section, const blitzdb_key *keys, size_t count) {
+    const struct bzd_guard *guard = section->core->store.followers.guard;
+    for (size_t i = 0; guard != NULL && i < count; i++)
+        if (guard->covers(guard, bzd_map_keyspace(section->tentative->map, keys[i].keyspace),
+                          bzd_slice_of(keys[i].data, keys[i].size), 0))
+            return true;
+    return false;
+}
+
 blitzdb_status bzd_tentative_reach(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     struct bzd_tentative *tentative = section->tentative;
     if (keys != NULL && (count == 0 || (count == 1 && is_at_hand(tentative, keys))))
         return BLITZDB_OK;
     blitzdb_status status = lock_keys(section, keys, count);
-    if (status == BLITZDB_OK && keys == NULL && !section->whole) {
+    bool wants_all = keys == NULL;
+    if (status == BLITZDB_OK && !wants_all && !section->whole && concerns_all(section, keys, count)) {
+        wants_all = true;
+        status = lock_keys(section, NULL, 0);
+    }
+    if (status == BLITZDB_OK && wants_all && !section->whole) {
         tentative->has_seen_all = true;
         status = use_all(tentative);
         section->whole = status == BLITZDB_OK;

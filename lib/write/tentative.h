@@ -33,6 +33,7 @@ struct bzd_tentative {
     _Atomic bool has_lost; /**< the alarm of its watches */
     int64_t due_ms;        /**< none of its keys expires before */
     uint64_t map, window, writes;
+    uint32_t unique_indexes_made;
 };
 
 /** See blitzdb_section_reach(). A zeroed structure with `due_ms` set is paused, and has no keys. */

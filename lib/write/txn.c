@@ -79,6 +79,8 @@ static void release(struct bzd_txn *txn) {
     if (txn->promised > 0)
         bzd_log_withdraw(&txn->core->log, txn->promised);
     unlock(txn);
+    if (txn->held_guard != NULL)
+        txn->held_guard->release(txn->held_guard);
     if (txn->records.data != NULL)
         bzd_buffer_deinit(&txn->records);
 }
@@ -135,6 +137,7 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->records = (struct bzd_buffer){.env = &core->env};
     txn->record_count = txn->format = 0;
     txn->promised = 0;
+    txn->held_guard = NULL;
     status = lock_drafts(txn);
     if (status != BLITZDB_OK)
         return status;
@@ -170,7 +173,8 @@ static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_draft *dra
                           int64_t expire_at_ms) {
     return txn->count == 1 && draft->present && draft->change == BZD_CHANGE_NONE && size > 0 &&
            size <= sizeof txn->short_value && bzd_entry_is_small(draft->old_block) &&
-           draft->now.value.size == size && draft->now.expire_at_ms == expire_at_ms;
+           draft->now.value.size == size && draft->now.expire_at_ms == expire_at_ms &&
+           !bzd_draft_is_guarded(draft, BLITZDB_TYPE_STRING);
 }
 
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
@@ -467,6 +471,9 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     }
     uint64_t position = 0;
     blitzdb_status status = reserve_room(txn);
+    struct bzd_guard *guard = bzd_shard_guard(txn->drafts->shard);
+    if (guard != NULL && status == BLITZDB_OK)
+        status = guard->admit(guard, txn);
     if (status == BLITZDB_OK && bzd_is_tentative(txn->db))
         status = keep_way_back(txn);
     if (status == BLITZDB_OK && core->logging)

@@ -55,6 +55,11 @@ static inline bool bzd_draft_is_collection(const struct bzd_draft *draft) {
     return draft->present && draft->now.collection != 0;
 }
 
+/** Whether a value of this type under its key must not be changed in place. */
+static inline bool bzd_draft_is_guarded(const struct bzd_draft *draft, unsigned type) {
+    return bzd_shard_guards_key(draft->shard, draft->keyspace, draft->key, type);
+}
+
 struct bzd_txn {
     const blitzdb *db; /**< the handle, whose durability counts if commit names none */
     struct bzd_core *core;
@@ -64,10 +69,11 @@ struct bzd_txn {
     bool published; /**< the changes are visible, whatever commit answered */
     struct bzd_buffer records; /**< of collections, encoded */
     uint32_t record_count;
-    uint32_t format;             /**< that they need */
-    size_t promised;             /**< by the journal */
-    uint8_t short_value[24];     /**< of a SET that has no block staged */
-    struct bzd_shard_set shards; /**< not used for a single draft, which knows its shard */
+    uint32_t format;              /**< that they need */
+    size_t promised;              /**< by the journal */
+    struct bzd_guard *held_guard; /**< to be released at the end */
+    uint8_t short_value[24];      /**< of a SET that has no block staged */
+    struct bzd_shard_set shards;  /**< not used for a single draft, which knows its shard */
 };
 
 /** What a draft and the records were before changes that count only together. */

@@ -81,6 +81,8 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     blitzdb_status status = bzd_journal_sync_if_due(core);
     bool busy = bzd_expire_sweep(core);
     busy |= bzd_orders_upkeep(&core->orders);
+    struct bzd_guard *indexes = core->indexes;
+    busy |= indexes != NULL && indexes->work(indexes);
     if (snapshot_is_due(core))
         take_snapshot(core);
     uint32_t next_ms = core->has_log && core->sync_interval_ms < PUMP_INTERVAL_MS ? core->sync_interval_ms

@@ -1,0 +1,136 @@
+/** Indexes are created, dropped and described. One is declared last, so a creation that fails leaves nothing.
+ */
+#include "api/db_keyspace.h"
+#include "base/error.h"
+#include "base/struct_size.h"
+#include "index/build.h"
+#include "index/indexes.h"
+#include "write/admit.h"
+#include "write/section.h"
+
+/** Every shard is locked. */
+static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declaration *declaration,
+                                 uint32_t flags) {
+    bool is_taken = *bzd_attachment_link(&core->store.attachments, declaration->record.key) != NULL;
+    return is_taken && (flags & BLITZDB_INDEX_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
+}
+
+/** Every shard is locked. */
+static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given,
+                                 struct bzd_index **index_out) {
+    struct bzd_core *core = db->core;
+    struct bzd_declaration *declaration;
+    unsigned keyspace = bzd_map_keyspace(bzd_store_map(&core->store), db->keyspace);
+    blitzdb_status status = bzd_declaration_copy(&core->env, given, keyspace, &declaration);
+    if (status != BLITZDB_OK)
+        return status;
+    *index_out = bzd_indexes_add(core, declaration);
+    return *index_out != NULL ? check_name(core, declaration, given->flags) : BLITZDB_NO_MEMORY;
+}
+
+/** Every shard is locked before and behind it, and meanwhile only in a section. */
+static blitzdb_status build(const blitzdb *db, struct bzd_index *index, blitzdb_error *error) {
+    blitzdb_status status = BLITZDB_OK;
+    if (db->section == NULL)
+        bzd_store_write_release_all(&db->core->store);
+    for (bool is_built = false; !is_built && status == BLITZDB_OK;) {
+        bzd_index_lock(index->all);
+        is_built = bzd_index_is_built(index);
+        status = is_built ? BLITZDB_OK : bzd_build_piece(index, db->section != NULL, error);
+        bzd_index_unlock(index->all);
+        if (status == BLITZDB_OK)
+            status = bzd_admit(db, 1); /* keeps to the memory limit */
+    }
+    if (db->section == NULL)
+        bzd_store_write_acquire_all(&db->core->store);
+    return status == BLITZDB_OK && !bzd_index_is_built(index) ? BLITZDB_NO_MEMORY : status;
+}
+
+static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blitzdb_error *error) {
+    struct bzd_index *index = NULL;
+    uint64_t position = 0;
+    blitzdb_status status = bzd_lock_all(db);
+    if (status != BLITZDB_OK)
+        return status;
+    status = add_hidden(db, given, &index);
+    if (status == BLITZDB_OK && (given->flags & BLITZDB_INDEX_BACKGROUND) == 0)
+        status = build(db, index, error);
+    if (status == BLITZDB_OK)
+        status = check_name(db->core, index->declaration, given->flags);
+    if (status == BLITZDB_OK)
+        status = bzd_attach(db, &index->declaration->record, &position);
+    if (status == BLITZDB_OK)
+        bzd_indexes_declare(index);
+    else if (index != NULL)
+        bzd_indexes_drop(index);
+    if (status == BLITZDB_CONDITION_FAILED)
+        (void)bzd_error_set(error, status, 0, "there is an index '%.64s' already", given->name);
+    return bzd_unlock_all(db, status, position);
+}
+
+blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, blitzdb_error *error) {
+    blitzdb_index given = BLITZDB_INDEX_INIT;
+    bzd_error_clear(error);
+    blitzdb_status status = index != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return bzd_error_complete(error, status);
+    if (!bzd_struct_size_is_known(index->struct_size, sizeof given))
+        return bzd_error_struct_size(error, "blitzdb_index", index->struct_size, sizeof given);
+    memcpy(&given, index, index->struct_size);
+    status = bzd_declaration_check(&given, error);
+    return bzd_error_complete(error, status == BLITZDB_OK ? create(db, &given, error) : status);
+}
+
+blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name) {
+    blitzdb_status status = name != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = bzd_lock_all(db);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_indexes *all = bzd_indexes_of(db->core);
+    struct bzd_index *index = all != NULL ? bzd_index_find(all->first, db, name) : NULL;
+    if (index == NULL)
+        return bzd_unlock_all(db, BLITZDB_NOT_FOUND, 0);
+    const struct bzd_record removal = {.type = BZD_RECORD_ATTACH, .key = index->declaration->record.key};
+    uint64_t position = 0;
+    status = bzd_attach(db, &removal, &position);
+    if (status == BLITZDB_OK)
+        bzd_indexes_drop(index);
+    return bzd_unlock_all(db, status, position);
+}
+
+static blitzdb_index_info info_of(const struct bzd_index *index) {
+    blitzdb_index_info info = {.index = &index->declaration->index,
+                               .keys = bzd_pairs_count(index->trees[index->field_count]),
+                               .memory_bytes = index->memory.bytes,
+                               .percent = index->built_shards * 100 / index->all->core->store.shard_count};
+    for (unsigned i = 0; i < index->field_count; i++) {
+        uint64_t count = bzd_pairs_count(index->trees[i]);
+        info.entries += count;
+        info.keys += i == index->lister ? count : 0;
+    }
+    return info;
+}
+
+blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user) {
+    blitzdb_status status = fn != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_indexes *all = bzd_indexes_of(db->core);
+    status = name != NULL ? BLITZDB_NOT_FOUND : BLITZDB_OK;
+    if (all == NULL)
+        return status;
+    bzd_index_lock_for(all, db);
+    for (struct bzd_index *index = bzd_index_find(all->first, db, name); index != NULL;
+         index = name == NULL ? bzd_index_find(index->next, db, NULL) : NULL) {
+        const blitzdb_index_info info = info_of(index);
+        index->users++;
+        bzd_index_unlock(all);
+        fn(user, &info);
+        bzd_index_lock(all);
+        index->users--;
+        status = BLITZDB_OK;
+    }
+    bzd_index_unlock(all);
+    return status;
+}

@@ -1,0 +1,123 @@
+#include "index/build.h"
+
+#include "base/error.h"
+#include "index/unique.h"
+
+enum { BUCKETS_PER_PIECE = 16, PAIRS_PER_PIECE = 256 };
+
+struct piece {
+    struct bzd_index *index;
+    const struct bzd_shard *shard;
+    int64_t now_ms;
+    blitzdb_error *error;
+    blitzdb_status status;
+};
+
+static void load_entry(void *user, bzd_ref ref) {
+    __builtin_prefetch(bzd_arena_at(((const struct piece *)user)->shard->arena, ref));
+}
+
+static void add_entry(void *user, bzd_ref ref) {
+    struct piece *piece = user;
+    struct bzd_index *index = piece->index;
+    const uint8_t *entry = bzd_index_covered(index, bzd_arena_at(piece->shard->arena, ref));
+    if (entry == NULL || piece->status != BLITZDB_OK)
+        return;
+    const struct bzd_field *clash =
+        index->state == BZD_INDEX_HIDDEN ? bzd_unique_find_clash(index, entry, piece->now_ms) : NULL;
+    if (clash != NULL)
+        piece->status = bzd_error_set(piece->error, BLITZDB_DUPLICATE, 0,
+                                      "field '%.64s': two keys have the same value", clash->is.name);
+    else if (!bzd_index_follow(index, NULL, entry, entry))
+        piece->status = BLITZDB_NO_MEMORY;
+}
+
+/** The next shard is locked. */
+static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error) {
+    const struct bzd_core *core = index->all->core;
+    struct piece piece = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error,
+                          BLITZDB_OK};
+    const uint64_t enough = index->changes + PAIRS_PER_PIECE;
+    uint64_t cursor = index->cursor;
+    for (unsigned i = 0; i < BUCKETS_PER_PIECE; i++)
+        cursor = bzd_table_scan(&piece.shard->table, cursor, load_entry, &piece);
+    for (unsigned i = 0; i < BUCKETS_PER_PIECE && index->changes < enough; i++) {
+        cursor = bzd_table_scan(&piece.shard->table, index->cursor, add_entry, &piece);
+        if (piece.status != BLITZDB_OK)
+            break;
+        index->cursor = cursor;
+        if (cursor == 0) {
+            index->built_shards++;
+            break;
+        }
+    }
+    return piece.status;
+}
+
+blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb_error *error) {
+    if (has_shards)
+        return add_buckets(index, error);
+    struct bzd_indexes *all = index->all;
+    const uint32_t shard = index->built_shards;
+    struct bzd_rwlock *shard_lock = &all->core->store.shards[shard].lock;
+    index->users++;
+    bzd_index_unlock(all);
+    bzd_rwlock_read_acquire(shard_lock);
+    bzd_mutex_acquire(&all->unique_mutex);
+    bzd_index_lock(all);
+    index->users--;
+    blitzdb_status status = index->built_shards == shard ? add_buckets(index, error) : BLITZDB_OK;
+    bzd_mutex_release(&all->unique_mutex);
+    bzd_rwlock_read_release(shard_lock);
+    return status;
+}
+
+/** Sorts by code, a byte at a time from the lowest; returns which of the two arrays has the result. */
+static const struct bzd_pair *sort_pairs(struct bzd_pair *pairs, struct bzd_pair *spare, size_t count) {
+    for (unsigned bit = 0; bit < 64; bit += 8) {
+        size_t ends[256] = {0};
+        for (size_t i = 0; i < count; i++)
+            ends[pairs[i].code >> bit & 255]++;
+        if (ends[pairs->code >> bit & 255] == count)
+            continue;
+        for (unsigned i = 1; i < 256; i++)
+            ends[i] += ends[i - 1];
+        for (size_t i = count; i-- > 0;)
+            spare[--ends[pairs[i].code >> bit & 255]] = pairs[i];
+        struct bzd_pair *sorted = spare;
+        spare = pairs;
+        pairs = sorted;
+    }
+    return pairs;
+}
+
+static bool fill_tree(struct bzd_index *index, unsigned tree, const struct bzd_buffer *unsorted) {
+    const size_t count = unsorted->size / sizeof(struct bzd_pair);
+    struct bzd_pair *spare = bzd_alloc(unsorted->env, unsorted->size);
+    if (spare == NULL)
+        return false;
+    const struct bzd_pair *pairs = sort_pairs((void *)unsorted->data, spare, count);
+    size_t done = 0;
+    while (done < count && bzd_pairs_change(&index->trees[tree], &index->memory, pairs[done], true))
+        done++;
+    bzd_free(unsorted->env, spare);
+    return done == count;
+}
+
+void bzd_build_by_sorting(struct bzd_index *index) {
+    struct bzd_buffer unsorted[BZD_INDEX_TREES_MAX];
+    bool is_fine = true;
+    for (unsigned i = 0; i < BZD_INDEX_TREES_MAX; i++)
+        bzd_buffer_init(&unsorted[i], index->memory.env);
+    index->unsorted = unsorted;
+    while (is_fine && !bzd_index_is_built(index))
+        is_fine = add_buckets(index, NULL) == BLITZDB_OK;
+    index->unsorted = NULL;
+    for (unsigned i = 0; i < BZD_INDEX_TREES_MAX; i++) {
+        is_fine = is_fine && (unsorted[i].size == 0 || fill_tree(index, i, &unsorted[i]));
+        bzd_buffer_deinit(&unsorted[i]);
+    }
+    bzd_followers_count(index->all->lock.store, index->memory.bytes);
+    if (!is_fine)
+        bzd_index_clear(index, false);
+}

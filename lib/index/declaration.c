@@ -1,0 +1,230 @@
+#include "index/declaration.h"
+
+#include "base/alloc.h"
+#include "base/error.h"
+
+static const char stem[] = "blitzdb.index.";
+
+enum {
+    VERSION = 1,
+    STEM_SIZE = sizeof stem - 1,
+    PREFIXES_MAX = 1024,
+    TEXT_MAX = 65535,
+    NOTE_MAX = 1 << 20,
+    FIELD_FLAGS = BLITZDB_FIELD_UNIQUE | BLITZDB_FIELD_IGNORE_CASE | BLITZDB_FIELD_UNSORTED,
+};
+
+bool bzd_declaration_has_name(struct bzd_slice name) {
+    return name.size > STEM_SIZE && memcmp(name.data, stem, STEM_SIZE) == 0;
+}
+
+static bool is_name(const char *text) {
+    return text != NULL && text[0] != '\0' && strlen(text) <= TEXT_MAX;
+}
+
+static bool are_bytes(blitzdb_bytes bytes, size_t most) {
+    return bytes.size <= (bytes.data != NULL ? most : 0);
+}
+
+static bool has_its_size(const blitzdb_field *field) {
+    uint32_t size = field->size;
+    if (size == 0 || (uint64_t)field->offset + size > BLITZDB_SIZE_MAX)
+        return false;
+    if (field->kind == BLITZDB_FIELD_NUMBER)
+        return size == 8 || size == 4 || (size <= 2 && field->format != BLITZDB_NUMBER_FLOATING);
+    if (field->kind == BLITZDB_FIELD_POINT)
+        return size == 2 * sizeof(double);
+    return field->kind != BLITZDB_FIELD_VECTOR || size % sizeof(float) == 0;
+}
+
+/** NULL: it has none. */
+static const char *fault_of_field(const blitzdb_index *index, const blitzdb_field *field) {
+    bool is_vector = field->kind == BLITZDB_FIELD_VECTOR, is_placed = index->type == BLITZDB_TYPE_STRING;
+    if (!is_name(field->name) || (field->source != NULL && !is_name(field->source)))
+        return "name or source is empty or too long";
+    for (const blitzdb_field *other = index->fields; other < field; other++)
+        if (strcmp(other->name, field->name) == 0)
+            return "another field has this name";
+    if (field->kind == 0 || field->kind > BLITZDB_FIELD_VECTOR || field->flags > FIELD_FLAGS ||
+        field->separator > UINT8_MAX)
+        return "unknown kind, flag or separator";
+    if (is_vector ? field->format - 1 >= BLITZDB_METRIC_COSINE
+                  : is_placed && field->kind == BLITZDB_FIELD_NUMBER &&
+                        field->format - 1 >= BLITZDB_NUMBER_FLOATING)
+        return "unknown format";
+    if ((is_placed || is_vector) && !has_its_size(field))
+        return "impossible size or offset";
+    if ((field->flags & BLITZDB_FIELD_UNIQUE) != 0 &&
+        (field->kind > BLITZDB_FIELD_NUMBER || (field->flags & BLITZDB_FIELD_UNSORTED) != 0 ||
+         (index->flags & BLITZDB_INDEX_BACKGROUND) != 0))
+        return "only a sorted word or number can be unique, and not in the background";
+    return NULL;
+}
+
+static const char *fault_of_index(const blitzdb_index *index) {
+    if (!is_name(index->name))
+        return "a name of 1 to 65535 bytes";
+    if (index->type != BLITZDB_TYPE_STRING && index->type != BLITZDB_TYPE_HASH)
+        return "the type string or hash";
+    if (index->flags > (BLITZDB_INDEX_BACKGROUND | BLITZDB_INDEX_REPLACE))
+        return "known flags";
+    if (index->fields == NULL || index->field_count - 1 >= BLITZDB_INDEX_FIELDS_MAX)
+        return "1 to 64 fields";
+    for (size_t i = 0; i < index->prefix_count; i++)
+        if (index->prefixes == NULL || index->prefix_count > PREFIXES_MAX ||
+            !are_bytes(index->prefixes[i], TEXT_MAX))
+            return "at most 1024 prefixes of at most 65535 bytes";
+    return are_bytes(index->note, NOTE_MAX) ? NULL : "a note of at most 1 MiB";
+}
+
+blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error) {
+    const char *fault = fault_of_index(index);
+    if (fault != NULL)
+        return bzd_error_set(error, BLITZDB_INVALID, 0, "an index needs %s", fault);
+    for (size_t i = 0; i < index->field_count; i++) {
+        const blitzdb_field *field = &index->fields[i];
+        fault = fault_of_field(index, field);
+        if (fault != NULL)
+            return bzd_error_set(error, BLITZDB_INVALID, 0, "field %zu '%.64s': %s", i,
+                                 field->name != NULL ? field->name : "", fault);
+    }
+    return BLITZDB_OK;
+}
+
+struct writer {
+    struct bzd_buffer bytes;
+    bool has_failed;
+};
+
+static void put(struct writer *writer, const void *data, size_t size) {
+    writer->has_failed |= bzd_buffer_append(&writer->bytes, data, size) != BLITZDB_OK;
+}
+
+static void put_number(struct writer *writer, uint64_t number) {
+    uint8_t room[BZD_VARINT_MAX];
+    put(writer, room, (size_t)(bzd_put_varint(room, number) - room));
+}
+
+static void put_bytes(struct writer *writer, blitzdb_bytes bytes) {
+    put_number(writer, bytes.size);
+    put(writer, bytes.data, bytes.size);
+}
+
+static void put_text(struct writer *writer, const char *text) {
+    put_bytes(writer, (blitzdb_bytes){text, text != NULL ? strlen(text) + 1 : 0});
+}
+
+static void encode(struct writer *writer, const blitzdb_index *index) {
+    put_number(writer, VERSION);
+    put_number(writer, index->type);
+    put_number(writer, index->prefix_count);
+    put_number(writer, index->field_count);
+    put_bytes(writer, index->note);
+    for (size_t i = 0; i < index->prefix_count; i++)
+        put_bytes(writer, index->prefixes[i]);
+    for (const blitzdb_field *field = index->fields; field < index->fields + index->field_count; field++) {
+        const uint32_t numbers[] = {field->kind, field->format, field->offset,
+                                    field->size, field->flags,  field->separator};
+        put_text(writer, field->name);
+        put_text(writer, field->source);
+        for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++)
+            put_number(writer, numbers[i]);
+    }
+}
+
+blitzdb_status bzd_declaration_copy(const blitzdb_env *env, const blitzdb_index *index, unsigned keyspace,
+                                    struct bzd_declaration **declaration_out) {
+    struct writer writer = {.bytes.env = env};
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+    put(&writer, stem, STEM_SIZE);
+    put_number(&writer, 'a' + keyspace);
+    put(&writer, index->name, strlen(index->name));
+    size_t name_size = writer.bytes.size;
+    encode(&writer, index);
+    if (!writer.has_failed) {
+        const struct bzd_record record = {
+            .key = {writer.bytes.data, name_size},
+            .value = {writer.bytes.data + name_size, writer.bytes.size - name_size}};
+        status = bzd_declaration_decode(env, &record, declaration_out);
+    }
+    bzd_buffer_deinit(&writer.bytes);
+    return status;
+}
+
+static uint32_t take_number(struct bzd_cursor *cursor) {
+    uint64_t number = bzd_cursor_varint(cursor);
+    cursor->failed |= number > UINT32_MAX;
+    return (uint32_t)number;
+}
+
+static blitzdb_bytes take_bytes(struct bzd_cursor *cursor) {
+    struct bzd_slice bytes = bzd_cursor_sized(cursor, NOTE_MAX);
+    return (blitzdb_bytes){bytes.data, bytes.size};
+}
+
+static const char *take_text(struct bzd_cursor *cursor) {
+    blitzdb_bytes bytes = take_bytes(cursor);
+    if (bytes.size == 0)
+        return NULL;
+    cursor->failed |= ((const char *)bytes.data)[bytes.size - 1] != '\0';
+    return bytes.data;
+}
+
+static void take_field(struct bzd_cursor *cursor, blitzdb_field *field) {
+    field->name = take_text(cursor);
+    field->source = take_text(cursor);
+    field->kind = take_number(cursor);
+    field->format = take_number(cursor);
+    field->offset = take_number(cursor);
+    field->size = take_number(cursor);
+    field->flags = take_number(cursor);
+    field->separator = take_number(cursor);
+}
+
+/** Copies a record behind the arrays of a declaration, and reads its value on from an offset. */
+static bool take_rest(struct bzd_declaration *made, const struct bzd_record *record, size_t offset) {
+    blitzdb_index *index = &made->index;
+    blitzdb_bytes *prefixes = (void *)(made->fields + index->field_count);
+    char *value = memcpy(prefixes + index->prefix_count, record->value.data, record->value.size);
+    char *name = memcpy(value + record->value.size, record->key.data, record->key.size);
+    struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(value + offset, record->value.size - offset));
+    made->record = (struct bzd_record){
+        .type = BZD_RECORD_ATTACH, .key = {name, record->key.size}, .value = {value, record->value.size}};
+    made->keyspace = (unsigned)(name[STEM_SIZE] - 'a');
+    index->name = name + STEM_SIZE + 1;
+    index->fields = made->fields;
+    index->prefixes = prefixes;
+    index->note = take_bytes(&cursor);
+    for (size_t i = 0; i < index->prefix_count; i++)
+        prefixes[i] = take_bytes(&cursor);
+    for (size_t i = 0; i < index->field_count; i++)
+        take_field(&cursor, &made->fields[i]);
+    return !cursor.failed && bzd_cursor_left(&cursor) == 0 && made->keyspace < BLITZDB_KEYSPACES &&
+           strlen(name) == record->key.size;
+}
+
+blitzdb_status bzd_declaration_decode(const blitzdb_env *env, const struct bzd_record *record,
+                                      struct bzd_declaration **declaration_out) {
+    struct bzd_cursor cursor = bzd_cursor_over(record->value);
+    blitzdb_index index = BLITZDB_INDEX_INIT;
+    uint32_t version = take_number(&cursor);
+    index.type = take_number(&cursor);
+    index.prefix_count = take_number(&cursor);
+    index.field_count = take_number(&cursor);
+    if (!bzd_declaration_has_name(record->key) || cursor.failed || version != VERSION ||
+        index.prefix_count > PREFIXES_MAX || index.field_count > BLITZDB_INDEX_FIELDS_MAX)
+        return BLITZDB_INVALID;
+    size_t arrays = index.field_count * sizeof(blitzdb_field) + index.prefix_count * sizeof(blitzdb_bytes);
+    struct bzd_declaration *made =
+        bzd_alloc_zeroed(env, sizeof *made + arrays + record->value.size + record->key.size + 1);
+    if (made == NULL)
+        return BLITZDB_NO_MEMORY;
+    made->index = index;
+    if (!take_rest(made, record, record->value.size - bzd_cursor_left(&cursor)) ||
+        bzd_declaration_check(&made->index, NULL) != BLITZDB_OK) {
+        bzd_free(env, made);
+        return BLITZDB_INVALID;
+    }
+    *declaration_out = made;
+    return BLITZDB_OK;
+}

@@ -1,0 +1,143 @@
+#include "index/field.h"
+
+#include <math.h>
+
+static uint64_t hash_of_folded(const struct bzd_hash_key *key, struct bzd_slice word) {
+    uint64_t hash = 0;
+    for (size_t at = 0; at < word.size;) {
+        uint8_t piece[64], *end = bzd_put_u64(piece, hash);
+        while (at < word.size && end < piece + sizeof piece)
+            *end++ = bzd_words_fold(word, at++);
+        hash = bzd_hash(key, 0, bzd_slice_of(piece, (size_t)(end - piece)));
+    }
+    return hash;
+}
+
+uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word) {
+    bool folds = bzd_words_are_folded(&field->is), is_whole = word.size < 8;
+    uint64_t code = 0;
+    for (size_t i = 0; i < (is_whole ? word.size : 4); i++)
+        code |= (uint64_t)(folds ? bzd_words_fold(word, i) : ((const uint8_t *)word.data)[i]) << (56 - 8 * i);
+    if (is_whole)
+        return code | word.size * 2;
+    return code | 1 |
+           (folds ? (uint32_t)hash_of_folded(field->heap->hash_key, word) : bzd_heap_hash(field->heap, word));
+}
+
+static __attribute__((noinline)) struct bzd_slice bytes_in_hash(const struct bzd_field *field,
+                                                                const uint8_t *block, int64_t now_ms) {
+    struct bzd_entry entry;
+    struct bzd_value value;
+    struct bzd_found found;
+    bzd_entry_decode_general(block, &entry);
+    bzd_value_of_entry(&value, (struct bzd_home){field->heap, 0}, &entry);
+    const blitzdb_element *element = bzd_value_find(&value, field->source, now_ms, &found);
+    if (element == NULL || (field->is.kind == BLITZDB_FIELD_VECTOR && element->value_size != field->is.size))
+        return bzd_slice_of(NULL, 0);
+    return bzd_slice_of(element->value, element->value_size);
+}
+
+struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms) {
+    if (field->source.data != NULL)
+        return bytes_in_hash(field, entry, now_ms);
+    struct bzd_slice value = bzd_entry_value(entry);
+    if (value.size < (size_t)field->is.offset + field->is.size)
+        return bzd_slice_of(NULL, 0);
+    const uint8_t *begin = (const uint8_t *)value.data + field->is.offset;
+    bool has_words = field->is.kind == BLITZDB_FIELD_WORD || field->is.kind == BLITZDB_FIELD_TEXT;
+    const uint8_t *end = has_words ? memchr(begin, 0, field->is.size) : NULL;
+    return bzd_slice_of(begin, end != NULL ? (size_t)(end - begin) : field->is.size);
+}
+
+/** NaN if it is no number. Up to 15 digits and their power of ten are exact, so the quotient is the nearest
+ * double (W. Clinger, "How to read floating point numbers accurately", 1990). */
+static double real_of_text(struct bzd_slice text) {
+    const uint8_t *bytes = text.data;
+    size_t first = text.size > 0 && bytes[0] == '-', at = first;
+    int64_t digits = 0, scale = 0;
+    for (; at < text.size && at < 15; at++)
+        if (bytes[at] >= '0' && bytes[at] <= '9') {
+            digits = digits * 10 + (bytes[at] - '0');
+            scale *= 10;
+        } else if (bytes[at] == '.' && scale == 0 && at > first) {
+            scale = 1;
+        } else {
+            break;
+        }
+    double number = (double)(first == 0 ? digits : -digits) / (double)(scale != 0 ? scale : 1);
+    return (at == text.size && at > first) || bzd_parse_double(text, &number) ? number : (double)NAN;
+}
+
+/** Of 1, 2, 4 or 8 bytes. */
+static uint64_t bits_of(struct bzd_slice bytes) {
+    union {
+        uint16_t two;
+        uint32_t four;
+        uint64_t eight;
+    } bits;
+    switch (bytes.size) {
+    case 8:
+        memcpy(&bits, bytes.data, 8);
+        return bits.eight;
+    case 4:
+        memcpy(&bits, bytes.data, 4);
+        return bits.four;
+    case 2:
+        memcpy(&bits, bytes.data, 2);
+        return bits.two;
+    default:
+        return *(const uint8_t *)bytes.data;
+    }
+}
+
+static double real_of_bytes(struct bzd_slice bytes) {
+    float single;
+    memcpy(&single, bytes.data, sizeof single);
+    return bytes.size == sizeof single ? (double)single : bzd_double_of_bits(bits_of(bytes));
+}
+
+bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out) {
+    if (bytes.data == NULL)
+        return false;
+    if (field->is.format == BLITZDB_NUMBER_FLOATING) {
+        double number = field->source.data != NULL ? real_of_text(bytes) : real_of_bytes(bytes);
+        *code_out = bzd_code_of_real(number);
+        return !isnan(number);
+    }
+    uint64_t bits = bits_of(bytes), sign = (uint64_t)1 << (8 * bytes.size - 1);
+    *code_out = field->is.format == BLITZDB_NUMBER_SIGNED ? (bits ^ sign) + (BZD_CODE_SIGN - sign) : bits;
+    return true;
+}
+
+bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]) {
+    static const blitzdb_field parts = {.separator = ','};
+    if (bytes.data == NULL)
+        return false;
+    if (field->source.data == NULL) {
+        memcpy(point_out, bytes.data, 2 * sizeof *point_out);
+    } else {
+        size_t at = 0;
+        struct bzd_slice part;
+        for (unsigned i = 0; i < 2; i++)
+            point_out[i] = bzd_words_next(&parts, bytes, &at, &part) ? real_of_text(part) : (double)NAN;
+        if (at < bytes.size)
+            return false;
+    }
+    return __builtin_fabs(point_out[0]) <= 180 && __builtin_fabs(point_out[1]) <= 90;
+}
+
+bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
+    double point[2];
+    if (field->is.kind == BLITZDB_FIELD_NUMBER)
+        return codes->at++ == 0 && bzd_field_number(field, codes->bytes, &codes->code);
+    if (field->is.kind == BLITZDB_FIELD_POINT) {
+        if (codes->at++ > 0 || !bzd_field_point(field, codes->bytes, point))
+            return false;
+        codes->code = bzd_code_of_real(point[1]);
+        return true;
+    }
+    if (codes->bytes.data == NULL || !bzd_words_next(&field->is, codes->bytes, &codes->at, &codes->word))
+        return false;
+    codes->code = bzd_code_of_word(field, codes->word);
+    return true;
+}

@@ -1,0 +1,185 @@
+#include "index/guard.h"
+
+#include "index/build.h"
+#include "index/unique.h"
+#include "index/view.h"
+#include "write/section.h"
+
+enum { EXCHANGE_MAX = 4096, PIECES_PER_ROUND = 16 };
+
+static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type) {
+    const struct bzd_index *index = ((const struct bzd_indexes *)guard)->first;
+    while (index != NULL && !bzd_index_covers_key(index, keyspace, key, type))
+        index = index->next;
+    return index != NULL;
+}
+
+/** An entry that keeps its address keeps the pairs of the fields that stay as they are. */
+static enum bzd_fate fate_of(const struct bzd_index *index, const uint8_t *before, const uint8_t *after) {
+    for (; index != NULL; index = index->next)
+        if (index->views > 0 && bzd_index_covered(index, before) != NULL)
+            return BZD_FATE_KEPT;
+    if (before == NULL || after == NULL)
+        return BZD_FATE_FREE;
+    size_t size = bzd_entry_block_size(before);
+    return size <= EXCHANGE_MAX && size == bzd_entry_block_size(after) ? BZD_FATE_EXCHANGED : BZD_FATE_FREE;
+}
+
+static void exchange(uint8_t *before, uint8_t *after) {
+    uint8_t room[EXCHANGE_MAX];
+    size_t size = bzd_entry_block_size(before);
+    memcpy(room, before, size);
+    memcpy(before, after, size);
+    memcpy(after, room, size);
+}
+
+static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
+                            bzd_ref new_ref, bool may_exchange) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
+    uint8_t *after = new_ref != 0 ? bzd_arena_at(shard->arena, new_ref) : NULL;
+    enum bzd_fate fate = BZD_FATE_FREE;
+    bool is_locked = false;
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
+        const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
+        if (was == NULL && is == NULL)
+            continue;
+        if (!is_locked) {
+            bzd_follower_acquire_for(&all->lock, shard);
+            fate = fate_of(index, before, may_exchange ? after : NULL);
+            is_locked = true;
+        }
+        if (index->state != BZD_INDEX_DROPPED)
+            (void)bzd_index_follow(index, was, is, fate == BZD_FATE_EXCHANGED ? before : after);
+    }
+    if (fate == BZD_FATE_EXCHANGED)
+        exchange(before, after);
+    if (is_locked)
+        bzd_index_unlock(all);
+    return fate;
+}
+
+static __attribute__((cold)) bool flush(struct bzd_guard *guard, uint64_t keyspaces) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    bzd_follower_acquire_for(&all->lock, all->core->store.shards);
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if ((keyspaces >> index->declaration->keyspace & 1) != 0)
+            bzd_index_clear(index, true);
+    bool is_read = guard->readers > 0;
+    bzd_index_unlock(all);
+    return is_read;
+}
+
+static bool wants_building(const struct bzd_index *index) {
+    return index->state == BZD_INDEX_DECLARED && !bzd_index_is_built(index);
+}
+
+void bzd_guard_build_unique(struct bzd_indexes *all, bool has_shards) {
+    if (!all->has_work)
+        return;
+    bzd_index_lock(all);
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        while (index->unique != 0 && wants_building(index) &&
+               bzd_build_piece(index, has_shards, NULL) == BLITZDB_OK)
+            continue;
+    bzd_index_unlock(all);
+}
+
+static bool changes_unique(const struct bzd_guard *guard, const struct bzd_txn *txn) {
+    for (const struct bzd_draft *draft = txn->drafts; draft < txn->drafts + txn->count; draft++)
+        if (draft->change != BZD_CHANGE_NONE && covers(guard, draft->keyspace, draft->key, 0))
+            return true;
+    return false;
+}
+
+/** A section keeps the mutex to its end: a value that it has given up is not free before that is logged. */
+static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    struct bzd_section *section = txn->db->section;
+    struct bzd_guard **held = section != NULL ? &section->held_guard : &txn->held_guard;
+    if (!changes_unique(guard, txn))
+        return BLITZDB_OK;
+    if (section != NULL && section->whole) {
+        bzd_guard_build_unique(all, true);
+    } else if (section != NULL && section->tentative != NULL) {
+        return BLITZDB_INVALID; /* it would be whole if it had reached for the key */
+    } else if (*held == NULL) {
+        bzd_mutex_acquire(&all->unique_mutex);
+        *held = guard;
+    }
+    blitzdb_status status = BLITZDB_OK;
+    bzd_index_lock(all);
+    for (const struct bzd_index *index = all->first; index != NULL && status == BLITZDB_OK;
+         index = index->next)
+        status = index->state != BZD_INDEX_DROPPED ? bzd_unique_check(index, txn) : BLITZDB_OK;
+    bzd_index_unlock(all);
+    return status;
+}
+
+static void release(struct bzd_guard *guard) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    bzd_mutex_release(&all->unique_mutex);
+    bzd_guard_build_unique(all, false);
+}
+
+static bool is_garbage(const struct bzd_index *index) {
+    return index->state == BZD_INDEX_DROPPED && index->users == 0;
+}
+
+__attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
+    struct bzd_core *core = all->core;
+    unsigned keyspaces = 0;
+    bzd_index_lock(all);
+    for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
+        if (is_garbage(index)) {
+            *link = index->next;
+            bzd_free(&core->env, index->declaration);
+            bzd_free(&core->env, index);
+        } else {
+            keyspaces |= (unsigned)(index->declaration->index.type == BLITZDB_TYPE_STRING)
+                         << index->declaration->keyspace;
+            link = &index->next;
+        }
+    bzd_index_unlock(all);
+    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
+        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, (keyspaces >> i & 1) != 0);
+    core->store.followers.guard = all->first != NULL ? &all->guard : NULL;
+    bzd_followers_announce(&core->store);
+}
+
+static __attribute__((cold)) bool work(struct bzd_guard *guard) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    unsigned pieces = 0;
+    bool has_garbage = false;
+    if (!all->has_work)
+        return false;
+    bzd_index_lock(all);
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        while (pieces < PIECES_PER_ROUND && wants_building(index) &&
+               bzd_build_piece(index, false, NULL) == BLITZDB_OK)
+            pieces++;
+    bool has_work = false;
+    for (const struct bzd_index *index = all->first; index != NULL; index = index->next) {
+        has_work |= index->state == BZD_INDEX_DROPPED || !bzd_index_is_built(index);
+        has_garbage |= is_garbage(index);
+    }
+    all->has_work = has_work;
+    bzd_index_unlock(all);
+    if (has_garbage) {
+        bzd_store_write_acquire_all(all->lock.store);
+        bzd_guard_update(all);
+        bzd_store_write_release_all(all->lock.store);
+    }
+    return pieces == PIECES_PER_ROUND;
+}
+
+void bzd_guard_init(struct bzd_indexes *all) {
+    all->guard = (struct bzd_guard){.covers = covers,
+                                    .change = change,
+                                    .retire = bzd_view_retire,
+                                    .flush = flush,
+                                    .admit = admit,
+                                    .release = release,
+                                    .work = work,
+                                    .lock = &all->lock.lock};
+}

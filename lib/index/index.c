@@ -1,0 +1,150 @@
+#include "index/index.h"
+
+void bzd_index_lock(struct bzd_indexes *all) {
+    bzd_rwlock_write_acquire(&all->lock.lock);
+}
+
+void bzd_index_unlock(struct bzd_indexes *all) {
+    bzd_rwlock_write_release(&all->lock.lock);
+}
+
+void bzd_index_lock_for(struct bzd_indexes *all, const blitzdb *db) {
+    if (db->section != NULL)
+        bzd_index_lock(all);
+    else
+        bzd_follower_acquire_settled(&all->lock, false);
+}
+
+struct bzd_index *bzd_index_find(struct bzd_index *index, const blitzdb *db, const char *name) {
+    unsigned keyspace = bzd_map_keyspace(bzd_store_map(&db->core->store), db->keyspace);
+    while (index != NULL && (index->state != BZD_INDEX_DECLARED || index->declaration->keyspace != keyspace ||
+                             (name != NULL && strcmp(index->declaration->index.name, name) != 0)))
+        index = index->next;
+    return index;
+}
+
+bool bzd_index_covers_key(const struct bzd_index *index, unsigned keyspace, struct bzd_slice key,
+                          unsigned type) {
+    const blitzdb_index *declared = &index->declaration->index;
+    if (index->declaration->keyspace != keyspace || (type != 0 ? type != declared->type : index->unique == 0))
+        return false;
+    for (size_t i = 0; i < declared->prefix_count; i++) {
+        const blitzdb_bytes *prefix = &declared->prefixes[i];
+        if (prefix->size == 0 ||
+            (prefix->size <= key.size && memcmp(prefix->data, key.data, prefix->size) == 0))
+            return true;
+    }
+    return declared->prefix_count == 0;
+}
+
+const uint8_t *bzd_index_covered(const struct bzd_index *index, const uint8_t *entry) {
+    struct bzd_entry parts;
+    if (entry == NULL)
+        return NULL;
+    bzd_entry_decode(entry, &parts);
+    return bzd_index_covers_key(index, parts.keyspace, parts.key, bzd_entry_type(&parts)) ? entry : NULL;
+}
+
+/** Borrows the value of an entry; returns when its key expires. */
+static int64_t take_apart(const struct bzd_index *index, const uint8_t *entry, struct bzd_value *value_out) {
+    struct bzd_entry parts;
+    bzd_entry_decode_general(entry, &parts);
+    bzd_value_of_entry(value_out, (struct bzd_home){index->fields->heap, 0}, &parts);
+    return parts.expire_at_ms != 0 ? parts.expire_at_ms : BZD_NEVER;
+}
+
+int64_t bzd_index_due_ms(const struct bzd_index *index, const uint8_t *entry) {
+    struct bzd_value value;
+    if (entry == NULL || (bzd_entry_is_string(entry) && (entry[0] & BZD_ENTRY_HAS_EXPIRY) == 0))
+        return BZD_NEVER;
+    int64_t key_ms = take_apart(index, entry, &value);
+    int64_t fields_ms = bzd_tree_due_ms(index->fields->heap, value.trees->root);
+    return key_ms < fields_ms ? key_ms : fields_ms;
+}
+
+bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int64_t now_ms) {
+    struct bzd_value value;
+    if (bzd_entry_is_string(entry))
+        return bzd_entry_is_live(bzd_entry_expire_at(entry), now_ms);
+    return take_apart(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
+}
+
+static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair pair, bool adds) {
+    if (pair.entry == NULL)
+        return;
+    index->changes++;
+    if (index->unsorted != NULL)
+        index->has_failed |= bzd_buffer_append(&index->unsorted[tree], &pair, sizeof pair) != BLITZDB_OK;
+    else
+        index->has_failed |= !bzd_pairs_change(&index->trees[tree], &index->memory, pair, adds);
+}
+
+static void change_field(struct bzd_index *index, unsigned field, struct bzd_slice bytes,
+                         const uint8_t *address, bool adds) {
+    struct bzd_codes codes = {.bytes = bytes};
+    bool is_listed = field != index->lister;
+    for (; bzd_field_next(&index->fields[field], &codes); is_listed = true)
+        change_pair(index, field, (struct bzd_pair){codes.code, address}, adds);
+    if (!is_listed)
+        change_pair(index, index->field_count, (struct bzd_pair){0, address}, adds);
+}
+
+static void follow_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+                          const uint8_t *address) {
+    for (unsigned i = 0; i < index->field_count; i++) {
+        const struct bzd_field *field = &index->fields[i];
+        if (!field->is_sorted)
+            continue;
+        struct bzd_slice was = bzd_field_stored(field, before), is = bzd_field_stored(field, after);
+        if (before == address && bzd_field_is_same(was, is))
+            continue;
+        if (before != NULL)
+            change_field(index, i, was, before, false);
+        if (after != NULL)
+            change_field(index, i, is, address, true);
+    }
+}
+
+static struct bzd_pair deadline_of(const struct bzd_index *index, const uint8_t *entry,
+                                   const uint8_t *address) {
+    int64_t due_ms = bzd_index_due_ms(index, entry);
+    return (struct bzd_pair){(uint64_t)due_ms, due_ms != BZD_NEVER ? address : NULL};
+}
+
+static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair was, struct bzd_pair is) {
+    if (was.code == is.code && was.entry == is.entry)
+        return;
+    change_pair(index, tree, was, false);
+    change_pair(index, tree, is, true);
+}
+
+bool bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+                      const uint8_t *address) {
+    const uint64_t bytes = index->memory.bytes;
+    const unsigned rest = index->field_count;
+    if (after == NULL)
+        address = NULL;
+    follow_fields(index, before, after, address);
+    if (index->lister == rest)
+        replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
+    replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
+    if (index->memory.bytes != bytes)
+        bzd_followers_count(index->all->lock.store, index->memory.bytes - bytes);
+    if (!index->has_failed)
+        return true;
+    bzd_index_clear(index, false);
+    return false;
+}
+
+void bzd_index_clear(struct bzd_index *index, bool is_built) {
+    struct bzd_store *store = index->all->lock.store;
+    for (unsigned i = 0; i < index->field_count + 2; i++) {
+        bzd_pairs_release(index->trees[i], store->env);
+        index->trees[i] = NULL;
+    }
+    bzd_followers_count(store, 0 - index->memory.bytes);
+    index->memory.bytes = index->cursor = 0;
+    index->built_shards = is_built ? store->shard_count : 0;
+    index->has_failed = false;
+    index->all->has_work = true;
+}

@@ -1,0 +1,151 @@
+#include "index/indexes.h"
+
+#include "index/build.h"
+#include "index/guard.h"
+
+/** NULL: no memory. */
+static struct bzd_indexes *create_all(struct bzd_core *core) {
+    struct bzd_indexes *all = bzd_alloc_zeroed(&core->env, sizeof *all);
+    if (all == NULL || bzd_mutex_init(&all->unique_mutex) != BLITZDB_OK)
+        goto err_free;
+    if (bzd_follower_lock_init(&all->lock, &core->store) != BLITZDB_OK)
+        goto err_mutex;
+    all->core = core;
+    bzd_guard_init(all);
+    core->indexes = &all->guard;
+    return all;
+err_mutex:
+    bzd_mutex_deinit(&all->unique_mutex);
+err_free:
+    bzd_free(&core->env, all);
+    return NULL;
+}
+
+static void init_field(struct bzd_index *index, unsigned number) {
+    const blitzdb_field *given = &index->declaration->fields[number];
+    struct bzd_field *field = &index->fields[number];
+    field->is = *given;
+    field->heap = &index->all->core->store.heap;
+    field->is_sorted = given->kind != BLITZDB_FIELD_VECTOR && (given->flags & BLITZDB_FIELD_UNSORTED) == 0;
+    if (index->declaration->index.type == BLITZDB_TYPE_HASH) {
+        const char *source = given->source != NULL ? given->source : given->name;
+        field->source = bzd_slice_of(source, strlen(source));
+        if (given->kind == BLITZDB_FIELD_NUMBER)
+            field->is.format = BLITZDB_NUMBER_FLOATING;
+    }
+    if (number < index->lister && field->is_sorted && given->kind != BLITZDB_FIELD_TEXT &&
+        given->separator == 0)
+        index->lister = number;
+    index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
+}
+
+struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
+    const unsigned count = (unsigned)declaration->index.field_count;
+    const size_t arrays = count * sizeof(struct bzd_field) + (count + 2) * sizeof(struct bzd_pairs *);
+    struct bzd_indexes *all = core->indexes != NULL ? bzd_indexes_of(core) : create_all(core);
+    struct bzd_index *index = all != NULL ? bzd_alloc_zeroed(&core->env, sizeof *index + arrays) : NULL;
+    if (index == NULL) {
+        bzd_free(&core->env, declaration);
+        return NULL;
+    }
+    index->all = all;
+    index->declaration = declaration;
+    index->field_count = index->lister = count;
+    index->memory.env = &core->env;
+    index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
+    for (unsigned i = 0; i < count; i++)
+        init_field(index, i);
+    for (unsigned i = 0; i < count; i++) /* vectors are read fastest in the order of their addresses */
+        index->lister = declaration->fields[i].kind == BLITZDB_FIELD_VECTOR ? count : index->lister;
+    core->unique_indexes_made += index->unique != 0;
+    struct bzd_index **link = &all->first;
+    while (*link != NULL)
+        link = &(*link)->next;
+    bzd_index_lock(all);
+    bzd_index_clear(index, bzd_store_count(&core->store, declaration->keyspace, NULL) == 0);
+    *link = index;
+    bzd_index_unlock(all);
+    bzd_guard_update(all);
+    return index;
+}
+
+static void set_state(struct bzd_index *index, enum bzd_index_state state) {
+    bzd_follower_acquire_for(&index->all->lock, index->all->core->store.shards);
+    index->state = state;
+    if (state == BZD_INDEX_DROPPED)
+        bzd_index_clear(index, true);
+    bzd_index_unlock(index->all);
+}
+
+void bzd_indexes_drop(struct bzd_index *index) {
+    set_state(index, BZD_INDEX_DROPPED);
+    bzd_guard_update(index->all);
+}
+
+void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name) {
+    struct bzd_indexes *all = bzd_indexes_of(core);
+    if (all == NULL)
+        return;
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if (index->state == BZD_INDEX_DECLARED &&
+            (name == NULL || bzd_slice_equal(*name, index->declaration->record.key)))
+            set_state(index, BZD_INDEX_DROPPED);
+    bzd_guard_update(all);
+}
+
+void bzd_indexes_declare(struct bzd_index *index) {
+    bzd_indexes_forget(index->all->core, &index->declaration->record.key);
+    set_state(index, BZD_INDEX_DECLARED);
+}
+
+/** INVALID: the record declares none. */
+static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_record *record, bool sorts) {
+    struct bzd_declaration *declaration;
+    blitzdb_status status = bzd_declaration_decode(&core->env, record, &declaration);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_index *index = bzd_indexes_add(core, declaration);
+    if (index == NULL)
+        return BLITZDB_NO_MEMORY;
+    set_state(index, BZD_INDEX_DECLARED);
+    if (sorts)
+        bzd_build_by_sorting(index);
+    bzd_guard_build_unique(index->all, true); /* a copy may take over at any time */
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_indexes_attach(struct bzd_core *core, const struct bzd_record *record) {
+    bzd_indexes_forget(core, &record->key);
+    return declare_attached(core, record, false) == BLITZDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_OK;
+}
+
+void bzd_indexes_hold_up(struct bzd_core *core) {
+    struct bzd_indexes *all = bzd_indexes_of(core);
+    if (all == NULL)
+        return;
+    bzd_follower_acquire_for(&all->lock, core->store.shards);
+    bzd_index_unlock(all);
+}
+
+blitzdb_status bzd_indexes_open(struct bzd_core *core) {
+    for (const struct bzd_attachment *at = core->store.attachments; at != NULL; at = at->next) {
+        blitzdb_status status = declare_attached(core, &at->record, true);
+        if (status == BLITZDB_NO_MEMORY)
+            return status;
+        if (status != BLITZDB_OK && bzd_declaration_has_name(at->record.key))
+            bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "open",
+                             "%.*s is unknown to this version, and not built", (int)at->record.key.size,
+                             (const char *)at->record.key.data);
+    }
+    return BLITZDB_OK;
+}
+
+void bzd_indexes_close(struct bzd_core *core) {
+    struct bzd_indexes *all = bzd_indexes_of(core);
+    if (all == NULL)
+        return;
+    bzd_indexes_forget(core, NULL);
+    bzd_rwlock_deinit(&all->lock.lock);
+    bzd_mutex_deinit(&all->unique_mutex);
+    bzd_free(&core->env, all);
+}

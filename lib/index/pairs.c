@@ -1,0 +1,246 @@
+/** A change makes room, or fills up, on its way down. Each such step leaves a valid tree, so any may fail. */
+#include "index/pairs.h"
+
+#include "base/alloc.h"
+
+enum {
+    WIDTH = 63,
+    WIDTH_MIN = 26,
+    ROOM_MIN = 6, /* a neighbour with so much room spares a split: nodes are more than four fifths full */
+    DEPTH_MAX = 12,
+};
+
+struct branches {
+    struct bzd_pairs *children[WIDTH];
+    uint64_t counts[WIDTH];
+};
+
+struct bzd_pairs {
+    uint32_t owners;
+    uint16_t count;
+    bool is_leaf;
+    /** Above the leaves: no pair of a child is smaller. The first of the leftmost node means nothing. */
+    struct bzd_pair pairs[WIDTH];
+    struct branches below[]; /**< one, but in a leaf */
+};
+
+static size_t size_of_node(bool is_leaf) {
+    return sizeof(struct bzd_pairs) + (is_leaf ? 0 : sizeof(struct branches));
+}
+
+static inline bool is_behind(struct bzd_pair a, struct bzd_pair b) {
+    return (unsigned)(a.code > b.code) |
+           ((unsigned)(a.code == b.code) & (unsigned)((uintptr_t)a.entry > (uintptr_t)b.entry));
+}
+
+/** The last slot that is not behind a pair, or else the first. No branch depends on the pairs. */
+static unsigned slot_of(const struct bzd_pairs *node, struct bzd_pair pair) {
+    unsigned slot = 0;
+    for (unsigned count = node->count; count > 1; count -= count / 2)
+        slot += is_behind(node->pairs[slot + count / 2], pair) ? 0 : count / 2;
+    return slot;
+}
+
+static inline __attribute__((always_inline)) void load_pairs(const struct bzd_pairs *node) {
+#pragma GCC unroll 16
+    for (unsigned i = 2; i < WIDTH; i += 4)
+        __builtin_prefetch(&node->pairs[i]);
+}
+
+static uint64_t count_before(const struct bzd_pairs *node, unsigned slot) {
+    uint64_t count = 0;
+    while (slot > 0)
+        count += node->below->counts[--slot];
+    return count;
+}
+
+uint64_t bzd_pairs_count(const struct bzd_pairs *root) {
+    if (root == NULL)
+        return 0;
+    return root->is_leaf ? root->count : count_before(root, root->count);
+}
+
+uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code) {
+    uint64_t rank = 0;
+    for (const struct bzd_pairs *node = root; node != NULL;) {
+        unsigned slot = slot_of(node, (struct bzd_pair){code, NULL});
+        if (node->is_leaf)
+            return rank + slot + (node->pairs[slot].code < code);
+        load_pairs(node->below->children[slot]);
+        rank += count_before(node, slot);
+        node = node->below->children[slot];
+    }
+    return 0;
+}
+
+struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank) {
+    uint64_t left = rank;
+    while (!root->is_leaf) {
+        unsigned slot = 0;
+        while (left >= root->below->counts[slot])
+            left -= root->below->counts[slot++];
+        root = root->below->children[slot];
+    }
+    return (struct bzd_pair_run){root->pairs, rank - left, root->count};
+}
+
+struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root) {
+    if (root != NULL)
+        root->owners++;
+    return root;
+}
+
+void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env) {
+    if (root == NULL || --root->owners > 0)
+        return;
+    for (unsigned i = 0; !root->is_leaf && i < root->count; i++)
+        bzd_pairs_release(root->below->children[i], env);
+    bzd_free(env, root);
+}
+
+static struct bzd_pairs *create_node(struct bzd_pair_memory *memory, bool is_leaf) {
+    struct bzd_pairs *node = bzd_alloc_zeroed(memory->env, size_of_node(is_leaf));
+    if (node == NULL)
+        return NULL;
+    node->owners = 1;
+    node->is_leaf = is_leaf;
+    memory->bytes += size_of_node(is_leaf);
+    return node;
+}
+
+static void destroy_node(struct bzd_pair_memory *memory, struct bzd_pairs *node) {
+    memory->bytes -= size_of_node(node->is_leaf);
+    bzd_free(memory->env, node);
+}
+
+static bool unshare(struct bzd_pairs **link, const blitzdb_env *env) {
+    struct bzd_pairs *node = *link, *copy = bzd_alloc(env, size_of_node(node->is_leaf));
+    if (copy == NULL)
+        return false;
+    *link = memcpy(copy, node, size_of_node(node->is_leaf));
+    copy->owners = 1;
+    node->owners--;
+    for (unsigned i = 0; !node->is_leaf && i < node->count; i++)
+        node->below->children[i]->owners++;
+    return true;
+}
+
+/** Makes a link the only owner of its node. */
+static inline bool own(struct bzd_pairs **link, const struct bzd_pair_memory *memory) {
+    return (*link)->owners == 1 || unshare(link, memory->env);
+}
+
+static void move_slots(struct bzd_pairs *to, unsigned at, const struct bzd_pairs *from, unsigned begin,
+                       size_t count) {
+    memmove(to->pairs + at, from->pairs + begin, count * sizeof *to->pairs);
+    if (to->is_leaf)
+        return;
+    memmove(to->below->children + at, from->below->children + begin, count * sizeof(struct bzd_pairs *));
+    memmove(to->below->counts + at, from->below->counts + begin, count * sizeof(uint64_t));
+}
+
+/** Moves the slots from `begin` on to `at`, which opens a gap or closes one. */
+static void shift(struct bzd_pairs *node, unsigned begin, unsigned at) {
+    move_slots(node, at, node, begin, node->count - begin);
+    node->count = (uint16_t)(node->count + at - begin);
+}
+
+/** Shares out the slots of a child and the next; if it `may_merge` and they fit, the first gets all. */
+static bool even_out(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory, bool may_merge) {
+    struct bzd_pairs **links = node->below->children + slot;
+    if (!own(links, memory) || !own(links + 1, memory))
+        return false;
+    struct bzd_pairs *left = links[0], *right = links[1];
+    unsigned has = left->count, sum = has + right->count;
+    unsigned gets = may_merge && sum <= WIDTH - ROOM_MIN ? sum : sum / 2;
+    if (gets > has) {
+        move_slots(left, has, right, 0, gets - has);
+        shift(right, gets - has, 0);
+    } else {
+        shift(right, 0, has - gets);
+        move_slots(right, 0, left, gets, has - gets);
+    }
+    left->count = (uint16_t)gets;
+    node->below->counts[slot] = bzd_pairs_count(left);
+    node->below->counts[slot + 1] = bzd_pairs_count(right);
+    node->pairs[slot + 1] = right->pairs[0];
+    if (gets == sum) {
+        shift(node, slot + 2, slot + 1);
+        destroy_node(memory, right);
+    }
+    return true;
+}
+
+/** Makes room in a full child that has no other owner. */
+static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory) {
+    struct bzd_pairs **children = node->below->children;
+    if (slot > 0 && children[slot - 1]->count <= WIDTH - ROOM_MIN)
+        return even_out(node, slot - 1, memory, false);
+    if (slot + 1 == node->count || children[slot + 1]->count > WIDTH - ROOM_MIN) {
+        struct bzd_pairs *next = create_node(memory, children[slot]->is_leaf);
+        if (next == NULL)
+            return false;
+        shift(node, slot + 1, slot + 2);
+        children[slot + 1] = next;
+    }
+    return even_out(node, slot, memory, false);
+}
+
+/** Adds the pair to a leaf or removes it; returns by how much the count has changed. */
+static int change_leaf(struct bzd_pairs *leaf, struct bzd_pair pair, bool adds) {
+    unsigned slot = slot_of(leaf, pair);
+    if (adds == (leaf->pairs[slot].code == pair.code && leaf->pairs[slot].entry == pair.entry))
+        return 0;
+    if (!adds) {
+        shift(leaf, slot + 1, slot);
+        return -1;
+    }
+    slot += leaf->count > 0 && is_behind(pair, leaf->pairs[slot]);
+    shift(leaf, slot, slot + 1);
+    leaf->pairs[slot] = pair;
+    return 1;
+}
+
+static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, struct bzd_pair pair, bool adds) {
+    uint64_t *counts[DEPTH_MAX];
+    unsigned depth = 0;
+    while (!node->is_leaf) {
+        unsigned slot = slot_of(node, pair);
+        struct bzd_pairs **children = node->below->children;
+        __builtin_prefetch(node->below->counts + slot);
+        load_pairs(children[slot]);
+        if (!own(children + slot, memory))
+            return false;
+        if (adds ? children[slot]->count == WIDTH : children[slot]->count <= WIDTH_MIN) {
+            if (!(adds ? make_room(node, slot, memory) : even_out(node, slot - (slot > 0), memory, true)))
+                return false;
+            slot = slot_of(node, pair);
+        }
+        counts[depth++] = node->below->counts + slot;
+        node = children[slot];
+    }
+    for (int difference = change_leaf(node, pair, adds); depth > 0;)
+        *counts[--depth] += (uint64_t)difference;
+    return true;
+}
+
+bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,
+                      bool adds) {
+    if (adds && (*root == NULL || (*root)->count == WIDTH)) {
+        struct bzd_pairs *above = create_node(memory, *root == NULL);
+        if (above == NULL)
+            return false;
+        if (*root != NULL)
+            above->below->children[above->count++] = *root;
+        *root = above;
+    }
+    if (*root == NULL)
+        return true;
+    bool is_done = own(root, memory) && descend(*root, memory, pair, adds);
+    struct bzd_pairs *top = *root;
+    if (top->count == (top->is_leaf ? 0 : 1)) {
+        *root = top->is_leaf ? NULL : top->below->children[0];
+        destroy_node(memory, top);
+    }
+    return is_done;
+}

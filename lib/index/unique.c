@@ -1,0 +1,100 @@
+#include "index/unique.h"
+
+/** One unique field, with its tree as it is or as it would be. */
+struct trial {
+    const struct bzd_index *index;
+    const struct bzd_field *field;
+    struct bzd_pairs *tree;
+    int64_t now_ms;
+};
+
+static struct bzd_codes live_codes(const struct trial *trial, const uint8_t *entry) {
+    struct bzd_codes codes = {0};
+    if (entry != NULL && bzd_index_is_live(trial->index, entry, trial->now_ms))
+        codes.bytes = bzd_field_bytes(trial->field, entry, trial->now_ms);
+    return codes;
+}
+
+static bool has_value(const struct trial *trial, const uint8_t *entry, const struct bzd_codes *wanted) {
+    for (struct bzd_codes codes = live_codes(trial, entry); bzd_field_next(trial->field, &codes);)
+        if (codes.code == wanted->code && bzd_words_compare(&trial->field->is, codes.word, wanted->word) == 0)
+            return true;
+    return false;
+}
+
+/** Whether an entry of the tree, but for `own`, has a value of this one. */
+static bool clashes(const struct trial *trial, const uint8_t *entry, const uint8_t *own) {
+    const uint64_t count = bzd_pairs_count(trial->tree);
+    for (struct bzd_codes codes = live_codes(trial, entry); bzd_field_next(trial->field, &codes);)
+        for (uint64_t rank = bzd_pairs_rank(trial->tree, codes.code); rank < count; rank++) {
+            struct bzd_pair_run run = bzd_pairs_run(trial->tree, rank);
+            struct bzd_pair pair = run.pairs[rank - run.rank];
+            if (pair.code != codes.code)
+                break;
+            if (pair.entry != own && has_value(trial, pair.entry, &codes))
+                return true;
+        }
+    return false;
+}
+
+/** Of the lowest of some fields. */
+static struct trial trial_of(const struct bzd_index *index, uint64_t fields, int64_t now_ms) {
+    int field = __builtin_ctzll(fields);
+    return (struct trial){index, &index->fields[field], index->trees[field], now_ms};
+}
+
+const struct bzd_field *bzd_unique_find_clash(const struct bzd_index *index, const uint8_t *entry,
+                                              int64_t now_ms) {
+    for (uint64_t fields = index->unique; fields != 0; fields &= fields - 1) {
+        const struct trial trial = trial_of(index, fields, now_ms);
+        if (clashes(&trial, entry, entry))
+            return trial.field;
+    }
+    return NULL;
+}
+
+static blitzdb_status suppose(struct trial *trial, const uint8_t *entry, bool adds) {
+    struct bzd_pair_memory memory = {.env = trial->index->memory.env};
+    for (struct bzd_codes codes = live_codes(trial, entry); bzd_field_next(trial->field, &codes);)
+        if (!bzd_pairs_change(&trial->tree, &memory, (struct bzd_pair){codes.code, entry}, adds))
+            return BLITZDB_NO_MEMORY;
+    return BLITZDB_OK;
+}
+
+static const uint8_t *covered_at(const struct trial *trial, const struct bzd_draft *draft, bzd_ref ref) {
+    return ref != 0 ? bzd_index_covered(trial->index, bzd_arena_at(draft->shard->arena, ref)) : NULL;
+}
+
+/** Takes the old entry of a draft out of the trial's tree, or checks the new one and `adds` it. */
+static blitzdb_status try_draft(struct trial *trial, const struct bzd_draft *draft, bool adds,
+                                bool is_alone) {
+    const struct bzd_index *index = trial->index;
+    const uint8_t *before = covered_at(trial, draft, draft->old_ref),
+                  *after = covered_at(trial, draft, draft->staged);
+    if (draft->change == BZD_CHANGE_NONE ||
+        (bzd_index_due_ms(index, before) == BZD_NEVER &&
+         bzd_field_is_same(bzd_field_stored(trial->field, before), bzd_field_stored(trial->field, after))))
+        return BLITZDB_OK;
+    if (!adds)
+        return suppose(trial, before, false);
+    if (after != NULL && index->state == BZD_INDEX_DECLARED && !bzd_index_is_built(index))
+        return BLITZDB_NO_MEMORY;
+    if (clashes(trial, after, before))
+        return BLITZDB_DUPLICATE;
+    return is_alone ? BLITZDB_OK : suppose(trial, after, true);
+}
+
+blitzdb_status bzd_unique_check(const struct bzd_index *index, struct bzd_txn *txn) {
+    const bool is_alone = txn->count == 1;
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t fields = index->unique; fields != 0; fields &= fields - 1) {
+        struct trial trial = trial_of(index, fields, bzd_txn_now_ms(txn));
+        (void)bzd_pairs_retain(trial.tree);
+        for (size_t i = 0; !is_alone && i < txn->count && status == BLITZDB_OK; i++)
+            status = try_draft(&trial, &txn->drafts[i], false, false);
+        for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++)
+            status = try_draft(&trial, &txn->drafts[i], true, is_alone);
+        bzd_pairs_release(trial.tree, index->memory.env);
+    }
+    return status;
+}

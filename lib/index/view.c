@@ -1,0 +1,121 @@
+/** An entry that leaves its table goes to the newest view. One that closes hands what it has to the one
+ * before it, and the oldest frees it. */
+#include "index/view.h"
+
+#include "index/build.h"
+#include "write/section.h"
+
+/* A large hash shares most of its pages with the one that replaces it. */
+enum { REPLACED_HASH_BYTES_MAX = 4096 };
+
+struct bzd_retired {
+    struct bzd_retired *next;
+    struct bzd_shard *shard;
+    bzd_ref ref;
+    uint64_t bytes;
+};
+
+static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_ms) {
+    struct bzd_indexes *all = index->all;
+    const unsigned rest = index->field_count;
+    view->declared = &index->declaration->index;
+    view->fields = index->fields;
+    view->heap = index->fields->heap;
+    view->now_ms = now_ms;
+    view->has_expired = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)now_ms + 1) > 0;
+    for (unsigned i = 0; i <= rest; i++)
+        view->trees[i] = bzd_pairs_retain(index->trees[i]);
+    view->keys[0] = index->lister < rest ? index->trees[index->lister] : NULL;
+    view->keys[1] = index->trees[rest];
+    view->index = index;
+    view->retired = view->last_retired = NULL;
+    view->newer = NULL;
+    view->older = all->newest_view;
+    if (view->older != NULL)
+        view->older->newer = view;
+    all->newest_view = view;
+    all->guard.readers++;
+    index->users++;
+    index->views++;
+}
+
+blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name) {
+    struct bzd_indexes *all = bzd_indexes_of(db->core);
+    if (!bzd_may_use_all(db, false))
+        return BLITZDB_INVALID;
+    if (all == NULL)
+        return BLITZDB_NOT_FOUND;
+    bzd_index_lock_for(all, db);
+    struct bzd_index *index = bzd_index_find(all->first, db, name);
+    blitzdb_status status = BLITZDB_OK;
+    if (index == NULL)
+        status = BLITZDB_NOT_FOUND;
+    else if (bzd_index_is_built(index))
+        freeze(view, index, bzd_clock_ms(db));
+    else
+        status = bzd_build_piece(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY
+                                                                                 : BLITZDB_NO_MEMORY;
+    bzd_index_unlock(all);
+    return status;
+}
+
+static void hand_over(struct bzd_view *view, struct bzd_retired *first, struct bzd_retired *last) {
+    last->next = view->retired;
+    if (view->retired == NULL)
+        view->last_retired = last;
+    view->retired = first;
+}
+
+static void free_retired(struct bzd_store *store, struct bzd_retired *retired) {
+    for (struct bzd_retired *next; retired != NULL; retired = next) {
+        next = retired->next;
+        bzd_shard_drop_entry(retired->shard, retired->ref);
+        store->retired_bytes -= retired->bytes;
+        bzd_free(store->env, retired);
+    }
+}
+
+void bzd_view_close(struct bzd_view *view) {
+    struct bzd_index *index = view->index;
+    struct bzd_indexes *all = index->all;
+    bzd_index_lock(all);
+    for (unsigned i = 0; i <= index->field_count; i++)
+        bzd_pairs_release(view->trees[i], index->memory.env);
+    index->views--;
+    *(view->newer != NULL ? &view->newer->older : &all->newest_view) = view->older;
+    if (view->older != NULL)
+        view->older->newer = view->newer;
+    if (view->older != NULL && view->retired != NULL)
+        hand_over(view->older, view->retired, view->last_retired);
+    if (view->older == NULL && view->retired != NULL) {
+        bzd_index_unlock(all);
+        free_retired(all->lock.store, view->retired);
+        bzd_index_lock(all);
+    }
+    all->guard.readers--; /* only now may a flush reset the arenas */
+    index->users--;
+    bzd_index_unlock(all);
+}
+
+bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
+    return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
+}
+
+void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    struct bzd_store *store = all->lock.store;
+    struct bzd_retired *retired = bzd_alloc(store->env, sizeof *retired);
+    if (retired == NULL)
+        return; /* the entry stays in its arena, and goes with that */
+    *retired = (struct bzd_retired){NULL, shard, ref, bzd_shard_memory_of(shard, ref)};
+    if (is_replaced && retired->bytes > REPLACED_HASH_BYTES_MAX &&
+        !bzd_entry_is_string(bzd_arena_at(shard->arena, ref)))
+        retired->bytes = REPLACED_HASH_BYTES_MAX;
+    store->retired_bytes += retired->bytes;
+    bzd_index_lock(all);
+    if (all->newest_view != NULL)
+        hand_over(all->newest_view, retired, retired);
+    else
+        free_retired(store, retired);
+    bzd_index_unlock(all);
+}

@@ -1,0 +1,74 @@
+#include "index/words.h"
+
+static bool separates(const blitzdb_field *field, unsigned byte) {
+    if (field->kind != BLITZDB_FIELD_TEXT)
+        return byte == field->separator;
+    return byte < 0x80 && byte != '_' && byte - '0' > 9 && (byte | 0x20) - 'a' > 'z' - 'a';
+}
+
+static bool is_blank(unsigned byte) {
+    return byte == ' ' || byte - '\t' <= '\r' - '\t';
+}
+
+bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *at,
+                    struct bzd_slice *word_out) {
+    const uint8_t *text = bytes.data;
+    size_t begin = *at;
+    if (field->kind != BLITZDB_FIELD_TEXT && field->separator == 0) {
+        *word_out = bytes;
+        return (*at)++ == 0;
+    }
+    while (begin < bytes.size && (separates(field, text[begin]) || is_blank(text[begin])))
+        begin++;
+    if (begin >= bytes.size)
+        return false;
+    size_t end = begin;
+    while (end < bytes.size && !separates(field, text[end]))
+        end++;
+    *at = end;
+    while (is_blank(text[end - 1]))
+        end--;
+    *word_out = bzd_slice_of(text + begin, end - begin);
+    return true;
+}
+
+/** Unicode's simple case folding. Where the distance is 1, capitals and small letters take turns. */
+static unsigned fold_letter(unsigned letter) {
+    static const struct {
+        uint16_t first, last;
+        int16_t distance;
+    } capitals[] = {
+        {0xC0, 0xD6, 32},   {0xD8, 0xDE, 32},     {0x100, 0x12E, 1},  {0x132, 0x136, 1},  {0x139, 0x147, 1},
+        {0x14A, 0x176, 1},  {0x178, 0x178, -121}, {0x179, 0x17D, 1},  {0x386, 0x386, 38}, {0x388, 0x38A, 37},
+        {0x38C, 0x38C, 64}, {0x38E, 0x38F, 63},   {0x391, 0x3A1, 32}, {0x3A3, 0x3AB, 32}, {0x3C2, 0x3C2, 1},
+        {0x400, 0x40F, 80}, {0x410, 0x42F, 32},   {0x460, 0x480, 1},  {0x48A, 0x4BE, 1},  {0x4D0, 0x52E, 1},
+    };
+    for (size_t i = 0; i < sizeof capitals / sizeof *capitals && letter >= capitals[i].first; i++)
+        if (letter <= capitals[i].last &&
+            (capitals[i].distance != 1 || (letter - capitals[i].first) % 2 == 0))
+            return letter + (unsigned)capitals[i].distance;
+    return letter;
+}
+
+uint8_t bzd_words_fold(struct bzd_slice word, size_t index) {
+    const uint8_t *text = word.data;
+    unsigned byte = text[index];
+    if (byte < 0x80)
+        return (uint8_t)(byte - 'A' <= 'Z' - 'A' ? byte | 0x20 : byte);
+    size_t first = index - (byte < 0xC0 && index > 0);
+    if (first + 1 >= word.size || text[first] >> 5 != 6 || text[first + 1] >> 6 != 2)
+        return (uint8_t)byte; /* no part of a character of two bytes */
+    unsigned letter = fold_letter((text[first] & 0x1Fu) << 6 | (text[first + 1] & 0x3Fu));
+    return (uint8_t)(first == index ? 0xC0 | letter >> 6 : 0x80 | (letter & 0x3F));
+}
+
+int bzd_words_compare(const blitzdb_field *field, struct bzd_slice a, struct bzd_slice b) {
+    if (!bzd_words_are_folded(field))
+        return bzd_slice_compare(a, b);
+    for (size_t i = 0; i < a.size && i < b.size; i++) {
+        int order = bzd_words_fold(a, i) - bzd_words_fold(b, i);
+        if (order != 0)
+            return order;
+    }
+    return (a.size > b.size) - (a.size < b.size);
+}
