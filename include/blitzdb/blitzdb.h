@@ -70,9 +70,11 @@
 #include <blitzdb/attachment.h>  /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>       /* changes done together or not at all */
 #include <blitzdb/expiry.h>      /* keys that end by themselves */
+#include <blitzdb/index.h>       /* indexes over structs and hashes */
 #include <blitzdb/keyspace.h>    /* count, empty or exchange keyspaces */
 #include <blitzdb/order.h>       /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>      /* many keys and values in one piece of memory, for bindings */
+#include <blitzdb/question.h>    /* filters, orders, groups and sums */
 #include <blitzdb/scan.h>        /* walk over the keys, glob patterns */
 #include <blitzdb/section.h>     /* many calls as one, watched keys */
 #include <blitzdb/tentative.h>   /* sections that pause, and can be taken back */

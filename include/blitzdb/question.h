@@ -5,6 +5,8 @@
 #ifndef BLITZDB_QUESTION_H
 #define BLITZDB_QUESTION_H
 
+#include <string.h>
+
 #include <blitzdb/index.h>
 
 #ifdef __cplusplus
@@ -25,7 +27,7 @@ typedef struct blitzdb_datum {
     uint32_t kind;       /**< ::blitzdb_datum_kind */
     int64_t integer;     /**< see there */
     double real;         /**< given out for every number, rounded if need be */
-    blitzdb_bytes bytes; /**< given out for a number in a hash too: its text */
+    blitzdb_bytes bytes; /**< given out for a number in a hash too, which is REAL; never need be aligned */
 } blitzdb_datum;
 
 /** What a filter asks. Of several words in a field one has to pass. */
@@ -35,8 +37,8 @@ enum blitzdb_test {
     BLITZDB_TEST_PREFIX = 3,  /**< a word begins with `value` */
     BLITZDB_TEST_WITHIN = 4,  /**< at most `upper` from `value`: a vector, or two doubles and metres */
     BLITZDB_TEST_PRESENT = 5, /**< the field is there */
-    BLITZDB_TEST_AND = 6,     /**< all parts pass */
-    BLITZDB_TEST_OR = 7,      /**< one does */
+    BLITZDB_TEST_AND = 6,     /**< all parts pass; true of no parts */
+    BLITZDB_TEST_OR = 7,      /**< one does; false of no parts */
     BLITZDB_TEST_NOT = 8,     /**< none does */
 };
 
@@ -62,10 +64,11 @@ enum blitzdb_column_kind {
     BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or else any of the hash */
     BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct */
     BLITZDB_COLUMN_DISTANCE = 2, /**< of the field from the question's `near` */
-    BLITZDB_COLUMN_GROUP = 3, /**< keys in which these fields are equal are a group; without any, all are */
-    BLITZDB_COLUMN_COUNT = 4, /**< keys of the group; with a field, those that have it */
-    BLITZDB_COLUMN_SUM = 5,   /**< exact for integers while it fits */
-    BLITZDB_COLUMN_LEAST = 6, /**< none if no key has the field */
+    BLITZDB_COLUMN_GROUP =
+        3, /**< keys in which these fields are equal are a group; without any there is one row */
+    BLITZDB_COLUMN_COUNT = 4,    /**< keys of the group; with a field, those that have it */
+    BLITZDB_COLUMN_SUM = 5,      /**< exact for integers while it fits 64 bits; 0 of no keys */
+    BLITZDB_COLUMN_LEAST = 6,    /**< none if no key has the field */
     BLITZDB_COLUMN_GREATEST = 7, /**< the same */
     BLITZDB_COLUMN_MEAN = 8,     /**< the same */
 };
@@ -114,9 +117,85 @@ typedef struct blitzdb_row {
 /** Takes a row; anything but 0 wants no more. No lock is held: it may use the database. */
 typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
 
-/** Answers; `fn` may be NULL. Helps to finish an index that is being built. NOT_FOUND: no such index. */
+/**
+ * @brief Answers a question as of one moment, while writers go on.
+ *
+ * Rows come in the order of the columns. Ties are decided by the bytes of the key, or of the columns GROUP,
+ * rising. Without an order, keys come as they are found. `*total_out` is set before the first row. An index
+ * that is being built is finished first, with this thread's help.
+ *
+ * @param[in] db the keyspace of the index; a section must be `whole`
+ * @param[in] question borrowed, with all that it points to, until the call returns
+ * @param[in] fn gets each row; NULL: only check the question, and count
+ * @param[in] user for `fn`
+ * @retval BLITZDB_OK also if there is no row, or `fn` wanted no more
+ * @retval BLITZDB_NOT_FOUND there is no such index
+ * @retval BLITZDB_TOO_LARGE `effort` does not suffice, or is set while the index is built; no row was shown
+ * @retval BLITZDB_CANCELED `timeout_ms` have passed; the first rows may have been shown
+ * @retval BLITZDB_NO_MEMORY the first rows may have been shown
+ * @common_call
+ * @any_thread
+ * @par Complexity
+ * logarithmic for each test, then linear in the keys that are looked at; docs/queries.md says which.
+ * @since 0.1.1
+ */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question,
                                                          blitzdb_row_fn fn, void *user);
+
+/** The open end of a range. */
+static inline blitzdb_datum blitzdb_datum_none(void) {
+    blitzdb_datum datum = {BLITZDB_DATUM_NONE, 0, 0, {NULL, 0}};
+    return datum;
+}
+
+/** A signed integer. */
+static inline blitzdb_datum blitzdb_datum_integer(int64_t number) {
+    blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, number, (double)number, {NULL, 0}};
+    return datum;
+}
+
+/** An unsigned integer. */
+static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
+    blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, (int64_t)number, (double)number, {NULL, 0}};
+    if (datum.integer < 0)
+        datum.kind = BLITZDB_DATUM_UNSIGNED;
+    return datum;
+}
+
+/** A double. */
+static inline blitzdb_datum blitzdb_datum_real(double number) {
+    blitzdb_datum datum = {BLITZDB_DATUM_REAL, 0, number, {NULL, 0}};
+    return datum;
+}
+
+/** Bytes, which are borrowed. */
+static inline blitzdb_datum blitzdb_datum_bytes(const void *data, size_t size) {
+    blitzdb_datum datum = {BLITZDB_DATUM_BYTES, 0, 0, {data, size}};
+    return datum;
+}
+
+/** The same of a C string. */
+static inline blitzdb_datum blitzdb_datum_text(const char *text) {
+    return blitzdb_datum_bytes(text, strlen(text));
+}
+
+/** The field is from `low` to `high`, both included. */
+static inline blitzdb_filter blitzdb_filter_range(const char *field, blitzdb_datum low, blitzdb_datum high) {
+    blitzdb_filter filter = {BLITZDB_TEST_RANGE, 0, field, low, high, NULL, 0};
+    return filter;
+}
+
+/** The field is `value`. */
+static inline blitzdb_filter blitzdb_filter_equal(const char *field, blitzdb_datum value) {
+    blitzdb_filter filter = {BLITZDB_TEST_EQUAL, 0, field, value, blitzdb_datum_none(), NULL, 0};
+    return filter;
+}
+
+/** ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT of some parts, which are borrowed. */
+static inline blitzdb_filter blitzdb_filter_of(uint32_t test, const blitzdb_filter *parts, size_t count) {
+    blitzdb_filter filter = {test, 0, NULL, blitzdb_datum_none(), blitzdb_datum_none(), parts, count};
+    return filter;
+}
 
 #ifdef __cplusplus
 }

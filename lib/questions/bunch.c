@@ -1,0 +1,120 @@
+#include "questions/bunch.h"
+
+#include <math.h>
+
+enum { LINE = 64, PAGE_LINES = 3 };
+
+static void load_page(const struct bzd_heap *heap, const uint8_t *entry) {
+    const uint8_t *anchor = bzd_entry_value(entry).data;
+    bzd_ref root = bzd_load_u48(anchor + 6);
+    for (size_t line = 0; root != 0 && line < PAGE_LINES; line++)
+        __builtin_prefetch((const uint8_t *)bzd_heap_at(heap, root) + line * LINE);
+}
+
+void bzd_bunch_load(struct bzd_bunch *bunch, uint64_t keys, bool with_fields) {
+    const struct bzd_view *view = &bunch->asking->view;
+    keys &= ~bunch->loaded;
+    for (uint64_t left = keys; left != 0;) {
+        const uint8_t *entry = bunch->pairs[bzd_bunch_next(&left)].entry;
+        __builtin_prefetch(entry);
+        __builtin_prefetch(entry + (with_fields ? LINE * 3 / 4 : LINE / 4) - 1);
+    }
+    if (!with_fields)
+        return;
+    bunch->loaded |= keys;
+    while (view->declared->type == BLITZDB_TYPE_HASH && keys != 0)
+        load_page(view->heap, bunch->pairs[bzd_bunch_next(&keys)].entry);
+}
+
+uint64_t bzd_bunch_bytes(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field,
+                         struct bzd_slice bytes_out[]) {
+    uint64_t having = 0;
+    bzd_bunch_load(bunch, keys, true);
+    while (keys != 0) {
+        unsigned i = bzd_bunch_next(&keys);
+        bytes_out[i] = bzd_field_bytes(field, bunch->pairs[i].entry, bunch->asking->view.now_ms);
+        __builtin_prefetch(bytes_out[i].data);
+        having |= (uint64_t)(bytes_out[i].data != NULL) << i;
+    }
+    return having;
+}
+
+uint64_t bzd_bunch_numbers(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field,
+                           uint64_t codes_out[]) {
+    struct bzd_slice bytes[BZD_BUNCH_MAX];
+    const bool is_coded = field == bunch->coded;
+    uint64_t having = is_coded ? keys : bzd_bunch_bytes(bunch, keys, field, bytes);
+    for (uint64_t left = having; left != 0;) {
+        unsigned i = bzd_bunch_next(&left);
+        if (is_coded)
+            codes_out[i] = bunch->pairs[i].code;
+        else if (!bzd_field_number(field, bytes[i], &codes_out[i]))
+            having ^= (uint64_t)1 << i;
+    }
+    return having;
+}
+
+uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_probe *probe,
+                             double distances_out[]) {
+    struct bzd_slice bytes[BZD_BUNCH_MAX];
+    uint64_t having = 0;
+    for (uint64_t left = bzd_bunch_bytes(bunch, keys, probe->field, bytes); left != 0;) {
+        unsigned i = bzd_bunch_next(&left);
+        uint64_t later = left & (left - 1);
+        distances_out[i] =
+            bzd_probe_distance(probe, bytes[i], later != 0 ? bytes[bzd_bunch_next(&later)].data : NULL);
+        having |= (uint64_t)!isnan(distances_out[i]) << i;
+    }
+    return having;
+}
+
+uint64_t bzd_bunch_having(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field) {
+    struct bzd_slice bytes[BZD_BUNCH_MAX];
+    uint64_t codes[BZD_BUNCH_MAX];
+    double point[2];
+    if (field == bunch->coded)
+        return keys;
+    if (field->is.kind == BLITZDB_FIELD_NUMBER)
+        return bzd_bunch_numbers(bunch, keys, field, codes);
+    uint64_t having = bzd_bunch_bytes(bunch, keys, field, bytes);
+    for (uint64_t left = having; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
+        unsigned i = bzd_bunch_next(&left);
+        having ^= (uint64_t)!bzd_field_point(field, bytes[i], point) << i;
+    }
+    return having;
+}
+
+/** Returns what is wrong, or NULL. */
+static const char *aim(struct bzd_probe *probe, blitzdb_bytes from) {
+    const blitzdb_field *field = &probe->field->is;
+    if (field->kind == BLITZDB_FIELD_VECTOR)
+        return from.data != NULL && from.size == field->size &&
+                       bzd_origin_init(&probe->origin, field->format, from.data, from.size)
+                   ? NULL
+                   : "needs a vector of finite floats in the size that it was declared with";
+    if (field->kind != BLITZDB_FIELD_POINT)
+        return "has no distances; name a vector or a point of the index";
+    if (from.data != NULL && from.size == sizeof probe->point) {
+        memcpy(probe->point, from.data, from.size);
+        if (!isnan(bzd_distance_m(probe->point, probe->point)))
+            return NULL;
+    }
+    return "needs two doubles: a longitude within 180 degrees of 0, a latitude within 90";
+}
+
+const struct bzd_probe *bzd_probe_create(struct bzd_asking *asking, const struct bzd_field *field,
+                                         blitzdb_bytes from) {
+    struct bzd_probe *probe = bzd_asking_alloc(asking, 1, sizeof *probe);
+    if (probe == NULL)
+        return NULL;
+    probe->field = field;
+    const char *wrong = aim(probe, from);
+    return wrong == NULL || bzd_asking_fail(asking, BLITZDB_INVALID, field->is.name, wrong) ? probe : NULL;
+}
+
+double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes, const void *ahead) {
+    double point[2];
+    if (probe->field->is.kind == BLITZDB_FIELD_VECTOR)
+        return bzd_distance(&probe->origin, bytes.data, ahead);
+    return bzd_field_point(probe->field, bytes, point) ? bzd_distance_m(probe->point, point) : (double)NAN;
+}

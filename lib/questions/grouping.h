@@ -1,0 +1,53 @@
+/**
+ * @file
+ * @brief Puts keys into groups and adds them up, a column of a bunch at a time.
+ */
+#ifndef BZD_GROUPING_H
+#define BZD_GROUPING_H
+
+#include "questions/column.h"
+#include "questions/slots.h"
+
+/** What a group knows of a column. */
+struct bzd_tally {
+    uint64_t count; /**< of the keys that have the field */
+    uint64_t code;  /**< of the group's value, the least or the greatest; the low half of a sum of integers */
+    union {
+        int64_t high;
+        double sum;
+        struct bzd_slice bytes;
+    };
+};
+
+struct bzd_key_group {
+    struct bzd_key_group *next;
+    const uint8_t *entry;       /**< of one of its keys */
+    struct bzd_tally tallies[]; /**< by column */
+};
+
+struct bzd_grouping {
+    struct bzd_asking *asking;
+    const struct bzd_columns *columns;
+    struct bzd_trait *traits; /**< one for each column GROUP */
+    size_t trait_count;
+    struct bzd_key_group *groups;
+    struct bzd_key_group *of_keys[BZD_BUNCH_MAX]; /**< of the bunch at hand */
+    uint64_t secret;
+    struct bzd_slots table; /**< counts the groups */
+};
+
+/** NULL: the question has failed. */
+struct bzd_grouping *bzd_grouping_create(struct bzd_asking *asking, const struct bzd_columns *columns);
+
+/** The field whose codes would save the most, or NULL. */
+const struct bzd_field *bzd_grouping_field(const struct bzd_grouping *grouping);
+
+/** A ::bzd_bunch_fn. */
+bool bzd_grouping_take(void *user, struct bzd_bunch *bunch, uint64_t keys);
+/** Takes the number of all keys in their place, if no column has a field. */
+void bzd_grouping_take_count(struct bzd_grouping *grouping, uint64_t count);
+
+void bzd_grouping_read(const struct bzd_grouping *grouping, const struct bzd_key_group *group, size_t index,
+                       blitzdb_datum *datum_out);
+
+#endif
