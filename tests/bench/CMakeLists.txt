@@ -66,6 +66,14 @@ target_link_libraries(bench_store PRIVATE bench_common)
 add_executable(bench_memory bench_memory.cc)
 target_link_libraries(bench_memory PRIVATE bench_common)
 
+# Keys in order, indexes and vectors. Both peers are needed.
+if(LMDB_INCLUDE AND LMDB_LIBRARY AND SQLITE_INCLUDE AND SQLITE_LIBRARY)
+    add_executable(bench_queries bench_queries.cc queries.cc queries_indexes.cc queries_plain.cc queries_vectors.cc)
+    target_link_libraries(bench_queries PRIVATE bench_common ${CMAKE_DL_LIBS})
+    add_peer_to(bench_queries LMDB queries_order.cc)
+    add_peer_to(bench_queries SQLITE queries_sqlite.cc)
+endif()
+
 # The floor of the network path, if somebody has one beside the project.
 set(BENCH_NETWORK_FLOOR "" CACHE FILEPATH "Source of a responder that only counts commands")
 if(BENCH_NETWORK_FLOOR)

@@ -88,12 +88,6 @@ void make_folder(const std::string &where) {
 }
 
 // A figure of every round -> the one to show.
-double median(std::vector<double> values) {
-    std::sort(values.begin(), values.end());
-    size_t middle = values.size() / 2;
-    return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
-}
-
 using Rounds = std::vector<WriteCost>;
 
 double median_of(const Rounds &rounds, double WriteCost::*figure) {

@@ -1,9 +1,16 @@
 #include "measure.h"
 
+#include <algorithm>
 #include <ctime>
 #include <thread>
 
 namespace bench {
+
+double median(std::vector<double> values) {
+    std::sort(values.begin(), values.end());
+    size_t middle = values.size() / 2;
+    return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
+}
 
 double now_seconds(bool of_processor) {
     timespec now;

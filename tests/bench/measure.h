@@ -35,6 +35,8 @@ Result run_visit(const Visit &visit);
 // The time on the wall, or that of this thread on its processor, if others disturb the measurement.
 double now_seconds(bool of_processor);
 
+double median(std::vector<double> values);
+
 } // namespace bench
 
 #endif

@@ -7,12 +7,6 @@
 namespace bench {
 namespace {
 
-double median(std::vector<double> values) {
-    std::sort(values.begin(), values.end());
-    size_t middle = values.size() / 2;
-    return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
-}
-
 // One to another, round by round.
 std::vector<double> ratios_of(const std::vector<Result> &results, const std::vector<Result> &others) {
     std::vector<double> values;

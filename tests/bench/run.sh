@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -7,7 +7,7 @@
 # also hold 10 million items (some 13 GiB of memory; with less they are measured in groups). --server measures only
 # the goals of the server, some ten minutes; --matrix all combinations of its load, some 40 minutes and up to
 # 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes;
-# --group three servers beside etcd and Redis, three minutes.
+# --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -15,13 +15,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries]" >&2
     exit 2
     ;;
 esac
@@ -132,6 +132,11 @@ case $wanted in
 --group)
     /usr/bin/python3 tests/bench/bench_group.py --bin "$build/bin" --redis "$redis" --dir "$build" >"$results/group.md"
     cat "$results/group.md"
+    exit
+    ;;
+--queries)
+    "$build/bin/bench_queries" >"$results/queries.md"
+    cat "$results/queries.md"
     exit
     ;;
 --matrix)

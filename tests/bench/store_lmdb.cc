@@ -4,32 +4,33 @@
 // not cleared, and a read transaction per thread that is renewed instead of made anew. A batch is one
 // transaction. The folder is removed as soon as it is open, so that nothing stays behind however the program
 // ends.
+#include "store_lmdb.h"
+
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
 #include <unistd.h>
 
-#include <lmdb.h>
-
 #include "stores.h"
 
 namespace bench {
 namespace {
 
-void check(int result) {
-    if (result != MDB_SUCCESS)
-        give_up(std::string("LMDB: ") + mdb_strerror(result));
+// Only the pages that are written take memory; the map itself may be far too large.
+size_t map_size(const Plan &plan) {
+    constexpr size_t SPARE = size_t(1) << 30;
+    return SPARE + plan.items * (plan.key_size + plan.value_size + 64) * 4;
 }
 
-MDB_val value_of(std::string_view bytes) {
-    return {bytes.size(), const_cast<char *>(bytes.data())};
+std::string make_folder() {
+    const char *temporary = std::getenv("TMPDIR");
+    std::string folder = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : temporary ? temporary : "/tmp";
+    folder += "/blitzdb-bench-XXXXXX";
+    if (mkdtemp(folder.data()) == nullptr)
+        give_up("cannot make " + folder);
+    return folder;
 }
-
-struct Environment {
-    MDB_env *env = nullptr;
-    MDB_dbi dbi = 0;
-};
 
 class LmdbSession : public Session {
   public:
@@ -119,17 +120,7 @@ class LmdbSession : public Session {
 
 class LmdbStore : public Store {
   public:
-    explicit LmdbStore(const Plan &plan) {
-        check(mdb_env_create(&environment_.env));
-        check(mdb_env_set_mapsize(environment_.env, map_size(plan)));
-        std::string folder = make_folder();
-        check(mdb_env_open(environment_.env, folder.c_str(),
-                           MDB_NOSYNC | MDB_WRITEMAP | MDB_NOMEMINIT | MDB_NORDAHEAD | MDB_NOTLS, 0600));
-        std::filesystem::remove_all(folder);
-        MDB_txn *txn = nullptr;
-        check(mdb_txn_begin(environment_.env, nullptr, 0, &txn));
-        check(mdb_dbi_open(txn, nullptr, 0, &environment_.dbi));
-        check(mdb_txn_commit(txn));
+    explicit LmdbStore(const Plan &plan) : environment_(open_lmdb_environment(plan)) {
     }
     ~LmdbStore() override {
         mdb_env_close(environment_.env);
@@ -139,24 +130,25 @@ class LmdbStore : public Store {
     }
 
   private:
-    // Only the pages that are written take memory; the map itself may be far too large.
-    static size_t map_size(const Plan &plan) {
-        constexpr size_t SPARE = size_t(1) << 30;
-        return SPARE + plan.items * (plan.key_size + plan.value_size + 64) * 4;
-    }
-    static std::string make_folder() {
-        const char *temporary = std::getenv("TMPDIR");
-        std::string folder = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : temporary ? temporary : "/tmp";
-        folder += "/blitzdb-bench-XXXXXX";
-        if (mkdtemp(folder.data()) == nullptr)
-            give_up("cannot make " + folder);
-        return folder;
-    }
-
     Environment environment_;
 };
 
 } // namespace
+
+Environment open_lmdb_environment(const Plan &plan) {
+    Environment environment;
+    check(mdb_env_create(&environment.env));
+    check(mdb_env_set_mapsize(environment.env, map_size(plan)));
+    std::string folder = make_folder();
+    check(mdb_env_open(environment.env, folder.c_str(),
+                       MDB_NOSYNC | MDB_WRITEMAP | MDB_NOMEMINIT | MDB_NORDAHEAD | MDB_NOTLS, 0600));
+    std::filesystem::remove_all(folder);
+    MDB_txn *txn = nullptr;
+    check(mdb_txn_begin(environment.env, nullptr, 0, &txn));
+    check(mdb_dbi_open(txn, nullptr, 0, &environment.dbi));
+    check(mdb_txn_commit(txn));
+    return environment;
+}
 
 std::unique_ptr<Store> open_lmdb(const Plan &plan) {
     return std::make_unique<LmdbStore>(plan);
