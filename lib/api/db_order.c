@@ -128,17 +128,8 @@ static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
     for (uint32_t i = 0; i < store->shard_count; i++)
         if (store->shards[i].expiring[keyspace] > 0 || store->shards[i].has_deadlines)
             return false;
-    orders->timeless |= 1u << keyspace;
+    orders->follower.timeless |= 1u << keyspace;
     return true;
-}
-
-/** Whether that still holds. No follower is told when an element gets a deadline. */
-static bool is_timeless(const struct bzd_orders *orders, unsigned keyspace) {
-    const struct bzd_shard *shard = orders->lock.store->shards;
-    for (uint32_t left = orders->lock.store->shard_count; left > 0; left--, shard++)
-        if (shard->has_deadlines)
-            return false;
-    return (orders->timeless >> keyspace & 1) != 0;
 }
 
 static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) {
@@ -153,7 +144,7 @@ static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     bool suffices = bzd_rwlock_read_try(&store->shards->lock);
     if (suffices) {
         unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
-        suffices = has_sorted_tree(orders, keyspace) && is_timeless(orders, keyspace);
+        suffices = has_sorted_tree(orders, keyspace) && (orders->follower.timeless >> keyspace & 1) != 0;
         bzd_rwlock_read_release(&store->shards->lock);
         if (suffices)
             bzd_key_tree_walk(&orders->trees[keyspace], walk);

@@ -11,8 +11,8 @@ static void follow_key(struct bzd_follower *follower, struct bzd_shard *shard, c
     struct bzd_orders *orders = (struct bzd_orders *)follower;
     const uint8_t *block = after != 0 ? bzd_arena_at(shard->arena, after) : before;
     uint32_t keyspace = 1u << (block[0] & BZD_ENTRY_KEYSPACE_MASK);
-    if ((orders->timeless & keyspace) != 0 && bzd_shard_may_expire(shard, block))
-        orders->timeless &= ~keyspace;
+    if ((orders->follower.timeless & keyspace) != 0 && bzd_shard_may_expire(shard, block))
+        orders->follower.timeless &= ~keyspace;
     if ((before != NULL && after != 0) || (orders->kept & keyspace) == 0)
         return;
     struct bzd_entry entry;
@@ -28,7 +28,7 @@ static void follow_key(struct bzd_follower *follower, struct bzd_shard *shard, c
 
 static void clear_key_trees(struct bzd_orders *orders, uint32_t keyspaces) {
     orders->unsorted &= ~keyspaces;
-    orders->timeless &= ~keyspaces;
+    orders->follower.timeless &= ~keyspaces;
     for (; keyspaces != 0; keyspaces &= keyspaces - 1)
         bzd_key_tree_clear(&orders->trees[__builtin_ctz(keyspaces)]);
 }

@@ -14,8 +14,6 @@
 
 struct bzd_orders {
     struct bzd_follower follower;
-    _Atomic uint32_t
-        timeless; /**< stored keyspaces where no key has an expiry; set under all shards' locks */
     /* changed under `lock`, read without */
     _Atomic uint32_t wanted;     /**< selected keyspaces; changes under all shards' write locks too */
     _Atomic uint32_t kept;       /**< stored ones that have a tree */

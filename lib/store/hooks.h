@@ -19,6 +19,8 @@ struct bzd_follower {
                    bzd_ref after);
     /** Stored keyspaces, a bit each, are about to be emptied. Their keys may still be told as gone. */
     void (*flush)(struct bzd_follower *follower, uint64_t keyspaces);
+    /** Stored keyspaces in which it has found that nothing can expire. A deadline of an element clears it. */
+    _Atomic uint32_t timeless;
 };
 
 /** What has become of an entry that was to leave its table. */

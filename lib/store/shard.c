@@ -23,8 +23,11 @@ void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_valu
 }
 
 static void note_deadlines(struct bzd_shard *shard, const struct bzd_value *value) {
-    if (bzd_value_has_deadlines(value))
-        atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
+    if (!bzd_value_has_deadlines(value) || shard->has_deadlines)
+        return;
+    atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
+    if (shard->followers != NULL && shard->followers->order != NULL)
+        shard->followers->order->timeless = 0;
 }
 
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
