@@ -541,6 +541,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server}
         --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
+    blitzdb_add_script(integration 600 ordered_scan ${BLITZDB_PYTHON} ${scripts}/ordered_scan.py ${server})
     blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(

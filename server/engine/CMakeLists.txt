@@ -3,6 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE processors.c
             login_limit.c
+            bookmarks.c
             side.c
             lookout.c
             waiters.c

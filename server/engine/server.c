@@ -74,9 +74,23 @@ static void begin_telemetry(struct bzs_server *server) {
     bzs_telemetry_configure(server->telemetry, &settings);
 }
 
+/** The switch waits for all shards, so CONFIG SET, which may run inside EXEC, leaves it to the keeper. */
+static void follow_ordered_databases(struct bzs_server *server) {
+    int64_t wanted = server->config->ordered_databases;
+    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
+        int64_t bit = INT64_C(1) << i;
+        blitzdb *db = NULL;
+        if (((wanted ^ server->ordered) & bit) != 0 && blitzdb_keyspace(server->db, i, &db) == BLITZDB_OK &&
+            blitzdb_order_set(db, (wanted & bit) != 0 ? BLITZDB_ORDER_BACKGROUND : BLITZDB_ORDER_OFF) ==
+                BLITZDB_OK)
+            server->ordered ^= bit;
+    }
+}
+
 static void tick(void *user, const blitzdb_stats_info *stats) {
     struct bzs_server *server = user;
     bzs_rates_sample(server, stats);
+    follow_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
     if (!server->is_guest)
         return;
@@ -99,6 +113,7 @@ static void begin_parts(struct bzs_server *server) {
                                            .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
+    bzs_bookmarks_init(&server->bookmarks, bzs_hash(&server->hash_key, "", 0));
     bzs_tls_init(&server->tls, server->messages);
     bzs_side_init(&server->side);
     bzs_side_init(&server->hasher);
@@ -221,6 +236,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         bzs_server_stop(server);
         return status;
     }
+    follow_ordered_databases(server);
     bool syncs = server->logs_writes && server->group == NULL;
     bool started = bzs_keeper_start(&server->keeper) &&
                    (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_holders, server));
@@ -300,6 +316,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
         bzs_standing_deinit(server->standing);
     free(server->standing);
     bzs_hub_deinit(&server->hub);
+    bzs_bookmarks_deinit(&server->bookmarks);
     bzs_tls_deinit(&server->tls);
     if (server->stopped_fd >= 0)
         close(server->stopped_fd);

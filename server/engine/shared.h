@@ -34,6 +34,7 @@
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
+#include "engine/bookmarks.h"
 #include "engine/cursors.h"
 #include "engine/login_limit.h"
 #include "engine/numbers.h"
@@ -94,6 +95,7 @@ struct bzs_server {
     struct bzs_keeper keeper;
     struct bzs_opener loader;
     struct bzs_login_limit login_limit;
+    struct bzs_bookmarks bookmarks;
     struct bzs_access access;
     struct bzs_side hasher;
     struct bzs_side side;
@@ -114,6 +116,7 @@ struct bzs_server {
     _Atomic unsigned workers_loading; /**< workers that have not left it yet */
     _Atomic bool loading;             /**< shown by INFO; workers look at their own flag */
     _Atomic unsigned settings_epoch;  /**< changes when every session has to take over something */
+    _Atomic int64_t ordered;          /**< the setting `ordered-databases`, as the database knows it */
     _Atomic uint64_t next_client_id;
     _Atomic unsigned clients_max; /**< as the limit of open files allows */
     _Atomic unsigned client_count;

@@ -144,6 +144,7 @@ struct bzs_config {
     _Atomic int64_t has_password;         /**< requirepass is set */
     _Atomic int64_t opens_channels;       /**< acl-pubsub-default */
     _Atomic int64_t denials_max;          /**< acllog-max-len */
+    _Atomic int64_t ordered_databases;    /**< a bit for each */
     _Atomic int64_t notify_events;        /**< ::bzs_events */
     _Atomic int64_t slowlog_us;           /**< -1: off, 0: every command */
     _Atomic int64_t slowlog_max;          /**< entries */

@@ -133,6 +133,8 @@ const struct bzs_setting bzs_settings[] = {
      "what is evicted at the limit: noeviction; allkeys- or volatile- and lru, lfu or random; or "
      "volatile-ttl",
      BZS_CHANGES},
+    {"ordered-databases", BZS_NUMBER_SET, AT(ordered_databases), 0, 15, NULL, NULL, NULL, "NUMBERS",
+     "databases that keep their keys in order for SCAN and KEYS, such as 0,3 (default: none)", BZS_CHANGES},
     {"notify-keyspace-events", BZS_EVENTS, AT(notify_events), 0, 0, NULL, NULL, NULL, "LETTERS",
      "changes of keys that are published: letters of KEg$lshzxetdmnA (default: none)", BZS_CHANGES},
     {"tracking-table-max-keys", BZS_NUMBER, AT(tracking_keys_max), 0, INT64_MAX, NULL, "1000000", NULL,

@@ -17,6 +17,7 @@ enum bzs_setting_kind {
     BZS_WORDS,       /**< any number of words */
     BZS_SAVE,        /**< pairs of seconds and changes */
     BZS_EVENTS,      /**< letters, see config_events.h */
+    BZS_NUMBER_SET,  /**< numbers up to maximum between commas, kept as bits */
     BZS_LIMITS,      /**< client-output-buffer-limit */
     BZS_PERCENTILES, /**< latency-tracking-info-percentiles */
     BZS_SECRET,      /**< the password, as a hash */

@@ -176,6 +176,21 @@ static bool set_events(struct bzs_config *config, const struct bzs_setting *sett
     return true;
 }
 
+static bool set_number_set(struct bzs_config *config, const struct bzs_setting *setting,
+                           const struct bzs_config_place *place, const char *word) {
+    int64_t bits = 0, number;
+    for (bool goes_on = word[0] != '\0'; goes_on; goes_on = *word++ == ',') {
+        const struct bzs_slice digits = {word, strcspn(word, ",")};
+        if (!bzs_parse_integer(digits, &number) || number < 0 || number > setting->maximum)
+            return bzs_config_refuse(place, "'%s' must be numbers from 0 to %lld between commas",
+                                     setting->name, (long long)setting->maximum);
+        bits |= INT64_C(1) << number;
+        word += digits.size;
+    }
+    *bzs_setting_number(config, setting) = bits;
+    return true;
+}
+
 static bool set_secret(struct bzs_config *config, const char *word) {
     config->has_password = word[0] != '\0';
     if (config->has_password)
@@ -210,6 +225,8 @@ bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_settin
         return set_choice(config, setting, place, word);
     case BZS_EVENTS:
         return set_events(config, setting, place, word);
+    case BZS_NUMBER_SET:
+        return set_number_set(config, setting, place, word);
     case BZS_SECRET:
         return set_secret(config, word);
     case BZS_SECRET_HASH:
@@ -235,6 +252,13 @@ static void show_text(struct bzs_config *config, const struct bzs_setting *setti
     pthread_mutex_unlock(&config->mutex);
 }
 
+static void show_number_set(uint64_t bits, char *buffer, size_t buffer_size) {
+    for (; bits != 0; bits &= bits - 1) {
+        size_t used = strlen(buffer);
+        snprintf(buffer + used, buffer_size - used, "%s%d", used > 0 ? "," : "", __builtin_ctzll(bits));
+    }
+}
+
 void bzs_config_show(struct bzs_config *config, const struct bzs_setting *setting, char *buffer,
                      size_t buffer_size) {
     char letters[BZS_EVENTS_TEXT_SIZE];
@@ -253,6 +277,9 @@ void bzs_config_show(struct bzs_config *config, const struct bzs_setting *settin
     case BZS_EVENTS:
         bzs_events_show(*bzs_setting_number(config, setting), letters);
         snprintf(buffer, buffer_size, "%s", letters);
+        break;
+    case BZS_NUMBER_SET:
+        show_number_set((uint64_t)*bzs_setting_number(config, setting), buffer, buffer_size);
         break;
     case BZS_SECRET:
     case BZS_SECRET_HASH:

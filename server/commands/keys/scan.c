@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cluster/gate.h"
+#include "commands/keys/scan_order.h"
 #include "commands/long.h"
 #include "engine/shared.h"
 
@@ -25,9 +26,16 @@ static void add_finding(void *user, const blitzdb_scan_entry *entry) {
     scan->found_count++;
 }
 
-static blitzdb_status find_keys(const struct bzs_call *call, struct bzs_scan *scan) {
-    return blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count,
-                        add_finding, scan);
+static blitzdb_status walk_tables(const struct bzs_call *call, struct bzs_scan *scan, blitzdb_scan_fn show,
+                                  void *user) {
+    return blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count, show,
+                        user);
+}
+
+static blitzdb_status find_keys(const struct bzs_call *call, struct bzs_scan *scan, blitzdb_scan_fn show,
+                                void *user) {
+    return bzs_scan_in_order(scan, call, scan->count, show, user) ? BLITZDB_OK
+                                                                  : walk_tables(call, scan, show, user);
 }
 
 static void add_candidate(void *candidates, const blitzdb_scan_entry *entry) {
@@ -40,8 +48,7 @@ static void add_candidate(void *candidates, const blitzdb_scan_entry *entry) {
 static blitzdb_status find_keys_of_type(const struct bzs_call *call, struct bzs_scan *scan) {
     struct bzs_reply candidates = {0};
     struct bzs_slice key = {NULL, 0};
-    blitzdb_status status = blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size,
-                                         scan->count, add_candidate, &candidates);
+    blitzdb_status status = find_keys(call, scan, add_candidate, &candidates);
 
     scan->found.failed = candidates.failed;
     for (size_t at = 0; at < candidates.size && !candidates.failed; at += sizeof(key.size) + key.size) {
@@ -64,9 +71,12 @@ static void run_keys(struct bzs_call *call) {
     blitzdb_status status = BLITZDB_OK;
 
     bzs_reply_init(&scan.found);
-    do
-        status = find_keys(call, &scan);
-    while (status == BLITZDB_OK && scan.cursor != 0 && !scan.found.failed);
+    if (!bzs_scan_in_order(&scan, call, SIZE_MAX, add_finding, &scan)) {
+        scan.found.size = scan.found_count = 0;
+        do
+            status = walk_tables(call, &scan, add_finding, &scan);
+        while (status == BLITZDB_OK && scan.cursor != 0 && !scan.found.failed);
+    }
 
     if (bzs_data_succeeded(call, scan.found.failed ? BLITZDB_NO_MEMORY : status))
         reply_findings(call, &scan);
@@ -168,7 +178,8 @@ static void run_scan(struct bzs_call *call) {
 
     if (bzs_scan_begin(&scan, call, 1) && bzs_scan_options(&scan, call, BLITZDB_TYPE_NONE))
         bzs_scan_end(&scan, call,
-                     scan.type.data != NULL ? find_keys_of_type(call, &scan) : find_keys(call, &scan));
+                     scan.type.data != NULL ? find_keys_of_type(call, &scan)
+                                            : find_keys(call, &scan, add_finding, &scan));
 }
 
 static void run_randomkey(struct bzs_call *call) {
