@@ -2,35 +2,20 @@
  * @file
  * @brief The calls on collections, and what they find in the database.
  *
- * Pages come from arenas, which seldom ask the environment. So the linker sends bzd_arena_alloc() here, and
- * each block is an allocation that may fail. Part of call_sweep.c, kept apart for its length.
+ * Part of call_sweep.c, kept apart for its length.
  */
 #ifndef BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 #define BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 
+#include <blitzdb/order.h>
 #include <blitzdb/packed.h>
+#include <blitzdb/question.h>
 
-#include "base/alloc.h"
+#include "counted_blocks.h"
 #include "sweep.h"
 #include "write/core.h"
 
-static bool counts_blocks;
 static struct operation swept; /**< by do_operation() */
-
-blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
-                          bzd_ref *ref_out) __asm__("__real_bzd_arena_alloc");
-blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size,
-                             bzd_ref *ref_out) __asm__("__wrap_bzd_arena_alloc");
-
-blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
-    if (counts_blocks) {
-        void *token = bzd_alloc(arena->env, 1);
-        if (token == NULL)
-            return BLITZDB_NO_MEMORY;
-        bzd_free(arena->env, token);
-    }
-    return real_alloc(arena, size, ref_out);
-}
 
 /** One of each type with the elements 0 to 3, or a stream. That of the swept operation is large if its
  * elements are. */
@@ -190,7 +175,45 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     return status == BLITZDB_OK ? ended : status;
 }
 
-enum { OTHER_CALLS = 20 };
+static void count_index(void *count, const blitzdb_index_info *info) {
+    *(uint64_t *)count += info->index->field_count;
+}
+
+static blitzdb_status use_index(blitzdb *db) {
+    const blitzdb_field field = {"1", BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_UNIQUE};
+    const blitzdb_index index = {
+        sizeof index, "i", BLITZDB_TYPE_HASH, BLITZDB_INDEX_REPLACE, .fields = &field, .field_count = 1};
+    const blitzdb_filter filter = {BLITZDB_TEST_RANGE, .field = "1"};
+    const blitzdb_column column = {"1", BLITZDB_COLUMN_GROUP, -1};
+    uint64_t groups = 0, indexes = 0;
+    const blitzdb_question question = {sizeof question, "i", &filter, &column, 1, .total_out = &groups};
+    blitzdb_status status = blitzdb_index_create(db, &index, NULL);
+    status = status == BLITZDB_OK ? blitzdb_ask(db, &question, NULL, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, count_index, &indexes) : status;
+    status = status == BLITZDB_OK ? blitzdb_index_drop(db, "i") : status;
+    return status == BLITZDB_OK && (groups != 1 || indexes != 1) ? BLITZDB_CORRUPT : status;
+}
+
+static void pass_key(void *user, const blitzdb_scan_entry *entry) {
+    (void)user;
+    (void)entry;
+}
+
+static blitzdb_status use_order(blitzdb *db) {
+    const blitzdb_key_range range = {sizeof range, "e", .prefix_size = 1};
+    blitzdb_iterator *iterator = NULL;
+    blitzdb_scan_entry entry;
+    size_t count = 0;
+    blitzdb_status status = blitzdb_order_set(db, BLITZDB_ORDER_ON);
+    status = status == BLITZDB_OK ? blitzdb_order_scan(db, &range, pass_key, NULL, &count) : status;
+    status = status == BLITZDB_OK ? blitzdb_order_iterator_create(db, &range, &iterator) : status;
+    status = status == BLITZDB_OK ? blitzdb_iterator_next(iterator, &entry) : status;
+    blitzdb_iterator_destroy(iterator);
+    status = status == BLITZDB_OK ? blitzdb_order_set(db, BLITZDB_ORDER_OFF) : status;
+    return status == BLITZDB_OK && (count != 2 || entry.key_size != 1) ? BLITZDB_CORRUPT : status;
+}
+
+enum { OTHER_CALLS = 22 };
 static unsigned other_call;
 
 /** The calls that no operation makes. */
@@ -238,6 +261,10 @@ static blitzdb_status do_other_call(struct probe *probe) {
         return add_beyond_limit(db);
     case 18:
         return refuses_agreement(db) ? make_copy(db) : BLITZDB_CORRUPT;
+    case 19:
+        return use_index(db);
+    case 20:
+        return use_order(db);
     default:
         return read_elements(db, &seen);
     }

@@ -246,7 +246,7 @@ def check_headers(check):
 
 def check_registered(check):
     text = (check.root / "tests/CMakeLists.txt").read_text(encoding="utf-8")
-    for folder in ("unit", "stress", "crash", "integration", "fuzz"):
+    for folder in ("unit", "stress", "crash", "queries", "integration", "fuzz"):
         scripts = list(check.files(".py", ".sh", ".js", ".mjs", folders=(f"tests/{folder}",)))
         for path in check.files(".c", folders=(f"tests/{folder}",)):
             name = rf"\b{folder}/{path.stem}\b"
