@@ -69,6 +69,7 @@ set(folders
     base
     rdb
     protocol
+    search
     settings
     telemetry
     tls

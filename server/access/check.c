@@ -1,6 +1,7 @@
 #include "access/check.h"
 
 #include "catalog/key_search.h"
+#include "search/schema.h"
 
 /** A command that neither tells nor changes a value, such as EXISTS, is content with any pattern. */
 static unsigned rights_needed(const struct bzs_command *command, unsigned key_flags) {
@@ -46,6 +47,23 @@ bool bzs_check_unknown_keys(const struct bzs_user *user, const struct bzs_comman
                             const struct bzs_slice *argv, size_t argc) {
     for (size_t i = 0; i < user->selector_count; i++)
         if (bzs_rules_match(&user->selectors[i].keys, bzs_slice_of("*"), BZS_MAY_READ, true) &&
+            decide(&user->selectors[i], command, argv, argc).denied == BZS_DENIED_NOTHING)
+            return true;
+    return false;
+}
+
+static bool covers_index(const struct bzs_rules *keys, const blitzdb_index *index, unsigned rights) {
+    for (size_t i = 0; i < index->prefix_count; i++)
+        if (!bzs_rules_cover(keys, bzs_slice_of_bytes(index->prefixes[i]), rights))
+            return false;
+    return index->prefix_count > 0 || bzs_rules_cover(keys, bzs_slice_of(""), rights);
+}
+
+bool bzs_check_index(const struct bzs_user *user, const struct bzs_command *command,
+                     const struct bzs_slice *argv, size_t argc, const blitzdb_index *index) {
+    unsigned rights = (command->flags & BZS_WRITE) != 0 ? BZS_MAY_BOTH : BZS_MAY_READ;
+    for (size_t i = 0; i < user->selector_count; i++)
+        if (covers_index(&user->selectors[i].keys, index, rights) &&
             decide(&user->selectors[i], command, argv, argc).denied == BZS_DENIED_NOTHING)
             return true;
     return false;

@@ -5,6 +5,8 @@
 #ifndef BLITZDB_SERVER_CHECK_H
 #define BLITZDB_SERVER_CHECK_H
 
+#include <blitzdb/index.h>
+
 #include "access/user.h"
 
 /** What stands in the way. */
@@ -30,6 +32,10 @@ struct bzs_decision bzs_check_call(const struct bzs_user *user, const struct bzs
 /** True if a selector allows the call and to read every key: for keys whose names the data will tell. */
 bool bzs_check_unknown_keys(const struct bzs_user *user, const struct bzs_command *command,
                             const struct bzs_slice *argv, size_t argc);
+
+/** The same for every key that may be in an index, and to write them too if the command writes. */
+bool bzs_check_index(const struct bzs_user *user, const struct bzs_command *command,
+                     const struct bzs_slice *argv, size_t argc, const blitzdb_index *index);
 
 /** True if a subscription may go on. */
 bool bzs_check_subscription(const struct bzs_user *user, struct bzs_slice name, bool is_pattern);

@@ -104,6 +104,17 @@ bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsig
     return rules->has_all;
 }
 
+bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, unsigned rights) {
+    for (size_t i = 0; i < rules->count; i++) {
+        struct bzs_slice text = rules->items[i].text;
+        /* Behind a backslash or in a class a star would be a letter. */
+        bool is_open = text.size > 0 && text.data[text.size - 1] == '*' && strpbrk(text.data, "[\\") == NULL;
+        if ((rights & ~rules->items[i].rights) == 0 && is_open && matches(text, prefix))
+            return true;
+    }
+    return rules->has_all;
+}
+
 /* ---- Commands ---- */
 
 /** Rules use the declared names, whatever rename-command says. */

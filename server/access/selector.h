@@ -54,6 +54,9 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
 /** True if one of the patterns that give all these rights matches a name, or, literally, is that name. */
 bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsigned rights, bool literally);
 
+/** True if one such pattern is sure to match every name that begins like this. */
+bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, unsigned rights);
+
 /** True if a text has neither blanks nor zeros, and so stays one word in a file. */
 bool bzs_rule_is_word(struct bzs_slice text);
 

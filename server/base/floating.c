@@ -185,3 +185,15 @@ size_t bzs_format_double(double number, char buffer_out[BZS_DOUBLE_SIZE]) {
     memcpy(buffer_out + sign, isnan(number) ? "nan" : "inf", 3);
     return sign + 3;
 }
+
+double bzs_metres_of_unit(struct bzs_slice name) {
+    static const struct {
+        const char *name;
+        double length_m;
+    } units[] = {{"m", 1}, {"km", 1000}, {"ft", 0.3048}, {"mi", 1609.34}};
+
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+        if (bzs_slice_is(name, units[i].name))
+            return units[i].length_m;
+    return 0;
+}

@@ -31,4 +31,7 @@ bool bzs_parse_double_leniently(struct bzs_slice text, double *number_out);
  */
 size_t bzs_format_double(double number, char buffer_out[BZS_DOUBLE_SIZE]);
 
+/** The length of m, km, ft or mi; 0 for anything else. */
+double bzs_metres_of_unit(struct bzs_slice name);
+
 #endif

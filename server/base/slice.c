@@ -28,3 +28,14 @@ bool bzs_slice_next_word(struct bzs_slice *rest, struct bzs_slice *word_out) {
     *rest = bzs_slice_from(*rest, size);
     return size > 0;
 }
+
+bool bzs_slice_has_word(struct bzs_slice text, struct bzs_slice word) {
+    for (struct bzs_slice each; bzs_slice_next_word(&text, &each);) {
+        bool is_same = each.size == word.size;
+        for (size_t i = 0; is_same && i < word.size; i++)
+            is_same = bzs_lower(each.data[i]) == bzs_lower(word.data[i]);
+        if (is_same)
+            return true;
+    }
+    return false;
+}

@@ -45,4 +45,12 @@ struct bzs_slice bzs_slice_next_line(struct bzs_slice *rest);
 /** Takes off the first word between blanks, where quotes mean nothing; false: there is none. */
 bool bzs_slice_next_word(struct bzs_slice *rest, struct bzs_slice *word_out);
 
+/** True if one of the words between the blanks of a text is this one, case-insensitively. */
+bool bzs_slice_has_word(struct bzs_slice text, struct bzs_slice word);
+
+/** The same for a zero-terminated text. */
+static inline bool bzs_slice_is_among(struct bzs_slice word, const char *words) {
+    return bzs_slice_has_word(bzs_slice_of(words), word);
+}
+
 #endif

@@ -22,6 +22,7 @@ static const struct {
     [BZS_GROUP_PUBSUB] = {"pubsub", 0}, /* the flag tells, which its HELP has not */
     [BZS_GROUP_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
     [BZS_GROUP_CLUSTER] = {"cluster", 0},
+    [BZS_GROUP_SEARCH] = {"search", BZS_AT_SEARCH},
 };
 
 const char *bzs_declaration_group_name(enum bzs_command_group group) {
@@ -58,6 +59,8 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
         command->traits |= BZS_QUICK;
     if ((command->traits & BZS_PRIVATE) != 0) /* what is timed with others may be shown with them */
         command->traits &= ~(unsigned)BZS_QUICK;
+    if (command->group == BZS_GROUP_SEARCH)
+        command->traits |= BZS_ON_INDEX;
     command->categories = categories_of(command);
 }
 

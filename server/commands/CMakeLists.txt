@@ -47,6 +47,11 @@ target_sources(
             streams/stream_group.c
             streams/stream_claim.c
             streams/stream_info.c
+            search/asking.c
+            search/search.c
+            search/index_create.c
+            search/index_drop.c
+            search/index_info.c
             keys/key.c
             keys/expire.c
             keys/scan.c

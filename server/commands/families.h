@@ -64,6 +64,10 @@
     FAMILY(stream_info)                                                                                      \
     FAMILY(geo)                                                                                              \
     FAMILY(geo_search)                                                                                       \
+    FAMILY(search)                                                                                           \
+    FAMILY(index_create)                                                                                     \
+    FAMILY(index_drop)                                                                                       \
+    FAMILY(index_info)                                                                                       \
     FAMILY(hyperloglog)
 
 #define BZS_DECLARE_FAMILY(name) extern const struct bzs_command bzs_commands_##name[];

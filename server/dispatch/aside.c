@@ -19,8 +19,10 @@ static void run(struct bzs_job *job) {
 }
 
 bool bzs_aside_takes(struct bzs_call *call) {
-    if (!bzs_stand_in_is_possible(call) || !call->command->is_long(call))
-        return false;
+    return bzs_stand_in_is_possible(call) && call->command->is_long(call) && bzs_aside_hand_over(call);
+}
+
+bool bzs_aside_hand_over(struct bzs_call *call) {
     struct bzs_errand *errand = bzs_stand_in_prepare(call);
     if (errand == NULL)
         return false;

@@ -138,10 +138,10 @@ static void redirect(struct bzs_call *call, int slot, const struct bzs_member_ad
     refuse(call, error);
 }
 
-/** One may read keys that it does not declare. */
-static bool runs_script(const struct bzs_call *call) {
+/** Scripts and questions to an index read keys that they do not declare. */
+static bool reads_unnamed_keys(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
-    return ((queue != NULL ? queue->traits : call->command->traits) & BZS_RUNS_SCRIPT) != 0;
+    return ((queue != NULL ? queue->traits : call->command->traits) & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0;
 }
 
 static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) {
@@ -149,12 +149,13 @@ static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) 
     const struct bzs_slice *key = key_of(call);
     struct bzs_member_address leader;
     if (need == FRESH_DATA && follows &&
-        ((key == NULL && !runs_script(call)) ||
+        ((key == NULL && !reads_unnamed_keys(call)) ||
          (session->accepts_lag && !may_block(call) && !is_tracked(session))))
         return true;
     if (!find_other_leader(session->worker, &leader))
         await_leader(call);
-    else if (key != NULL || (need == FRESH_DATA && runs_script(call)))
+    else if (key != NULL || (call->command->traits & BZS_ON_INDEX) != 0 ||
+             (need == FRESH_DATA && reads_unnamed_keys(call)))
         redirect(call, key != NULL ? bzs_slot_of(*key) : 0, &leader);
     else if (need == FRESH_DATA)
         refuse(call, "LOADING This member is catching up with its leader");

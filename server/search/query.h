@@ -13,10 +13,19 @@
 
 enum {
     BZS_QUERY_SIZE_MAX = 1 << 20, /**< bytes of the text, and of parameters each time they are used */
-    BZS_QUERY_TESTS_MAX = 16384,  /**< a word counts once for each field that it is looked for in */
+    BZS_QUERY_STEPS_MAX = 16384,  /**< tests, and the fields, parameters and stop words that are named */
     BZS_QUERY_DEPTH_MAX = 60,     /**< of the filter, and of parentheses */
-    BZS_QUERY_PARAMS_MAX = 1024,
     BZS_QUERY_ERROR_SIZE = 256,
+};
+
+/** The format of the error for what the server does not have. */
+#define BZS_QUERY_LACKS "ERR %.*s is not supported by this server"
+
+/** FILTER or GEOFILTER: a condition beside the text. */
+struct bzs_query_restriction {
+    const struct bzs_query_restriction *next;
+    const struct bzs_slice *words; /**< a field, and the two or four that would stand in brackets */
+    bool is_circle;
 };
 
 /** A text, and what gives it its meaning. */
@@ -28,6 +37,7 @@ struct bzs_query_source {
     int dialect;                    /**< 1 to 4 */
     uint64_t passed_over;           /**< a bit a field: words without a field are not looked for there */
     bool keeps_stop_words;
+    const struct bzs_query_restriction *restrictions;
 };
 
 /** What a text asks; it points into its source and into the pile. */

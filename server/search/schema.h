@@ -24,9 +24,12 @@ enum bzs_schema_marks {
     BZS_SCHEMA_SORTABLE = 1,
     BZS_SCHEMA_UNF = 2,
     BZS_SCHEMA_NOSTEM = 4,
-    BZS_SCHEMA_HNSW = 8,
-    BZS_SCHEMA_INDEXMISSING = 16,
+    BZS_SCHEMA_INDEXMISSING = 8,
+    BZS_SCHEMA_HNSW = 128,
 };
+
+/** So many of the lowest marks are options of a field. */
+enum { BZS_SCHEMA_NAMED_MARKS = 4 };
 
 /** The note; all bytes, so it may lie anywhere. */
 struct bzs_schema_note {
@@ -54,5 +57,8 @@ const char *bzs_schema_kind_name(uint32_t kind);
 
 /** "L2" and so on, for a ::blitzdb_metric. */
 const char *bzs_schema_metric_name(uint32_t metric);
+
+/** "SORTABLE" and so on, from 1 to ::BZS_SCHEMA_NAMED_MARKS. */
+const char *bzs_schema_mark_name(uint32_t number);
 
 #endif

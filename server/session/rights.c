@@ -93,3 +93,15 @@ bool bzs_rights_answer_denial(const struct bzs_session *caller, const struct bzs
     bzs_reply_error(call->reply, "%s", error);
     return true;
 }
+
+bool bzs_rights_refuse_index(const struct bzs_call *call, const blitzdb_index *index) {
+    const struct bzs_session *session = call->session;
+    if (bzs_rights_are_all(session) ||
+        bzs_check_index(session->user, call->command, call->argv, call->argc, index))
+        return false;
+    struct bzs_slice texts[BZS_DENIAL_TEXTS] = {context_of(session, BZS_FROM_CLIENT),
+                                                bzs_slice_of(index->name), session->user->name};
+    note(session, BZS_DENIED_KEY, texts);
+    bzs_reply_error(call->reply, "NOPERM User does not have the required permissions to query the index");
+    return true;
+}

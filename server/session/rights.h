@@ -39,6 +39,9 @@ static inline bool bzs_rights_refuse(const struct bzs_session *caller, const str
     return !bzs_rights_are_all(caller) && bzs_rights_answer_denial(caller, call, origin);
 }
 
+/** The same for the keys of an index, which only the handler knows. */
+bool bzs_rights_refuse_index(const struct bzs_call *call, const blitzdb_index *index);
+
 /** Notes for ACL LOG that a login under this name has failed. */
 void bzs_rights_note_login(const struct bzs_session *session, struct bzs_slice name);
 

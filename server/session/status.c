@@ -14,6 +14,9 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     case BLITZDB_TOO_LARGE:
         bzs_reply_error(call->reply, "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         break;
+    case BLITZDB_DUPLICATE:
+        bzs_reply_error(call->reply, "DUPLICATE %s", blitzdb_status_text(status));
+        break;
     case BLITZDB_MEMORY_LIMIT:
         bzs_reply_error(call->reply, "OOM command not allowed when used memory > 'maxmemory'.");
         break;

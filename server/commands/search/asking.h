@@ -2,7 +2,8 @@
  * @file
  * @brief What the commands on an index share: finding it, reading their arguments, putting the question.
  *
- * Functions that answer false or NULL have written the error reply.
+ * Functions that answer false or NULL have written the error reply, or have handed the command to a side
+ * thread, where its handler begins again: a question is first tried in the loop, with little effort.
  */
 #ifndef BLITZDB_SERVER_ASKING_H
 #define BLITZDB_SERVER_ASKING_H
@@ -11,11 +12,17 @@
 #include "search/query.h"
 #include "search/schema.h"
 
+/** Most items of a counted list, and bytes of a name. */
+enum { BZS_ASKING_LIST_MAX = 1024, BZS_ASKING_NAME_MAX = 1024 };
+
 /** One command on an index. */
 struct bzs_asking {
     struct bzs_call *call;
     const blitzdb_index_info *info;
-    size_t at;            /**< the next argument; at first the one behind the name of the index */
+    size_t at;        /**< the next argument; at first the one behind the name of the index */
+    size_t option_at; /**< the word that was accepted last */
+    size_t reply_size_max;
+    bool is_trial;        /**< it runs in the loop, and could run aside */
     struct bzs_pile pile; /**< given back when the command ends */
     struct bzs_query_source source;
     struct bzs_query query;    /**< from bzs_asking_parse() on */
@@ -25,8 +32,26 @@ struct bzs_asking {
 /** Finds the index that an argument names and, if the user may read all its keys, has `work` answer. */
 void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_asking *asking));
 
-/** Takes the next argument if it is this word; answers nothing. */
-bool bzs_asking_accept(struct bzs_asking *asking, const char *word);
+/** False with several groups. */
+bool bzs_asking_has_all_keys(struct bzs_call *call);
+
+/** For the status of a call on an index; `error` may be NULL. */
+bool bzs_asking_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error);
+
+/** Takes the next argument if it is one of these words between blanks; answers nothing. */
+bool bzs_asking_accept(struct bzs_asking *asking, const char *words);
+
+/** Says what is wrong with the arguments of that word. */
+bool bzs_asking_refuse(struct bzs_asking *asking, const char *why);
+
+/** Refuses the next argument: as one of these words, which the server does not have, or as unknown. */
+bool bzs_asking_unknown(struct bzs_asking *asking, const char *lacking);
+
+/** Takes so many arguments. */
+const struct bzs_slice *bzs_asking_several(struct bzs_asking *asking, uint64_t count);
+
+/** Takes the argument of LANGUAGE, which has to be the default. */
+bool bzs_asking_language(struct bzs_asking *asking);
 
 /** Takes the next argument. */
 bool bzs_asking_text(struct bzs_asking *asking, struct bzs_slice *text_out);
@@ -68,7 +93,10 @@ bool bzs_asking_is_full(const struct bzs_asking *asking, const struct bzs_reply 
 void bzs_asking_reply_datum(struct bzs_asking *asking, struct bzs_reply *reply, const blitzdb_field *field,
                             const blitzdb_datum *datum);
 
-/** For `is_long` of a command whose argument 1 is an index. */
+/** Writes all of an answer but the `count` replies that end it. */
+void bzs_asking_reply_head(struct bzs_reply *reply, uint64_t total, size_t count);
+
+/** For `is_long` of a command whose argument 2 is a query: even reading the arguments is too much. */
 bool bzs_asking_is_long(const struct bzs_call *call);
 
 #endif

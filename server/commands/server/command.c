@@ -230,8 +230,8 @@ static bool is_listed(const struct bzs_command *command, const struct list_filte
         return command->handler != NULL && (command->categories & filter->category) != 0;
     case BY_PATTERN:
         return bzs_glob_matches(filter->pattern, (struct bzs_slice){command->name, strlen(command->name)});
-    case BY_MODULE: /* there are no modules */
-        return false;
+    case BY_MODULE:
+        return command->group == BZS_GROUP_SEARCH && bzs_arg_is(filter->pattern, "search");
     default:
         return true;
     }

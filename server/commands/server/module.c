@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief MODULE: there are none, and none can be loaded.
+ * @brief MODULE: none can be loaded.
  */
 #include "commands/command.h"
 
@@ -9,13 +9,23 @@ static void refuse_module(struct bzs_call *call) {
                     call->command->name);
 }
 
+/** Libraries such as RedisVL and LangChain send no FT command unless they find this name and version. */
 static void run_module_list(struct bzs_call *call) {
+    bzs_reply_array(call->reply, 1);
+    bzs_reply_map(call->reply, 4);
+    bzs_reply_text(call->reply, "name");
+    bzs_reply_text(call->reply, "search");
+    bzs_reply_text(call->reply, "ver");
+    bzs_reply_integer(call->reply, 21000);
+    bzs_reply_text(call->reply, "path");
+    bzs_reply_text(call->reply, "");
+    bzs_reply_text(call->reply, "args");
     bzs_reply_array(call->reply, 0);
 }
 
 static void run_module_help(struct bzs_call *call) {
-    static const char *const lines[] = {"LIST", "    An empty list.", "LOAD, LOADEX, UNLOAD", "    Refused.",
-                                        NULL};
+    static const char *const lines[] = {"LIST", "    Names search, which is built in.",
+                                        "LOAD, LOADEX, UNLOAD", "    Refused.", NULL};
     bzs_reply_help(call, lines);
 }
 
@@ -33,7 +43,7 @@ static const struct bzs_command module_commands[] = {
      .arity = 2,
      .flags = BZS_ADMIN | BZS_NOSCRIPT,
      .since = "4.0.0",
-     .summary = "Lists the modules: none.",
+     .summary = "Names search, which is built in.",
      .tips = "nondeterministic_output_order"},
     {.name = "module|load",
      .handler = refuse_module,

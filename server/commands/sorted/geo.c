@@ -23,17 +23,8 @@ bool bzs_geo_point(struct bzs_call *call, size_t index, struct bzs_point *point_
 }
 
 bool bzs_geo_unit(struct bzs_call *call, size_t index, double *unit_m_out) {
-    static const struct {
-        const char *name;
-        double length_m;
-    } units[] = {{"m", 1}, {"km", 1000}, {"ft", 0.3048}, {"mi", 1609.34}};
-
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
-        if (bzs_arg_is(call->argv[index], units[i].name)) {
-            *unit_m_out = units[i].length_m;
-            return true;
-        }
-    return bzs_refuse(call, "ERR unsupported unit provided. please use M, KM, FT, MI");
+    *unit_m_out = bzs_metres_of_unit(call->argv[index]);
+    return *unit_m_out > 0 || bzs_refuse(call, "ERR unsupported unit provided. please use M, KM, FT, MI");
 }
 
 static void reply_degrees(struct bzs_reply *reply, double degrees) {

@@ -1,0 +1,295 @@
+#include "commands/search/asking.h"
+
+#include "cluster/gate.h"
+#include "commands/data.h"
+#include "dispatch/aside.h"
+#include "dispatch/stand_in.h"
+#include "search/explain.h"
+#include "session/rights.h"
+
+/** What a question may cost in the loop. One that needs more begins again in a side thread. */
+enum {
+    TRIAL_KEYS = 2048,
+    TRIAL_MS = 2,
+    TRIAL_REPLY_BYTES = 1 << 20,
+    TRIAL_QUERY_BYTES = 4096,
+    TRIAL_ARGUMENTS = 256
+};
+
+/* ---- The index ---- */
+
+bool bzs_asking_has_all_keys(struct bzs_call *call) {
+    if (!bzs_gate_is_split(call->server->cluster))
+        return true;
+    bzs_reply_error(call->reply, "ERR '%s' is not supported with several groups: each has a part of the keys",
+                    call->command->name);
+    return false;
+}
+
+bool bzs_asking_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error) {
+    if (status == BLITZDB_NOT_FOUND)
+        return bzs_refuse(call, "Unknown index name");
+    if (status == BLITZDB_CANCELED)
+        return bzs_refuse(call, "Timeout limit was reached");
+    if (error == NULL || (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE))
+        return bzs_data_succeeded(call, status);
+    bzs_reply_error(call->reply, "ERR %s",
+                    error->text[0] != '\0' ? error->text : blitzdb_status_text(status));
+    return false;
+}
+
+struct visit {
+    struct bzs_asking asking;
+    void (*work)(struct bzs_asking *asking);
+};
+
+static void visit_index(void *user, const blitzdb_index_info *info) {
+    struct visit *visit = user;
+    visit->asking.info = info;
+    visit->asking.source.index = info->index;
+    if (!bzs_rights_refuse_index(visit->asking.call, info->index))
+        visit->work(&visit->asking);
+}
+
+void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_asking *asking)) {
+    struct visit visit = {
+        {.call = call, .at = name_at + 1, .source.dialect = 1, .question = BLITZDB_QUESTION_INIT}, work};
+    struct bzs_asking *asking = &visit.asking;
+    asking->reply_size_max = (size_t)call->server->config->search_reply_max;
+    if ((call->command->flags & BZS_WRITE) == 0) {
+        if (!bzs_asking_has_all_keys(call))
+            return;
+        asking->is_trial = bzs_stand_in_is_possible(call);
+        asking->question.timeout_ms = (uint32_t)call->server->config->search_timeout_ms;
+    }
+    asking->question.index = bzs_asking_name(asking, call->argv[name_at]);
+    if (asking->question.index != NULL)
+        bzs_asking_succeeded(
+            call, blitzdb_index_describe(call->db, asking->question.index, visit_index, &visit), NULL);
+    bzs_pile_deinit(&asking->pile);
+}
+
+/* ---- Arguments ---- */
+
+bool bzs_asking_accept(struct bzs_asking *asking, const char *words) {
+    bool is_there =
+        asking->at < asking->call->argc && bzs_slice_is_among(asking->call->argv[asking->at], words);
+    if (is_there)
+        asking->option_at = asking->at++;
+    return is_there;
+}
+
+bool bzs_asking_refuse(struct bzs_asking *asking, const char *why) {
+    struct bzs_slice option = asking->call->argv[asking->option_at];
+    bzs_reply_error(asking->call->reply, "Bad arguments for %.*s: %s", bzs_shown_size(option), option.data,
+                    why);
+    return false;
+}
+
+const struct bzs_slice *bzs_asking_several(struct bzs_asking *asking, uint64_t count) {
+    if (count > asking->call->argc - asking->at) {
+        bzs_asking_refuse(asking, "Expected an argument, but none provided");
+        return NULL;
+    }
+    asking->at += count;
+    return asking->call->argv + asking->at - count;
+}
+
+bool bzs_asking_text(struct bzs_asking *asking, struct bzs_slice *text_out) {
+    const struct bzs_slice *text = bzs_asking_several(asking, 1);
+    *text_out = text != NULL ? *text : bzs_slice_of("");
+    return text != NULL;
+}
+
+bool bzs_asking_number(struct bzs_asking *asking, uint64_t most, uint64_t *number_out) {
+    struct bzs_slice text;
+    int64_t number;
+    if (!bzs_asking_text(asking, &text))
+        return false;
+    if (!bzs_parse_integer(text, &number))
+        return bzs_asking_refuse(asking, "Could not convert argument to expected type");
+    if (number < 0 || (uint64_t)number > most)
+        return bzs_asking_refuse(asking, "Value is outside acceptable bounds");
+    *number_out = (uint64_t)number;
+    return true;
+}
+
+bool bzs_asking_list(struct bzs_asking *asking, const struct bzs_slice **items_out, size_t *count_out) {
+    uint64_t count = 0;
+    *items_out =
+        bzs_asking_number(asking, BZS_ASKING_LIST_MAX, &count) ? bzs_asking_several(asking, count) : NULL;
+    *count_out = count;
+    return *items_out != NULL;
+}
+
+bool bzs_asking_lacks(struct bzs_asking *asking, struct bzs_slice what) {
+    bzs_reply_error(asking->call->reply, BZS_QUERY_LACKS, bzs_shown_size(what), what.data);
+    return false;
+}
+
+bool bzs_asking_unknown(struct bzs_asking *asking, const char *lacking) {
+    struct bzs_slice word;
+    if (!bzs_asking_text(asking, &word))
+        return false;
+    if (bzs_slice_is_among(word, lacking))
+        return bzs_asking_lacks(asking, word);
+    bzs_reply_error(asking->call->reply, "Unknown argument `%.*s`", bzs_shown_size(word), word.data);
+    return false;
+}
+
+bool bzs_asking_language(struct bzs_asking *asking) {
+    return bzs_asking_accept(asking, "english") ||
+           bzs_asking_lacks(asking, bzs_slice_of("Stemming by LANGUAGE"));
+}
+
+bool bzs_asking_option(struct bzs_asking *asking) {
+    struct bzs_query_source *source = &asking->source;
+    uint64_t number = 0;
+    if (bzs_asking_accept(asking, "params"))
+        return bzs_asking_list(asking, &source->params, &source->param_count) &&
+               (source->param_count % 2 == 0 ||
+                bzs_asking_refuse(asking, "Expected names and values in pairs"));
+    if (bzs_asking_accept(asking, "dialect")) {
+        if (!bzs_asking_accept(asking, "1 2 3 4"))
+            return bzs_asking_refuse(asking, "Expected 1, 2, 3 or 4");
+        source->dialect = asking->call->argv[asking->option_at].data[0] - '0';
+    } else if (bzs_asking_accept(asking, "timeout")) {
+        if (!bzs_asking_number(asking, UINT32_MAX, &number))
+            return false;
+        asking->question.timeout_ms = (uint32_t)number;
+    } else if (bzs_asking_accept(asking, "nostopwords")) {
+        source->keeps_stop_words = true;
+    } else if (bzs_asking_accept(asking, "language")) {
+        return bzs_asking_language(asking);
+    } else if (!bzs_asking_accept(asking, "verbatim withcount withoutcount")) {
+        return bzs_asking_unknown(
+            asking, "withscores addscores explainscore scorer withpayloads payload withsortkeys "
+                    "highlight summarize slop inorder expander inkeys apply filter");
+    }
+    return true;
+}
+
+static void *allocated(struct bzs_asking *asking, void *memory) {
+    if (memory == NULL)
+        bzs_reply_status(asking->call, BLITZDB_NO_MEMORY);
+    return memory;
+}
+
+void *bzs_asking_take(struct bzs_asking *asking, size_t count, size_t item_size) {
+    return allocated(asking, bzs_pile_take(&asking->pile, count, item_size));
+}
+
+const char *bzs_asking_name(struct bzs_asking *asking, struct bzs_slice name) {
+    if (name.size <= BZS_ASKING_NAME_MAX && memchr(name.data, '\0', name.size) == NULL)
+        return allocated(asking, bzs_pile_copy(&asking->pile, name));
+    bzs_refuse(asking->call, "ERR The name of an index or a field is too long, or has a zero byte");
+    return NULL;
+}
+
+/* ---- The question ---- */
+
+bool bzs_asking_parse(struct bzs_asking *asking) {
+    const struct bzs_query *query = &asking->query;
+    asking->source.text = asking->call->argv[2];
+    if (!bzs_query_parse(&asking->source, &asking->pile, &asking->query))
+        return bzs_refuse(asking->call, query->error);
+    asking->question.filter = query->filter;
+    asking->question.near = query->near;
+    asking->question.near_field = query->near_field;
+    asking->question.nearest = query->nearest;
+    return true;
+}
+
+/** By its name, or else by that in the hash. */
+static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_slice name) {
+    const blitzdb_field *field = bzs_schema_field(index, name);
+    for (size_t i = 0; field == NULL && i < index->field_count; i++)
+        if (index->fields[i].source != NULL && bzs_slice_equals(name, bzs_slice_of(index->fields[i].source)))
+            field = &index->fields[i];
+    return field;
+}
+
+bool bzs_asking_column(struct bzs_asking *asking, struct bzs_slice name, blitzdb_column *column_out) {
+    const struct bzs_query *query = &asking->query;
+    const blitzdb_field *field = field_called(asking->info->index, name);
+    if (query->distance_name != NULL && bzs_slice_equals(name, bzs_slice_of(query->distance_name)))
+        *column_out = (blitzdb_column){.field = query->near_field, .kind = BLITZDB_COLUMN_DISTANCE};
+    else
+        *column_out = (blitzdb_column){.field = field != NULL ? field->name : bzs_asking_name(asking, name)};
+    return column_out->field != NULL;
+}
+
+bool bzs_asking_is_long(const struct bzs_call *call) {
+    return call->argc > TRIAL_ARGUMENTS || (call->argc > 2 && call->argv[2].size > TRIAL_QUERY_BYTES);
+}
+
+static bool begin_again_aside(struct bzs_asking *asking) {
+    if (!bzs_aside_hand_over(asking->call))
+        bzs_reply_status(asking->call, BLITZDB_NO_MEMORY);
+    return false;
+}
+
+bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
+    blitzdb_error error = {0};
+    blitzdb_question question = asking->question;
+    question.error = &error;
+    if (asking->is_trial) {
+        question.effort = TRIAL_KEYS;
+        question.timeout_ms = TRIAL_MS;
+    }
+    blitzdb_status status = blitzdb_ask(asking->call->db, &question, fn, user);
+    if (asking->is_trial && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
+        return begin_again_aside(asking);
+    return bzs_asking_succeeded(asking->call, status, &error) && bzs_asking_has_all_keys(asking->call);
+}
+
+bool bzs_asking_is_full(const struct bzs_asking *asking, const struct bzs_reply *gathered) {
+    return gathered->failed || gathered->size > asking->reply_size_max ||
+           (asking->is_trial && gathered->size > TRIAL_REPLY_BYTES);
+}
+
+bool bzs_asking_fits(struct bzs_asking *asking, struct bzs_reply *gathered) {
+    if (!bzs_asking_is_full(asking, gathered))
+        return true;
+    if (gathered->failed)
+        bzs_reply_status(asking->call, BLITZDB_NO_MEMORY);
+    else if (gathered->size > asking->reply_size_max)
+        bzs_refuse(asking->call,
+                   "ERR The reply is larger than search-reply-limit: ask for fewer rows or fields");
+    else
+        begin_again_aside(asking);
+    bzs_reply_deinit(gathered);
+    return false;
+}
+
+void bzs_asking_reply_datum(struct bzs_asking *asking, struct bzs_reply *reply, const blitzdb_field *field,
+                            const blitzdb_datum *datum) {
+    char buffer[BZS_EXPLAIN_DATUM_SIZE];
+    if (datum->kind == BLITZDB_DATUM_NONE || bzs_asking_is_full(asking, reply)) {
+        bzs_reply_null(reply);
+        return;
+    }
+    bool is_point =
+        field != NULL && field->kind == BLITZDB_FIELD_POINT && asking->info->index->type != BLITZDB_TYPE_HASH;
+    struct bzs_slice text = bzs_explain_datum(datum, is_point, buffer);
+    bzs_reply_bulk(reply, text.data, text.size);
+}
+
+void bzs_asking_reply_head(struct bzs_reply *reply, uint64_t total, size_t count) {
+    if (reply->protocol == 2) {
+        bzs_reply_array(reply, 1 + count);
+        bzs_reply_integer(reply, (int64_t)total);
+        return;
+    }
+    bzs_reply_map(reply, 5);
+    bzs_reply_text(reply, "attributes");
+    bzs_reply_array(reply, 0);
+    bzs_reply_text(reply, "warning");
+    bzs_reply_array(reply, 0);
+    bzs_reply_text(reply, "total_results");
+    bzs_reply_integer(reply, (int64_t)total);
+    bzs_reply_text(reply, "format");
+    bzs_reply_text(reply, "STRING");
+    bzs_reply_text(reply, "results");
+    bzs_reply_array(reply, count);
+}

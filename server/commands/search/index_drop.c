@@ -1,0 +1,84 @@
+/**
+ * @file
+ * @brief FT.DROPINDEX, and the older FT.DROP, which deletes the keys unless it is told not to.
+ */
+#include "commands/data.h"
+#include "commands/long.h"
+#include "commands/search/asking.h"
+#include "session/changes.h"
+
+struct deletion {
+    struct bzs_call *call;
+    blitzdb_status status;
+};
+
+static int delete_key(void *user, const blitzdb_row *row) {
+    struct deletion *deletion = user;
+    blitzdb_status status = blitzdb_del(deletion->call->db, row->key.data, row->key.size);
+    if (status == BLITZDB_OK)
+        bzs_call_changed(deletion->call, BZS_EVENTS_GENERIC, "del", bzs_slice_of_bytes(row->key));
+    else if (status != BLITZDB_NOT_FOUND)
+        deletion->status = status;
+    return deletion->status != BLITZDB_OK;
+}
+
+static bool delete_keys(struct bzs_asking *asking) {
+    struct deletion deletion = {asking->call, BLITZDB_OK};
+    return bzs_asking_has_all_keys(asking->call) && bzs_asking_ask(asking, delete_key, &deletion) &&
+           bzs_data_succeeded(asking->call, deletion.status);
+}
+
+/** The index goes last, so that a command that has failed half-way can be sent again. */
+static void drop(struct bzs_asking *asking, bool with_keys) {
+    struct bzs_call *call = asking->call;
+    if (call->argc == 3 && call->argv[2].size == 0) /* how redis-py leaves the option out */
+        asking->at++;
+    if (asking->at < call->argc)
+        bzs_asking_unknown(asking, "");
+    else if ((!with_keys || delete_keys(asking)) &&
+             bzs_asking_succeeded(call, blitzdb_index_drop(call->db, asking->question.index), NULL))
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static void drop_index(struct bzs_asking *asking) {
+    drop(asking, bzs_asking_accept(asking, "dd"));
+}
+
+static void drop_all(struct bzs_asking *asking) {
+    drop(asking, !bzs_asking_accept(asking, "keepdocs"));
+}
+
+static void run_dropindex(struct bzs_call *call) {
+    bzs_asking_run(call, 1, drop_index);
+}
+
+static void run_drop(struct bzs_call *call) {
+    bzs_asking_run(call, 1, drop_all);
+}
+
+const struct bzs_command bzs_commands_index_drop[] = {
+    {.name = "ft.dropindex",
+     .handler = run_dropindex,
+     .is_long = bzs_long_once_loaded,
+     .arity = -2,
+     .flags = BZS_WRITE,
+     .categories = BZS_AT_SEARCH | BZS_AT_DANGEROUS,
+     .group = BZS_GROUP_SEARCH,
+     .since = "2.0.0",
+     .summary = "Removes an index, and with DD its keys.",
+     .complexity = "O(N) for N keys",
+     .arguments = "index ?dd=DD"},
+    {.name = "ft.drop",
+     .handler = run_drop,
+     .is_long = bzs_long_once_loaded,
+     .arity = -2,
+     .flags = BZS_WRITE,
+     .categories = BZS_AT_SEARCH | BZS_AT_DANGEROUS,
+     .group = BZS_GROUP_SEARCH,
+     .since = "1.0.0",
+     .summary = "Removes an index, and without KEEPDOCS its keys.",
+     .complexity = "O(N) for N keys",
+     .arguments = "index ?keepdocs=KEEPDOCS",
+     .replaced = "2.0.0 FT.DROPINDEX"},
+    {.name = NULL},
+};

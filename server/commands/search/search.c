@@ -1,0 +1,261 @@
+/**
+ * @file
+ * @brief FT.SEARCH, and FT.EXPLAIN, which takes the same arguments.
+ */
+#include "commands/search/asking.h"
+#include "search/explain.h"
+
+enum { DEFAULT_LIMIT = 10 };
+
+/** How a column stands in the reply. */
+struct label {
+    struct bzs_slice name;
+    const blitzdb_field *field;
+};
+
+struct search {
+    struct bzs_asking *asking;
+    bool is_keys_only, is_falling;
+    const struct bzs_slice *sort_by, *returns; /**< NULL: not given */
+    size_t return_count;
+    blitzdb_column *columns; /**< those with a label, then the one to sort by */
+    struct label *labels;
+    size_t label_count;
+    struct bzs_reply rows;
+    size_t row_count;
+    uint64_t total;
+};
+
+/* ---- Arguments ---- */
+
+static bool refuse_property(struct bzs_asking *asking, struct bzs_slice name) {
+    bzs_reply_error(asking->call->reply, "Property `%.*s` not loaded nor in schema", bzs_shown_size(name),
+                    name.data);
+    return false;
+}
+
+static bool read_restriction(struct bzs_asking *asking, bool is_circle) {
+    struct bzs_query_restriction *added = bzs_asking_take(asking, 1, sizeof(*added));
+    if (added == NULL)
+        return false;
+    *added = (struct bzs_query_restriction){asking->source.restrictions,
+                                            bzs_asking_several(asking, is_circle ? 5 : 3), is_circle};
+    asking->source.restrictions = added;
+    return added->words != NULL;
+}
+
+static bool read_infields(struct bzs_asking *asking) {
+    const blitzdb_index *index = asking->info->index;
+    const struct bzs_slice *names;
+    size_t count;
+    if (!bzs_asking_list(asking, &names, &count))
+        return false;
+    asking->source.passed_over = count > 0 ? UINT64_MAX : 0;
+    for (size_t i = 0; i < count; i++) {
+        const blitzdb_field *field = bzs_schema_field(index, names[i]);
+        if (field == NULL)
+            return refuse_property(asking, names[i]);
+        asking->source.passed_over &= ~(UINT64_C(1) << (field - index->fields));
+    }
+    return true;
+}
+
+static bool read_option(struct search *search) {
+    struct bzs_asking *asking = search->asking;
+    if (bzs_asking_accept(asking, "limit"))
+        return bzs_asking_number(asking, INT64_MAX, &asking->question.offset) &&
+               bzs_asking_number(asking, INT64_MAX, &asking->question.limit);
+    if (bzs_asking_accept(asking, "return"))
+        return bzs_asking_list(asking, &search->returns, &search->return_count);
+    if (bzs_asking_accept(asking, "sortby")) {
+        search->sort_by = bzs_asking_several(asking, 1);
+        search->is_falling = !bzs_asking_accept(asking, "asc") && bzs_asking_accept(asking, "desc");
+        return search->sort_by != NULL;
+    }
+    if (bzs_asking_accept(asking, "nocontent")) {
+        search->is_keys_only = true;
+        return true;
+    }
+    if (bzs_asking_accept(asking, "filter"))
+        return read_restriction(asking, false);
+    if (bzs_asking_accept(asking, "geofilter"))
+        return read_restriction(asking, true);
+    return bzs_asking_accept(asking, "infields") ? read_infields(asking) : bzs_asking_option(asking);
+}
+
+static bool read_arguments(struct search *search) {
+    struct bzs_asking *asking = search->asking;
+    asking->question.limit = DEFAULT_LIMIT;
+    for (asking->at = 3; asking->at < asking->call->argc;)
+        if (!read_option(search))
+            return false;
+    search->is_keys_only |= search->returns != NULL && search->return_count == 0;
+    return bzs_asking_parse(asking);
+}
+
+/* ---- Columns ---- */
+
+static struct bzs_slice without_at(struct bzs_slice name) {
+    return bzs_slice_from(name, name.size > 0 && name.data[0] == '@');
+}
+
+static bool show(struct search *search, struct bzs_slice name, struct bzs_slice label) {
+    const blitzdb_index *index = search->asking->info->index;
+    const blitzdb_field *field = bzs_schema_field(index, name);
+    blitzdb_column *column = &search->columns[search->label_count];
+    if (!bzs_asking_column(search->asking, name, column))
+        return false;
+    if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
+        search->labels[search->label_count++] = (struct label){label, field};
+    return true;
+}
+
+static bool show_returned(struct search *search) {
+    for (size_t i = 0; i < search->return_count; i++) {
+        struct bzs_slice name = without_at(search->returns[i]);
+        bool is_renamed = i + 2 < search->return_count && bzs_arg_is(search->returns[i + 1], "as");
+        i += is_renamed ? 2 : 0;
+        if (!show(search, name, is_renamed ? search->returns[i] : name))
+            return false;
+    }
+    return true;
+}
+
+static bool show_all(struct search *search) {
+    struct bzs_asking *asking = search->asking;
+    const blitzdb_index *index = asking->info->index;
+    const char *distance = asking->query.distance_name;
+    bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
+    if (index->type == BLITZDB_TYPE_HASH)
+        asking->question.flags = BLITZDB_QUESTION_WHOLE_HASH;
+    else
+        for (size_t i = 0; is_fine && i < index->field_count; i++)
+            is_fine = show(search, bzs_slice_of(index->fields[i].name), bzs_slice_of(index->fields[i].name));
+    return is_fine;
+}
+
+static bool add_order(struct search *search, struct bzs_slice name) {
+    struct bzs_asking *asking = search->asking;
+    blitzdb_column *column = &search->columns[asking->question.column_count++];
+    if (!bzs_asking_column(asking, name, column))
+        return false;
+    column->order = search->is_falling ? -1 : 1;
+    return bzs_schema_field(asking->info->index, bzs_slice_of(column->field)) != NULL ||
+           refuse_property(asking, name);
+}
+
+static bool choose_columns(struct search *search) {
+    struct bzs_asking *asking = search->asking;
+    size_t most = search->return_count + asking->info->index->field_count + 2;
+    search->columns = bzs_asking_take(asking, most, sizeof(*search->columns));
+    search->labels = search->columns != NULL ? bzs_asking_take(asking, most, sizeof(*search->labels)) : NULL;
+    if (search->labels == NULL)
+        return false;
+    if (!search->is_keys_only && !(search->returns != NULL ? show_returned(search) : show_all(search)))
+        return false;
+    asking->question.columns = search->columns;
+    asking->question.column_count = search->label_count;
+    return search->sort_by == NULL || add_order(search, without_at(*search->sort_by));
+}
+
+/* ---- The reply ---- */
+
+static void put_content(struct search *search, const blitzdb_row *row) {
+    struct bzs_reply *rows = &search->rows;
+    size_t asked = search->asking->question.column_count;
+    size_t pairs = (row->column_count - asked) / 2;
+    for (size_t i = 0; i < search->label_count; i++)
+        pairs += row->columns[i].kind != BLITZDB_DATUM_NONE;
+    if (rows->protocol == 3)
+        bzs_reply_text(rows, "extra_attributes");
+    bzs_reply_map(rows, pairs);
+    for (size_t i = 0; i < search->label_count; i++) {
+        if (row->columns[i].kind == BLITZDB_DATUM_NONE)
+            continue;
+        bzs_reply_bulk(rows, search->labels[i].name.data, search->labels[i].name.size);
+        bzs_asking_reply_datum(search->asking, rows, search->labels[i].field, &row->columns[i]);
+    }
+    for (size_t i = asked; i < row->column_count; i++)
+        bzs_asking_reply_datum(search->asking, rows, NULL, &row->columns[i]);
+}
+
+static int put_row(void *user, const blitzdb_row *row) {
+    struct search *search = user;
+    struct bzs_reply *rows = &search->rows;
+    if (rows->protocol == 3) {
+        bzs_reply_map(rows, search->is_keys_only ? 2 : 3);
+        bzs_reply_text(rows, "id");
+    }
+    bzs_reply_bulk(rows, row->key.data, row->key.size);
+    if (!search->is_keys_only)
+        put_content(search, row);
+    if (rows->protocol == 3) {
+        bzs_reply_text(rows, "values");
+        bzs_reply_array(rows, 0);
+    }
+    search->row_count++;
+    return bzs_asking_is_full(search->asking, rows);
+}
+
+static void search_index(struct bzs_asking *asking) {
+    struct bzs_reply *reply = asking->call->reply;
+    struct search search = {.asking = asking, .rows.protocol = reply->protocol};
+    asking->question.total_out = &search.total;
+    if (read_arguments(&search) && choose_columns(&search) &&
+        bzs_asking_ask(asking, asking->question.limit > 0 ? put_row : NULL, &search) &&
+        bzs_asking_fits(asking, &search.rows)) {
+        bool has_pairs = reply->protocol == 2 && !search.is_keys_only;
+        bzs_asking_reply_head(reply, search.total, has_pairs ? 2 * search.row_count : search.row_count);
+        bzs_reply_take(reply, &search.rows);
+    }
+    asking->question.total_out = NULL;
+    bzs_reply_deinit(&search.rows);
+}
+
+static void run_search(struct bzs_call *call) {
+    bzs_asking_run(call, 1, search_index);
+}
+
+static void explain(struct bzs_asking *asking) {
+    struct bzs_reply text = {0};
+    if (!read_arguments(&(struct search){.asking = asking}))
+        return;
+    bzs_explain_query(&asking->query, asking->info->index, &text);
+    if (bzs_asking_fits(asking, &text))
+        bzs_reply_take_verbatim(asking->call->reply, &text);
+}
+
+static void run_explain(struct bzs_call *call) {
+    bzs_asking_run(call, 1, explain);
+}
+
+const struct bzs_command bzs_commands_search[] = {
+    {.name = "ft.search",
+     .handler = run_search,
+     .is_long = bzs_asking_is_long,
+     .arity = -3,
+     .flags = BZS_READONLY,
+     .group = BZS_GROUP_SEARCH,
+     .since = "1.0.0",
+     .summary = "Finds the keys of an index that a query describes.",
+     .complexity = "O(N) for N keys that have to be looked at",
+     .arguments =
+         "index query ?nocontent=NOCONTENT ?verbatim=VERBATIM ?nostopwords=NOSTOPWORDS "
+         "?*+filter=FILTER{field min:double max:double} "
+         "?*+geofilter=GEOFILTER{field longitude:double latitude:double radius:double unit} "
+         "?infields=INFIELDS{count:integer *field} ?return=RETURN{count:integer *field} "
+         "?sortby=SORTBY{field ?order(asc=ASC desc=DESC)} ?limit=LIMIT{offset:integer count:integer} "
+         "?milliseconds:integer=TIMEOUT ?params=PARAMS{count:integer *pair{name value}} "
+         "?dialect:integer=DIALECT"},
+    {.name = "ft.explain",
+     .handler = run_explain,
+     .is_long = bzs_asking_is_long,
+     .arity = -3,
+     .flags = BZS_READONLY,
+     .group = BZS_GROUP_SEARCH,
+     .since = "1.0.0",
+     .summary = "Shows how a query is understood.",
+     .complexity = "O(N) for N bytes of the query",
+     .arguments = "index query ?params=PARAMS{count:integer *pair{name value}} ?dialect:integer=DIALECT"},
+    {.name = NULL},
+};
