@@ -549,6 +549,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
     blitzdb_add_script(integration 600 ordered_scan ${BLITZDB_PYTHON} ${scripts}/ordered_scan.py ${server})
+    blitzdb_add_script(
+        integration 600 search ${BLITZDB_PYTHON} ${scripts}/search.py ${server}
+        --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
     blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(
@@ -713,6 +716,7 @@ if(thread_sanitizer_at EQUAL -1)
         blitzdb_add_fuzz_target(resp blitzdb_server_core)
         blitzdb_add_fuzz_target(config blitzdb_server_core)
         blitzdb_add_fuzz_target(rules blitzdb_server_core)
+        blitzdb_add_fuzz_target(query blitzdb_server_core)
         blitzdb_add_fuzz_target(connection blitzdb_server_core)
         blitzdb_add_fuzz_target(dump blitzdb_transfer)
         blitzdb_add_fuzz_target(rdb_file blitzdb_transfer)

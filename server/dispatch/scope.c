@@ -75,3 +75,23 @@ blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const s
                                                      : BLITZDB_SECTION_READS;
     return options;
 }
+
+blitzdb_status bzs_scope_run_alone(const struct bzs_call *call, bool grows,
+                                   blitzdb_status (*step)(struct bzs_call *call, const void *user),
+                                   const void *user) {
+    struct bzs_call inside = *call;
+    if (call->session->in_exec)
+        return step(&inside, user);
+    blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    options.whole = 1;
+    options.kind = grows ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
+    blitzdb_status status = blitzdb_section_begin(call->db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, call->session->keyspace, &inside.db);
+    if (status == BLITZDB_OK)
+        status = step(&inside, user);
+    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status == BLITZDB_OK ? ended : status;
+}

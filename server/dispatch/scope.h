@@ -32,4 +32,9 @@ static inline void bzs_scope_deinit(struct bzs_scope *scope) {
 /** The options of a section about a scope, with the watches and the kind of a queue unless that is NULL. */
 blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const struct bzs_multi *multi);
 
+/** Runs a step of a write without keys in a section with all locks: its transaction's, or a new one. */
+blitzdb_status bzs_scope_run_alone(const struct bzs_call *call, bool grows,
+                                   blitzdb_status (*step)(struct bzs_call *call, const void *user),
+                                   const void *user);
+
 #endif

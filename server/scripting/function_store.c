@@ -1,5 +1,6 @@
 #include "scripting/function_store.h"
 
+#include "dispatch/scope.h"
 #include "engine/shared.h"
 
 /** Never 0, which is "not known". */
@@ -30,11 +31,14 @@ uint64_t bzs_function_store_version(struct bzs_server *server) {
 }
 
 /** The handle is of a section that has all locks. */
-static blitzdb_status put(struct bzs_server *server, blitzdb *db, const struct bzs_function_update *update) {
+static blitzdb_status put(struct bzs_call *call, const void *user) {
+    const struct bzs_function_update *update = user;
+    struct bzs_server *server = call->server;
     size_t size = update->counts.libraries > 0 ? update->payload.size : 0;
     if (update->version != NULL && *update->version != server->functions_version)
         return BLITZDB_CONDITION_FAILED;
-    blitzdb_status status = blitzdb_attachment_set(db, BZS_LIBRARIES_ATTACHMENT, update->payload.data, size);
+    blitzdb_status status =
+        blitzdb_attachment_set(call->db, BZS_LIBRARIES_ATTACHMENT, update->payload.data, size);
     if (status == BLITZDB_OK) {
         server->functions_version++;
         server->functions_counted = packed(update->counts);
@@ -43,21 +47,7 @@ static blitzdb_status put(struct bzs_server *server, blitzdb *db, const struct b
 }
 
 blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update) {
-    if (call->session->in_exec)
-        return put(call->server, call->db, update);
-    blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
-    blitzdb_section *section;
-    blitzdb *db;
-    options.whole = 1;
-    options.kind = update->grows ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
-    blitzdb_status status = blitzdb_section_begin(call->db, &options, &section);
-    if (status != BLITZDB_OK)
-        return status;
-    status = blitzdb_section_handle(section, 0, &db);
-    if (status == BLITZDB_OK)
-        status = put(call->server, db, update);
-    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
-    return status == BLITZDB_OK ? ended : status;
+    return bzs_scope_run_alone(call, update->grows, put, update);
 }
 
 blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb_payload *payload_out) {

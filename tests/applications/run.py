@@ -47,6 +47,7 @@ FEATURES = {
     b"pubsub": "messages",
     b"transactions": "transactions",
     b"scripting": "scripts",
+    b"search": "search",
 }
 
 

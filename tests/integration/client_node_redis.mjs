@@ -21,5 +21,26 @@ const seen = [];
 for await (const keys of client.scanIterator({ MATCH: 'n*' })) seen.push(...[].concat(keys));
 assert.deepEqual(seen, ['number']);
 assert.match(await client.info(), /redis_version:7/);
+
+const vector = (...numbers) => Buffer.from(new Float32Array(numbers).buffer);
+const schema = {
+  name: { type: 'TEXT', SORTABLE: true },
+  kind: 'TAG',
+  age: 'NUMERIC',
+  v: { type: 'VECTOR', ALGORITHM: 'HNSW', TYPE: 'FLOAT32', DIM: 2, DISTANCE_METRIC: 'L2', M: 16 },
+};
+await client.ft.create('pets', schema, { ON: 'HASH', PREFIX: 'pet:' });
+await assert.rejects(client.ft.create('pets', schema), { message: 'Index already exists' });
+await client.hSet('pet:1', { name: 'Old Tom', kind: 'cat', age: 9, v: vector(0, 0) });
+await client.hSet('pet:2', { name: 'Rex', kind: 'dog', age: 3, v: vector(3, 4) });
+const found = async (...query) => (await client.ft.search('pets', ...query)).documents.map(({ id, value }) => ({ id, ...value }));
+assert.deepEqual(await found('tom @kind:{cat}', { RETURN: ['age'] }), [{ id: 'pet:1', age: '9' }]);
+assert.deepEqual(await found('*=>[KNN 1 @v $v AS d]', { PARAMS: { v: vector(3, 2) }, RETURN: ['d'] }), [{ id: 'pet:2', d: '4' }]);
+assert.deepEqual((await client.ft.searchNoContent('pets', '*', { SORTBY: 'age' })).documents, ['pet:2', 'pet:1']);
+assert.equal((await client.ft.info('pets')).attributes[1].type, 'TAG');
+assert.deepEqual(await client.ft._list(), ['pets']);
+await client.ft.dropIndex('pets', { DD: true });
+assert.equal(await client.exists('pet:1'), 0);
+
 await client.close();
 assert.deepEqual(errors, []);

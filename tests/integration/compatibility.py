@@ -27,7 +27,7 @@ def named(heading, column, known):
     """Reads `GET, CONFIG (GET, SET), MEMORY (all)`; what stands behind a semicolon is for people."""
     names = set()
     for cell in cells(heading, column):
-        for name, children in re.findall(r"([A-Z][A-Z_-]+)(?: \((.*?)\))?", cell.split(";")[0]):
+        for name, children in re.findall(r"([A-Z][A-Z_.-]+)(?: \((.*?)\))?", cell.split(";")[0]):
             if children == "all":
                 names |= {each for each in known if each.startswith(name + "|")}
             else:

@@ -10,6 +10,8 @@
 #define BLITZDB_TESTS_COMMAND_LINES_H
 
 #define WITH_GROUP(command) ("XADD new 1 0 v|XGROUP CREATE new g 0|" command)
+#define WITH_INDEX(command)                                                                                  \
+    ("FT.CREATE i SCHEMA f TAG f AS n NUMERIC f AS t TEXT g GEO|FT.SEARCH i *|" command)
 
 /* One entry a line would hide what is missing. */
 /* clang-format off */
@@ -118,6 +120,11 @@ static const char *const command_lines[] = {
      "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x09\\x00\\x72\\xad\\x4c\\x90\\x6a\\xbb\\x7e\\xfb"
      "\""),
     "*MULTI|HSET h f 2|LPOP l|EXEC",
+    /* Search */
+    "FT.CREATE i PREFIX 1 h STOPWORDS 1 a SCHEMA f AS n NUMERIC", WITH_INDEX("FT.ALTER i SCHEMA ADD x TAG"),
+    WITH_INDEX("FT.SEARCH i * SORTBY n"), WITH_INDEX("FT.SEARCH i -@f:{a\\-b} RETURN 1 x FILTER n 0 9"),
+    WITH_INDEX("FT.EXPLAIN i x,y* GEOFILTER g 1 2 3 km"), WITH_INDEX("FT.TAGVALS i f"), WITH_INDEX("FT._LIST"),
+    "~FT.CREATE i SCHEMA f TAG|FT.INFO i", WITH_INDEX("FT.DROPINDEX i"), WITH_INDEX("FT.DROP i KEEPDOCS"),
 };
 /* clang-format on */
 

@@ -3,6 +3,7 @@
  * @brief DBSIZE, FLUSHDB, FLUSHALL and SWAPDB: commands on whole keyspaces, which Redis calls databases.
  */
 #include "commands/data.h"
+#include "search/schema.h"
 #include "session/changes.h"
 
 #include <limits.h>
@@ -12,6 +13,42 @@ static void run_dbsize(struct bzs_call *call) {
 
     if (bzs_data_succeeded(call, blitzdb_count(call->db, &keys, NULL)))
         bzs_reply_integer(call->reply, (int64_t)keys);
+}
+
+struct dropping {
+    blitzdb *db;
+    blitzdb_status status;
+};
+
+/** A program relies on the indexes that it has declared. */
+static void drop_if_of_client(void *user, const blitzdb_index_info *info) {
+    struct dropping *dropping = user;
+    if (bzs_schema_note(info->index) == NULL)
+        return;
+    blitzdb_status status = blitzdb_index_drop(dropping->db, info->index->name);
+    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
+        dropping->status = status;
+}
+
+static blitzdb_status drop_indexes(blitzdb *db) {
+    struct dropping dropping = {db, BLITZDB_OK};
+    blitzdb_status status = blitzdb_index_describe(db, NULL, drop_if_of_client, &dropping);
+    return status == BLITZDB_OK ? dropping.status : status;
+}
+
+static blitzdb_status flush_keyspace(blitzdb *db) {
+    blitzdb_status status = drop_indexes(db);
+    return status == BLITZDB_OK ? blitzdb_flush_keyspace(db) : status;
+}
+
+static blitzdb_status flush_all(blitzdb *db) {
+    blitzdb_status status = BLITZDB_OK;
+    for (unsigned i = 0; status == BLITZDB_OK && i < BLITZDB_KEYSPACES; i++) {
+        status = blitzdb_keyspace(db, i, &db);
+        if (status == BLITZDB_OK)
+            status = drop_indexes(db);
+    }
+    return status == BLITZDB_OK ? blitzdb_flush_all(db) : status;
 }
 
 /** FLUSHDB and FLUSHALL. ASYNC and SYNC are accepted and mean the same: the keys are gone when the reply
@@ -29,11 +66,11 @@ static void flush(struct bzs_call *call, blitzdb_status (*flush_keys)(blitzdb *d
 }
 
 static void run_flushdb(struct bzs_call *call) {
-    flush(call, blitzdb_flush_keyspace);
+    flush(call, flush_keyspace);
 }
 
 static void run_flushall(struct bzs_call *call) {
-    flush(call, blitzdb_flush_all);
+    flush(call, flush_all);
 }
 
 /** Reads the index of a database into an int; the name ("first") goes into the error reply. */

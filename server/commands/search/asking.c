@@ -4,6 +4,7 @@
 #include "commands/data.h"
 #include "dispatch/aside.h"
 #include "dispatch/stand_in.h"
+#include "engine/shared.h"
 #include "search/explain.h"
 #include "session/rights.h"
 
@@ -229,6 +230,20 @@ static bool begin_again_aside(struct bzs_asking *asking) {
     return false;
 }
 
+static void check_again(void *user, const blitzdb_index_info *info) {
+    struct bzs_call **call = user;
+    if (bzs_rights_refuse_index(*call, info->index))
+        *call = NULL;
+}
+
+bool bzs_asking_is_still_allowed(struct bzs_asking *asking) {
+    struct bzs_call *allowed = asking->call;
+    blitzdb_status status = BLITZDB_OK;
+    if (!bzs_rights_are_all(allowed->session))
+        status = blitzdb_index_describe(allowed->db, asking->question.index, check_again, &allowed);
+    return allowed != NULL && bzs_asking_succeeded(allowed, status, NULL) && bzs_asking_has_all_keys(allowed);
+}
+
 bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
     blitzdb_error error = {0};
     blitzdb_question question = asking->question;
@@ -240,7 +255,7 @@ bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
     blitzdb_status status = blitzdb_ask(asking->call->db, &question, fn, user);
     if (asking->is_trial && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
         return begin_again_aside(asking);
-    return bzs_asking_succeeded(asking->call, status, &error) && bzs_asking_has_all_keys(asking->call);
+    return bzs_asking_succeeded(asking->call, status, &error) && bzs_asking_is_still_allowed(asking);
 }
 
 bool bzs_asking_is_full(const struct bzs_asking *asking, const struct bzs_reply *gathered) {

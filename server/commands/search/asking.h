@@ -80,6 +80,9 @@ bool bzs_asking_parse(struct bzs_asking *asking);
 /** The column that a name without `@` means, once the query is read: its distance, or a field. */
 bool bzs_asking_column(struct bzs_asking *asking, struct bzs_slice name, blitzdb_column *column_out);
 
+/** Once a question has begun: another index may have taken the name before, or another group some keys. */
+bool bzs_asking_is_still_allowed(struct bzs_asking *asking);
+
 /** Puts the question. `fn` gathers in a writer of its own. */
 bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user);
 

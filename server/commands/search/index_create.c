@@ -4,6 +4,7 @@
  */
 #include "base/floating.h"
 #include "commands/search/asking.h"
+#include "dispatch/scope.h"
 #include "session/rights.h"
 
 enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };
@@ -255,8 +256,20 @@ static void alter(struct bzs_asking *asking) {
         declare(&draft, BLITZDB_INDEX_REPLACE);
 }
 
-static void run_alter(struct bzs_call *call) {
+static blitzdb_status alter_alone(struct bzs_call *call, const void *user) {
+    (void)user;
     bzs_asking_run(call, 1, alter);
+    return BLITZDB_OK;
+}
+
+/** Nobody else may alter or drop the index between the reading of its fields and its replacement. */
+static void run_alter(struct bzs_call *call) {
+    uint64_t reply_start = bzs_reply_stream_end(call->reply);
+    blitzdb_status status = bzs_scope_run_alone(call, true, alter_alone, NULL);
+    if (status != BLITZDB_OK) {
+        bzs_reply_truncate(call->reply, reply_start);
+        bzs_reply_status(call, status);
+    }
 }
 
 #define FIELDS                                                                                               \

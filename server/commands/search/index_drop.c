@@ -8,24 +8,31 @@
 #include "session/changes.h"
 
 struct deletion {
-    struct bzs_call *call;
-    blitzdb_status status;
+    struct bzs_asking *asking;
+    bool has_begun, is_answered;
 };
 
-static int delete_key(void *user, const blitzdb_row *row) {
-    struct deletion *deletion = user;
-    blitzdb_status status = blitzdb_del(deletion->call->db, row->key.data, row->key.size);
+static bool delete_key(struct bzs_call *call, struct bzs_slice key) {
+    blitzdb_status status = blitzdb_del(call->db, key.data, key.size);
     if (status == BLITZDB_OK)
-        bzs_call_changed(deletion->call, BZS_EVENTS_GENERIC, "del", bzs_slice_of_bytes(row->key));
-    else if (status != BLITZDB_NOT_FOUND)
-        deletion->status = status;
-    return deletion->status != BLITZDB_OK;
+        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
+    return status == BLITZDB_NOT_FOUND || bzs_data_succeeded(call, status);
+}
+
+static int delete_row(void *user, const blitzdb_row *row) {
+    struct deletion *deletion = user;
+    deletion->has_begun = deletion->has_begun || bzs_asking_is_still_allowed(deletion->asking);
+    deletion->is_answered =
+        !deletion->has_begun || !delete_key(deletion->asking->call, bzs_slice_of_bytes(row->key));
+    return deletion->is_answered;
 }
 
 static bool delete_keys(struct bzs_asking *asking) {
-    struct deletion deletion = {asking->call, BLITZDB_OK};
-    return bzs_asking_has_all_keys(asking->call) && bzs_asking_ask(asking, delete_key, &deletion) &&
-           bzs_data_succeeded(asking->call, deletion.status);
+    struct deletion deletion = {.asking = asking};
+    if (!bzs_asking_has_all_keys(asking->call))
+        return false;
+    blitzdb_status status = blitzdb_ask(asking->call->db, &asking->question, delete_row, &deletion);
+    return !deletion.is_answered && bzs_asking_succeeded(asking->call, status, NULL);
 }
 
 /** The index goes last, so that a command that has failed half-way can be sent again. */

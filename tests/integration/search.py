@@ -1,0 +1,279 @@
+#!/usr/bin/python3
+"""Indexes on the wire: search.py --server PROGRAM [--scripts 0|1] [--group 0|1]"""
+
+import argparse
+import shlex
+import signal
+import struct
+
+import redis
+from group_process import Group, ask_all, until
+from redis.commands.search.field import GeoField, NumericField, TagField, TextField, VectorField
+from redis.commands.search.query import GeoFilter, NumericFilter, Query
+from server_process import ServerProcess, stopped_at_end
+from wire import Client, Failure, expect
+
+try:
+    from redis.commands.search.index_definition import IndexDefinition, IndexType
+except ImportError:  # before redis-py 6
+    from redis.commands.search.indexDefinition import IndexDefinition, IndexType
+
+
+def vector(*numbers):
+    return struct.pack("%df" % len(numbers), *numbers)
+
+
+CREATE = """FT.CREATE i ON HASH PREFIX 1 p: SCORE 1.0 SCHEMA t TEXT WEIGHT 1.0 NOSTEM u TEXT k TAG
+    k AS exact TAG SEPARATOR ; CASESENSITIVE weight AS n NUMERIC SORTABLE g GEO
+    v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 16"""
+HASHES = {
+    "p:1": ("t", "The red fox", "u", "quick", "k", "Wild, New York", "weight", "1.50", "g", "13.4,52.5", "v", vector(0, 0)),
+    "p:2": ("t", "fox, red-haired", "k", "a@b.c,wild", "weight", -2, "g", "13.5,52.5", "v", vector(1, 0)),
+    "p:3": ("t", "blue bird 3.5", "u", "red", "k", "tame", "weight", 2**53 + 1, "v", vector(3, 4)),
+    "p:4": ("u", "Größe of a bird"),
+    "other": ("t", "red fox"),
+}
+PARAMS = ("PARAMS", 8, "v", vector(3, 0), "two", 2, "tag", "a@b.c", "word", "bird")
+# A query, and the keys that it finds: in both dialects, or in the first and the second. None: it is refused.
+QUERIES = [
+    ("*", "1234"), ("", ""), ("RED", "123"), ("red fox", "12"), ("red, fox!", "12"), ("quick|blue", "13"), ("Größe", "4"),
+    ('"red fox"', "1"), ('"of a bird"', "4"), (r"red\-haired", "2"), ("red-haired", "13"), ("3.5", "3"), ("bi*", "34"),
+    ("the", ""), ("the fox", "12"), ("fox -the", "12"), ("the*", "1"), ("-red", "4"), ("--red", "123"), ("-*", ""),
+    ("@u:red", "3"), ("@t|u:bird", "34"), ("@t:(red|blue) -@u:qu*", "23"), ("(@t:'fox re*')", "12"), ("@t:-red", "34"),
+    ("@t:blue red", "", "3"), ("-red bird", "124", "4"), ('red fox | "blue" bird', "3", "123"),
+    ("red fox | blue bird", "123"), ("@u:quick|blue", "1", "13"), ("@k:{tame} | @k:{wild} @n:[-2 -2]", "2", "23"),
+    ("@k:{WILD}", "12"), ("@k:{ new york | tame }", "13"), (r"@k:{New\ York}", "1"), (r"@k:{a\@b\.c}", "2"),
+    ('@k:{"a@b.c"}', "2"), ("@k:{ne*}", "1"), (r"@k:{ne\*}", ""), ("@exact:{Tame}", ""), ("@exact:{a@b.c,wild}", "2"),
+    ("@n:[-2 1.5]", "12"), ("@n:[(-2 +inf]", "13"), ("@n:[-inf, (1.5]", "2"), ("@n:[9007199254740993]", "3"),
+    ("@n:[2 1]", ""), ("@n>1.5", "3"), ("@n>=1.5", "13"), ("@n<1.5", "2"), ("(@n <= 1.5)", "12"), ("@n==-2", "2"),
+    ("@n!=-2", "134"), ("bird ismissing(@k)", "4"), ("@g:[13.4 52.5 6 km]", "1"), ("@g:[13.4 52.5 6 mi]", "12"),
+    ("(fox)=>{$weight: 1.0;}", "12"), ("(" * 59 + "fox" + ")" * 59, "12"),
+    ("$word", None, "34"), ("@k:{$tag}", None, "2"), ("@n:[($two inf]", None, "3"), ("*=>[KNN $two @v $v]", None, "12"),
+    ("(-@k:{wild})=>[KNN 2 @v $v EF_RUNTIME 9]", None, "3"), ("*=>[KNN 0 @v $v]", None, ""),
+    ("@v:[VECTOR_RANGE 4 $v] | blue", None, "23"),
+]
+BAD_QUERIES = {
+    "Syntax error at offset": ["(fox", "fox)", "()", "fox|", '"fox', "@k:{", "@k:{}", "@n:[1 2 3]", "@n:[a b]", "@n=1", "@t:'x",
+                               "@t:'x)'", "a:b", "*=>[KNN -1 @v $v]", "*=>[KNN 1 @v $v", "*=>[KNN 1 @v $v] x"],
+    "Unknown field": ["@x:y"], "Expected a": ["@t:{x}", "@k:x", "@k:[1 2]", "*=>[KNN 1 @n $v]"], "No such parameter": ["$x"],
+    "Fuzzy": ["%fox%"], "optional": ["~fox"], "Suffix": ["*ox", "f*x", "w'f?x'", "@k:{*ld}"], "slop": ["(a b)=>{$slop: 1}"],
+    "blob size (1)": ["*=>[KNN 1 @v $two]"], "already exists": ["*=>[KNN 1 @v $v AS n]"],
+    "GeoFilter": ["@g:[1 91 1 m]", "@g:[1 1 -1 m]", "@g:[1 1 1 yd]"],
+    "too deeply": ["(" * 9999, "-" * 9999, "(x|y " * 40 + ")" * 40], "too large": ["x " * 9999, "x" * (2**20 + 1)],
+}
+BAD_COMMANDS = {
+    CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name",
+    "FT.DROPINDEX x": "Unknown index name", "FT.DROPINDEX i x": "Unknown argument `x`", "FT.TAGVALS i t": "Not a tag",
+    "FT.CREATE x ON JSON SCHEMA a TAG": "JSON is not", "FT.CREATE x LANGUAGE german SCHEMA a TAG": "Stemming",
+    "FT.CREATE x SCHEMA a TEXT WEIGHT 2": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
+    "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE FLOAT64": "FLOAT64 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
+    "FT.CREATE x PREFIX 9 a SCHEMA a TAG": "for PREFIX", "FT.CREATE x PREFIX 1 a": "No schema", "FT.CREATE x SCHEMA a b": "type",
+    "FT.CREATE x SCHEMA" + "".join(" f%d TAG" % i for i in range(65)): "limited to 64", "FT.INFO i\0": "zero byte",
+    "FT.ALTER i SCHEMA ADD n TAG": "Duplicate field in schema - n", "FT.SEARCH i * WITHSCORES": "WITHSCORES is not",
+    "FT.SEARCH i * HIGHLIGHT": "HIGHLIGHT is not", "FT.SEARCH i * LIMIT 0 -1": "for LIMIT", "FT.SEARCH i * SORTBY x": "`x`",
+    "FT.SEARCH i * DIALECT 5": "for DIALECT", "FT.SEARCH i * PARAMS 1 a": "for PARAMS", "FT.SEARCH i * FILTER n 1": "for FILTER",
+}
+COUNT = "FT.SEARCH i * LIMIT 0 0"
+
+
+def same(got, wanted, what=""):
+    expect(got == wanted, "%s: %.500r, not %.500r" % (what, got, wanted))
+
+
+def plain(reply):
+    if isinstance(reply, dict):
+        return {plain(name): plain(value) for name, value in reply.items()}
+    if isinstance(reply, list):
+        return [plain(each) for each in reply]
+    return reply.decode(errors="replace") if isinstance(reply, bytes) else reply
+
+
+def run(client, line, *more):
+    return plain(client.ask(*shlex.split(line), *more))
+
+
+def answers(client, line, wanted="OK"):
+    same(run(client, line), wanted, line)
+
+
+def refuses(client, line, why, *more):
+    reply = run(client, line, *more)
+    expect(isinstance(reply, Failure) and why in reply, "%s %.80r: %.200r, not %r" % (line, more, reply, why))
+
+
+def fill(client):
+    answers(client, "FLUSHALL")
+    ask_all(client, [("HSET", key, *fields) for key, fields in HASHES.items()])
+    answers(client, CREATE)
+    return client
+
+
+def language(_, client):
+    for query, *wanted in QUERIES:
+        for dialect, keys in ((1, wanted[0]), (2, wanted[-1])):
+            reply = run(client, "FT.SEARCH i", query, "NOCONTENT", *PARAMS, "DIALECT", dialect)
+            found = None if isinstance(reply, Failure) else "".join(sorted(key[2:] for key in reply[1:]))
+            same(found, keys, (query, dialect, reply))
+    for why, queries in BAD_QUERIES.items():
+        for query in queries:
+            refuses(client, "FT.SEARCH i", why, query, *PARAMS, "DIALECT", 2)
+    for line, why in BAD_COMMANDS.items():
+        refuses(client, line, why)
+    answers(client, "FT.EXPLAIN i '@k:{a*} -@n:[(1 2]'", "INTERSECT {\n  TAG @k begins a\n  NOT {\n    NUMERIC @n > 1 <= 2\n  }\n}\n")
+
+
+def replies(server, client):
+    answers(client, "FT.SEARCH i -red", [1, "p:4", list(HASHES["p:4"])])
+    answers(client, "FT.SEARCH i * SORTBY n DESC LIMIT 1 2 RETURN 5 n u AS w x",
+            [4, "p:1", ["n", "1.50", "w", "quick"], "p:2", ["n", "-2"]])
+    answers(client, "FT.SEARCH i quick RETURN 2 g k", [1, "p:1", ["g", "13.4,52.5", "k", "Wild, New York"]])
+    answers(client, "FT.SEARCH i * SORTBY n RETURN 0", [4, "p:2", "p:1", "p:3", "p:4"])
+    answers(client, "FT.SEARCH i * SORTBY n LIMIT %d %d" % (2**63 - 1, 2**63 - 1), [4])
+    answers(client, "FT.SEARCH i the NOSTOPWORDS NOCONTENT", [1, "p:1"])
+    answers(client, "FT.SEARCH i red INFIELDS 1 u NOCONTENT", [1, "p:3"])
+    answers(client, "FT.TAGVALS i k", ["a@b.c", "new york", "tame", "wild"])
+    for query in ("*=>[KNN 2 @v $v AS d]", "@v:[VECTOR_RANGE 9 $v]=>{$YIELD_DISTANCE_AS: d}"):
+        same(run(client, "FT.SEARCH i '%s' SORTBY d DESC RETURN 1 d DIALECT 2" % query, *PARAMS),
+             [2, "p:1", ["d", "9"], "p:2", ["d", "4"]])
+    same(run(client, "FT.SEARCH i '*=>[KNN 1 @v $v]' DIALECT 2", *PARAMS)[2][:2], ["__v_score", "4"])
+    newer = Client(server, 3)
+    row = {"id": "p:3", "extra_attributes": {"u": "red"}, "values": []}
+    answers(newer, "FT.SEARCH i blue RETURN 1 u",
+            {"attributes": [], "warning": [], "total_results": 1, "format": "STRING", "results": [row]})
+    same(run(newer, "FT.SEARCH i blue NOCONTENT")["results"], [{"id": "p:3", "values": []}])
+    info = run(newer, "FT.INFO i")
+    same([info["num_docs"], info["percent_indexed"], info["index_definition"]["prefixes"]], [4, 1, ["p:"]])
+    same(info["attributes"][4], {"identifier": "weight", "attribute": "n", "type": "NUMERIC", "flags": ["SORTABLE"]})
+    same(run(client, "COMMAND LIST FILTERBY MODULE search").count("ft.search"), 1)
+
+
+def helpers_of_redis_py(server, _):
+    client = redis.Redis("127.0.0.1", server.port)
+    index = client.ft("py")
+    fields = [TextField("t"), NumericField("weight", sortable=True), GeoField("g"),
+              VectorField("v", "FLAT", {"TYPE": "FLOAT32", "DIM": 2, "DISTANCE_METRIC": "IP", "INITIAL_CAP": 9})]
+    for deletes in (False, True):
+        index.create_index(fields, stopwords=["blue"], definition=IndexDefinition(["p:"], index_type=IndexType.HASH))
+        index.alter_schema_add([TagField("k")])
+        same([each.weight for each in index.search(Query("blue fox @k:{wild}").sort_by("weight")).docs], ["-2", "1.50"])
+        query = Query("*").add_filter(NumericFilter("weight", 0, "+inf")).add_filter(GeoFilter("g", 13, 52, 99))
+        same([each.id for each in index.search(query.no_content()).docs], ["p:1"])
+        [nearest] = index.search(Query("*=>[KNN 1 @v $v AS d]").dialect(2), {"v": vector(1, 1)}).docs
+        same((nearest.id, nearest.d, index.info()["stopwords_list"]), ("p:3", "-6", [b"blue"]))
+        index.dropindex(deletes)
+        same(client.dbsize(), 1 if deletes else 5)
+
+
+def large_questions(_, client):
+    """They begin again in a side thread, and the commands behind them wait."""
+    ask_all(client, [("HSET", "p:x%d" % i, "weight", i, "t", "x y") for i in range(2500)])
+    first, behind = ask_all(client, ["FT.SEARCH i x LIMIT 0 9999 RETURN 0".split(), ["DEL", "p:x0"]])
+    same((first[0], len(set(first[1:])), behind), (2500, 2500, 1))
+    endless = "|".join('"x z%d"' % i for i in range(4000))
+    refuses(client, "FT.SEARCH i", "Timeout limit was reached", endless, "TIMEOUT", 1)
+    client.ask("HSET", "p:3", "large", "x" * 2**21)
+    answers(client, "FT.SEARCH i blue RETURN 1 large", [1, "p:3", ["large", "x" * 2**21]])
+    answers(client, "CONFIG SET search-reply-limit 2mb")
+    refuses(client, "FT.SEARCH i blue", "search-reply-limit")
+    answers(client, "CONFIG SET search-timeout 1")
+    refuses(client, "FT.SEARCH i", "Timeout limit was reached", endless)
+    answers(client, "FT.DROPINDEX i DD")
+    answers(client, "KEYS *", ["other"])
+    answers(client, "CONFIG SET search-timeout 0")
+
+
+def rivals_alter(server, client):
+    rivals = [Client(server) for _ in range(4)]
+    for number, rival in enumerate(rivals):
+        rival.connection.sendall(b"".join(b"FT.ALTER i SCHEMA ADD f%d_%d TAG\r\n" % (number, i) for i in range(14)))
+    same({rival.read() for rival in rivals for _ in range(14)}, {b"OK"})
+    same(len(client.ask_map("FT.INFO", "i")[b"attributes"]), 7 + 4 * 14)
+
+
+def transactions(_, client):
+    lines = ["MULTI", "DEL p:1", COUNT, "FT.DROPINDEX i DD", CREATE, "HSET p:9 x y", "FT.ALTER i SCHEMA ADD x TAG",
+             "FT.SEARCH i @x:{y}", "FLUSHALL", "FT._LIST"]
+    ask_all(client, [line.split() for line in lines])
+    answers(client, "EXEC", [1, [3], "OK", "OK", 1, "OK", [1, "p:9", ["x", "y"]], "OK", []])
+
+
+def scripts(server, client):
+    count = "return redis.call('FT.SEARCH', 'i', '*', 'LIMIT', 0, 0)"
+    same(run(client, "EVAL", "redis.call('DEL', 'p:1') " + count, 0), [3])
+    same(run(client, "EVAL_RO", count, 0), [3])
+    refuses(user_with(server, client, "~q* +@all"), "EVAL", "NOPERM", count, 0)
+    same(run(client, "EVAL", "redis.call('FLUSHDB') return redis.call('FT._LIST')", 0), [])
+
+
+def user_with(server, admin, rules):
+    ask_all(admin, [("ACL SETUSER ann reset on nopass " + rules).split()])
+    client = Client(server)
+    answers(client, "AUTH ann x")
+    return client
+
+
+def rights(server, client):
+    for rules in ("~p:1*", "~p:", "~p:?", "%W~p:*", "~p[:*", "~q* (~p:* +get)"):
+        user = user_with(server, client, "+@search " + rules)
+        for line in (COUNT, "FT.SEARCH i " + "x" * 5000, "FT.INFO i", "FT.TAGVALS i k", "FT.DROPINDEX i"):
+            refuses(user, line, "NOPERM")
+        answers(user, "FT._LIST", [])
+    same(client.as_map(client.ask("ACL", "LOG", 1)[0])[b"object"], b"i")
+    for rules in ("%R~p:*", "%R~?*", "%R~*"):
+        user = user_with(server, client, "+@search " + rules)
+        answers(user, COUNT, [4])
+        for line in ("FT.DROPINDEX i DD", "FT.DROP i", "FT.ALTER i SCHEMA ADD x TAG"):
+            refuses(user, line, "NOPERM")
+    user = user_with(server, client, "+@search ~p:*")
+    refuses(user, "FT.CREATE x SCHEMA t TEXT", "NOPERM")
+    refuses(user, "FT.CREATE x PREFIX 2 p: o SCHEMA t TEXT", "NOPERM")
+    answers(user, "FT.CREATE x PREFIX 1 p:1 SCHEMA t TEXT")
+
+
+def restarts(server, client):
+    for line in ("SAVE", "FT.ALTER i SCHEMA ADD u AS x TAG", "SELECT 1", CREATE, "FLUSHDB"):
+        answers(client, line)
+    server.signal(signal.SIGKILL)
+    server.start()
+    client = Client(server)
+    answers(client, "FT.SEARCH i 'the @x:{red}' NOCONTENT", [1, "p:3"])
+    answers(client, "SELECT 1")
+    answers(client, "FT._LIST", [])
+
+
+def groups(program):
+    with Group(program, "--threads", 1, "--search-timeout", 0) as group:
+        leader = group.leader()
+        fill(leader.client())
+        follower = group.followers()[0].client()
+        for line in (COUNT, "FT._LIST", CREATE):
+            refuses(follower, line, "MOVED 0 " + leader.address)
+        answers(follower, "READONLY")
+        until(lambda: run(follower, COUNT) == [4], "the follower has the index")
+        leader.end()
+        leader = group.leader()
+        answers(leader, "FT.SEARCH i blue NOCONTENT", [1, "p:3"])
+        with Group(program, "--threads", 1, size=1) as other:
+            answers(leader, "CLUSTER MEET %s %d" % (other.leader().host, other.leader().port))
+            for line in (COUNT, "FT.INFO i", CREATE, "FT.DROPINDEX i DD"):
+                refuses(leader, line, "several groups")
+            answers(leader, "FT.DROPINDEX i")
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--scripts", type=int, default=1)
+    parser.add_argument("--group", type=int, default=1)
+    options = parser.parse_args()
+    cases = [language, replies, helpers_of_redis_py, large_questions, rivals_alter, transactions, rights, restarts]
+    with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --threads 2 --search-timeout 0".split())) as server:
+        for case in cases + [scripts] * options.scripts:
+            print(case.__name__, flush=True)
+            case(server, fill(Client(server)))
+    if options.group:
+        groups(options.server)
+
+
+if __name__ == "__main__":
+    main()
