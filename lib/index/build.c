@@ -28,8 +28,9 @@ static void add_entry(void *user, bzd_ref ref) {
     if (clash != NULL)
         piece->status = bzd_error_set(piece->error, BLITZDB_DUPLICATE, 0,
                                       "field '%.64s': two keys have the same value", clash->is.name);
-    else if (!bzd_index_follow(index, NULL, entry, entry))
-        piece->status = BLITZDB_NO_MEMORY;
+    bzd_index_follow(index, NULL, entry, entry);
+    if (index->unique != 0)
+        bzd_index_catch_up(index->all);
 }
 
 /** The next shard is locked. */
@@ -39,19 +40,21 @@ static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error)
                           BLITZDB_OK};
     const uint64_t enough = index->changes + PAIRS_PER_PIECE;
     uint64_t cursor = index->cursor;
+    index->has_failed = false;
     for (unsigned i = 0; i < BUCKETS_PER_PIECE; i++)
         cursor = bzd_table_scan(&piece.shard->table, cursor, load_entry, &piece);
     for (unsigned i = 0; i < BUCKETS_PER_PIECE && index->changes < enough; i++) {
         cursor = bzd_table_scan(&piece.shard->table, index->cursor, add_entry, &piece);
-        if (piece.status != BLITZDB_OK)
-            break;
+        bzd_index_catch_up(index->all);
+        if (piece.status != BLITZDB_OK || index->has_failed)
+            return piece.status != BLITZDB_OK ? piece.status : BLITZDB_NO_MEMORY;
         index->cursor = cursor;
         if (cursor == 0) {
             index->built_shards++;
             break;
         }
     }
-    return piece.status;
+    return BLITZDB_OK;
 }
 
 blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb_error *error) {
@@ -97,11 +100,10 @@ static bool fill_tree(struct bzd_index *index, unsigned tree, const struct bzd_b
     if (spare == NULL)
         return false;
     const struct bzd_pair *pairs = sort_pairs((void *)unsorted->data, spare, count);
-    size_t done = 0;
-    while (done < count && bzd_pairs_change(&index->trees[tree], &index->memory, pairs[done], true))
-        done++;
+    for (size_t i = 0; i < count && !index->has_failed; i++)
+        bzd_index_change(index, &index->trees[tree], pairs[i], true);
     bzd_free(unsorted->env, spare);
-    return done == count;
+    return !index->has_failed;
 }
 
 void bzd_build_by_sorting(struct bzd_index *index) {
@@ -117,7 +119,6 @@ void bzd_build_by_sorting(struct bzd_index *index) {
         is_fine = is_fine && (unsorted[i].size == 0 || fill_tree(index, i, &unsorted[i]));
         bzd_buffer_deinit(&unsorted[i]);
     }
-    bzd_followers_count(index->all->lock.store, index->memory.bytes);
     if (!is_fine)
         bzd_index_clear(index, false);
 }

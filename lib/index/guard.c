@@ -50,12 +50,14 @@ static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bz
             is_locked = true;
         }
         if (index->state != BZD_INDEX_DROPPED)
-            (void)bzd_index_follow(index, was, is, fate == BZD_FATE_EXCHANGED ? before : after);
+            bzd_index_follow(index, was, is, fate == BZD_FATE_EXCHANGED ? before : after);
     }
+    if (!is_locked)
+        return fate;
     if (fate == BZD_FATE_EXCHANGED)
         exchange(before, after);
-    if (is_locked)
-        bzd_index_unlock(all);
+    bzd_index_catch_up(all);
+    bzd_index_unlock(all);
     return fate;
 }
 

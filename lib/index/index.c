@@ -69,14 +69,44 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
     return take_apart(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
 }
 
+void bzd_index_catch_up(struct bzd_indexes *all) {
+    struct bzd_pair_change *const end = all->waiting + all->waiting_count;
+    for (bool goes_on = true; goes_on;) {
+        goes_on = false;
+        for (struct bzd_pair_change *change = all->waiting; change < end; change++) {
+            change->loaded =
+                change->loaded != NULL ? bzd_pairs_load_ahead(change->loaded, change->pair) : NULL;
+            goes_on |= change->loaded != NULL;
+        }
+    }
+    for (const struct bzd_pair_change *change = all->waiting; change < end; change++)
+        bzd_index_change(change->index, change->root, change->pair, change->adds);
+    all->waiting_count = 0;
+}
+
+void bzd_index_change(struct bzd_index *index, struct bzd_pairs **root, struct bzd_pair pair, bool adds) {
+    const uint64_t bytes = index->memory.bytes;
+    bool is_done = bzd_pairs_change(root, &index->memory, pair, adds);
+    if (index->memory.bytes != bytes)
+        bzd_followers_count(index->all->lock.store, index->memory.bytes - bytes);
+    if (is_done)
+        return;
+    index->has_failed = true;
+    bzd_index_clear(index, false);
+}
+
 static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair pair, bool adds) {
+    struct bzd_indexes *all = index->all;
     if (pair.entry == NULL)
         return;
     index->changes++;
     if (index->unsorted != NULL)
         index->has_failed |= bzd_buffer_append(&index->unsorted[tree], &pair, sizeof pair) != BLITZDB_OK;
     else
-        index->has_failed |= !bzd_pairs_change(&index->trees[tree], &index->memory, pair, adds);
+        all->waiting[all->waiting_count++] =
+            (struct bzd_pair_change){index, &index->trees[tree], index->trees[tree], pair, adds};
+    if (all->waiting_count == BZD_PAIR_CHANGES_MAX)
+        bzd_index_catch_up(all);
 }
 
 static void change_field(struct bzd_index *index, unsigned field, struct bzd_slice bytes,
@@ -118,9 +148,8 @@ static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair
     change_pair(index, tree, is, true);
 }
 
-bool bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address) {
-    const uint64_t bytes = index->memory.bytes;
     const unsigned rest = index->field_count;
     if (after == NULL)
         address = NULL;
@@ -128,12 +157,6 @@ bool bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint
     if (index->lister == rest)
         replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
-    if (index->memory.bytes != bytes)
-        bzd_followers_count(index->all->lock.store, index->memory.bytes - bytes);
-    if (!index->has_failed)
-        return true;
-    bzd_index_clear(index, false);
-    return false;
 }
 
 void bzd_index_clear(struct bzd_index *index, bool is_built) {
@@ -145,6 +168,5 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
     bzd_followers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;
     index->built_shards = is_built ? store->shard_count : 0;
-    index->has_failed = false;
     index->all->has_work = true;
 }

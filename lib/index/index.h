@@ -41,12 +41,23 @@ struct bzd_index {
     uint32_t built_shards;
     uint64_t cursor;  /**< in the next shard */
     uint64_t changes; /**< of pairs: a measure of work */
-    bool has_failed;  /**< amid a change */
+    bool has_failed;  /**< was refused memory since a builder last looked */
     struct bzd_pair_memory memory;
     struct bzd_buffer *unsorted; /**< during open: for each tree, the pairs that it is to get */
     struct bzd_pairs **trees;
     struct bzd_field fields[];
 };
+
+/** Changes of pairs wait for each other, so that their cache misses overlap. */
+struct bzd_pair_change {
+    struct bzd_index *index;
+    struct bzd_pairs **root;
+    const struct bzd_pairs *loaded;
+    struct bzd_pair pair;
+    bool adds;
+};
+
+enum { BZD_PAIR_CHANGES_MAX = 8 };
 
 /** All indexes of a database; made with the first one, and kept until it is closed. */
 struct bzd_indexes {
@@ -58,6 +69,8 @@ struct bzd_indexes {
     struct bzd_mutex unique_mutex;
     struct bzd_follower_lock lock;
     struct bzd_view *newest_view;
+    unsigned waiting_count;
+    struct bzd_pair_change waiting[BZD_PAIR_CHANGES_MAX];
 };
 
 /** NULL: there never was one. */
@@ -89,9 +102,13 @@ static inline bool bzd_index_is_built(const struct bzd_index *index) {
 }
 
 /** Follows a key from one covered entry to another, whose bytes will stand at `address`; either may be NULL.
- * False: it was refused memory. */
-bool bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+ * The next function follows before trees are read or the lock is let go. */
+void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
+/** Makes the changes that wait. */
+void bzd_index_catch_up(struct bzd_indexes *all);
+/** Changes one of its trees at once. */
+void bzd_index_change(struct bzd_index *index, struct bzd_pairs **root, struct bzd_pair pair, bool adds);
 /** Empties the trees. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 

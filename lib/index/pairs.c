@@ -29,16 +29,20 @@ static size_t size_of_node(bool is_leaf) {
 }
 
 static inline bool is_behind(struct bzd_pair a, struct bzd_pair b) {
-    return (unsigned)(a.code > b.code) |
-           ((unsigned)(a.code == b.code) & (unsigned)((uintptr_t)a.entry > (uintptr_t)b.entry));
+#ifdef __SIZEOF_INT128__
+    return ((__uint128_t)a.code << 64 | (uintptr_t)a.entry) >
+           ((__uint128_t)b.code << 64 | (uintptr_t)b.entry);
+#else
+    return a.code != b.code ? a.code > b.code : (uintptr_t)a.entry > (uintptr_t)b.entry;
+#endif
 }
 
 /** The last slot that is not behind a pair, or else the first. No branch depends on the pairs. */
 static unsigned slot_of(const struct bzd_pairs *node, struct bzd_pair pair) {
-    unsigned slot = 0;
-    for (unsigned count = node->count; count > 1; count -= count / 2)
-        slot += is_behind(node->pairs[slot + count / 2], pair) ? 0 : count / 2;
-    return slot;
+    const struct bzd_pair *at = node->pairs;
+    for (size_t count = node->count; count > 1; count -= count / 2)
+        at = is_behind(at[count / 2], pair) ? at : at + count / 2;
+    return (unsigned)(at - node->pairs);
 }
 
 static inline __attribute__((always_inline)) void load_pairs(const struct bzd_pairs *node) {
@@ -207,8 +211,6 @@ static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, stru
     while (!node->is_leaf) {
         unsigned slot = slot_of(node, pair);
         struct bzd_pairs **children = node->below->children;
-        __builtin_prefetch(node->below->counts + slot);
-        load_pairs(children[slot]);
         if (!own(children + slot, memory))
             return false;
         if (adds ? children[slot]->count == WIDTH : children[slot]->count <= WIDTH_MIN) {
@@ -222,6 +224,17 @@ static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, stru
     for (int difference = change_leaf(node, pair, adds); depth > 0;)
         *counts[--depth] += (uint64_t)difference;
     return true;
+}
+
+const struct bzd_pairs *bzd_pairs_load_ahead(const struct bzd_pairs *node, struct bzd_pair pair) {
+    if (node->is_leaf)
+        return NULL;
+    unsigned slot = slot_of(node, pair);
+    const struct bzd_pairs *child = node->below->children[slot];
+    __builtin_prefetch(node->below->counts + slot);
+    __builtin_prefetch(child);
+    load_pairs(child);
+    return child;
 }
 
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,

@@ -43,6 +43,9 @@ struct bzd_pair_memory {
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,
                       bool adds);
 
+/** Starts loading the next node on the way to a pair, and returns it; NULL: there is none. */
+const struct bzd_pairs *bzd_pairs_load_ahead(const struct bzd_pairs *node, struct bzd_pair pair);
+
 /** Returns the root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);
 void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
