@@ -22,6 +22,8 @@
 
 #include <blitzdb/batch.h>
 #include <blitzdb/collection.h>
+#include <blitzdb/question.h>
+#include <blitzdb/scan.h>
 #include <blitzdb/stream.h>
 #include <blitzdb/types.h>
 
@@ -195,6 +197,55 @@ BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element)
  * @since 0.1.1
  */
 BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry);
+
+/**
+ * @brief The same for a key: a ::blitzdb_scan_fn.
+ *
+ * It appends an element with the key, its value and its expiry.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] entry what is appended.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.2.0
+ */
+BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
+
+/**
+ * @brief The same for a row of an answer: a ::blitzdb_row_fn.
+ *
+ * It appends an element whose bytes are the key and whose score is the number of columns, and then one for
+ * each ::blitzdb_datum: its `bytes`, `integer` as the value, `real` as the score and `kind` as the expiry.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] row what is appended.
+ * @return its `status`.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.2.0
+ */
+BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
+
+/**
+ * @brief The same for an index: a ::blitzdb_index_fn.
+ *
+ * It appends an element whose bytes are the name, whose value is `keys`, `entries`, `memory_bytes` and
+ * `percent` in 64 bits each and whose score is the number of fields, and then their names, with the kind as
+ * the score.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] info what is appended.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.2.0
+ */
+BLITZDB_API void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 
 #ifdef __cplusplus
 }

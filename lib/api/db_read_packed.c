@@ -111,3 +111,31 @@ int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry) {
     while (status == BLITZDB_OK && blitzdb_stream_next_field(entry, &element));
     return status;
 }
+
+void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry) {
+    blitzdb_pack_element(user, &(blitzdb_element){entry->key, entry->key_size, entry->value,
+                                                  entry->value_size, 0, entry->expire_at_ms});
+}
+
+int blitzdb_pack_row(void *user, const blitzdb_row *row) {
+    int status = blitzdb_pack_element(
+        user, &(blitzdb_element){row->key.data, row->key.size, .score = (double)row->column_count});
+    for (size_t i = 0; i < row->column_count; i++) {
+        const blitzdb_datum *it = &row->columns[i];
+        status = blitzdb_pack_element(user, &(blitzdb_element){it->bytes.data, it->bytes.size, &it->integer,
+                                                               sizeof it->integer, it->real, it->kind});
+    }
+    return status;
+}
+
+void blitzdb_pack_index(void *user, const blitzdb_index_info *info) {
+    const blitzdb_index *index = info->index;
+    const uint64_t numbers[] = {info->keys, info->entries, info->memory_bytes, info->percent};
+    blitzdb_pack_element(user, &(blitzdb_element){index->name, strlen(index->name), numbers, sizeof numbers,
+                                                  .score = (double)index->field_count});
+    for (size_t i = 0; i < index->field_count; i++) {
+        const blitzdb_field *field = &index->fields[i];
+        blitzdb_pack_element(user,
+                             &(blitzdb_element){field->name, strlen(field->name), .score = field->kind});
+    }
+}
