@@ -31,7 +31,9 @@ UNSIGNED = {4: "u32", 8: "u64"}
 TABLES = {
     "CONDITIONS": "IF_", "DURABILITIES": "DURABILITY_", "EVICTIONS": "EVICTION_", "TYPES": "TYPE_", "ONLY": "ONLY_",
     "RANGE_KINDS": "RANGE_", "RANGE_FLAGS": "RANGE_", "ENDS": "LIST_", "COMBINATIONS": "", "AGGREGATES": "AGGREGATE_",
-    "STREAM_FLAGS": "STREAM_",
+    "STREAM_FLAGS": "STREAM_", "KEY_FLAGS": "KEYS_", "FIELD_KINDS": "FIELD_", "FIELD_FLAGS": "FIELD_",
+    "FORMATS": "NUMBER_", "METRICS": "METRIC_", "INDEX_FLAGS": "INDEX_", "DATUM_KINDS": "DATUM_", "TESTS": "TEST_",
+    "FILTER_FLAGS": "FILTER_", "COLUMN_KINDS": "COLUMN_",
 }
 
 
@@ -149,7 +151,7 @@ def check_python(check):
         "CONDITIONS": blitzdb.Condition, "DURABILITIES": blitzdb.Durability, "EVICTIONS": blitzdb.Eviction,
         "ONLY": blitzdb.Only, "ENDS": blitzdb.End, "COMBINATIONS": blitzdb.Combination, "AGGREGATES": blitzdb.Aggregate,
     }
-    tables = vars(blitzdb.collection) | vars(blitzdb.stream)
+    tables = vars(blitzdb.collection) | vars(blitzdb.stream) | vars(blitzdb.queries)
     check.numbers("Python", tables | {table: kind.__members__ for table, kind in kinds.items()})
     check.version("Python", "%d.%d" % blitzdb.library.VERSION)
 
@@ -196,7 +198,7 @@ def check_node(check):
             found.append((field, at, kind))
             at += size
         check.equal(f"Node {name}", (found, at + -at % 8), check.headers.structure(name))
-    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs", "node/streams.cjs"))
+    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs", "node/streams.cjs", "node/queries.cjs"))
     check.equal("Node ERROR_BYTES", int(re.search(r"ERROR_BYTES = (\d+)", text).group(1)),
                 check.headers.ffi.sizeof("blitzdb_error"))
     check.version("Node", re.search(r"VERSION = '([\d.]+)'", text).group(1))
@@ -204,7 +206,7 @@ def check_node(check):
 
 
 def check_lua(check):
-    text = text_of("lua/blitzdb.lua", "lua/blitzdb/declarations.lua", "lua/blitzdb/collections.lua", "lua/blitzdb/streams.lua")
+    text = text_of("lua/blitzdb.lua", *sorted(HERE.glob("lua/blitzdb/*.lua")))
     for statement in statements_of(re.search(r"ffi\.cdef \[\[(.*?)\]\]", text, re.S).group(1)):
         found = normal(statement)
         opaque = re.fullmatch(r"typedef struct (\w+) (\w+)", found)

@@ -14,7 +14,7 @@
  * result, which is a value or a status. (A std::string that finds no memory does what it always does.) Keys
  * and values are std::string_view and hold any bytes; what comes out is copied. Handles are moved, not
  * copied. docs/bindings.md of the source tree is the manual, and the headers of C say what each call
- * promises. Collections are in blitzdb_collections.hpp.
+ * promises. Collections are in blitzdb_collections.hpp, indexes in blitzdb_queries.hpp.
  */
 #ifndef BLITZDB_HPP
 #define BLITZDB_HPP
@@ -130,6 +130,36 @@ struct set_options : blitzdb_set_options {
         condition = BLITZDB_IF_EQUAL;
         expected = value.data();
         expected_size = value.size();
+        return *this;
+    }
+};
+
+/** Which keys in order: the fields of blitzdb_key_range, with values. Bytes must live until the call. */
+struct key_range : blitzdb_key_range {
+    explicit key_range(std::string_view start = {}) noexcept : blitzdb_key_range() {
+        struct_size = sizeof(blitzdb_key_range);
+        flags = BLITZDB_KEYS_WITH_VALUES;
+        with(prefix, prefix_size, start);
+    }
+    key_range &from(std::string_view key) noexcept {
+        return with(low, low_size, key);
+    }
+    key_range &to(std::string_view key) noexcept {
+        return with(high, high_size, key);
+    }
+    /** Goes on with a walk that ended at this key. */
+    key_range &behind(std::string_view key) noexcept {
+        return with(after, after_size, key);
+    }
+    key_range &reversed() noexcept {
+        flags |= BLITZDB_KEYS_REVERSE;
+        return *this;
+    }
+
+  private:
+    key_range &with(const void *&data, std::size_t &size, std::string_view key) noexcept {
+        data = key.data() != nullptr ? key.data() : "";
+        size = key.size();
         return *this;
     }
 };
@@ -595,6 +625,16 @@ class keyspace {
     /** Only keys that match a glob, such as "user:*". */
     walk scan(std::string_view pattern) const {
         return scan_for(pattern.data() != nullptr ? pattern.data() : "", pattern.size());
+    }
+    /** The order is off after every open. */
+    blitzdbpp::status keep_order(blitzdb_order_mode mode = BLITZDB_ORDER_ON) {
+        return blitzdb_order_set(handle_, mode);
+    }
+    /** Sees no key twice. */
+    walk ordered(const key_range &range = key_range()) const {
+        walk begun;
+        begun.status_ = blitzdb_order_iterator_create(handle_, &range, begun.iterator_.out());
+        return begun;
     }
     result<std::string> random_key() const {
         void *memory;

@@ -5,6 +5,7 @@
 
 #include "blitzdb.hpp"
 #include "blitzdb_collections.hpp"
+#include "blitzdb_queries.hpp"
 
 int main() {
     blitzdbpp::options how;
@@ -45,5 +46,14 @@ int main() {
     if (board.mset({{"ann", 10}, {"bob", 30}, {"eve", 20}}))
         for (const auto &[name, score] : board.items(blitzdbpp::range::scores(15, 99).reversed()))
             std::cout << name << " " << score << "\n";
+
+    // Keys by what they hold.
+    struct item {
+        int stock;
+    };
+    status = create_index(*db, "items", BLITZDB_TYPE_STRING, {BLITZDBPP_MEMBER(item, stock)}, {"item:"});
+    status = db->set("item:tea", blitzdbpp::bytes_of(item{3}));
+    if (auto scarce = blitzdbpp::question("items").where(blitzdbpp::filter::range("stock", {}, 5)).ask(*db))
+        std::cout << scarce->at(0).key << "\n";
     return db->close().ok() ? 0 : 1;
 }

@@ -1,4 +1,5 @@
 /* The collections of the C++ binding; run in an empty folder. */
+#include "blitzdb_queries.hpp"
 #include "blitzdb_stream.hpp"
 #include "expect.hpp"
 
@@ -135,6 +136,69 @@ static void durable_and_closed() {
     EXPECT(*list(*database::open("collections.db"), "l").size() == 4);
 }
 
+static void keys_in_order(database db) {
+    const auto walked = [&](const key_range &which) {
+        std::string all;
+        for (const entry &found : db.ordered(which))
+            all += found.value;
+        return all;
+    };
+    for (const char *key : {"c", "ab", "b", "a"})
+        EXPECT(db.set(key, key).ok());
+    EXPECT(db.keep_order().ok() && walked(key_range()) == "aabbc" && walked(key_range().to({})).empty());
+    EXPECT(walked(key_range("a").behind("a")) == "ab" && walked(key_range().from("b").reversed()) == "cb");
+}
+
+struct item {
+    std::uint64_t id;
+    std::int32_t stock;
+    char name[4];
+    float look[2];
+    double price, place[2];
+};
+
+static void filters(const keyspace &db) {
+    const auto keys = [&](const filter &which) {
+        std::string all;
+        const auto rows = question("items").where(which).column("id", BLITZDB_COLUMN_FIELD, 1).ask(db);
+        EXPECT(rows);
+        for (const auto &row : *rows)
+            all += row.key;
+        return all;
+    };
+    filter chain = filter::equal("name", std::string("tea"));
+    for (int stock = 0; stock < 100; stock++)
+        chain = chain || filter::equal("stock", stock);
+    EXPECT(keys(chain) == "ab" && keys(!chain).empty() &&
+           keys(!!chain && filter::prefix("name", "j")) == "b");
+    EXPECT(keys(filter::range("price", 1.5, {}, BLITZDB_FILTER_ABOVE)) == "b");
+    EXPECT(keys(filter::equal("id", UINT64_MAX)) == "b" && keys(filter::present("id")) == "ab");
+    const double place[] = {13, 52.001};
+    EXPECT(keys(filter::within("place", bytes_of(place), 200)) == "a");
+}
+
+static void questions(database db) {
+    const item tea{1, -2, "tea", {1, 0}, 1.5, {13, 52}}, jam{UINT64_MAX, 5, "jam", {0, 1}, 2, {}};
+    const std::vector<blitzdb_field> fields{
+        BLITZDBPP_MEMBER(item, id).unique(), BLITZDBPP_MEMBER(item, stock), BLITZDBPP_MEMBER(item, name),
+        BLITZDBPP_MEMBER(item, look),        BLITZDBPP_MEMBER(item, price), BLITZDBPP_MEMBER(item, place)};
+    EXPECT(create_index(db, "items", BLITZDB_TYPE_STRING, fields, {"a", "b"}).ok());
+    EXPECT(db.set("a", bytes_of(tea)).ok() && db.set("b", bytes_of(jam)).ok() &&
+           db.set("c", bytes_of(jam)).ok());
+    EXPECT_STATUS(db.set("aa", bytes_of(tea)), BLITZDB_DUPLICATE);
+    const index_info info = indexes(db)->at("items");
+    EXPECT(info.keys == 2 && info.fields.at("look") == BLITZDB_FIELD_VECTOR);
+    filters(db);
+
+    question all = question("items").column("id").column("stock").column("name").column("price");
+    EXPECT(all.page(0, 0).ask(db)->empty() && all.page(1, 5).ask(db)->size() == 1);
+    const std::vector<datum> wanted{UINT64_MAX, std::int64_t{5}, "jam", 2.0};
+    EXPECT(all.page(0, 5).nearest_to("look", bytes_of(jam.look), 1).ask(db)->at(0).columns == wanted);
+    EXPECT(question("items").column("price", BLITZDB_COLUMN_SUM).ask(db)->at(0).columns[0] == datum(3.5));
+    EXPECT(drop_index(db, "items").ok() && indexes(db)->empty());
+    EXPECT_STATUS(all.ask(db).status(), BLITZDB_NOT_FOUND);
+}
+
 int main() {
     for (auto test : {hashes, sets, sorted_sets, lists, streams, changed_while_iterated, calls_on_keys,
                       steps_and_their_ends}) {
@@ -143,5 +207,7 @@ int main() {
         test(*db.select(3));
     }
     durable_and_closed();
+    keys_in_order(in_memory());
+    questions(in_memory());
     return 0;
 }

@@ -13,6 +13,7 @@ build = {
     blitzdb = "blitzdb.lua",
     ["blitzdb.collections"] = "blitzdb/collections.lua",
     ["blitzdb.declarations"] = "blitzdb/declarations.lua",
+    ["blitzdb.queries"] = "blitzdb/queries.lua",
     ["blitzdb.streams"] = "blitzdb/streams.lua",
     ["blitzdb.terms"] = "blitzdb/terms.lua",
   },

@@ -14,6 +14,7 @@ if not has_ffi then error("blitzdb.lua needs LuaJIT: run the program with luajit
 local bit = require "bit"
 require "blitzdb.declarations"
 local Holder = require "blitzdb.collections"
+local Queries = require "blitzdb.queries"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
 local check, found, took_place, refuse, fail = terms.check, terms.found, terms.took_place, terms.refuse, terms.fail
@@ -74,7 +75,7 @@ end
 
 -- The database. A core is shared by the handles of all keyspaces; `held` is the transaction or section that is open.
 
-local Database = setmetatable({}, { __index = Holder })
+local Database = setmetatable({}, { __index = Queries })
 Database.__index = Database
 
 local function make_room(core, room)

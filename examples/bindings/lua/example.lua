@@ -40,4 +40,10 @@ jobs:push_many { "shuffle", "deal" }
 board:mset { ann = 10, bob = 30, eve = 20 }
 print(user:get("name"), jobs:pop("head"))
 for name, score in board:pairs { score = { 15, math.huge }, reverse = true } do print(name, score) end
+
+-- Keys by what they hold.
+db:create_index("users", { name = "word", age = "number" }, { prefixes = { "user:" } })
+user:set("age", "31")
+local adults = db:ask("users", { where = { field = "age", min = 18 }, columns = { "name" } })
+print(adults[1].key, adults[1][1])
 db:close()

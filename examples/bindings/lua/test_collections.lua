@@ -197,3 +197,69 @@ on_memory("streams", function(db)
   equal(text(stream:acknowledge("g", { ids[2], last }), stream:trim { min_id = last }), "1 2")
   equal(text(stream:read_group("g", "c", { again = true })[1].id, stream:trim { max_length = 0 }), "1-2 1")
 end)
+
+on_memory("keys in order", function(db)
+  local function walk(range)
+    local found = {}
+    for key, value in db:ordered(range) do found[#found + 1] = key .. value end
+    return found
+  end
+  for _, key in ipairs(MANY) do db:set(key, "v") end
+  raises("UNSUPPORTED", walk)
+  db:keep_order()
+  equal(text(walk { keys_only = true }), text(sorted { unpack(MANY) }))
+  equal(text(walk { limit = 0 }, walk { high = "" }, walk { prefix = "69", after = "698" }, #walk { limit = 300 }), "{} {} {699v} 300")
+  equal(text(walk { low = "96", high = "99", without_low = true, without_high = true, reverse = true }), "{98v 97v}")
+  for key in db:ordered() do db:delete(key) end
+  equal(db:count(), 0)
+  db:keep_order(false)
+  raises("UNSUPPORTED", walk)
+end)
+
+on_memory("indexes of hashes", function(db)
+  local fields = { age = "number", mail = { kind = "word", unique = true }, tag = { kind = "word", separator = ",", source = "tags" } }
+  local users = { ua = { age = "30", mail = "ann", tags = "red,blue" }, ub = { age = "40.5", mail = "bob" }, uc = { age = "30" }, x = { age = "1" } }
+  for key, user in pairs(users) do db:as_hash(key):mset(user) end
+  equal(text(db:create_index("users", fields, { prefixes = { "u" } }), db:create_index("users", fields)), "true false")
+  local info = db:indexes().users
+  equal(text(info.fields.age, info.keys, info.percent), "number 3 100")
+  raises("DUPLICATE", function() db:as_hash("ud"):set("mail", "ann") end)
+
+  local function keys(where)
+    local rows = db:ask("users", { where = where })
+    for i, row in ipairs(rows) do rows[i] = row.key end
+    return sorted(rows)
+  end
+  equal(text(keys { field = "age", above = 30 }, keys { field = "age", min = 30, below = 40.5 }), "{ub} {ua uc}")
+  local parts = { { field = "tag", equal = "blue" }, { field = "mail", prefix = "b" } }
+  equal(text(keys { any = parts }, keys { all = parts }, keys { none = { { field = "mail", present = true } } }), "{ua ub} {} {uc}")
+  equal(text(db:ask("users", { columns = { { field = "mail", order = 1 }, "age" }, offset = 1, total = true })), "{{bob 40.5} {nil 30}} 3")
+  local groups = db:ask("users", { columns = { { kind = "group", field = "age" }, { kind = "count", order = -1 } }, limit = 1 })
+  equal(text(groups, groups[1].key, db:ask("users", { limit = 0, total = true })), "{{30 2}} nil {} 3")
+
+  assert(raises("INVALID", keys, { field = "agee", equal = 1 }).detail:find "agee")
+  for _, wrong in ipairs { { field = "age" }, { field = "age", equals = 1 }, { field = "age", min = 1, above = 1 }, { none = parts[1] } } do
+    raises(nil, keys, wrong)
+  end
+  raises(nil, db.drop_index, db, "users\0")
+  equal(text(db:drop_index "users", db:drop_index "users", next(db:indexes())), "true false nil")
+  raises("NOT_FOUND", keys)
+  db:close()
+  raises("INVALID", keys)
+end)
+
+on_memory("indexes of structs", function(db)
+  local ffi = require "ffi"
+  local function packed(name, ...) return ffi.string(ffi.new(name, ...), ffi.sizeof(name)) end
+  local function at(offset, format, kind) return { kind = kind or "number", offset = offset, format = format, size = 8 } end
+  local low, high, near = -9007199254740993LL, -1ULL, packed("float[2]", 5, 3)
+  db:set("a", packed("int64_t[2]", low, high) .. packed("float[2]", 1, 2))
+  db:set("b", packed("int64_t[2]", low + 1, high - 1) .. packed("float[2]", 5, 5))
+  db:create_index("s", { i = at(0, "signed"), u = at(8, "unsigned"), v = at(16, "l2", "vector") })
+  local where = { any = { { field = "i", equal = low }, { field = "u", min = high } } }
+  for _ = 1, 500 do -- until it is compiled, and the collector has run in between
+    equal(text((db:ask("s", { where = where, columns = { "i", "u" } }))), text { { low, high } })
+  end
+  equal(db:ask("s", { near = near, near_field = "v", nearest = 1, columns = { { kind = "distance", field = "v" } } })[1][1], 4)
+  equal(db:ask("s", { where = { field = "v", near = near, within = 5 } })[1].key, "b")
+end)

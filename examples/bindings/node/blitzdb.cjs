@@ -8,6 +8,7 @@ const { isMainThread } = require('node:worker_threads');
 const { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream } = require('./collections.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load, structures } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { Queries } = require('./queries.cjs');
 const { serve } = require('./server.cjs');
 
 const OK = 0;
@@ -215,7 +216,7 @@ function refusePromise(result, what) {
   return result;
 }
 
-class Database extends Holder {
+class Database extends Queries {
   #core;
   #handle;
   #number;

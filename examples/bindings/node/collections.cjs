@@ -13,7 +13,7 @@ const KEEP_EXPIRY = 16;
 const EXPIRE_FROM_NOW = 16;
 const WALK_STEP = 256; // elements
 
-const TYPES = { hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
+const TYPES = { string: 1, hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
 const ONLY = { new: 1, existing: 2, greater: 4, less: 8 };
 const RANGE_KINDS = { rank: 1, score: 2, bytes: 3 };
 const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
@@ -54,6 +54,10 @@ function position(index) {
   return inRange('index', Math.max(Number.MIN_SAFE_INTEGER, Math.min(index, Number.MAX_SAFE_INTEGER)), 63n);
 }
 
+function flagsOf(table, options) {
+  return Object.entries(table).reduce((flags, [name, flag]) => flags | (options[name] ? flag : 0), 0);
+}
+
 function conditions(options, ...others) {
   checkOptions(options, ['only', ...others]);
   return [options.only].flat().reduce((flags, name) => flags | numberOf(ONLY, name, 'condition'), 0);
@@ -74,7 +78,7 @@ function rangeOf(options = {}) {
   const limit = position(options.limit ?? Infinity);
   return structures('blitzdb_range', [{
     ...(kind && { kind: RANGE_KINDS[kind], ...RANGE_ENDS[kind](...options[kind]) }),
-    flags: Object.entries(RANGE_FLAGS).reduce((flags, [name, flag]) => flags | (options[name] ? flag : 0), 0),
+    flags: flagsOf(RANGE_FLAGS, options),
     offset: position(limit === 0n ? Infinity : options.offset ?? 0),
     limit,
   }]);
@@ -131,18 +135,23 @@ function enterToRead(self) {
   return handle;
 }
 
-/** The elements that a call shows; its arguments stand before and behind the callback. */
-function gather(self, name, before, behind = [null]) {
+/** The status of a call and the elements that it shows; `before` ends with the function that packs them. */
+function shownBy(self, name, before, behind = []) {
   const { core } = self[PLACE];
   const handle = enterToRead(self);
-  const isStream = typeOf(self) === TYPES.stream;
-  const pack = isStream ? core.library.packStreamEntry : core.library.packElement;
   packed.clear();
   packed.set('db', handle);
-  const status = core.library[name](handle, ...before, pack, packed.bytes, ...behind);
-  const bytes = core.take(BigInt(packed.get('data')), packed.get('size'));
-  isOk(self, status || packed.get('status'), isStream ? OK : NOT_FOUND);
-  return unpack(bytes);
+  const status = core.library[name](handle, ...before, packed.bytes, ...behind);
+  return [status || packed.get('status'), unpack(core.take(BigInt(packed.get('data')), packed.get('size')))];
+}
+
+/** Those of a collection; the arguments stand before and behind the callback. */
+function gather(self, name, before, behind = [null]) {
+  const { packElement, packStreamEntry } = self[PLACE].core.library;
+  const isStream = typeOf(self) === TYPES.stream;
+  const [status, shown] = shownBy(self, name, [...before, isStream ? packStreamEntry : packElement], behind);
+  isOk(self, status, isStream ? OK : NOT_FOUND);
+  return shown;
 }
 
 const show = (self, name, before, behind) => gather(self, name, [...sized(self.key), ...before], behind);
@@ -546,4 +555,6 @@ class Holder {
   }
 }
 
-module.exports = { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream };
+module.exports = {
+  Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream, TYPES, WALK_STEP, flagsOf, position, shownBy, slice,
+};

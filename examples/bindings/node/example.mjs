@@ -40,5 +40,10 @@ jobs.push('shuffle', 'deal');
 board.mset({ ann: 10, bob: 30, eve: 20 });
 console.log(`${[...user]} ${jobs.shift()} ${board.range({ score: [15, Infinity], reverse: true })}`);
 
+// Keys by what they hold.
+db.createIndex('users', { name: 'word', age: 'number' }, { prefixes: ['user:'] });
+user.set('age', '31');
+console.log(`${db.ask('users', { where: { field: 'age', min: 18 }, columns: ['name'] })}`);
+
 await db.snapshot(); // waits for the disk, so it gives a promise
 db.close();

@@ -3,8 +3,10 @@
 /// <reference types="node" />
 
 import type { Batched, Hash, Holder, List, MemberSet, SortedSet, Stream } from './collections';
+import type { Queries } from './queries';
 
 export * from './collections';
+export * from './queries';
 
 export type Bytes = string | Uint8Array;
 /** An integer of 64 bits: a number as long as it is exact. */
@@ -100,7 +102,7 @@ export class Batch {
 }
 
 export interface Transaction extends Holder {}
-export interface Database extends Holder {}
+export interface Database extends Holder, Queries {}
 
 export class Transaction {
   private constructor();

@@ -104,6 +104,12 @@ int blitzdb_stream_trim(void *db, void *key, size_t key_size, void *options, voi
 int blitzdb_stream_create_group(void *db, void *key, size_t key_size, void *group, unsigned int flags);
 int blitzdb_stream_deliver(void *db, void *key, size_t key_size, void *reader, void *delivery, void *see, void *user, void *outcome_out);
 int blitzdb_stream_acknowledge(void *db, void *key, size_t key_size, void *group, size_t group_size, size_t count, void *ids, unsigned int flags, void *results_out, void *outcome_out);
+int blitzdb_order_set(void *db, uint32_t mode);
+int blitzdb_order_scan(void *db, void *range, void *scan, void *user, void *count_out);
+int blitzdb_index_create(void *db, void *index, void *error);
+int blitzdb_index_drop(void *db, void *name);
+int blitzdb_index_describe(void *db, void *name, void *fn, void *user);
+int blitzdb_ask(void *db, void *question, void *fn, void *user);
 `;
 
 /** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
@@ -144,6 +150,20 @@ const STRUCTURES = {
     start_ms:u64 start_sequence:u64 last_id_ms:u64 last_id_sequence:u64 min_idle_ms:i64 delivered_ms:i64
     deliveries:u64`,
   blitzdb_stream_outcome: 'id_ms:u64 id_sequence:u64 delivered:u64 removed:u64 settled:u64 new_consumers:u64',
+  blitzdb_key_range: `struct_size:u64 prefix:ptr prefix_size:u64 low:ptr low_size:u64 high:ptr high_size:u64 after:ptr
+    after_size:u64 limit:u64 flags:u32 reserved:u32`,
+  blitzdb_bytes: 'data:ptr size:u64',
+  blitzdb_field: 'name:ptr kind:u32 format:u32 offset:u32 size:u32 flags:u32 separator:u32 source:ptr',
+  blitzdb_index: `struct_size:u64 name:ptr type:u32 flags:u32 prefixes:ptr prefix_count:u64 fields:ptr field_count:u64
+    note_data:ptr note_size:u64`,
+  blitzdb_datum: 'kind:u32 integer:i64 real:f64 bytes_data:ptr bytes_size:u64',
+  blitzdb_filter: `test:u32 flags:u32 field:ptr value_kind:u32 value_integer:i64 value_real:f64 value_bytes_data:ptr
+    value_bytes_size:u64 upper_kind:u32 upper_integer:i64 upper_real:f64 upper_bytes_data:ptr upper_bytes_size:u64
+    parts:ptr part_count:u64`,
+  blitzdb_column: 'field:ptr kind:u32 order:i32',
+  blitzdb_question: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
+    near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
+    error:ptr`,
 };
 
 const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };
@@ -182,6 +202,8 @@ class Structure {
     switch (field.kind) {
       case 'u32':
         return this.view.setUint32(field.at, Number(inRange(name, value, 32n)), true);
+      case 'i32':
+        return this.bytes.writeInt32LE(Number(BigInt(value)), field.at);
       case 'i64':
         return this.view.setBigInt64(field.at, BigInt.asIntN(64, inRange(name, value, 63n)), true);
       case 'f64':
@@ -273,6 +295,9 @@ class Library {
     const dlsym = handle.func('void *dlsym(void *library, const char *name)');
     this.packElement = dlsym(kept, 'blitzdb_pack_element');
     this.packStreamEntry = dlsym(kept, 'blitzdb_pack_stream_entry');
+    this.packScanEntry = dlsym(kept, 'blitzdb_pack_scan_entry');
+    this.packIndex = dlsym(kept, 'blitzdb_pack_index');
+    this.packRow = dlsym(kept, 'blitzdb_pack_row');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));
     // Found through the library, which needs the C library itself.

@@ -189,3 +189,59 @@ onMemory('streams', (db) => {
   same([stream.acknowledge('g', ids.slice(1)), stream.trim({ minId: last })], [1, 2]);
   same([stream.readGroup('g', 'c', { again: true }), stream.trim({ maxLength: 0 })], [[['1-2', []]], 1]);
 });
+
+onMemory('keys in order', (db) => {
+  const keys = ['', ...MANY].sort();
+  const walk = (range) => Array.from(db.ordered(range), ([key]) => key);
+  db.mset(keys.map((key) => [key, key]));
+  fails('UNSUPPORTED', walk);
+  db.keepOrder();
+  same(db.ordered(), keys.map((key) => [key, key, 0]));
+  same(walk({ reverse: true, limit: 300 }), keys.slice(-300).reverse());
+  same([{ limit: 0 }, { high: '' }, { prefix: '69', after: '698' }].map(walk), [[], [''], ['699']]);
+  same(db.ordered({ low: '97', high: '99', withoutLow: true, withoutHigh: true, keysOnly: true }), [['98', '', 0]]);
+  for (const [key] of db.ordered()) db.delete(key) && key.fill(255);
+  same(db.size, 0);
+  db.keepOrder(false);
+  fails('UNSUPPORTED', walk);
+});
+
+onMemory('indexes of hashes', (db) => {
+  const fields = { age: 'number', mail: { kind: 'word', unique: true }, tag: { kind: 'word', separator: ',', source: 'tags' } };
+  const users = { ua: { age: '30', mail: 'ann', tags: 'red,blue' }, ub: { age: '40.5', mail: 'bob' }, uc: { age: '30' }, x: { age: '1' } };
+  for (const [key, user] of Object.entries(users)) db.asHash(key).mset(user);
+  same([db.createIndex('users', fields, { prefixes: ['u'] }), db.createIndex('users', fields)], [true, false]);
+  const info = db.indexes().get('users');
+  same([info.fields, info.keys, info.percent], [{ age: 'number', mail: 'word', tag: 'word' }, 3, 100]);
+  fails('DUPLICATE', () => db.asHash('ud').set('mail', 'ann'));
+
+  const keys = (where) => db.ask('users', { where }).sort().join();
+  same([{ field: 'age', above: 30 }, { field: 'age', min: 30, below: 40.5 }, { none: [{ field: 'mail' }] }].map(keys), ['ub', 'ua,uc', 'uc']);
+  const parts = [{ field: 'tag', equal: 'blue' }, { field: 'mail', prefix: 'b' }];
+  same([keys({ any: parts }), keys({ all: parts }), db.ask('users', { limit: 0 })], ['ua,ub', '', []]);
+  const rows = db.ask('users', { columns: [{ field: 'mail', order: 1 }, 'age'], offset: 1, total: true });
+  same([rows, rows.total], [[['ub', 'bob', 40.5], ['uc', undefined, 30]], 3]);
+  same(db.ask('users', { columns: [{ kind: 'group', field: 'age' }, { kind: 'count', order: -1 }], limit: 1 }), [[30, 2]]);
+
+  fails(/agee/, () => keys({ field: 'agee' }));
+  fails('INVALID', () => keys({ field: 'age', equal: undefined }), () => db.transaction(['a'], () => keys()));
+  fails(TypeError, () => keys({ field: 'age', equals: 1 }), () => keys({ field: 'age', min: 1, above: 1 }),
+    () => db.ask('users', { filter: {} }), () => db.dropIndex('users\0'), () => db.createIndex('x', fields, { prefixes: 'u:' }));
+  same([db.dropIndex('users'), db.dropIndex('users'), db.indexes().size], [true, false, 0]);
+  fails('NOT_FOUND', keys);
+  db.close();
+  fails('CLOSED', keys, () => db.indexes(), () => db.createIndex('users', fields), () => [...db.ordered()]);
+});
+
+onMemory('indexes of structs', (db) => {
+  const [low, high] = [-(2n ** 53n) - 1n, 2n ** 64n - 1n];
+  const struct = (...arrays) => Buffer.concat(arrays.map((array) => Buffer.from(array.buffer)));
+  db.set('a', struct(BigInt64Array.of(low, high), Float32Array.of(1, 2)));
+  db.set('b', struct(BigInt64Array.of(low + 1n, high - 1n), Float32Array.of(5, 5)));
+  const at = (offset, format, kind = 'number') => ({ kind, offset, format, size: 8 });
+  db.createIndex('s', { i: at(0, 'signed'), u: at(8, 'unsigned'), v: at(16, 'l2', 'vector') });
+  same(db.ask('s', { where: { any: [{ field: 'i', equal: low }, { field: 'u', min: high }] }, columns: ['i', 'u'] }), [['a', low, high]]);
+  const near = Float32Array.of(0, 5, 3).subarray(1);
+  same(db.ask('s', { near, nearField: 'v', nearest: 1, columns: [{ kind: 'distance', field: 'v' }] }), [['b', 4]]);
+  same(db.ask('s', { where: { field: 'v', near, within: 5 } }), [['b']]);
+});

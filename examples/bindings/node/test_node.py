@@ -16,7 +16,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 BINDING = """package.json options.cjs library.cjs collections.cjs streams.cjs server.cjs blitzdb.cjs blitzdb.mjs index.d.ts
-    collections.d.ts""".split()
+    collections.d.ts queries.cjs queries.d.ts""".split()
 FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_serve.mjs", "test_types.ts", "example.mjs"]
 
 

@@ -21,6 +21,9 @@ for (const [member, score] of db.asSortedSet('z').range({ score: [1], limit: 5 }
 db.asSortedSet('z').store('union', [db.asSet('s'), 'other'], { weights: [1, 2] }).toFixed();
 db.transaction(['l'], (step) => step.asList('l').forEach((item, index) => item.length + index));
 db.batch((batch) => batch.asHash('h').set('f', 'v', { only: 'new' }));
+db.createIndex('users', { age: 'number', mail: { kind: 'word', unique: true } }, { prefixes: ['user:'] });
+for (const [key, age] of db.ask<[Buffer, number]>('users', { where: { none: [{ field: 'mail' }] }, columns: ['age'] })) key.length + age;
+for (const [key] of db.ordered({ prefix: 'user:', reverse: true })) key.length;
 
 // @ts-expect-error keys are bytes or text
 db.get(5);
@@ -42,5 +45,9 @@ db.batch((batch) => batch.asList('l').push('x').toFixed());
 hash.set('f', 'v', { only: 'greater' });
 // @ts-expect-error a list has no scores
 db.asList('l').range({ score: [1, 2] });
+// @ts-expect-error no such kind
+db.createIndex('users', { age: 'integer' });
+// @ts-expect-error no such test
+db.ask('users', { where: { field: 'age', equals: 1 } });
 
 export { value, isSet, sum, many, length, count, done };

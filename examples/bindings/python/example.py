@@ -39,3 +39,8 @@ with blitzdb.open("data", background=True) as db:
     jobs.extend([b"shuffle", b"deal"])
     board.update({b"ann": 10, b"bob": 30, b"eve": 20})
     print(user.copy(), jobs.popleft(), list(board.by_score(15, reverse=True)))
+
+    # Keys by what they hold.
+    db.create_index("users", {"name": "word", "age": "number"}, prefixes=[b"user:"])
+    user[b"age"] = b"31"
+    print(db.ask("users", blitzdb.where("age", min=18), columns=["name"]))

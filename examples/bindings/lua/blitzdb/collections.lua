@@ -9,10 +9,9 @@ require "blitzdb.declarations"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
 local check, found, took_place, refuse = terms.check, terms.found, terms.took_place, terms.refuse
-local check_options, option_names = terms.check_options, terms.option_names
+local checked, of_type, option_names = terms.checked, terms.of_type, terms.option_names
 
 local OUT_OF_RANGE = -7
-local ABSENT = 0xffffffff -- the size of an element that is not there
 local KEEP_EXPIRY, EXPIRE_FROM_NOW = 16, 16
 local COPY_REPLACE, COPY_MOVE = 1, 2
 local WALK_STEP = 256 -- elements
@@ -35,15 +34,6 @@ local SCORING_OPTIONS = option_names "weights aggregate"
 local COPY_OPTIONS = option_names "replace keyspace"
 
 -- Arguments.
-
-local function checked(options, names)
-  if options ~= nil then check_options(options, names) end
-  return options or {}
-end
-
-local function of_type(wanted, given)
-  return type(given) == wanted and given or error(("a %s is needed, not %s"):format(wanted, type(given)), 3)
-end
 
 -- Gives what makes an array of structures from tables of their fields. Strings are copied behind the array, so that
 -- they live as long as it does.
@@ -115,8 +105,7 @@ local function range_of(which)
       row.kind = number
     end
   end
-  row.struct_size, row.flags = ffi.sizeof("blitzdb_range"), 0
-  for name, flag in pairs(RANGE_FLAGS) do row.flags = row.flags + (which[name] and flag or 0) end
+  row.struct_size, row.flags = ffi.sizeof("blitzdb_range"), terms.flags_of(RANGE_FLAGS, which)
   row.limit = in_range("limit", which.limit or FAR, "uint64_t")
   row.offset = row.limit == 0 and FAR or in_range("offset", which.offset or 0, "uint64_t")
   return new_ranges { row }
@@ -149,33 +138,15 @@ local function write(run)
   }
 end
 
--- An iterator over packed elements: data, value, score, expiry; false for one that is absent.
-local function unpacked(copy)
-  local head, at = ffi.new("blitzdb_packed_element"), 0
-  return function()
-    if at >= #copy then return nil end
-    ffi.copy(head, ffi.cast("const char *", copy) + at, ffi.sizeof(head))
-    at = at + ffi.sizeof(head)
-    if head.size == ABSENT then return false end
-    local first, middle, last = at + 1, at + head.size, at + head.size + head.value_size
-    at = last + -last % 8
-    return copy:sub(first, middle), copy:sub(middle + 1, last), head.score, tonumber(head.expire_at_ms)
-  end
-end
-
--- The same over what the call in run(see, user) shows.
+-- An iterator over what the call in run(see, user) shows.
 local function gather(self, run)
   local lib, handle = self.holder:enter()
   if self.holder.what == "batch" then refuse("a batch takes only writes to one key that read nothing: use a section") end
-  local packed = ffi.new("blitzdb_packed_elements", handle)
   local is_stream = self.TYPE == TYPES.stream
-  local _, status = run(is_stream and lib.blitzdb_pack_stream_entry or lib.blitzdb_pack_element, packed)
-  local is_copied, copy = pcall(ffi.string, packed.data, packed.size)
-  lib.blitzdb_free(handle, packed.data)
-  if not is_copied then error(copy, 0) end
+  local pack = is_stream and lib.blitzdb_pack_stream_entry or lib.blitzdb_pack_element
+  local status, shown = terms.shown_by(lib, handle, function(user) return select(2, run(pack, user)) end)
   if is_stream then check(lib, status) else found(lib, status) end
-  check(lib, packed.status)
-  return unpacked(copy)
+  return shown
 end
 
 -- For the calls that take the type and one more argument.
@@ -263,7 +234,7 @@ end
 
 -- `for field, value in hash:pairs()`, `for member in set:pairs()`.
 function Named:pairs()
-  local cursor, shown, is_last = ffi.new("uint64_t[1]"), unpacked "", false
+  local cursor, shown, is_last = ffi.new("uint64_t[1]"), terms.unpacked "", false
   local function step(see, user) return call(self, "collection_walk", self.TYPE, cursor, WALK_STEP, see, user) end
   return function()
     while true do

@@ -215,4 +215,37 @@ blitzdb_status blitzdb_stream_deliver(blitzdb *db, const void *key, size_t key_s
 blitzdb_status blitzdb_stream_acknowledge(blitzdb *db, const void *key, size_t key_size, const void *group, size_t
     group_size, size_t count, const blitzdb_stream_id ids[], unsigned flags, int32_t results_out[],
     blitzdb_stream_outcome *outcome_out);
+typedef struct blitzdb_scan_entry blitzdb_scan_entry;
+typedef struct blitzdb_index_info blitzdb_index_info;
+typedef struct blitzdb_row blitzdb_row;
+typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
+typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
+typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
+typedef struct blitzdb_key_range { size_t struct_size; const void *prefix; size_t prefix_size; const void *low;
+    size_t low_size; const void *high; size_t high_size; const void *after; size_t after_size; size_t limit;
+    uint32_t flags; uint32_t reserved; } blitzdb_key_range;
+typedef struct blitzdb_bytes { const void *data; size_t size; } blitzdb_bytes;
+typedef struct blitzdb_field { const char *name; uint32_t kind; uint32_t format; uint32_t offset; uint32_t size;
+    uint32_t flags; uint32_t separator; const char *source; } blitzdb_field;
+typedef struct blitzdb_index { size_t struct_size; const char *name; uint32_t type; uint32_t flags; const
+    blitzdb_bytes *prefixes; size_t prefix_count; const blitzdb_field *fields; size_t field_count; blitzdb_bytes
+    note; } blitzdb_index;
+typedef struct blitzdb_datum { uint32_t kind; int64_t integer; double real; blitzdb_bytes bytes; } blitzdb_datum;
+typedef struct blitzdb_filter { uint32_t test; uint32_t flags; const char *field; blitzdb_datum value;
+    blitzdb_datum upper; const struct blitzdb_filter *parts; size_t part_count; } blitzdb_filter;
+typedef struct blitzdb_column { const char *field; uint32_t kind; int32_t order; } blitzdb_column;
+typedef struct blitzdb_question { size_t struct_size; const char *index; const blitzdb_filter *filter; const
+    blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
+    *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
+    blitzdb_error *error; } blitzdb_question;
+void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
+void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
+int blitzdb_pack_row(void *user, const blitzdb_row *row);
+blitzdb_status blitzdb_order_set(blitzdb *db, uint32_t mode);
+blitzdb_status blitzdb_order_scan(blitzdb *db, const blitzdb_key_range *range, blitzdb_scan_fn scan, void *user,
+    size_t *count_out);
+blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, blitzdb_error *error);
+blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name);
+blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user);
+blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question, blitzdb_row_fn fn, void *user);
 ]]

@@ -2,6 +2,7 @@
 local ffi = require "ffi"
 
 local OK, NOT_FOUND, CONDITION_FAILED, INVALID = 0, -1, -2, -4
+local ABSENT = 0xffffffff -- the size of an element that is not there
 -- The library's own words for INVALID are about arguments of C.
 local INVALID_TEXT = "an argument is out of range, or the call is not possible here"
 
@@ -44,6 +45,21 @@ local function check_options(options, names)
   end
 end
 
+local function checked(options, names)
+  if options ~= nil then check_options(options, names) end
+  return options or {}
+end
+
+local function of_type(wanted, given)
+  return type(given) == wanted and given or error(("a %s is needed, not %s"):format(wanted, type(given)), 3)
+end
+
+local function flags_of(names, options)
+  local flags = 0
+  for name, flag in pairs(names) do flags = flags + (options[name] and flag or 0) end
+  return flags
+end
+
 -- A list of names in which one can be looked up, too.
 local function option_names(text)
   local names = {}
@@ -60,7 +76,9 @@ local function bytes(data)
 end
 
 -- The first integer of a type of C, and the one behind its last; both are exact.
-local RANGES = { uint32_t = { 0, 2 ^ 32 }, int64_t = { -2 ^ 63, 2 ^ 63 }, uint64_t = { 0, 2 ^ 64 } }
+local RANGES = {
+  int32_t = { -2 ^ 31, 2 ^ 31 }, uint32_t = { 0, 2 ^ 32 }, int64_t = { -2 ^ 63, 2 ^ 63 }, uint64_t = { 0, 2 ^ 64 },
+}
 
 local function fits(number, type_name)
   if type(number) == "number" then
@@ -124,10 +142,35 @@ end
 -- A number of Lua if it is exact, otherwise the int64_t.
 local function exact(number)
   local converted = tonumber(number)
-  return converted >= -9007199254740992 and converted <= 9007199254740992 and converted or number
+  return math.abs(converted) <= 2 ^ 53 and converted == number and converted or number
+end
+
+-- An iterator over packed elements: data, value, score, expiry; false for one that is absent.
+local function unpacked(copy)
+  local head, at = ffi.new("blitzdb_packed_element"), 0
+  return function()
+    if at >= #copy then return nil end
+    ffi.copy(head, ffi.cast("const char *", copy) + at, ffi.sizeof(head))
+    at = at + ffi.sizeof(head)
+    if head.size == ABSENT then return false end
+    local first, middle, last = at + 1, at + head.size, at + head.size + head.value_size
+    at = last + -last % 8
+    return copy:sub(first, middle), copy:sub(middle + 1, last), head.score, tonumber(head.expire_at_ms)
+  end
+end
+
+-- The status of the call in run(user), and such an iterator over what it packs.
+local function shown_by(lib, handle, run)
+  local packed = ffi.new("blitzdb_packed_elements", handle)
+  local status = run(packed)
+  local is_copied, copy = pcall(ffi.string, packed.data, packed.size)
+  lib.blitzdb_free(handle, packed.data)
+  if not is_copied then error(copy, 0) end
+  return packed.status ~= OK and packed.status or status, unpacked(copy)
 end
 
 return {
   number_of = number_of, check_options = check_options, option_names = option_names, bytes = bytes, in_range = in_range,
   fail = fail, refuse = refuse, check = check, found = found, took_place = took_place, exact = exact,
+  checked = checked, of_type = of_type, flags_of = flags_of, unpacked = unpacked, shown_by = shown_by,
 }

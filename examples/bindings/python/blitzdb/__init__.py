@@ -18,6 +18,7 @@ from .errors import (
     ClosedError,
     ConditionFailedError,
     CorruptError,
+    DuplicateError,
     Error,
     ForkedError,
     InvalidError,
@@ -38,10 +39,11 @@ from .errors import (
     WrongTypeError,
 )
 from .library import __version__
+from .queries import Column, Field, Filter, IndexInfo, Rows, where
 from .sequence import List
 from .server import Server
 from .stream import Stream
 from .terms import Aggregate, Combination, Condition, Durability, End, Eviction, FieldResult, Only
 from .together import Batch, Section, Transaction
 
-__all__ = [name for name in dir() if name[0].isupper()] + ["open"]
+__all__ = [name for name in dir() if name[0].isupper()] + ["open", "where"]

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from .place import Place
 
 C = TypeVar("C", bound="Collection")
-TYPES = {"hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6}
+TYPES = {"string": 1, "hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6}
 RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
 RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
 WALK_STEP = 256  # elements
@@ -84,6 +84,23 @@ def _unpack(packed: bytes) -> Iterator[Element | None]:
             at = (end + 7) & ~7
 
 
+def gather(place: Place, function: Any, before: tuple, behind: tuple = ()) -> tuple[int, Iterator[Any]]:
+    """The status of a call and the Elements that it shows; `before` ends with the function that packs them."""
+    copy = b""
+
+    def call(handle: int | None) -> int:
+        nonlocal copy
+        packed = lib.PackedElements(handle)
+        try:
+            status = function(handle, *before, byref(packed), *behind)
+            copy = packed.data[: packed.size]
+            return status or packed.status
+        finally:
+            place._core.library.free(handle, packed.data)
+
+    return place._call(call), _unpack(copy)
+
+
 class Keyed:
     """A key and where it is; nothing of its contents is kept here."""
 
@@ -120,21 +137,11 @@ class Keyed:
 
     def _gather(self, function: Any, before: tuple, behind: tuple) -> Iterator[Any]:
         """The Elements that a call shows; its arguments stand before and behind the callback."""
-        copy, is_stream = b"", self._TYPE == TYPES["stream"]
+        is_stream = self._TYPE == TYPES["stream"]
         pack = self._lib.pack_stream_entry if is_stream else self._lib.pack_element
-
-        def call(handle: int | None) -> int:
-            nonlocal copy
-            packed = lib.PackedElements(handle)
-            try:
-                status = function(handle, *before, pack, byref(packed), *behind)
-                copy = packed.data[: packed.size]
-                return status or packed.status
-            finally:
-                self._lib.free(handle, packed.data)
-
-        self._is_ok(self._place._call(call), OK if is_stream else NOT_FOUND)
-        return _unpack(copy)
+        status, shown = gather(self._place, function, (*before, pack), behind)
+        self._is_ok(status, OK if is_stream else NOT_FOUND)
+        return shown
 
 
 class Collection(Keyed):

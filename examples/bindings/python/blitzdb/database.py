@@ -15,7 +15,7 @@ from . import library as lib
 from .core import LARGE, Core, ThreadState
 from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
 from .library import KeyInfo, Options, ScanOptions, StatsInfo
-from .place import Place
+from .queries import Queries
 from .server import Server
 from .terms import Bytes, Condition, Durability, Eviction, address, in_bits, no_such_option, pack, set_options, term
 from .terms import to_bytes, unpack, unpack_entries
@@ -30,7 +30,7 @@ SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
 COPY_REPLACE, COPY_MOVE = 1, 2
 
 
-class Database(Place, MutableMapping[bytes, bytes]):
+class Database(Queries, MutableMapping[bytes, bytes]):
     """A database, or one of its keyspaces. Every method may be called from any thread.
 
     Keys and values are bytes; bytearray and memoryview are accepted and copied, text is not. Times are integers in

@@ -118,6 +118,10 @@ class WrongTypeError(Error, TypeError):
     """The key holds another type than the call is for."""
 
 
+class DuplicateError(Error):
+    """Another key has this value in a unique field of an index; nothing was changed."""
+
+
 BY_STATUS: dict[int, type[Error]] = {
     -1: NotFoundError,
     -2: ConditionFailedError,
@@ -139,4 +143,5 @@ BY_STATUS: dict[int, type[Error]] = {
     -19: NotADatabaseError,
     -20: CanceledError,
     -21: WrongTypeError,
+    -22: DuplicateError,
 }

@@ -240,6 +240,97 @@ class StreamOutcome(ctypes.Structure):
     ]
 
 
+class KeyRange(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("prefix", c_char_p),
+        ("prefix_size", c_size_t),
+        ("low", c_char_p),
+        ("low_size", c_size_t),
+        ("high", c_char_p),
+        ("high_size", c_size_t),
+        ("after", c_char_p),
+        ("after_size", c_size_t),
+        ("limit", c_size_t),
+        ("flags", c_uint32),
+        ("reserved", c_uint32),
+    ]
+
+
+class Slice(ctypes.Structure):
+    _fields_ = [("data", c_char_p), ("size", c_size_t)]
+
+
+class Field(ctypes.Structure):
+    _fields_ = [
+        ("name", c_char_p),
+        ("kind", c_uint32),
+        ("format", c_uint32),
+        ("offset", c_uint32),
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("separator", c_uint32),
+        ("source", c_char_p),
+    ]
+
+
+class Index(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("name", c_char_p),
+        ("type", c_uint32),
+        ("flags", c_uint32),
+        ("prefixes", POINTER(Slice)),
+        ("prefix_count", c_size_t),
+        ("fields", POINTER(Field)),
+        ("field_count", c_size_t),
+        ("note", Slice),
+    ]
+
+
+class Datum(ctypes.Structure):
+    _fields_ = [("kind", c_uint32), ("integer", c_int64), ("real", c_double), ("bytes", Slice)]
+
+
+class Filter(ctypes.Structure):
+    """Its parts are of its own type."""
+
+
+Filter._fields_ = [
+    ("test", c_uint32),
+    ("flags", c_uint32),
+    ("field", c_char_p),
+    ("value", Datum),
+    ("upper", Datum),
+    ("parts", POINTER(Filter)),
+    ("part_count", c_size_t),
+]
+
+
+class Column(ctypes.Structure):
+    _fields_ = [("field", c_char_p), ("kind", c_uint32), ("order", c_int32)]
+
+
+class Question(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("index", c_char_p),
+        ("filter", POINTER(Filter)),
+        ("columns", POINTER(Column)),
+        ("column_count", c_size_t),
+        ("offset", c_uint64),
+        ("limit", c_uint64),
+        ("near", Slice),
+        ("near_field", c_char_p),
+        ("nearest", c_uint64),
+        ("timeout_ms", c_uint32),
+        ("flags", c_uint32),
+        ("effort", c_uint64),
+        ("total_out", POINTER(c_uint64)),
+        ("error", POINTER(ErrorDetail)),
+    ]
+
+
 STRUCTURES = {
     "blitzdb_key": Key,
     "blitzdb_error": ErrorDetail,
@@ -261,6 +352,14 @@ STRUCTURES = {
     "blitzdb_stream_span": StreamSpan,
     "blitzdb_stream_delivery": StreamDelivery,
     "blitzdb_stream_outcome": StreamOutcome,
+    "blitzdb_key_range": KeyRange,
+    "blitzdb_bytes": Slice,
+    "blitzdb_field": Field,
+    "blitzdb_index": Index,
+    "blitzdb_datum": Datum,
+    "blitzdb_filter": Filter,
+    "blitzdb_column": Column,
+    "blitzdb_question": Question,
 }
 
 _BYTES = (c_char_p, c_size_t)  # bytes of Python go in without a copy
@@ -371,6 +470,15 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("stream_create_group", c_int, (*_KEY, POINTER(StreamGroup), c_uint)),
     ("stream_deliver", c_int, (*_KEY, POINTER(StreamReader), POINTER(StreamDelivery), *_SEE, _REVISED)),
     ("stream_acknowledge", c_int, (*_KEY, *_BYTES, c_size_t, POINTER(StreamId), c_uint, POINTER(c_int32), _REVISED)),
+    ("pack_scan_entry", None, (c_void_p, c_void_p)),
+    ("pack_index", None, (c_void_p, c_void_p)),
+    ("pack_row", c_int, (c_void_p, c_void_p)),
+    ("order_set", c_int, (c_void_p, c_uint32)),
+    ("order_scan", c_int, (c_void_p, POINTER(KeyRange), *_SEE, _SIZE_OUT)),
+    ("index_create", c_int, (c_void_p, POINTER(Index), POINTER(ErrorDetail))),
+    ("index_drop", c_int, (c_void_p, c_char_p)),
+    ("index_describe", c_int, (c_void_p, c_char_p, *_SEE)),
+    ("ask", c_int, (c_void_p, POINTER(Question), *_SEE)),
 )
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from .containers import Hash, Set, SortedSet
 from .core import Core
 from .errors import OK
+from .library import ErrorDetail
 from .sequence import List
 from .stream import Stream
 from .terms import Bytes, to_bytes
@@ -58,8 +59,8 @@ class Place(abc.ABC):
         """The same for a write, which a batch keeps for later."""
         return self._call(getattr(self._core.library, name), *arguments)
 
-    def _error(self, status: int) -> Exception:
-        return self._core.library.error(status)
+    def _error(self, status: int, detail: ErrorDetail | None = None) -> Exception:
+        return self._core.library.error(status, detail)
 
     def _alone(self, key: bytes) -> contextlib.AbstractContextManager[Place]:
         """A place in which several calls on a key are one step."""

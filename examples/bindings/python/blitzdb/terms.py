@@ -97,8 +97,12 @@ def term(kind: type[enum.Enum], given: int | str) -> int:
     if not isinstance(given, str):
         return in_bits(given, 32)
     names = {one.name.lower().replace("_", "-"): one.value for one in kind}
+    return number_of(names, given, kind.__name__.lower())
+
+
+def number_of(names: dict[str, int], given: str, what: str) -> int:
     if given not in names:
-        raise ValueError(f"there is no {kind.__name__.lower()} {given!r}; there are {', '.join(names)}")
+        raise ValueError(f"there is no {what} {given!r}; there are {', '.join(names)}")
     return names[given]
 
 

@@ -1,0 +1,257 @@
+/**
+ * @file
+ * @brief Indexes and questions, in the manner of blitzdb.hpp. Names are not copied: they must live until the
+ * call.
+ */
+#ifndef BLITZDB_QUERIES_HPP
+#define BLITZDB_QUERIES_HPP
+
+#include <cstddef>
+#include <map>
+#include <variant>
+
+#include "blitzdb.hpp"
+
+/** The member of a struct as a field of its name; see blitzdbpp::field::at(). */
+#define BLITZDBPP_MEMBER(type, member)                                                                       \
+    blitzdbpp::field::at<decltype(type::member)>(#member, offsetof(type, member))
+
+namespace blitzdbpp {
+
+/** The bytes of a struct or an array, as a value or a vector. */
+template <typename T> std::string_view bytes_of(const T &object) noexcept {
+    static_assert(std::is_trivially_copyable_v<T> && !std::is_pointer_v<T>);
+    return {reinterpret_cast<const char *>(&object), sizeof object};
+}
+
+struct field : blitzdb_field {
+    field(const char *called, blitzdb_field_kind as, std::uint32_t how = 0) noexcept
+        : blitzdb_field{called, as, 0, 0, 0, how, 0, nullptr} {
+    }
+    /** A place in a struct: a number, char[] as a word, float[] as a vector by cosine, double[2] as a point.
+     */
+    template <typename T> static field at(const char *called, std::uint32_t place) noexcept {
+        field made(called, BLITZDB_FIELD_NUMBER);
+        made.offset = place;
+        made.size = sizeof(T);
+        if constexpr (std::is_floating_point_v<T>) {
+            made.format = BLITZDB_NUMBER_FLOATING;
+        } else if constexpr (std::is_integral_v<T>) {
+            made.format = std::is_signed_v<T> ? BLITZDB_NUMBER_SIGNED : BLITZDB_NUMBER_UNSIGNED;
+        } else if constexpr (std::is_same_v<std::remove_extent_t<T>, float>) {
+            made.kind = BLITZDB_FIELD_VECTOR;
+            made.format = BLITZDB_METRIC_COSINE;
+        } else if constexpr (std::is_same_v<T, double[2]>) {
+            made.kind = BLITZDB_FIELD_POINT;
+        } else {
+            static_assert(std::is_same_v<std::remove_extent_t<T>, char>, "no field has this type");
+            made.kind = BLITZDB_FIELD_WORD;
+        }
+        return made;
+    }
+    field unique() const noexcept {
+        field made = *this;
+        made.flags |= BLITZDB_FIELD_UNIQUE;
+        return made;
+    }
+};
+
+/** What a column holds. Only an integer above INT64_MAX is unsigned. */
+using datum = std::variant<std::monostate, std::int64_t, std::uint64_t, double, std::string>;
+
+/** What a field is compared with: any number, bytes, which are copied, or `{}` for an open end. */
+class operand {
+  public:
+    operand() = default;
+    template <typename T> operand(const T &given) {
+        if constexpr (std::is_floating_point_v<T>) {
+            datum_ = {BLITZDB_DATUM_REAL, 0, given, {}};
+        } else if constexpr (std::is_integral_v<T>) {
+            datum_.kind = std::is_signed_v<T> ? BLITZDB_DATUM_INTEGER : BLITZDB_DATUM_UNSIGNED;
+            datum_.integer = static_cast<std::int64_t>(given);
+        } else {
+            bytes_ = std::make_shared<std::string>(given);
+            datum_ = {BLITZDB_DATUM_BYTES, 0, 0, {bytes_->data(), bytes_->size()}};
+        }
+    }
+
+  private:
+    friend class filter;
+    blitzdb_datum datum_{};
+    std::shared_ptr<const std::string> bytes_;
+};
+
+/** Which keys are meant; combined with `&&`, `||` and `!`. */
+class filter {
+  public:
+    static filter equal(const char *name, const operand &value) {
+        return {BLITZDB_TEST_EQUAL, name, value};
+    }
+    /** Both ends are in it, unless ::blitzdb_filter_flags say otherwise. */
+    static filter range(const char *name, const operand &min, const operand &max, std::uint32_t flags = 0) {
+        return {BLITZDB_TEST_RANGE, name, min, max, flags};
+    }
+    static filter prefix(const char *name, std::string_view start) {
+        return {BLITZDB_TEST_PREFIX, name, start};
+    }
+    static filter within(const char *name, std::string_view near, double distance) {
+        return {BLITZDB_TEST_WITHIN, name, near, distance};
+    }
+    static filter present(const char *name) {
+        return {BLITZDB_TEST_PRESENT, name};
+    }
+    filter operator&&(const filter &other) const {
+        return join(BLITZDB_TEST_AND, {this, &other});
+    }
+    filter operator||(const filter &other) const {
+        return join(BLITZDB_TEST_OR, {this, &other});
+    }
+    filter operator!() const {
+        return join(BLITZDB_TEST_NOT, {this});
+    }
+    const blitzdb_filter *get() const noexcept {
+        return &filter_;
+    }
+
+  private:
+    filter(blitzdb_test test, const char *name, const operand &value = {}, const operand &upper = {},
+           std::uint32_t flags = 0)
+        : filter_{test, flags, name, value.datum_, upper.datum_, nullptr, 0}, kept_{value.bytes_,
+                                                                                    upper.bytes_} {
+    }
+    /** A chain stays flat, because the library limits the depth. */
+    static filter join(blitzdb_test test, std::initializer_list<const filter *> sides) {
+        filter made(test, nullptr);
+        auto parts = std::make_shared<std::vector<blitzdb_filter>>();
+        made.kept_ = {parts};
+        for (const filter *side : sides) {
+            const blitzdb_filter &it = side->filter_;
+            const bool is_chain = it.test == test && test != BLITZDB_TEST_NOT;
+            if (is_chain)
+                parts->insert(parts->end(), it.parts, it.parts + it.part_count);
+            else
+                parts->push_back(it);
+            made.kept_.insert(made.kept_.end(), side->kept_.begin() + is_chain, side->kept_.end());
+        }
+        made.filter_.parts = parts->data();
+        made.filter_.part_count = parts->size();
+        return made;
+    }
+    blitzdb_filter filter_;
+    std::vector<std::shared_ptr<const void>> kept_; /**< all that it points to, its own parts first */
+};
+
+/** The fields of blitzdb_question, and words for those that need memory. */
+class question : public blitzdb_question {
+  public:
+    struct row {
+        std::string key; /**< empty for a group */
+        std::vector<datum> columns;
+    };
+
+    explicit question(const char *name) noexcept : blitzdb_question() {
+        struct_size = sizeof(blitzdb_question);
+        index = name;
+    }
+    question &where(blitzdbpp::filter which) {
+        where_ = where_ ? *where_ && which : std::move(which);
+        return *this;
+    }
+    question &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD,
+                     std::int32_t order = 0) {
+        columns_.push_back({name, kind, order});
+        return *this;
+    }
+    question &page(std::uint64_t passed, std::uint64_t most) noexcept {
+        offset = passed;
+        limit = most;
+        wants_none_ = most == 0;
+        return *this;
+    }
+    /** The position must live until the call. */
+    question &nearest_to(const char *name, std::string_view position, std::uint64_t count) noexcept {
+        near = {position.data(), position.size()};
+        near_field = name;
+        nearest = count;
+        return *this;
+    }
+    /** Answers as of one moment. */
+    result<std::vector<row>> ask(const keyspace &db) const {
+        blitzdb_question whole = *this;
+        whole.filter = where_ ? where_->get() : nullptr;
+        whole.columns = columns_.data();
+        whole.column_count = columns_.size();
+        std::vector<row> rows;
+        const status done = blitzdb_ask(db.handle(), &whole, wants_none_ ? nullptr : take, &rows);
+        return detail::given(done, std::move(rows));
+    }
+
+  private:
+    using blitzdb_question::column_count, blitzdb_question::columns, blitzdb_question::filter;
+
+    static std::string copy(blitzdb_bytes bytes) {
+        return std::string(std::string_view(static_cast<const char *>(bytes.data), bytes.size));
+    }
+    static datum copy(const blitzdb_datum &it) {
+        switch (it.kind) {
+        case BLITZDB_DATUM_INTEGER:
+            return it.integer;
+        case BLITZDB_DATUM_UNSIGNED:
+            return static_cast<std::uint64_t>(it.integer);
+        case BLITZDB_DATUM_REAL:
+            return it.real;
+        case BLITZDB_DATUM_BYTES:
+            return copy(it.bytes);
+        default:
+            return {};
+        }
+    }
+    static int take(void *rows, const blitzdb_row *shown) noexcept {
+        row &made = static_cast<std::vector<row> *>(rows)->emplace_back(row{copy(shown->key), {}});
+        for (std::size_t i = 0; i < shown->column_count; i++)
+            made.columns.push_back(copy(shown->columns[i]));
+        return 0;
+    }
+    std::optional<blitzdbpp::filter> where_;
+    std::vector<blitzdb_column> columns_;
+    bool wants_none_ = false;
+};
+
+/** Declares and builds; `type` is BLITZDB_TYPE_HASH, or BLITZDB_TYPE_STRING for structs. */
+inline status create_index(const keyspace &db, const char *name, std::uint32_t type,
+                           const std::vector<blitzdb_field> &fields,
+                           std::initializer_list<std::string_view> prefixes = {}, std::uint32_t flags = 0,
+                           blitzdb_error *error = nullptr) {
+    std::vector<blitzdb_bytes> starts;
+    for (std::string_view prefix : prefixes)
+        starts.push_back({prefix.data(), prefix.size()});
+    const blitzdb_index index{sizeof index,  name,          type,          flags, starts.data(),
+                              starts.size(), fields.data(), fields.size(), {}};
+    return blitzdb_index_create(db.handle(), &index, error);
+}
+
+inline status drop_index(const keyspace &db, const char *name) {
+    return blitzdb_index_drop(db.handle(), name);
+}
+
+struct index_info {
+    std::map<std::string, std::uint32_t> fields; /**< the ::blitzdb_field_kind of each */
+    std::uint64_t keys, entries, memory_bytes;
+    std::uint32_t percent; /**< that is built */
+};
+
+inline result<std::map<std::string, index_info>> indexes(const keyspace &db) {
+    std::map<std::string, index_info> found;
+    const auto take = [](void *user, const blitzdb_index_info *info) noexcept {
+        index_info &made = (*static_cast<decltype(found) *>(user))[info->index->name];
+        made = {{}, info->keys, info->entries, info->memory_bytes, info->percent};
+        for (std::size_t i = 0; i < info->index->field_count; i++)
+            made.fields[info->index->fields[i].name] = info->index->fields[i].kind;
+    };
+    const status done = blitzdb_index_describe(db.handle(), nullptr, take, &found);
+    return detail::given(done, std::move(found));
+}
+
+} // namespace blitzdbpp
+
+#endif

@@ -1,0 +1,225 @@
+-- The methods of a database for keys in order, indexes, and questions to these.
+local ffi = require "ffi"
+local Holder = require "blitzdb.collections"
+local terms = require "blitzdb.terms"
+local bytes, in_range, number_of, option_names = terms.bytes, terms.in_range, terms.number_of, terms.option_names
+local checked, of_type, flags_of, shown_by = terms.checked, terms.of_type, terms.flags_of, terms.shown_by
+
+local OK, CONDITION_FAILED = 0, -2
+local TYPE_STRING, TYPE_HASH = 1, 2
+local WALK_STEP = 256 -- keys
+
+local KEY_FLAGS = { reverse = 1, without_low = 2, without_high = 4, with_values = 8 }
+local FIELD_KINDS = { word = 1, number = 2, text = 3, point = 4, vector = 5 }
+local FIELD_FLAGS = { unique = 1, ignore_case = 2, unsorted = 4 }
+local FORMATS = { signed = 1, unsigned = 2, floating = 3 }
+local METRICS = { l2 = 1, inner = 2, cosine = 3 }
+local INDEX_FLAGS = { background = 1, replace = 2 }
+local DATUM_KINDS = { integer = 1, unsigned = 2, real = 3, bytes = 4 }
+local TESTS = { equal = 1, range = 2, prefix = 3, within = 4, present = 5, ["and"] = 6, ["or"] = 7, ["not"] = 8 }
+local FILTER_FLAGS = { above = 1, below = 2 }
+local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, least = 6, greatest = 7, mean = 8 }
+local JOINS = { all = TESTS["and"], any = TESTS["or"], none = TESTS["not"] }
+local KIND_NAMES = {}
+for name, number in pairs(FIELD_KINDS) do KIND_NAMES[number] = name end
+
+local RANGE_OPTIONS = option_names "prefix low high after without_low without_high reverse limit keys_only"
+local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case unsorted separator source"
+local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
+local QUESTION_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort"
+
+local kept = setmetatable({}, { __mode = "k" }) -- what an array points to lives as long as it does
+
+-- An array of structures, of the tables of members that convert() makes of a list; and their number.
+local function linked(name, list, convert)
+  local rows = {}
+  for i in pairs(of_type("table", list)) do
+    if type(i) ~= "number" then error("a list is needed, not a table with " .. tostring(i), 3) end
+  end
+  for i = 1, table.maxn(list) do rows[i] = convert and convert(list[i]) or list[i] end
+  local array = ffi.new(name .. "[?]", #rows, rows)
+  kept[array] = rows
+  return array, #rows
+end
+
+local function structure(name, members)
+  members.struct_size = ffi.sizeof(name)
+  return (linked(name, { members }))
+end
+
+local function name_of(name)
+  if name ~= nil and bytes(name):find("%z") then error("a name has no zero", 3) end
+  return name
+end
+
+local function slice(data)
+  return { data = bytes(data), size = #data }
+end
+
+local function datum_of(given)
+  if given == nil then return nil end
+  if type(given) == "number" then return { kind = DATUM_KINDS.real, real = given } end
+  if ffi.istype("int64_t", given) then return { kind = DATUM_KINDS.integer, integer = given } end
+  if ffi.istype("uint64_t", given) then return { kind = DATUM_KINDS.unsigned, integer = given } end
+  return { kind = DATUM_KINDS.bytes, bytes = slice(given) }
+end
+
+-- The test of a filter, and the members that hold its value and its upper end.
+local function test_of(it)
+  if it.within then return "within", "near", "within" end
+  if it.min or it.above or it.max or it.below then return "range", it.above and "above" or "min", it.below and "below" or "max" end
+  local test = it.prefix and "prefix" or it.present and "present" or "equal"
+  return test, test
+end
+
+local function filter_of(it)
+  for name, test in pairs(JOINS) do
+    if it[name] then
+      local parts, count = linked("blitzdb_filter", checked(it, option_names(name))[name], filter_of)
+      return { test = test, parts = parts, part_count = count }
+    end
+  end
+  local test, value, upper = test_of(it)
+  checked(it, option_names(("field %s %s"):format(value, upper or "")))
+  return {
+    test = TESTS[test], flags = flags_of(FILTER_FLAGS, it), field = name_of(it.field),
+    value = test ~= "present" and datum_of(it[value]) or nil, upper = datum_of(it[upper]),
+  }
+end
+
+local function field_of(name, given)
+  local it = type(given) == "string" and { kind = given } or checked(given, FIELD_OPTIONS)
+  if it.separator and #bytes(it.separator) > 1 then error("a separator is one byte", 3) end
+  return {
+    name = name_of(name), kind = number_of(FIELD_KINDS, it.kind, "kind"), flags = flags_of(FIELD_FLAGS, it),
+    format = number_of(it.kind == "vector" and METRICS or FORMATS, it.format, "format"),
+    offset = it.offset and in_range("offset", it.offset, "uint32_t"), size = in_range("size", it.size or 0, "uint32_t"),
+    separator = it.separator and it.separator:byte(), source = name_of(it.source),
+  }
+end
+
+local function column_of(given)
+  local it = type(given) == "string" and { field = given } or checked(given, COLUMN_OPTIONS)
+  local order = in_range("order", it.order or 0, "int32_t")
+  return { field = name_of(it.field), kind = number_of(COLUMN_KINDS, it.kind, "kind"), order = order }
+end
+
+local function question_of(index, options)
+  local it = {
+    index = name_of(index), filter = options.where and linked("blitzdb_filter", { options.where }, filter_of),
+    near = options.near and slice(options.near), near_field = name_of(options.near_field),
+    timeout_ms = in_range("timeout_ms", options.timeout_ms or 0, "uint32_t"), error = ffi.new("blitzdb_error"),
+    total_out = options.total and ffi.new("uint64_t[1]") or nil,
+  }
+  it.columns, it.column_count = linked("blitzdb_column", options.columns or {}, column_of)
+  for _, name in ipairs { "offset", "limit", "nearest", "effort" } do it[name] = in_range(name, options[name] or 0, "uint64_t") end
+  return it
+end
+
+local function integers(packed)
+  local array = ffi.new("int64_t[?]", #packed / 8)
+  ffi.copy(array, packed, #packed)
+  return array
+end
+
+-- Of a column, by its kind: see blitzdb_pack_row().
+local function value_of(data, integer, real, kind)
+  if kind == DATUM_KINDS.integer then return terms.exact(integers(integer)[0]) end
+  if kind == DATUM_KINDS.unsigned then return ffi.cast("uint64_t", integers(integer)[0]) end
+  return kind == DATUM_KINDS.real and real or kind == DATUM_KINDS.bytes and data or nil
+end
+
+local Queries = setmetatable({}, { __index = Holder })
+
+-- Switches the order of this keyspace on, or with false off, as it is after every open.
+function Queries:keep_order(on)
+  local lib, handle = self:enter()
+  terms.check(lib, lib.blitzdb_order_set(handle, on == false and 0 or 1))
+end
+
+-- Walks as scan() does, but in order, and sees no key twice. A collection comes with an empty value.
+function Queries:ordered(options)
+  options = checked(options, RANGE_OPTIONS)
+  local range = { flags = flags_of(KEY_FLAGS, options) + (options.keys_only and 0 or KEY_FLAGS.with_values) }
+  for _, name in ipairs { "prefix", "low", "high", "after" } do
+    if options[name] then range[name], range[name .. "_size"] = bytes(options[name]), #options[name] end
+  end
+  local limit, seen, status, shown = tonumber(in_range("limit", options.limit or 2 ^ 53, "uint64_t")), 0, nil, nil
+  return function()
+    if seen == limit then return nil end
+    if seen % WALK_STEP == 0 then
+      range.limit = math.min(limit - seen, WALK_STEP)
+      local step, lib, handle = structure("blitzdb_key_range", range), self:enter()
+      status, shown = shown_by(lib, handle, function(user)
+        return lib.blitzdb_order_scan(handle, step, lib.blitzdb_pack_scan_entry, user, nil)
+      end)
+      terms.check(lib, status)
+    end
+    local key, value, _, expire_at_ms = shown()
+    if key then seen, range.after, range.after_size = seen + 1, key, #key end
+    return key, value, expire_at_ms
+  end
+end
+
+-- Declares and builds; false if the name is taken. `fields` has for each name a kind, or a table of FIELD_OPTIONS.
+function Queries:create_index(name, fields, options)
+  options = checked(options, INDEX_OPTIONS)
+  local it, rows = { name = name_of(name), type = TYPE_HASH, flags = flags_of(INDEX_FLAGS, options) }, {}
+  for field, given in pairs(fields) do
+    rows[#rows + 1] = field_of(field, given)
+    if rows[#rows].offset then it.type = TYPE_STRING end
+  end
+  table.sort(rows, function(one, other) return one.name < other.name end) -- the same declaration in every run
+  it.fields, it.field_count = linked("blitzdb_field", rows)
+  it.prefixes, it.prefix_count = linked("blitzdb_bytes", options.prefixes or {}, slice)
+  local index, detail, lib, handle = structure("blitzdb_index", it), ffi.new("blitzdb_error"), self:enter()
+  local status = lib.blitzdb_index_create(handle, index, detail)
+  if status ~= OK and status ~= CONDITION_FAILED then terms.fail(lib, status, detail) end
+  return status == OK
+end
+
+-- The keys stay; false if there is no such index.
+function Queries:drop_index(name)
+  local lib, handle = self:enter()
+  return terms.found(lib, lib.blitzdb_index_drop(handle, name_of(name)))
+end
+
+-- For each name: fields with their kinds, keys, entries, memory_bytes, and the percent that is built.
+function Queries:indexes()
+  local found, lib, handle = {}, self:enter()
+  local status, shown = shown_by(lib, handle, function(user)
+    return lib.blitzdb_index_describe(handle, nil, lib.blitzdb_pack_index, user)
+  end)
+  terms.check(lib, status)
+  for name, numbers, count in shown do
+    local info = { fields = {} }
+    for i, what in ipairs { "keys", "entries", "memory_bytes", "percent" } do info[what] = tonumber(integers(numbers)[i - 1]) end
+    for _ = 1, count do
+      local field, _, kind = shown()
+      info.fields[field] = KIND_NAMES[kind]
+    end
+    found[name] = info
+  end
+  return found
+end
+
+-- A list of rows as of one moment, each a list of its columns with a `key`, which a group has not; with the option
+-- `total` also their number without offset and limit.
+function Queries:ask(index, options)
+  options = checked(options, QUESTION_OPTIONS)
+  local it = question_of(index, options)
+  local question, lib, handle = structure("blitzdb_question", it), self:enter()
+  local status, shown = shown_by(lib, handle, function(user)
+    return lib.blitzdb_ask(handle, question, options.limit ~= 0 and lib.blitzdb_pack_row or nil, user)
+  end)
+  if status ~= OK then terms.fail(lib, status, it.error) end
+  local rows, has_keys = {}, it.column_count == 0 or it.columns[0].kind < COLUMN_KINDS.group
+  for key in shown do
+    local row = { key = has_keys and key or nil }
+    for i = 1, it.column_count do row[i] = value_of(shown()) end
+    rows[#rows + 1] = row
+  end
+  return rows, it.total_out and tonumber(it.total_out[0])
+end
+
+return Queries

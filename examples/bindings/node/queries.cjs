@@ -1,0 +1,174 @@
+'use strict';
+/** Keys in order, indexes, and questions to these; queries.d.ts says what each method does. */
+
+const { Holder, PLACE, TYPES, WALK_STEP, flagsOf, position, shownBy, slice } = require('./collections.cjs');
+const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
+const { checkList, checkOptions, numberOf, toBytes } = require('./options.cjs');
+
+const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
+const KEY_FLAGS = { reverse: 1, withoutLow: 2, withoutHigh: 4, withValues: 8 };
+const FIELD_KINDS = { word: 1, number: 2, text: 3, point: 4, vector: 5 };
+const FIELD_FLAGS = { unique: 1, ignoreCase: 2, unsorted: 4 };
+const FORMATS = { signed: 1, unsigned: 2, floating: 3 };
+const METRICS = { l2: 1, inner: 2, cosine: 3 };
+const INDEX_FLAGS = { background: 1, replace: 2 };
+const DATUM_KINDS = { integer: 1, unsigned: 2, real: 3, bytes: 4 };
+const TESTS = { equal: 1, range: 2, prefix: 3, within: 4, present: 5, and: 6, or: 7, not: 8 };
+const FILTER_FLAGS = { above: 1, below: 2 };
+const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, least: 6, greatest: 7, mean: 8 };
+const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
+const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
+const QUESTION_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort'];
+
+/** An array of structures that point to the Buffers of their rows, and keep them. What is undefined is zero. */
+function linked(name, rows) {
+  const member = ([field, value = 0]) => [field, value instanceof Uint8Array ? address(value) : value];
+  return Object.assign(structures(name, rows.map((row) => Object.fromEntries(Object.entries(row).map(member)))), { rows });
+}
+
+function nameOf(name) {
+  if (name === undefined) return undefined;
+  if (typeof name !== 'string' || name.includes('\0')) throw new TypeError('a name is a string without a zero');
+  return Buffer.from(`${name}\0`);
+}
+
+/** The members of a blitzdb_bytes. */
+function bytesOf(data, at = '') {
+  const bytes = ArrayBuffer.isView(data) ? Buffer.from(data.buffer, data.byteOffset, data.byteLength) : toBytes(data);
+  return { [`${at}data`]: bytes, [`${at}size`]: bytes.length };
+}
+
+/** The members of a blitzdb_datum. */
+function datumOf(given, at) {
+  if (given === undefined) return {};
+  if (typeof given === 'number') return { [`${at}kind`]: DATUM_KINDS.real, [`${at}real`]: given };
+  if (typeof given !== 'bigint') return { [`${at}kind`]: DATUM_KINDS.bytes, ...bytesOf(given, `${at}bytes_`) };
+  const [kind, bits] = given < 1n << 63n ? [DATUM_KINDS.integer, 63n] : [DATUM_KINDS.unsigned, 64n];
+  return { [`${at}kind`]: kind, [`${at}integer`]: BigInt.asIntN(64, inRange('a number', given, bits)) };
+}
+
+function filterOf(it) {
+  const join = Object.keys(JOINS).find((name) => name in it);
+  if (join !== undefined) {
+    checkOptions(it, [join]);
+    const parts = it[join].map(filterOf);
+    return { test: JOINS[join], parts: linked('blitzdb_filter', parts), part_count: parts.length };
+  }
+  const test = ['equal', 'prefix', 'within'].find((name) => name in it) ?? (Object.keys(it).length > 1 ? 'range' : 'present');
+  const [above, below] = ['above' in it, 'below' in it];
+  const ends = { range: [above ? 'above' : 'min', below ? 'below' : 'max'], within: ['near', 'within'] }[test] ?? [test];
+  checkOptions(it, ['field', ...ends]);
+  return {
+    test: TESTS[test], flags: flagsOf(FILTER_FLAGS, { above, below }), field: nameOf(it.field),
+    ...datumOf(it[ends[0]], 'value_'), ...datumOf(it[ends[1]], 'upper_'),
+  };
+}
+
+function fieldOf([name, given]) {
+  const it = typeof given === 'string' ? { kind: given } : given;
+  checkOptions(it, ['kind', 'offset', 'size', 'format', 'separator', 'source', ...Object.keys(FIELD_FLAGS)]);
+  const separator = toBytes(it.separator ?? '');
+  if (separator.length > 1) throw new TypeError('a separator is one byte');
+  return {
+    name: nameOf(name), kind: numberOf(FIELD_KINDS, it.kind, 'kind'), offset: it.offset, size: it.size,
+    format: numberOf(it.kind === 'vector' ? METRICS : FORMATS, it.format, 'format'), flags: flagsOf(FIELD_FLAGS, it),
+    separator: separator[0], source: nameOf(it.source),
+  };
+}
+
+function columnOf(given) {
+  const it = typeof given === 'string' ? { field: given } : given;
+  checkOptions(it, ['kind', 'field', 'order']);
+  return { field: nameOf(it.field), kind: numberOf(COLUMN_KINDS, it.kind, 'kind'), order: it.order };
+}
+
+/** Of a column, by its kind: see blitzdb_pack_row(). */
+function valueOf({ data, value, score, expireAtMs: kind }) {
+  if (kind === DATUM_KINDS.integer) return exact(value.readBigInt64LE());
+  if (kind === DATUM_KINDS.unsigned) return value.readBigUInt64LE();
+  if (kind === DATUM_KINDS.real) return score;
+  return kind === DATUM_KINDS.bytes ? data : undefined;
+}
+
+/** The elements that belong to the head that was read last. */
+const partsOf = (head, shown) => Array.from({ length: head.score }, () => shown.next().value);
+
+/** The part of a Database that finds keys by their order and by what they hold. */
+class Queries extends Holder {
+  get #library() {
+    return this[PLACE].core.library;
+  }
+
+  #isDone(status, answer, detail) {
+    if (status !== OK && status !== answer) throw this.#library.error(status, detail);
+    return status === OK;
+  }
+
+  keepOrder(on = true) {
+    this.#isDone(this.#library.order_set(this[PLACE].enter(), on ? 1 : 0));
+  }
+
+  *ordered(options = {}) {
+    checkOptions(options, [...KEY_ENDS, 'withoutLow', 'withoutHigh', 'reverse', 'limit', 'keysOnly']);
+    const range = { flags: flagsOf(KEY_FLAGS, { ...options, withValues: !options.keysOnly }) };
+    for (const end of KEY_ENDS) if (options[end] !== undefined) Object.assign(range, slice(options[end], end));
+    for (let left = Number(inRange('limit', position(options.limit ?? Infinity), 64n)); left > 0; left -= WALK_STEP) {
+      const step = structures('blitzdb_key_range', [{ ...range, limit: Math.min(left, WALK_STEP) }]);
+      const [status, shown] = shownBy(this, 'order_scan', [step, this.#library.packScanEntry], [null]);
+      this.#isDone(status);
+      const found = Array.from(shown, (one) => [one.data, one.value, one.expireAtMs]);
+      if (found.length < WALK_STEP) left = 0;
+      else Object.assign(range, slice(Buffer.from(found.at(-1)[0]), 'after')); // the caller may write to its key
+      yield* found;
+    }
+  }
+
+  createIndex(name, fields, options = {}) {
+    checkOptions(options, ['prefixes', ...Object.keys(INDEX_FLAGS)]);
+    checkList(options.prefixes ?? [], 'the option prefixes of createIndex');
+    const prefixes = Array.from(options.prefixes ?? [], (prefix) => bytesOf(prefix));
+    const rows = Object.entries(fields).map(fieldOf);
+    const index = linked('blitzdb_index', [{
+      name: nameOf(name), type: rows.some((row) => row.offset !== undefined) ? TYPES.string : TYPES.hash,
+      flags: flagsOf(INDEX_FLAGS, options), prefixes: linked('blitzdb_bytes', prefixes), prefix_count: prefixes.length,
+      fields: linked('blitzdb_field', rows), field_count: rows.length,
+    }]);
+    const detail = Buffer.alloc(ERROR_BYTES);
+    return this.#isDone(this.#library.index_create(this[PLACE].enter(), index, detail), CONDITION_FAILED, detail);
+  }
+
+  dropIndex(name) {
+    return this.#isDone(this.#library.index_drop(this[PLACE].enter(), nameOf(name)), NOT_FOUND);
+  }
+
+  indexes() {
+    const [status, shown] = shownBy(this, 'index_describe', [null, this.#library.packIndex]);
+    this.#isDone(status);
+    return new Map(Array.from(shown, (head) => {
+      const [keys, entries, memoryBytes, percent] = [0, 8, 16, 24].map((at) => Number(head.value.readBigUInt64LE(at)));
+      const fields = partsOf(head, shown).map((one) => [one.data, Object.keys(FIELD_KINDS)[one.score - 1]]);
+      return [String(head.data), { fields: Object.fromEntries(fields), keys, entries, memoryBytes, percent }];
+    }));
+  }
+
+  ask(index, options = {}) {
+    checkOptions(options, QUESTION_OPTIONS);
+    const { where, offset, limit = Infinity, total, near = '', nearField, nearest, timeoutMs, effort } = options;
+    const columns = (options.columns ?? []).map(columnOf);
+    const [error, counted] = [Buffer.alloc(ERROR_BYTES), Buffer.alloc(8)];
+    const question = linked('blitzdb_question', [{
+      index: nameOf(index), filter: where === undefined ? 0 : linked('blitzdb_filter', [filterOf(where)]),
+      columns: linked('blitzdb_column', columns), column_count: columns.length, offset,
+      limit: limit === Infinity ? 0 : position(limit), ...bytesOf(near, 'near_'), near_field: nameOf(nearField), nearest,
+      timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error,
+    }]);
+    const [status, shown] = shownBy(this, 'ask', [question, limit === 0 ? null : this.#library.packRow]);
+    this.#isDone(status, OK, error);
+    const first = columns[0]?.kind >= COLUMN_KINDS.group ? 1 : 0;
+    const rows = Array.from(shown, (head) => [head.data, ...partsOf(head, shown).map(valueOf)].slice(first));
+    if (total) rows.total = Number(counted.readBigUInt64LE());
+    return rows;
+  }
+}
+
+module.exports = { Queries };

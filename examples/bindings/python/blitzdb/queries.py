@@ -1,0 +1,244 @@
+"""Keys in order, indexes, and questions to these. Names are text; keys and words are bytes."""
+
+from __future__ import annotations
+
+import ctypes
+import struct
+from array import array
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import islice
+from typing import Any, NamedTuple, Union
+
+from . import library as lib
+from .collection import TYPES, WALK_STEP, Element, gather, sized
+from .errors import CONDITION_FAILED, NOT_FOUND, OK
+from .place import Place
+from .terms import Bytes, in_bits, number_of
+
+KEY_FLAGS = {"reverse": 1, "without_low": 2, "without_high": 4, "with_values": 8}
+FIELD_KINDS = {"word": 1, "number": 2, "text": 3, "point": 4, "vector": 5}
+FIELD_FLAGS = {"unique": 1, "ignore_case": 2, "unsorted": 4}
+FORMATS = {"signed": 1, "unsigned": 2, "floating": 3}
+METRICS = {"l2": 1, "inner": 2, "cosine": 3}
+INDEX_FLAGS = {"background": 1, "replace": 2}
+DATUM_KINDS = {"integer": 1, "unsigned": 2, "real": 3, "bytes": 4}
+TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 6, "or": 7, "not": 8}
+FILTER_FLAGS = {"above": 1, "below": 2}
+COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "least": 6, "greatest": 7, "mean": 8}
+
+Datum = Union[int, float, Bytes, array, None]
+
+
+class Field(NamedTuple):
+    """Of an index; the members are those of blitzdb_field."""
+
+    kind: str  #: "word", "number", "text", "point" or "vector"
+    offset: int | None = None  #: with it, the index is one of structs
+    size: int = 0
+    format: str | None = None  #: "signed", "unsigned" or "floating"; of a vector "l2", "inner" or "cosine"
+    unique: bool = False
+    ignore_case: bool = False
+    unsorted: bool = False
+    separator: bytes = b"\0"
+    source: str | None = None
+
+
+class IndexInfo(NamedTuple):
+    fields: dict[str, str]  #: the kind of each
+    keys: int
+    entries: int
+    memory_bytes: int
+    percent: int  #: that is built
+
+
+class Column(NamedTuple):
+    """Of an answer."""
+
+    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "least", "greatest", "mean"
+    field: str | None = None
+    order: int = 0  #: 1: rows rise by it, -1: they fall; 2 and -2 decide ties
+
+
+class Rows(list[tuple[Any, ...]]):
+    """Each is the key, which a group has not, and then the columns."""
+
+    total: int | None = None  #: without offset and limit, if it was asked for
+
+
+class Filter:
+    """Which keys are meant: made by where(), combined with `&`, `|` and `~`."""
+
+    def __init__(self, test: str, *parts: Filter, **members: Any) -> None:
+        self._test, self._parts, self._members = test, parts, members
+
+    def __and__(self, other: Filter) -> Filter:
+        return self._join("and", other)
+
+    def __or__(self, other: Filter) -> Filter:
+        return self._join("or", other)
+
+    def __invert__(self) -> Filter:
+        return Filter("not", self)
+
+    def __bool__(self) -> bool:
+        raise TypeError("filters are combined with &, | and ~")
+
+    def _join(self, test: str, other: Filter) -> Filter:
+        """A chain stays flat, because the library limits the depth."""
+        if not isinstance(other, Filter):
+            return NotImplemented
+        return Filter(test, *(part for one in (self, other) for part in (one._parts if one._test == test else [one])))
+
+    def _encode(self) -> lib.Filter:
+        made = lib.Filter(TESTS[self._test], **self._members)
+        made.parts, made.part_count = _array(lib.Filter, (part._encode() for part in self._parts))
+        return made
+
+
+def where(field: str, **test: Datum) -> Filter:
+    """One test: `equal`; `prefix`; `min` or `above`, `max` or `below`; `near` with `within`; none: the field is there."""
+    kind = next((name for name in ("equal", "prefix", "within") if name in test), "range" if test else "present")
+    flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test)
+    ends = ("above" if "above" in test else "min", "below" if "below" in test else "max")
+    names = {"range": ends, "within": ("near", "within")}.get(kind, (kind, ""))
+    value, upper = (_datum(test.pop(name, None)) for name in names)
+    if test:
+        raise TypeError(f"where() cannot take {', '.join(test)} here. {where.__doc__}")
+    return Filter(kind, flags=flags, field=_name(field), value=value, upper=upper)
+
+
+def _flags(table: dict[str, int], **given: object) -> int:
+    return sum(flag for name, flag in table.items() if given[name])
+
+
+def _array(kind: Any, items: Iterable[Any]) -> tuple[Any, int]:
+    listed = list(items)
+    return (kind * len(listed))(*listed), len(listed)
+
+
+def _name(name: str | None) -> bytes | None:
+    if name is not None and (not isinstance(name, str) or "\0" in name):
+        raise TypeError(f"a name is text without a zero, not {name!r}")
+    return None if name is None else name.encode(errors="surrogateescape")
+
+
+def _text(shown: Element) -> str:
+    return shown.data.decode(errors="surrogateescape")
+
+
+def _slice(data: Bytes | array) -> lib.Slice:
+    return lib.Slice(*sized(data.tobytes() if isinstance(data, array) else data))
+
+
+def _datum(given: Datum) -> lib.Datum:
+    if isinstance(given, float):
+        return lib.Datum(DATUM_KINDS["real"], real=given)
+    if isinstance(given, int):
+        kind, bits = ("integer", 63) if given < 1 << 63 else ("unsigned", 64)
+        return lib.Datum(DATUM_KINDS[kind], in_bits(given, bits))
+    return lib.Datum() if given is None else lib.Datum(DATUM_KINDS["bytes"], bytes=_slice(given))
+
+
+def _value(shown: Element) -> Datum:
+    """Of a column, by its kind: see blitzdb_pack_row()."""
+    (integer,) = struct.unpack("q", shown.value)
+    return (None, integer, integer % (1 << 64), shown.score, shown.data)[shown.expire_at_ms]
+
+
+def _field(name: str, it: Field) -> lib.Field:
+    format = number_of(METRICS if it.kind == "vector" else FORMATS, it.format, "format") if it.format else 0
+    return lib.Field(
+        _name(name), number_of(FIELD_KINDS, it.kind, "kind"), format, in_bits(it.offset or 0, 32), in_bits(it.size, 32),
+        _flags(FIELD_FLAGS, **it._asdict()), ord(it.separator), _name(it.source),
+    )
+
+
+def _column(given: Column | str) -> lib.Column:
+    kind, field, order = Column("field", given) if isinstance(given, str) else given
+    in_bits(abs(order), 31)
+    return lib.Column(_name(field), number_of(COLUMN_KINDS, kind, "kind"), order)
+
+
+class Queries(Place):
+    """The part of a Database that finds keys by their order and by what they hold."""
+
+    _lib: lib.Library
+
+    def keep_order(self, on: bool = True) -> None:
+        """Switches the order of this keyspace, which is off after every open."""
+        self._is_done(self._call(self._lib.order_set, bool(on)))
+
+    def ordered(
+        self, prefix: Bytes | None = None, *, low: Bytes | None = None, high: Bytes | None = None,
+        after: Bytes | None = None, without_low: bool = False, without_high: bool = False, reverse: bool = False,
+        limit: int | None = None, keys_only: bool = False,
+    ) -> Iterator[tuple[bytes, bytes, int]]:
+        """Walks as scan() does, but in order, and sees no key twice. A collection comes with an empty value."""
+        ends = [part for end in (prefix, low, high, after) for part in ((None, 0) if end is None else sized(end))]
+        flags = _flags(KEY_FLAGS, reverse=reverse, without_low=without_low, without_high=without_high, with_values=not keys_only)
+        span = lib.KeyRange(ctypes.sizeof(lib.KeyRange), *ends, flags=flags)
+        for left in range(1 << 64 if limit is None else in_bits(limit, 64), 0, -WALK_STEP):
+            span.limit = min(left, WALK_STEP)
+            status, shown = gather(self, self._lib.order_scan, (span, self._lib.pack_scan_entry), (None,))
+            self._is_done(status)
+            found = [(one.data, one.value, one.expire_at_ms) for one in shown]
+            yield from found
+            if len(found) < WALK_STEP:
+                return
+            span.after, span.after_size = sized(found[-1][0])
+
+    def create_index(
+        self, name: str, fields: Mapping[str, Field | str], *, prefixes: Iterable[Bytes] = (), replace: bool = False,
+        background: bool = False,
+    ) -> bool:
+        """Declares and builds; False if the name is taken. A field may be given by its kind alone."""
+        whole = {field: Field(it) if isinstance(it, str) else it for field, it in fields.items()}
+        held = TYPES["hash" if all(it.offset is None for it in whole.values()) else "string"]
+        index = lib.Index(
+            ctypes.sizeof(lib.Index), _name(name), held, _flags(INDEX_FLAGS, replace=replace, background=background),
+            *_array(lib.Slice, map(_slice, prefixes)), *_array(lib.Field, map(_field, whole, whole.values())),
+        )
+        detail = lib.ErrorDetail()
+        return self._is_done(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail)
+
+    def drop_index(self, name: str) -> bool:
+        """The keys stay; False if there is no such index."""
+        return self._is_done(self._call(self._lib.index_drop, _name(name)), NOT_FOUND)
+
+    def indexes(self) -> dict[str, IndexInfo]:
+        """Those of this keyspace."""
+        status, shown = gather(self, self._lib.index_describe, (None, self._lib.pack_index))
+        self._is_done(status)
+        kinds, found = {number: kind for kind, number in FIELD_KINDS.items()}, {}
+        for head in shown:
+            fields = {_text(one): kinds[one.score] for one in islice(shown, int(head.score))}
+            found[_text(head)] = IndexInfo(fields, *struct.unpack("4Q", head.value))
+        return found
+
+    def ask(
+        self, index: str, where: Filter | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
+        limit: int | None = None, total: bool = False, near: Bytes | array = b"", near_field: str | None = None,
+        nearest: int = 0, timeout_ms: int = 0, effort: int = 0,
+    ) -> Rows:
+        """Answers a blitzdb_question, as of one moment. A column may be given by the name of its field alone."""
+        if isinstance(columns, (str, Column)):
+            raise TypeError("columns are a list")
+        asked, count = _array(lib.Column, map(_column, columns))
+        detail, counted = lib.ErrorDetail(), ctypes.c_uint64()
+        question = lib.Question(
+            ctypes.sizeof(lib.Question), _name(index), None if where is None else ctypes.pointer(where._encode()), asked,
+            count, in_bits(offset, 64), in_bits(limit or 0, 64), _slice(near), _name(near_field), in_bits(nearest, 64),
+            timeout_ms=in_bits(timeout_ms, 32), effort=in_bits(effort, 64),
+            total_out=ctypes.pointer(counted) if total else None, error=ctypes.pointer(detail),
+        )
+        status, shown = gather(self, self._lib.ask, (question, None if limit == 0 else self._lib.pack_row))
+        self._is_done(status, detail=detail)
+        first = 1 if count and asked[0].kind >= COLUMN_KINDS["group"] else 0
+        rows = Rows((head.data, *map(_value, islice(shown, count)))[first:] for head in shown)
+        rows.total = counted.value if total else None
+        return rows
+
+    def _is_done(self, status: int, answer: int = OK, detail: lib.ErrorDetail | None = None) -> bool:
+        if status not in (OK, answer):
+            raise self._error(status, detail)
+        return status == OK
