@@ -28,6 +28,17 @@ blitzdb_add_study(dashboard counters)
 blitzdb_add_study(readings series)
 blitzdb_add_study(simulation jobs)
 
+# Those that ask questions are one file each, and in process only.
+foreach(source IN ITEMS readings/readings_by_time.c dashboard/dashboard_groups.c cache/semantic_cache.c)
+    cmake_path(GET source STEM program)
+    add_executable(${program} ${source} study.c)
+    target_include_directories(${program} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/examples)
+    target_link_libraries(${program} PRIVATE blitzdb::blitzdb blitzdb_warnings Threads::Threads)
+    if(BUILD_TESTING)
+        blitzdb_add_example_test(${program} ${program})
+    endif()
+endforeach()
+
 if(NOT BUILD_TESTING)
     return()
 endif()
