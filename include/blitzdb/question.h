@@ -5,8 +5,6 @@
 #ifndef BLITZDB_QUESTION_H
 #define BLITZDB_QUESTION_H
 
-#include <string.h>
-
 #include <blitzdb/index.h>
 
 #ifdef __cplusplus
@@ -48,7 +46,7 @@ enum blitzdb_filter_flags {
     BLITZDB_FILTER_BELOW = 2, /**< without `upper` itself */
 };
 
-/** Which keys are meant; 64 levels deep at most. */
+/** Which keys are meant; 64 levels deep at most. filters.h has short ways to write one. */
 typedef struct blitzdb_filter {
     uint32_t test;                      /**< ::blitzdb_test */
     uint32_t flags;                     /**< ::blitzdb_filter_flags */
@@ -141,61 +139,6 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question,
                                                          blitzdb_row_fn fn, void *user);
-
-/** The open end of a range. */
-static inline blitzdb_datum blitzdb_datum_none(void) {
-    blitzdb_datum datum = {BLITZDB_DATUM_NONE, 0, 0, {NULL, 0}};
-    return datum;
-}
-
-/** A signed integer. */
-static inline blitzdb_datum blitzdb_datum_integer(int64_t number) {
-    blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, number, (double)number, {NULL, 0}};
-    return datum;
-}
-
-/** An unsigned integer. */
-static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
-    blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, (int64_t)number, (double)number, {NULL, 0}};
-    if (datum.integer < 0)
-        datum.kind = BLITZDB_DATUM_UNSIGNED;
-    return datum;
-}
-
-/** A double. */
-static inline blitzdb_datum blitzdb_datum_real(double number) {
-    blitzdb_datum datum = {BLITZDB_DATUM_REAL, 0, number, {NULL, 0}};
-    return datum;
-}
-
-/** Bytes, which are borrowed. */
-static inline blitzdb_datum blitzdb_datum_bytes(const void *data, size_t size) {
-    blitzdb_datum datum = {BLITZDB_DATUM_BYTES, 0, 0, {data, size}};
-    return datum;
-}
-
-/** The same of a C string. */
-static inline blitzdb_datum blitzdb_datum_text(const char *text) {
-    return blitzdb_datum_bytes(text, strlen(text));
-}
-
-/** The field is from `low` to `high`, both included. */
-static inline blitzdb_filter blitzdb_filter_range(const char *field, blitzdb_datum low, blitzdb_datum high) {
-    blitzdb_filter filter = {BLITZDB_TEST_RANGE, 0, field, low, high, NULL, 0};
-    return filter;
-}
-
-/** The field is `value`. */
-static inline blitzdb_filter blitzdb_filter_equal(const char *field, blitzdb_datum value) {
-    blitzdb_filter filter = {BLITZDB_TEST_EQUAL, 0, field, value, blitzdb_datum_none(), NULL, 0};
-    return filter;
-}
-
-/** ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT of some parts, which are borrowed. */
-static inline blitzdb_filter blitzdb_filter_of(uint32_t test, const blitzdb_filter *parts, size_t count) {
-    blitzdb_filter filter = {test, 0, NULL, blitzdb_datum_none(), blitzdb_datum_none(), parts, count};
-    return filter;
-}
 
 #ifdef __cplusplus
 }

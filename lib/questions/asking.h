@@ -10,7 +10,7 @@
 #ifndef BZD_ASKING_H
 #define BZD_ASKING_H
 
-#include <blitzdb/question.h>
+#include <blitzdb/filters.h>
 
 #include "index/view.h"
 

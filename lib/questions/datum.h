@@ -5,7 +5,7 @@
 #ifndef BZD_DATUM_H
 #define BZD_DATUM_H
 
-#include <blitzdb/question.h>
+#include <blitzdb/filters.h>
 
 #include "index/field.h"
 
