@@ -251,6 +251,12 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return inner->next(inner, entry_out, failure);
 }
 
+static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
+                                  struct bzx_failure *failure) {
+    struct bzx_source *inner = ((struct aof_source *)source)->inner;
+    return inner->name_indexes(inner, keyspace, tally, failure);
+}
+
 static void close_source(struct bzx_source *source) {
     struct aof_source *self = (struct aof_source *)source;
     bzx_source_close(self->inner);
@@ -282,7 +288,8 @@ struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->source = (struct bzx_source){.next = next, .close = close_source, .tally = tally};
+    self->source = (struct bzx_source){
+        .next = next, .name_indexes = name_indexes, .close = close_source, .tally = tally};
     self->engine = bzs_playback_create();
     if (self->engine == NULL)
         (void)bzx_fail_memory(failure);

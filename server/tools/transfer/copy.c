@@ -66,6 +66,17 @@ static bool move_all(struct bzx_copy *copy, struct bzx_failure *failure) {
     }
 }
 
+/* Indexes are not moved, and who relies on the copy has to know. */
+static bool name_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
+    if (!copy->names_indexes || copy->source->name_indexes == NULL)
+        return true;
+    enum bzx_step step = BZX_STEP_ENTRY;
+    for (int keyspace = 0; keyspace < BLITZDB_KEYSPACES && step == BZX_STEP_ENTRY; keyspace++)
+        if (copy->keyspace < 0 || copy->keyspace == keyspace)
+            step = copy->source->name_indexes(copy->source, (unsigned)keyspace, copy->tally, failure);
+    return step != BZX_STEP_FAILED;
+}
+
 /* Writes down how far a run came that failed; false: it put nothing for certain, so there is nothing to go on
  * from. An older state is as true, so a failure here changes nothing. */
 static bool save_after_failure(struct bzx_copy *copy) {
@@ -78,7 +89,8 @@ bool bzx_copy(struct bzx_copy *copy, struct bzx_failure *failure) {
     bool is_continued = copy->state != NULL && copy->state->position[0] != '\0';
     if (!begin(copy, failure))
         return false;
-    bool is_done = move_all(copy, failure) && copy->sink->finish(copy->sink, failure);
+    bool is_done =
+        move_all(copy, failure) && name_indexes(copy, failure) && copy->sink->finish(copy->sink, failure);
     progress_line_clear(&copy->progress->line);
     if (copy->state != NULL)
         copy->state->has_ended = true;

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <blitzdb/index.h>
+
 #include "base/clock.h"
 #include "check_directory.h"
 #include "library_entry.h"
@@ -121,6 +123,20 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return bzx_library_next(&self->libraries, entry_out, failure);
 }
 
+static void name_index(void *tally, const blitzdb_index_info *info) {
+    bzx_tally_skip_index(tally, info->index->name);
+}
+
+static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
+                                  struct bzx_failure *failure) {
+    blitzdb *handle = NULL;
+    blitzdb_status status = blitzdb_keyspace(((struct database_source *)source)->db, keyspace, &handle);
+    if (status == BLITZDB_OK)
+        status = blitzdb_index_describe(handle, NULL, name_index, tally);
+    return status == BLITZDB_OK || fail_status("cannot list the indexes", status, failure) ? BZX_STEP_ENTRY
+                                                                                           : BZX_STEP_FAILED;
+}
+
 static void close_source(struct bzx_source *source) {
     struct database_source *self = (struct database_source *)source;
     blitzdb_iterator_destroy(self->iterator);
@@ -159,7 +175,7 @@ struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owne
         bzs_rdb_libraries_open_stored(&self->libraries, db);
     self->keyspace = keyspace >= 0 ? (unsigned)keyspace : 0;
     self->end = keyspace >= 0 ? self->keyspace + 1 : BLITZDB_KEYSPACES;
-    self->source = (struct bzx_source){.next = next, .close = close_source};
+    self->source = (struct bzx_source){.next = next, .name_indexes = name_indexes, .close = close_source};
     self->source.total = pattern == NULL ? count_keys(db, self->keyspace, self->end) : 0;
     if (self->end <= BLITZDB_KEYSPACES)
         return &self->source;

@@ -39,6 +39,9 @@ struct bzx_source {
     void (*position)(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]);
     /** Goes on at a position, before the first entry. */
     bool (*seek)(struct bzx_source *source, const char *position, struct bzx_failure *failure);
+    /** Behind the last entry, names the indexes of a keyspace; END: others have none either. May be NULL. */
+    enum bzx_step (*name_indexes)(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
+                                  struct bzx_failure *failure);
     void (*close)(struct bzx_source *source);
     struct bzx_tally *tally; /**< where it counts what it leaves out; NULL: it leaves out nothing */
     uint64_t total;          /**< entries to expect, about; 0: not known */

@@ -414,6 +414,31 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     }
 }
 
+/* A server that refuses has no indexes, or none for this user. */
+static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
+                                  struct bzx_failure *failure) {
+    struct bzt_client *client = ((struct server_source *)source)->client;
+    char number[NUMBER_SIZE];
+    (void)snprintf(number, sizeof number, "%u", keyspace);
+    if (!bzt_client_append_words(client, "SELECT", number, NULL) ||
+        !bzt_client_append_words(client, "FT._LIST", NULL)) {
+        (void)bzx_fail_memory(failure);
+        return BZX_STEP_FAILED;
+    }
+    struct bzt_reply *selected = bzx_server_read_any(client, failure);
+    struct bzt_reply *names = selected != NULL ? bzx_server_read_any(client, failure) : NULL;
+    enum bzx_step step = BZX_STEP_FAILED;
+    if (names != NULL)
+        step =
+            selected->type != BZT_ERROR && bzt_type_has_elements(names->type) ? BZX_STEP_ENTRY : BZX_STEP_END;
+    for (size_t i = 0; step == BZX_STEP_ENTRY && i < names->count; i++)
+        if (bzt_type_has_text(names->elements[i].type))
+            bzx_tally_skip_index(tally, names->elements[i].text);
+    bzt_reply_destroy(selected);
+    bzt_reply_destroy(names);
+    return step;
+}
+
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     const struct server_source *self = (const struct server_source *)source;
     bool is_over = self->index == self->keyspaces.count;
@@ -482,8 +507,12 @@ struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, co
         bzt_client_close(client);
         return NULL;
     }
-    self->source = (struct bzx_source){
-        .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
+    self->source = (struct bzx_source){.next = next,
+                                       .position = position,
+                                       .seek = seek,
+                                       .name_indexes = name_indexes,
+                                       .close = close_source,
+                                       .tally = tally};
     self->client = client;
     bzt_client_take_any_size(client);
     self->pattern = pattern;

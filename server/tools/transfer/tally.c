@@ -9,10 +9,15 @@ void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires) {
     tally->expiring += expires;
 }
 
-void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count) {
+static unsigned kind_of(const struct bzx_tally *tally, const char *name) {
     unsigned kind = 0;
     while (kind < tally->kinds && strncmp(tally->skipped[kind].name, name, BZX_TALLY_NAME_SIZE - 1) != 0)
         kind++;
+    return kind;
+}
+
+void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count) {
+    unsigned kind = kind_of(tally, name);
     if (kind == tally->kinds && kind < BZX_TALLY_KINDS) {
         tally->kinds++;
         (void)snprintf(tally->skipped[kind].name, BZX_TALLY_NAME_SIZE, "%s",
@@ -21,6 +26,16 @@ void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count) {
     if (kind >= BZX_TALLY_KINDS)
         kind = BZX_TALLY_KINDS - 1;
     tally->skipped[kind].count += count;
+}
+
+void bzx_tally_skip_index(struct bzx_tally *tally, const char *index) {
+    char name[BZX_TALLY_NAME_SIZE];
+    (void)snprintf(name, sizeof name, "index %.33s", index);
+    for (char *at = name; *at != '\0'; at++)
+        if (*at < ' ' || *at > '~')
+            *at = '?';
+    if (kind_of(tally, name) == tally->kinds)
+        bzx_tally_skip(tally, name, 1);
 }
 
 uint64_t bzx_tally_skipped(const struct bzx_tally *tally) {

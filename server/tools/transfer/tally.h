@@ -38,6 +38,9 @@ void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires);
 /** Counts things that could not be moved: "key of type array", "command VADD". */
 void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count);
 
+/** Counts an index as left out. A name counts once: a server may show the same in all its keyspaces. */
+void bzx_tally_skip_index(struct bzx_tally *tally, const char *index);
+
 /** How many could not be moved. */
 uint64_t bzx_tally_skipped(const struct bzx_tally *tally);
 

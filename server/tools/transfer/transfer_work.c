@@ -168,7 +168,9 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
                             .state = &work->state,
                             .save_period_ms = work->options.save_period_ms,
                             .keyspace = work->options.keyspace,
-                            .pattern = work->options.pattern};
+                            .pattern = work->options.pattern,
+                            .names_indexes =
+                                work->options.pattern == NULL && strcmp(work->name, "export") != 0};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
     return bzx_copy(&copy, &work->failure);
 }
