@@ -13,6 +13,7 @@ add_library(
     cli_json.c
     cli_format.c
     cli_size.c
+    cli_table.c
     cli_chart.c
     cli_nodes.c
     cli_docs.c
@@ -36,6 +37,7 @@ target_sources(
             cli_walk.c
             cli_scan.c
             cli_keys.c
+            cli_indexes.c
             cli_stat.c
             cli_latency.c
             cli_cluster.c

@@ -24,6 +24,8 @@ static int run_mode(struct cli_session *session) {
     case CLI_MODE_BIGKEYS:
     case CLI_MODE_MEMKEYS:
         return cli_keys(session);
+    case CLI_MODE_INDEXES:
+        return cli_indexes(session);
     case CLI_MODE_LATENCY:
     case CLI_MODE_LATENCY_HISTORY:
         return cli_latency(session);

@@ -16,6 +16,8 @@ int cli_stat(struct cli_session *session);
 int cli_scan(struct cli_session *session);
 /** --bigkeys and --memkeys: the largest keys of each type. */
 int cli_keys(struct cli_session *session);
+/** --indexes: lists them. */
+int cli_indexes(struct cli_session *session);
 /** --latency and --latency-history. */
 int cli_latency(struct cli_session *session);
 /** cluster status, add, remove, move and hand-over. */

@@ -6,6 +6,7 @@
 
 #include "bzt_interrupt.h"
 #include "cli_direct.h"
+#include "cli_table.h"
 
 enum { REDIRECTIONS_MAX = 16 };
 
@@ -174,7 +175,7 @@ static void show(struct cli_session *session, const struct cli_words *words, con
         fwrite(reply->text, 1, reply->size, session->out);
         if (reply->size == 0 || reply->text[reply->size - 1] != '\n')
             fputc('\n', session->out);
-    } else {
+    } else if (!session->settings->shows_tables || !cli_table_answer(session->out, reply)) {
         cli_format(session->out, reply, session->form);
     }
     fflush(session->out);

@@ -15,6 +15,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
         {"--raw", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_RAW},
         {"--no-raw", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_PRETTY},
         {"--json", NULL, BZT_OPTION_CHOICE, &settings->form, .least = CLI_FORM_JSON},
+        {"--table", NULL, BZT_OPTION_FLAG, .target = &settings->shows_tables},
         {"-c", NULL, BZT_OPTION_FLAG, .target = &settings->follows_moves},
         {"-e", NULL, BZT_OPTION_FLAG, .target = &settings->fails_on_error},
         {"-r", NULL, BZT_OPTION_TEXT, .target = repeat},
@@ -27,6 +28,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
         {"--scan", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_SCAN},
         {"--bigkeys", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_BIGKEYS},
         {"--memkeys", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_MEMKEYS},
+        {"--indexes", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_INDEXES},
         {"--pattern", NULL, BZT_OPTION_TEXT, .target = &settings->pattern},
         {"--type", NULL, BZT_OPTION_TEXT, .target = &settings->type},
         {"--count", NULL, BZT_OPTION_NUMBER, &settings->count, .least = 1, .most = INT64_MAX},
@@ -119,6 +121,8 @@ static bool check(const struct cli_settings *settings, struct bzt_error *error) 
         wrong = "this mode takes no script";
     else if (settings->last_from_input && settings->argc == 0 && settings->script == NULL)
         wrong = "-x needs a command, whose last argument it reads";
+    else if (settings->shows_tables && (settings->form == CLI_FORM_JSON || settings->endpoint.protocol == 2))
+        wrong = "--table goes neither with --json nor with -2";
     if (wrong != NULL)
         bzt_error_set(error, "%s", wrong);
     return wrong == NULL;
@@ -172,6 +176,7 @@ void cli_settings_print_help(FILE *out) {
         "\n"
         "How:\n"
         "  --raw, --no-raw, --json    form of the replies (raw unless on a terminal)\n"
+        "  --table                    answers of FT.SEARCH, FT.AGGREGATE and FT.CURSOR as tables\n"
         "  -c                         follows MOVED and ASK to the server that has the key\n"
         "  -e                         exit status 1 if a command is answered with an error\n"
         "  -r COUNT                   repeats the command; -1: for ever\n"
@@ -189,6 +194,7 @@ void cli_settings_print_help(FILE *out) {
         "    --pattern GLOB           of these three: only such keys\n"
         "    --type TYPE              of --scan: only keys of this type\n"
         "    --count NUMBER           keys looked at in each step\n"
+        "  --indexes                  lists indexes: keys, memory, how much is built, fields\n"
         "  --latency [COMMAND]        how long PING, or the command, takes, until Ctrl-C; draws a histogram\n"
         "  --latency-history          a line about that every 15 seconds (-i)\n"
         "    --samples NUMBER, --duration SECONDS    of these two: ends after that\n"

@@ -16,6 +16,7 @@ enum cli_mode {
     CLI_MODE_SCAN,
     CLI_MODE_BIGKEYS,
     CLI_MODE_MEMKEYS,
+    CLI_MODE_INDEXES,
     CLI_MODE_LATENCY,
     CLI_MODE_LATENCY_HISTORY,
     CLI_MODE_CLUSTER,
@@ -41,6 +42,7 @@ struct cli_settings {
     bool writes;     /**< it may be changed */
 
     enum cli_form form;
+    bool shows_tables;    /**< --table */
     bool fails_on_error;  /**< -e */
     bool follows_moves;   /**< -c */
     bool last_from_input; /**< -x */
