@@ -49,6 +49,9 @@ target_sources(
             streams/stream_info.c
             search/asking.c
             search/search.c
+            search/cursor.c
+            search/aggregate_steps.c
+            search/aggregate.c
             search/index_create.c
             search/index_drop.c
             search/index_info.c

@@ -65,6 +65,8 @@
     FAMILY(geo)                                                                                              \
     FAMILY(geo_search)                                                                                       \
     FAMILY(search)                                                                                           \
+    FAMILY(aggregate)                                                                                        \
+    FAMILY(cursor)                                                                                           \
     FAMILY(index_create)                                                                                     \
     FAMILY(index_drop)                                                                                       \
     FAMILY(index_info)                                                                                       \

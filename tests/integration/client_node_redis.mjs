@@ -42,5 +42,20 @@ assert.deepEqual(await client.ft._list(), ['pets']);
 await client.ft.dropIndex('pets', { DD: true });
 assert.equal(await client.exists('pet:1'), 0);
 
+await client.ft.create('sales', { city: 'TAG', amount: 'NUMERIC' }, { PREFIX: 'sale:' });
+for (let amount = 0; amount < 6; amount++) await client.hSet(`sale:${amount}`, { city: `c${amount % 3}`, amount });
+const STEPS = [
+  { type: 'GROUPBY', properties: '@city', REDUCE: { type: 'AVG', property: '@amount', AS: 'mean' } },
+  { type: 'SORTBY', BY: { BY: '@mean', DIRECTION: 'DESC' } },
+];
+const rowsOf = ({ results }) => results.map((row) => `${row.city} ${row.mean}`);
+const older = await createClient({ url: client.options.url, socket, RESP: 2 }).connect();
+for (const [first, second] of [[client, older], [older, client]]) {
+  assert.deepEqual(rowsOf(await first.ft.aggregate('sales', '*', { STEPS })), ['c2 3.5', 'c1 2.5', 'c0 1.5']);
+  const { total, cursor } = await first.ft.aggregateWithCursor('sales', '*', { STEPS, COUNT: 1 });
+  assert.deepEqual([total, rowsOf(await second.ft.cursorRead('sales', cursor))], [3, ['c1 2.5']]);
+  assert.equal(await second.ft.cursorDel('sales', cursor), 'OK');
+}
+await older.close();
 await client.close();
 assert.deepEqual(errors, []);

@@ -1,0 +1,110 @@
+/* FT.AGGREGATE: puts the question that its steps come to, and gathers the rows. */
+#include "commands/families.h"
+#include "commands/search/aggregate_steps.h"
+#include "commands/search/cursor.h"
+
+struct gathering {
+    struct bzs_steps steps;
+    struct bzs_properties *shown;
+    struct bzs_reply out;
+};
+
+static void put_value(struct gathering *self, const blitzdb_column *column, const blitzdb_datum *datum) {
+    static const char *const of_no_numbers[] = {[BLITZDB_COLUMN_SUM] = "0",
+                                                [BLITZDB_COLUMN_LEAST] = "inf",
+                                                [BLITZDB_COLUMN_GREATEST] = "-inf",
+                                                [BLITZDB_COLUMN_MEAN] = "nan"};
+    struct bzs_asking *asking = self->steps.asking;
+    bool is_stored = column->kind == BLITZDB_COLUMN_FIELD || column->kind == BLITZDB_COLUMN_GROUP;
+    const blitzdb_field *field =
+        is_stored ? bzs_schema_field(asking->info->index, bzs_slice_of(column->field)) : NULL;
+    if (datum->kind == BLITZDB_DATUM_NONE && of_no_numbers[column->kind] != NULL)
+        bzs_reply_text(&self->out, of_no_numbers[column->kind]);
+    else
+        bzs_asking_reply_datum(asking, &self->out, field, datum);
+}
+
+/** Returns how many properties a row has: a key leaves out those that it lacks, a group has them all. */
+static size_t put_properties(struct gathering *self, const blitzdb_row *row, bool only_counts) {
+    size_t count = 0, at = 0;
+    for (size_t i = 0; i < self->shown->count; i++) {
+        const struct bzs_property *property = &self->shown->all[i];
+        const blitzdb_datum *datum = property->is_key ? NULL : &row->columns[at++];
+        bool is_there = datum == NULL || datum->kind != BLITZDB_DATUM_NONE || self->steps.groups;
+        count += is_there;
+        if (only_counts || !is_there)
+            continue;
+        bzs_reply_bulk(&self->out, property->name.data, property->name.size);
+        if (datum == NULL)
+            bzs_reply_bulk(&self->out, row->key.data, row->key.size);
+        else
+            put_value(self, &property->column, datum);
+    }
+    return count;
+}
+
+/** The same for the other fields of the hash, which LOAD * brings. */
+static size_t put_others(struct gathering *self, const blitzdb_row *row, bool only_counts) {
+    size_t count = 0;
+    for (size_t at = self->steps.asking->question.column_count; at < row->column_count; at += 2) {
+        if (bzs_properties_find(self->shown, bzs_slice_of_bytes(row->columns[at].bytes)) != NULL)
+            continue;
+        count++;
+        for (size_t i = at; !only_counts && i < at + 2; i++)
+            bzs_asking_reply_datum(self->steps.asking, &self->out, NULL, &row->columns[i]);
+    }
+    return count;
+}
+
+static int put_row(void *user, const blitzdb_row *row) {
+    struct gathering *self = user;
+    bzs_reply_map(&self->out, put_properties(self, row, true) + put_others(self, row, true));
+    put_properties(self, row, false);
+    put_others(self, row, false);
+    self->steps.rows.rows_left++;
+    return bzs_asking_is_full(self->steps.asking, &self->out);
+}
+
+static void aggregate(struct bzs_asking *asking) {
+    struct gathering self = {.steps.asking = asking};
+    struct bzs_cursor *rows = &self.steps.rows;
+    self.shown = bzs_steps_read(&self.steps);
+    if (self.shown == NULL)
+        return;
+    bzs_reply_init(&self.out);
+    asking->question.total_out = &rows->total;
+    bool wants_rows = !self.steps.limits || asking->question.limit > 0;
+    if (bzs_asking_ask(asking, wants_rows ? put_row : NULL, &self) && bzs_asking_fits(asking, &self.out)) {
+        rows->rest = (struct bzs_slice){self.out.data, self.out.size};
+        if (self.steps.has_cursor)
+            bzs_cursor_open(asking, rows);
+        else
+            bzs_cursor_reply_rows(asking->call->reply, rows, rows->rows_left);
+    }
+    asking->question.total_out = NULL;
+    bzs_reply_deinit(&self.out);
+}
+
+static void run_aggregate(struct bzs_call *call) {
+    bzs_asking_run(call, 1, aggregate);
+}
+
+const struct bzs_command bzs_commands_aggregate[] = {
+    {.name = "ft.aggregate",
+     .handler = run_aggregate,
+     .is_long = bzs_asking_is_long,
+     .arity = -3,
+     .flags = BZS_READONLY,
+     .group = BZS_GROUP_SEARCH,
+     .since = "1.1.0",
+     .summary = "Groups, adds up and sorts the keys that a query finds.",
+     .complexity = "O(N) for N keys looked at, and O(M log M) to sort M rows",
+     .arguments = "index query ?verbatim=VERBATIM ?load=LOAD{count ?*field} "
+                  "?groupby=GROUPBY{count:integer ?*property ?*+reduce=REDUCE{function count:integer "
+                  "?property ?name:string=AS}} ?sortby=SORTBY{count:integer *by{property ?order(asc=ASC "
+                  "desc=DESC)} ?rows:integer=MAX} ?limit=LIMIT{offset:integer rows:integer} "
+                  "?cursor{withcursor=WITHCURSOR ?rows:integer=COUNT ?milliseconds:integer=MAXIDLE} "
+                  "?params=PARAMS{count:integer *param{name value}} ?timeout:integer=TIMEOUT "
+                  "?dialect:integer=DIALECT"},
+    {.name = NULL},
+};

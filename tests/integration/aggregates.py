@@ -1,0 +1,289 @@
+#!/usr/bin/python3
+"""FT.AGGREGATE and FT.CURSOR beside a model, and indexes in the tools: aggregates.py --server PROGRAM [--cli PROGRAM]"""
+
+import argparse
+import concurrent.futures
+import json
+import math
+import os
+import random
+import signal
+import struct
+import subprocess
+import sys
+
+from monitoring import SKIPPED
+from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
+from wire import Client, Failure, encode, expect
+
+try:
+    import redis
+    from redis.commands.search import reducers
+    from redis.commands.search.aggregation import AggregateRequest, Asc, Desc
+except ImportError:
+    print("python3-redis is not on this machine")
+    sys.exit(SKIPPED)
+
+WORDS = ("city", "kind", "__key")
+QUERIES = {
+    "*": lambda row: True,
+    "@id:[20 (70]": lambda row: 20 <= row["id"] < 70,
+    "@Price:[0 +inf] -@city:{oslo}": lambda row: row.get("city") != "oslo" and row.get("Price", -1) >= 0,
+    "@id:[3 5]": lambda row: 3 <= row["id"] <= 5,
+    "@city:{nowhere}": lambda row: False,
+}
+FOLDS = {"sum": sum, "min": min, "max": max, "avg": lambda numbers: sum(numbers) / len(numbers)}
+
+
+def same(got, wanted, what=""):
+    expect(got == wanted, "%s: %r, not %r" % (what, got, wanted))
+
+
+def refused(reply, text):
+    expect(isinstance(reply, Failure) and text in reply, "%r says %r" % (reply, text))
+
+
+def make_rows():
+    """`extra` is not in the index."""
+    rng = random.Random(1)
+    for i in range(120):
+        row = {"city": rng.choice(("lyon", "oslo", "rome")), "kind": rng.choice(("a", "b\r\n$-1", "a,c")),
+               "Price": rng.randrange(-8, 48) / 4, "extra": rng.randrange(10)}
+        yield {"id": i, **{name: value for name, value in row.items() if rng.random() < 0.7}}
+
+
+ROWS = list(make_rows())
+
+
+def read_row(flat):
+    """Numbers as such; what stands for no number becomes None."""
+    def value_of(name, text):
+        if text is None or name in WORDS:
+            return text and text.decode()
+        return float(text) if math.isfinite(float(text)) else None
+
+    same(len(set(flat[::2])), len(flat) // 2, "names")
+    return {name.decode(): value_of(name.decode(), text) for name, text in zip(flat[::2], flat[1::2])}
+
+
+def as_resp2(reply):
+    return [reply[b"total_results"], *(list(sum(row[b"extra_attributes"].items(), ())) for row in reply[b"results"])]
+
+
+def add_groups(rng, request, rows):
+    """Like the next two, adds a step to the request and takes it in the model. Also tells names that decide all ties."""
+    by = rng.sample(("city", "kind", "Price", "extra"), rng.randrange(3))
+    groups = {} if by else {(): []}
+    for row in rows:
+        groups.setdefault(tuple(map(row.get, by)), []).append(row)
+    made = [dict(zip(by, key), __generated_aliascount=len(group)) for key, group in groups.items()]
+    steps = [reducers.count()]
+    for fold in rng.sample(sorted(FOLDS), rng.randrange(5)):
+        field, alias = rng.choice(("Price", "id", "extra")), rng.choice((None, fold))
+        steps.append(getattr(reducers, fold)("@" + field).alias(alias))
+        for row, group in zip(made, groups.values()):
+            numbers = [one[field] for one in group if field in one]
+            row[alias or "__generated_alias" + fold + field.lower()] = FOLDS[fold](numbers) if numbers or fold == "sum" else None
+    request.load("@extra").group_by(["@" + name for name in by], *steps)
+    return made, by or ["__generated_aliascount"]
+
+
+def add_load(rng, request, rows):
+    names = ["id", *rng.sample(("city", "kind", "Price", "extra", "__key", "none"), rng.randrange(5))]
+    if rng.random() < 0.3:
+        request.load()
+        return rows, ["id"]
+    request.load(*("@" + name for name in names))
+    rows = [dict(row, __key="s:%d" % row["id"]) for row in rows]
+    return [{name: row[name] for name in names if name in row} for row in rows], ["id"]
+
+
+def add_order(rng, request, rows, deciding):
+    names = sorted({name for row in rows for name in row} - {"__key"})
+    order = [(name, rng.choice((Asc, Desc))) for name in rng.sample(names, min(len(names), rng.randrange(3))) + deciding]
+    for name, way in reversed(order):
+        present = sorted((row for row in rows if row.get(name) is not None), key=lambda row: row[name], reverse=way is Desc)
+        rows = present + [row for row in rows if row.get(name) is None]
+    most, offset, count = rng.choice((0, 3, 500)), rng.randrange(6), rng.choice((0, 0, 2, 50))
+    request.sort_by(*(way("@" + name) for name, way in order), max=most)
+    if count:
+        request.limit(offset, count)
+    return rows[offset:offset + count] if count else rows[:most or 10]
+
+
+def case_model(server, client):
+    rng, index, modern = random.Random(2), redis.Redis(host="127.0.0.1", port=server.port).ft("sales"), Client(server, 3)
+    for _ in range(200):
+        query = rng.choice(sorted(QUERIES))
+        request, sorts = AggregateRequest(query), rng.random() < 0.7
+        rows, deciding = rng.choice((add_groups, add_load))(rng, request, list(filter(QUERIES[query], ROWS)))
+        wanted = add_order(rng, request, rows, deciding) if sorts else rows
+        words = request.build_args()
+        total, *at_once = as_resp2(modern.ask("FT.AGGREGATE", "sales", *words))
+        same(total, len(rows), words)
+        answer = index.aggregate(request.cursor(count=16) if rng.random() < 0.5 else request)
+        in_pieces = answer.rows
+        while answer.cursor and answer.cursor.cid:
+            answer = index.aggregate(answer.cursor)
+            in_pieces += answer.rows
+        for flat in (at_once, in_pieces):
+            got = list(map(read_row, flat))
+            same(got if sorts else sorted(got, key=wanted.index), wanted, words)
+
+
+def case_forms(_, client):
+    for i in range(5):
+        client.ask("HSET", "v:%d" % i, "v", struct.pack("ff", i, 0), "n", 8 + i, "odd", i % 2)
+    client.ask(*"FT.CREATE near PREFIX 1 v: SCHEMA n AS m NUMERIC odd TAG no NUMERIC "
+                "v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2".split())
+    knn = "*=>[KNN 3 @v $at AS d]"
+
+    def ask(query, steps):
+        return client.ask("FT.AGGREGATE", "near", query, *steps.split(), "PARAMS", 2, "at", struct.pack("ff", 4, 0), "DIALECT", 2)
+
+    for query, steps, total, *rows in (
+        ("@m:[8 8]", "VERBATIM TIMEOUT 600000", 1, ""),
+        ("*", "LIMIT 0 0", 5),
+        ("*", "LIMIT 1 2 SORTBY 1 @m LOAD 1 odd", 5, "odd 1 m 9", "odd 0 m 10"),
+        ("*", "LOAD 3 @__key AS k LOAD 3 m AS x SORTBY 2 @x DESC MAX 1", 5, "k v:4 x 12"),
+        ("*", "LOAD 1 n SORTBY 1 @n MAX 1", 5, "n 8"),
+        ("*", "LOAD 3 odd AS o GROUPBY 1 @o REDUCE SUM 1 m AS m SORTBY 1 @m", 2, "o 1 m 20", "o 0 m 30"),
+        ("*", "GROUPBY 0 REDUCE MIN 1 @no AS a REDUCE MAX 1 @no AS b REDUCE AVG 1 @no AS c", 1, "a inf b -inf c nan"),
+        (knn, "", 3, "d 0", "d 1", "d 4"),
+        (knn, "LOAD 1 @m SORTBY 2 @d DESC MAX 2", 3, "m 10 d 4", "m 11 d 1"),
+        (knn, "GROUPBY 1 @odd REDUCE COUNT 0 AS c SORTBY 1 @c", 2, "odd 1 c 1", "odd 0 c 2"),
+    ):
+        same(ask(query, steps), [total, *(row.encode().split() for row in rows)], steps)
+    for steps, text in (
+        ("APPLY @m*2 AS x", "APPLY"), ("FILTER @m>1", "FILTER"), ("GROUPBY 0 REDUCE TOLIST 1 @m", "TOLIST"),
+        ("GROUPBY 1 @m GROUPBY 1 @m", "GROUPBY behind"), ("LIMIT 0 1 GROUPBY 1 @m", "GROUPBY behind"),
+        ("SORTBY 1 @m GROUPBY 1 @m", "GROUPBY behind"), ("GROUPBY 1 @m LOAD *", "LOAD behind"), ("GROUPBY 0", "without REDUCE"),
+        ("SORTBY 1 @m SORTBY 1 @d", "second SORTBY"), ("LIMIT 0 2 LIMIT 1 1", "second LIMIT"),
+        ("LIMIT 0 1 SORTBY 1 @m", "LIMIT between"), ("SORTBY 1 @m LOAD 3 odd AS m", "AS behind"),
+        ("LOAD 1 @__key SORTBY 1 @__key", "@__key"), ("GROUPBY 0 REDUCE MIN 1 @d", "distance"),
+        ("SORTBY 1 @typo", "`typo` not loaded"), ("GROUPBY 1 @odd SORTBY 1 @m", "`m` not loaded"),
+        ("GROUPBY 1 @m REDUCE COUNT 0 AS m", "more than once"), ("GROUPBY 0 REDUCE SUM 0", "Bad arguments"),
+        ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "too many"),
+        ("LIMIT -1 1", ""), ("LOAD 99 @m", ""), ("WITHCURSOR COUNT x", ""), ("REDUCE COUNT 0", "REDUCE"),
+    ):
+        refused(ask(knn, steps), text)
+    words = "FT.AGGREGATE near * LOAD 3 n AS x GROUPBY 1 x REDUCE SUM 1 m AS s SORTBY 1 s MAX 1 LIMIT 0 1 WITHCURSOR COUNT 1".split()
+    whole = [end for end in range(1, len(words) + 1) if not isinstance(client.ask(*words[:end]), Failure)]
+    same(whole, [3, 8, 11, 15, 17, 20, 22, 25, 26, 28], "a command that is cut off")
+
+
+OPEN = "FT.AGGREGATE sales * SORTBY 1 @id MAX 1000 WITHCURSOR COUNT 1".split()
+
+
+def case_cursors(server, client):
+    other = Client(server, 3)
+    _, cursor = client.ask(*OPEN)
+    read = ("FT.CURSOR", "READ", "sales", cursor)
+    client.ask("RENAME", "s:1", "away")
+    same(as_resp2(other.ask(*read, "COUNT", 2)[0]), [120, [b"id", b"1"], [b"id", b"2"]], "as of the first moment")
+    client.ask("RENAME", "away", "s:1")
+    refused(client.ask("FT.CURSOR", "READ", "near", cursor), "Cursor not found")
+    refused(client.ask(*read, "MORE"), "syntax")
+    for words in (["MULTI"], read, OPEN):
+        client.ask(*words)
+    for reply in client.ask("EXEC"):
+        refused(reply, "transaction")
+    client.ask("ACL", "SETUSER", "anna", "on", ">word", "~s:*", "+@all")
+    other.ask("AUTH", "anna", "word")
+    refused(other.ask(*read), "Cursor not found")
+    refused(other.ask("FT.CURSOR", "DEL", "sales", cursor), "Cursor does not exist")
+    hers = [other.ask(*OPEN)[1] for _ in range(128)]
+    refused(other.ask(*OPEN), "Too many cursors")
+    same(other.ask("FT.CURSOR", "DEL", "sales", hers.pop()), b"OK")
+    same(len(other.ask(*OPEN)), 2, "there is room again")
+    client.ask("ACL", "SETUSER", "anna", "resetkeys")
+    refused(other.ask("FT.CURSOR", "READ", "sales", hers[0]), "NOPERM")
+    same(client.ask(*read), [[120, [b"id", b"3"], [b"id", b"4"]], cursor])
+    same(client.ask(*read, "COUNT", 115)[1], 0, "the last piece")
+    refused(client.ask(*read), "Cursor not found")
+
+
+def case_readers_at_once(server, client):
+    def read(_):
+        own, rows = Client(server), []
+        while not isinstance(reply := own.ask("FT.CURSOR", "READ", "sales", cursor), Failure):
+            rows.append(int(reply[0][1][1]))
+        return rows
+
+    _, cursor = client.ask(*OPEN)
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        same(sorted(sum(pool.map(read, range(4)), [])), list(range(1, 120)), "each row once")
+
+
+def case_long(_, client):
+    """Too many keys or bytes for a loop: the command begins again in a side thread."""
+    client.ask("EVAL", "for i = 1, 2200 do redis.call('HSET', 'l:' .. i, 'n', i) end", 0)
+    client.ask("HSET", "l:1", "large", "x" * 1200000)
+    client.ask(*"FT.CREATE long PREFIX 1 l: SCHEMA n NUMERIC".split())
+    first, cursor = client.ask(*"FT.AGGREGATE long * GROUPBY 1 @n TIMEOUT 0 WITHCURSOR".split())
+    rest, cursor = client.ask("FT.CURSOR", "READ", "long", cursor, "COUNT", 5000)
+    same((len(first), cursor, sorted(int(row[1]) for row in first[1:] + rest[1:])), (1001, 0, list(range(1, 2201))))
+    large = ("FT.AGGREGATE", "long", "@n:[1 1]", "LOAD", 1, "large")
+    same(len(client.ask(*large)[1][1]), 1200000)
+    client.ask("CONFIG", "SET", "search-reply-limit", "1mb")
+    refused(client.ask(*large), "search-reply-limit")
+    client.ask("FT.DROPINDEX", "long", "DD")
+
+
+def check_tools(server, program):
+    def cli(*words, status=0):
+        done = subprocess.run([program, *words], capture_output=True, encoding="utf-8", timeout=TIMEOUT_S, cwd=server.folder,
+                              env=dict(os.environ, LC_ALL="C.UTF-8"))
+        same(done.returncode, status, done.stderr)
+        return (done.stdout + done.stderr).splitlines()
+
+    def check_door(*door):
+        def table(line):
+            return cli(*door, "-n", "3", "--table", *line.split())
+
+        same(table("ft.search people * sortby age return 3 age city note"), [
+            "key  age  city         note", "p:1  30   東京", "p:2  41   Zoë\\x1b\\xff", "p:3  52" + 16 * " " + 45 * "x" + "...", "(3 of 3)"])
+        same(table("ft.aggregate people * groupby 1 @city sortby 1 @city limit 2 1"), ["city", "(nil)", "(1 of 3)"])
+        expect(table("ft.aggregate people * withcursor count 2")[0].startswith("(2 of 3, more at cursor "), "the cursor is told")
+        same(table("hget p:1 age"), ["30"])
+        _, line = cli(*door, "-n", "3", "--indexes")
+        expect(line.split()[:2] == ["people", "3"] and line.endswith("B  100 %  p:* (city TAG, age NUMERIC)") and " 0 B" not in line, line)
+        same(json.loads(cli(*door, "-n", "3", "--indexes", "--json")[0])["index_name"], "people")
+        same(sorted(cli("dump", *door, "-o", "all", status=3)[1:]), ["left out: 1 x index " + name for name in ("near", "people", "sales")])
+        cli("dump", *door, "-o", "some", "-n", "1")
+        cli("export", *door, "-o", "lines")
+
+    commands = (("SELECT", 3), "FT.CREATE people PREFIX 1 p: SCHEMA city TAG age NUMERIC".split(),
+                ("HSET", "p:1", "city", "東京", "age", 30), ("HSET", "p:2", "city", "Zoë".encode() + b"\x1b\xff", "age", 41),
+                ("HSET", "p:3", "age", 52, "note", "x" * 100))
+    client = Client(server)
+    with open(os.path.join(server.folder, "log.aof"), "wb") as log:
+        for words in commands:
+            client.ask(*words)
+            log.write(encode(*words))
+    same(cli("import", "--aof", "log.aof", "--dir", "imported", status=3)[-1], "left out: 1 x index people")
+    check_door("-s", server.socket)
+    same(server.signal(signal.SIGTERM), 0)
+    check_door("--dir", server.data)
+    cli("--dir", server.data, "--table", "--json", "ping", status=2)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--cli", type=os.path.abspath)
+    options = parser.parse_args()
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA")) as server:
+        client = Client(server)
+        client.ask(*"FT.CREATE sales PREFIX 1 s: SCHEMA id NUMERIC city TAG kind TAG Price NUMERIC".split())
+        for row in ROWS:
+            client.ask("HSET", "s:%d" % row["id"], *sum(row.items(), ()))
+        for case in (case_model, case_forms, case_cursors, case_readers_at_once, case_long):
+            case(server, client)
+            print("ok", case.__name__)
+        if options.cli:
+            check_tools(server, options.cli)
+
+
+if __name__ == "__main__":
+    main()
