@@ -7,8 +7,8 @@ set(type.css text/css)
 set(type.js text/javascript)
 set(type.svg image/svg+xml)
 set(rows "")
-foreach(name index.html console.css icon.svg chart.js dom.js keys.js line.js main.js overview.js resp.js session.js
-             tables.js text.js values.js)
+foreach(name index.html console.css icon.svg chart.js dom.js indexes.js keys.js line.js main.js overview.js resp.js
+             session.js tables.js text.js values.js)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS page/${name})
     get_filename_component(suffix ${name} LAST_EXT)
     file(SIZE ${CMAKE_CURRENT_SOURCE_DIR}/page/${name} size)

@@ -28,6 +28,7 @@ except ImportError:
     sys.exit(SKIPPED)
 
 MARKUP = "<script>document.title='run'</script><img src=x onerror=alert(1)>"
+BY_CITY = "GROUPBY 1 @city REDUCE COUNT 0 AS sales REDUCE MAX 1 @amount AS most SORTBY 2 @most DESC"
 DENIED = "Your user may not see this."
 
 
@@ -79,6 +80,10 @@ class Page:
         self.sees("#found .link", key)
         self.click("#found tr:nth-child(%d) .link" % (self.texts("#found .link").index(key) + 2))
 
+    def open_index(self, name):
+        self.sees("#listed .link", name)
+        self.run("[...document.querySelectorAll('#listed .link')].find(e => e.innerText === arguments[0]).click()", name)
+
     def screen(self, width, height, theme):
         tell = self.browser.execute_cdp_cmd
         tell("Emulation.setDeviceMetricsOverride", dict(width=width, height=height, deviceScaleFactor=1, mobile=False))
@@ -103,6 +108,10 @@ def fill(client):
     client.ask("SET", b"raw:\xff", "found")
     client.ask("SET", MARKUP, MARKUP)
     client.ask("HSET", "large", *range(600))
+    for i in range(60):
+        client.ask("HSET", "sale:%02d" % i, "city", ("Lyon", "Oslo", "Zürich")[i % 3], "amount", i)
+    client.ask(*"FT.CREATE sales PREFIX 1 sale: SCHEMA city TAG amount NUMERIC".split())
+    client.ask(*"FT.CREATE customers PREFIX 1 shop:customer: SCHEMA name TEXT orders NUMERIC".split())
 
 
 def case_login(page, _):
@@ -160,6 +169,29 @@ def case_pages(page, _):
     page.submit(database="0")
 
 
+def case_indexes(page, _):
+    page.go("indexes")
+    for text in ("sale:*", "city TAG, amount NUMERIC", "100 %"):
+        page.sees("#listed td", text)
+    page.open_index("sales")
+    page.sees("#answer", "50 of 60")
+    page.submit(query="@amount:[2 +inf]", steps="SORTBY 2 @amount DESC")
+    page.sees("#answer", "50 of 58")
+    page.click("#answer .next")
+    page.sees("#answer tr:nth-child(2)", "sale:09")
+    page.submit(query="@city:{Zürich|Lyon}", steps=BY_CITY)
+    page.until(lambda: page.texts("#answer td") == ["Zürich", "20", "59", "Lyon", "20", "57"], "the groups are shown")
+    for steps, text in (("LIMIT 0 3", "3 of 40"), ("APPLY 1 AS one", "APPLY"), ('"', "A quote"), ("WITHCURSOR", "Cursors")):
+        page.submit(steps=steps)
+        page.sees("#answer", text)
+    page.submit(indexed="1")
+    page.sees("#listed", "No index")
+    page.submit(indexed="0")
+    page.open_index("customers")
+    page.sees("#answer td", MARKUP)
+    page.go("keys")
+
+
 def case_markup_stays_text(page, client):
     page.open_key(MARKUP, "<*")
     page.sees("#value pre", MARKUP)
@@ -211,7 +243,7 @@ def case_limits(page, client):
 
 def case_phone(page, _):
     page.screen(360, 700, "dark")
-    for panel in ("keys", "slow", "clients", "line", "overview"):
+    for panel in ("keys", "indexes", "slow", "clients", "line", "overview"):
         page.go(panel)
         expect(page.run("return document.documentElement.scrollWidth <= innerWidth"), panel + " fits")
 
@@ -226,6 +258,9 @@ def case_few_rights(page, client):
     for panel in ("overview", "slow", "clients"):
         page.go(panel)
         page.sees("#%s-panel" % panel, DENIED)
+    page.go("indexes")
+    page.sees("#listed .link", "customers")
+    expect(page.texts("#listed .link") == ["customers"], "only an index whose keys may be read can be asked")
     page.go("keys")
     for key, text in (("shop:tags", "sale"), ("many:01", DENIED)):
         page.open_key(key)
@@ -268,10 +303,16 @@ def take_screenshots(page, client, folder):
     page.open_key("shop:customer:7", "shop:*")
     page.sees("#value", "Lyon")
     page.browser.save_screenshot(os.path.join(folder, "console-keys.png"))
+    page.screen(1160, 600, "light")
+    page.go("indexes")
+    page.open_index("sales")
+    page.submit(query="@amount:[10 +inf]", steps=BY_CITY)
+    page.sees("#answer", "3 of 3")
+    page.browser.save_screenshot(os.path.join(folder, "console-indexes.png"))
 
 
-CASES = (case_login, case_curves, case_types, case_pages, case_markup_stays_text, case_command_line, case_limits,
-         case_phone, case_few_rights, case_no_complaints, case_other_origin)
+CASES = (case_login, case_curves, case_types, case_pages, case_indexes, case_markup_stays_text, case_command_line,
+         case_limits, case_phone, case_few_rights, case_no_complaints, case_other_origin)
 
 
 def check_group(browser, program):

@@ -2,9 +2,11 @@
 
 import { byId, element, field, notice, onSubmit, pager, table } from "./dom.js";
 import { Refusal } from "./resp.js";
-import { Session } from "./session.js";
+import { sessionFor } from "./session.js";
 import { seconds, shown, size, toBytes } from "./text.js";
 import { PAGE_ROWS, viewOf } from "./values.js";
+
+/** @typedef {import("./session.js").Session} Session */
 
 const SCAN_COUNT = 1000;
 const SCANS_MAX = 200; // for one page
@@ -54,14 +56,9 @@ async function findPage(session, pattern, { cursor, keys } = { cursor: "0", keys
  * @param {import("./session.js").Login} login
  */
 export function startKeys(login) {
-    let current = new Session(login);
+    const sessionIn = sessionFor(login);
     function find() {
-        const database = field("database").valueAsNumber;
-        if (database !== current.database) {
-            current.close();
-            current = new Session(login, database);
-        }
-        const [session, pattern] = [current, toBytes(field("pattern").value) || "*"];
+        const [session, pattern] = [sessionIn(field("database").valueAsNumber), toBytes(field("pattern").value) || "*"];
         byId("found").replaceChildren(pager((start) => findPage(session, pattern, start)));
         byId("value").replaceChildren(element("p.quiet", "Choose a key to see its value."));
     }

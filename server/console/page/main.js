@@ -1,6 +1,7 @@
 // The login, which panel is shown, and the beat that keeps panels up to date.
 
 import { byId, field, notice, onSubmit } from "./dom.js";
+import { startIndexes } from "./indexes.js";
 import { startKeys } from "./keys.js";
 import { startLine } from "./line.js";
 import { startOverview } from "./overview.js";
@@ -57,6 +58,7 @@ async function run(login, ask) {
     const panels = {
         overview: () => {},
         keys: startKeys(login),
+        indexes: startIndexes(login),
         slow: () => refresh("slow", () => slowCommands(ask)),
         clients: () => refresh("clients", () => clients(ask)),
         line: startLine(login),

@@ -168,3 +168,18 @@ export class Session {
         return connection;
     }
 }
+
+/**
+ * Returns what gives a panel its one session, which is replaced when another database is wanted.
+ * @param {Login} login @returns {(database: number) => Session}
+ */
+export function sessionFor(login) {
+    let current = new Session(login);
+    return (database) => {
+        if (database !== current.database) {
+            current.close();
+            current = new Session(login, database);
+        }
+        return current;
+    };
+}

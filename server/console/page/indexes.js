@@ -1,0 +1,89 @@
+// Lists the indexes of a database and puts questions to them. It has a session of its own, as a question may take long.
+
+import { byId, element, field, notice, onSubmit, pager, stored, table } from "./dom.js";
+import { pairs, Refusal } from "./resp.js";
+import { sessionFor } from "./session.js";
+import { percent, shown, size, splitWords, toBytes } from "./text.js";
+import { PAGE_ROWS } from "./values.js";
+
+/** @typedef {import("./session.js").Session} Session */
+/** @typedef {{index: string, query: string, steps: string[]}} Question */
+
+const COLUMNS_MAX = 32;
+const CELL_MAX = 200;
+
+/** @param {any[]} flat */
+const named = (flat) => new Map(pairs(flat));
+
+/** @param {Session} session @param {string} name */
+async function describe(session, name) {
+    const reply = await session.ask("FT.INFO", name).catch((error) => (error instanceof Refusal ? null : Promise.reject(error)));
+    if (!reply) return { cells: [stored(name), "refused", "", "", "", ""], isBuilt: true };
+    const [info, link] = [named(reply), element("button.link", shown(name))];
+    link.onclick = () => openQuestion(session, name);
+    const fields = Array.from(info.get("attributes"), named).map((one) => `${one.get("attribute")} ${one.get("type")}`);
+    const built = Number(info.get("percent_indexed"));
+    const cells = [
+        element("pre", link), stored(`${named(info.get("index_definition")).get("prefixes").join("* ")}*`), stored(fields.join(", ")),
+        String(info.get("num_docs")), size(2 ** 20 * Number(info.get("total_index_memory_sz_mb"))), percent(built),
+    ];
+    return { cells, isBuilt: built === 1 };
+}
+
+/**
+ * Without GROUPBY or LOAD, rows are keys with all their fields. A LIMIT or MAX among the steps makes one page.
+ * @param {Session} session @param {Question} question @returns {Promise<import("./dom.js").Page>}
+ */
+async function answerPage(session, { index, query, steps }, offset = 0) {
+    /** @param {RegExp} pattern */
+    const has = (pattern) => steps.some((word, at) => pattern.test(word) && !/^(reduce|as)$/i.test(steps[at - 1]));
+    const load = has(/^(groupby|load)$/i) ? [] : ["LOAD", 3, "@__key", "AS", "(key)", "LOAD", "*"];
+    const limit = has(/^(limit|max)$/i) ? [] : ["LIMIT", offset, PAGE_ROWS];
+    if (has(/^withcursor$/i)) throw new Error("Cursors are for the command line.");
+    const [total, ...found] = await session.ask("FT.AGGREGATE", index, query, "DIALECT", 2, ...load, ...steps, ...limit);
+    const rows = Array.from(found, named);
+    const names = [...new Set(rows.flatMap((row) => [...row.keys()]))].slice(0, COLUMNS_MAX);
+    const cells = rows.map((row) => names.map((name) => element("pre", shown(row.get(name) ?? "–", CELL_MAX))));
+    const content = element("div", table(names.map((name) => shown(name, CELL_MAX)), cells), element("p.quiet", `${rows.length} of ${total}`));
+    return [content, limit.length > 0 && offset + PAGE_ROWS < total ? offset + PAGE_ROWS : null];
+}
+
+/** @param {Session} session @param {string} index */
+function openQuestion(session, index) {
+    async function run() {
+        const question = { index, query: toBytes(field("query").value.trim()) || "*", steps: splitWords(field("steps").value) };
+        return pager((offset) => answerPage(session, question, offset));
+    }
+    const show = async () => byId("answer").replaceChildren(await run().catch(notice));
+    field("query").value = field("steps").value = "";
+    byId("asked").textContent = shown(index);
+    byId("asking").hidden = false;
+    field("query").focus();
+    onSubmit("question", show);
+    show();
+}
+
+/**
+ * Returns what to do when the panel is shown. The list follows an index until it is built.
+ * @param {import("./session.js").Login} login
+ */
+export function startIndexes(login) {
+    const sessionIn = sessionFor(login);
+    let [database, timer] = [0, 0];
+    async function list() {
+        const session = sessionIn(database);
+        /** @type {string[]} */
+        const names = await session.ask("FT._LIST");
+        const all = await Promise.all(names.sort().map((name) => describe(session, name)));
+        clearTimeout(timer);
+        if (all.some((one) => !one.isBuilt)) timer = setTimeout(show, 1000);
+        return table(["Index", "On", "Fields", "Keys", "Memory", "Built"], all.map((one) => one.cells), "No index. FT.CREATE makes one.");
+    }
+    const show = async () => byId("listed").replaceChildren(await list().catch(notice));
+    onSubmit("listing", () => {
+        if (database !== field("indexed").valueAsNumber) byId("asking").hidden = true;
+        database = field("indexed").valueAsNumber;
+        show();
+    });
+    return show;
+}
