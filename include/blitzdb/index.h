@@ -28,7 +28,7 @@ extern "C" {
 /** What a field is searched as. */
 enum blitzdb_field_kind {
     BLITZDB_FIELD_WORD = 1,   /**< bytes as a whole, or several between separators */
-    BLITZDB_FIELD_NUMBER = 2, /**< a number */
+    BLITZDB_FIELD_NUMBER = 2, /**< a number; no NaN, and in a hash a finite one */
     BLITZDB_FIELD_TEXT = 3,   /**< words between blanks and punctuation, whatever their case */
     BLITZDB_FIELD_POINT = 4,  /**< on the earth: "longitude,latitude" in a hash, two doubles in a struct */
     BLITZDB_FIELD_VECTOR = 5, /**< floats of 32 bits */

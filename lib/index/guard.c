@@ -130,7 +130,7 @@ static bool is_garbage(const struct bzd_index *index) {
 
 __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
     struct bzd_core *core = all->core;
-    unsigned keyspaces = 0;
+    uint32_t guarded = 0, with_structs = 0;
     bzd_index_lock(all);
     for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
         if (is_garbage(index)) {
@@ -138,14 +138,16 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
             bzd_free(&core->env, index->declaration);
             bzd_free(&core->env, index);
         } else {
-            keyspaces |= (unsigned)(index->declaration->index.type == BLITZDB_TYPE_STRING)
-                         << index->declaration->keyspace;
+            guarded |= 1u << index->declaration->keyspace;
+            with_structs |= (unsigned)(index->declaration->index.type == BLITZDB_TYPE_STRING)
+                            << index->declaration->keyspace;
             link = &index->next;
         }
     bzd_index_unlock(all);
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, (keyspaces >> i & 1) != 0);
+        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, (with_structs >> i & 1) != 0);
     core->store.followers.guard = all->first != NULL ? &all->guard : NULL;
+    core->store.followers.guarded = guarded;
     bzd_followers_announce(&core->store);
 }
 

@@ -57,7 +57,16 @@ struct bzd_pair_change {
     bool adds;
 };
 
-enum { BZD_PAIR_CHANGES_MAX = 8 };
+/** An entry that has left its table, and that views may read. */
+struct bzd_retired {
+    struct bzd_retired *next;
+    struct bzd_shard *shard;
+    bzd_ref ref;
+    uint64_t bytes;
+    _Atomic bool is_lent; /**< it is a spare one, and in use */
+};
+
+enum { BZD_PAIR_CHANGES_MAX = 8, BZD_RETIRED_SPARES = 256 };
 
 /** All indexes of a database; made with the first one, and kept until it is closed. */
 struct bzd_indexes {
@@ -71,6 +80,7 @@ struct bzd_indexes {
     struct bzd_view *newest_view;
     unsigned waiting_count;
     struct bzd_pair_change waiting[BZD_PAIR_CHANGES_MAX];
+    struct bzd_retired spares[BZD_RETIRED_SPARES]; /**< for when the system refuses memory */
 };
 
 /** NULL: there never was one. */

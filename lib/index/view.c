@@ -8,13 +8,6 @@
 /* A large hash shares most of its pages with the one that replaces it. */
 enum { REPLACED_HASH_BYTES_MAX = 4096 };
 
-struct bzd_retired {
-    struct bzd_retired *next;
-    struct bzd_shard *shard;
-    bzd_ref ref;
-    uint64_t bytes;
-};
-
 static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_ms) {
     struct bzd_indexes *all = index->all;
     const unsigned rest = index->field_count;
@@ -71,7 +64,8 @@ static void free_retired(struct bzd_store *store, struct bzd_retired *retired) {
         next = retired->next;
         bzd_shard_drop_entry(retired->shard, retired->ref);
         store->retired_bytes -= retired->bytes;
-        bzd_free(store->env, retired);
+        if (!atomic_exchange(&retired->is_lent, false))
+            bzd_free(store->env, retired);
     }
 }
 
@@ -101,13 +95,24 @@ bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
     return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
 }
 
+static struct bzd_retired *create_retired(struct bzd_indexes *all) {
+    struct bzd_retired *retired = bzd_alloc_zeroed(&all->core->env, sizeof *retired);
+    for (unsigned i = 0; retired == NULL && i < BZD_RETIRED_SPARES; i++)
+        if (!atomic_exchange(&all->spares[i].is_lent, true))
+            retired = &all->spares[i];
+    return retired;
+}
+
 void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     struct bzd_store *store = all->lock.store;
-    struct bzd_retired *retired = bzd_alloc(store->env, sizeof *retired);
+    struct bzd_retired *retired = create_retired(all);
     if (retired == NULL)
         return; /* the entry stays in its arena, and goes with that */
-    *retired = (struct bzd_retired){NULL, shard, ref, bzd_shard_memory_of(shard, ref)};
+    retired->next = NULL;
+    retired->shard = shard;
+    retired->ref = ref;
+    retired->bytes = bzd_shard_memory_of(shard, ref);
     if (is_replaced && retired->bytes > REPLACED_HASH_BYTES_MAX &&
         !bzd_entry_is_string(bzd_arena_at(shard->arena, ref)))
         retired->bytes = REPLACED_HASH_BYTES_MAX;

@@ -63,6 +63,7 @@ static void keep_wanted_trees(struct bzd_orders *orders) {
     if ((wanted & ~before) != 0)
         sort_anew(orders, wanted & ~before);
     orders->kept = wanted;
+    orders->lock.store->followers.ordered = wanted;
 }
 
 void bzd_orders_choose(struct bzd_orders *orders, unsigned selected, bool is_wanted) {

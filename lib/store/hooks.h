@@ -56,6 +56,9 @@ struct bzd_guard {
 struct bzd_followers {
     struct bzd_follower *order;
     struct bzd_guard *guard;
+    /* the stored keyspaces that concern them, a bit each */
+    _Atomic uint32_t ordered; /**< changes at any time, before the shards are gone through */
+    uint32_t guarded;
 };
 
 #endif

@@ -125,6 +125,14 @@ static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
     free_block(shard, ref, block, size);
 }
 
+static inline bool is_followed(const struct bzd_shard *shard, bzd_ref ref) {
+    const struct bzd_followers *followers = shard->followers;
+    if (followers == NULL)
+        return false;
+    unsigned keyspace = *bzd_arena_at(shard->arena, ref) & BZD_ENTRY_KEYSPACE_MASK;
+    return ((followers->ordered | followers->guarded) >> keyspace & 1) != 0;
+}
+
 /** Puts one entry in the place of another, either of which may be 0, and tells the followers. Returns the one
  * that the table has now. */
 static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref,
@@ -196,7 +204,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, 1);
     bzd_table_expect_size(&shard->table, size);
-    if (shard->followers != NULL) {
+    if (is_followed(shard, new_ref)) {
         (void)change_followed(shard, hash, old_ref, new_ref, true);
         return;
     }
@@ -218,7 +226,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     if (shard->watchers != NULL && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
-    if (shard->followers != NULL) {
+    if (is_followed(shard, ref)) {
         (void)change_followed(shard, hash, ref, 0, false);
         return;
     }
@@ -243,7 +251,7 @@ void bzd_shard_count_evicted(struct bzd_shard *shard) {
 
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
-    if (shard->followers != NULL) {
+    if (is_followed(shard, ref)) {
         bzd_ref twin = make_twin(shard, ref);
         return twin != 0 && change_followed(shard, hash, ref, twin, false) == twin;
     }

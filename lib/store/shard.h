@@ -107,7 +107,8 @@ static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
 static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
                                         struct bzd_slice key, unsigned type) {
     const struct bzd_guard *guard = bzd_shard_guard(shard);
-    return guard != NULL && guard->covers(guard, keyspace, key, type);
+    return guard != NULL && (shard->followers->guarded >> keyspace & 1) != 0 &&
+           guard->covers(guard, keyspace, key, type);
 }
 
 /** The same of an entry. */

@@ -471,7 +471,7 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     }
     uint64_t position = 0;
     blitzdb_status status = reserve_room(txn);
-    struct bzd_guard *guard = bzd_shard_guard(txn->drafts->shard);
+    struct bzd_guard *guard = core->unique_indexes_made > 0 ? core->store.followers.guard : NULL;
     if (guard != NULL && status == BLITZDB_OK)
         status = guard->admit(guard, txn);
     if (status == BLITZDB_OK && bzd_is_tentative(txn->db))

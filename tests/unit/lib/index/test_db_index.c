@@ -223,4 +223,5 @@ Test(index, survives_lack_of_memory) {
         cr_assert_eq(put(db, 1, number), BLITZDB_DUPLICATE);
         cr_assert(close_view(&view) == 1 && sum_of(db) == number);
     }
+    cr_assert(blitzdb_flush_all(db) == BLITZDB_OK && stats().entry_bytes == 0);
 }
