@@ -117,7 +117,7 @@ static void destroy_node(struct bzd_pair_memory *memory, struct bzd_pairs *node)
     bzd_free(memory->env, node);
 }
 
-static bool unshare(struct bzd_pairs **link, const blitzdb_env *env) {
+static bool copy_shared(struct bzd_pairs **link, const blitzdb_env *env) {
     struct bzd_pairs *node = *link, *copy = bzd_alloc(env, size_of_node(node->is_leaf));
     if (copy == NULL)
         return false;
@@ -131,7 +131,7 @@ static bool unshare(struct bzd_pairs **link, const blitzdb_env *env) {
 
 /** Makes a link the only owner of its node. */
 static inline bool own(struct bzd_pairs **link, const struct bzd_pair_memory *memory) {
-    return (*link)->owners == 1 || unshare(link, memory->env);
+    return (*link)->owners == 1 || copy_shared(link, memory->env);
 }
 
 static void move_slots(struct bzd_pairs *to, unsigned at, const struct bzd_pairs *from, unsigned begin,
