@@ -58,7 +58,6 @@ target_sources(
             keys/key.c
             keys/expire.c
             keys/scan.c
-            keys/scan_order.c
             keys/keyspace.c
             keys/dump.c
             keys/sort.c
