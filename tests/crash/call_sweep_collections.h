@@ -7,9 +7,7 @@
 #ifndef BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 #define BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 
-#include <blitzdb/order.h>
 #include <blitzdb/packed.h>
-#include <blitzdb/question.h>
 
 #include "counted_blocks.h"
 #include "sweep.h"
@@ -175,41 +173,39 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     return status == BLITZDB_OK ? ended : status;
 }
 
-static void count_index(void *count, const blitzdb_index_info *info) {
-    *(uint64_t *)count += info->index->field_count;
-}
-
 static blitzdb_status use_index(blitzdb *db) {
     const blitzdb_field field = {"1", BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_UNIQUE};
     const blitzdb_index index = {
         sizeof index, "i", BLITZDB_TYPE_HASH, BLITZDB_INDEX_REPLACE, .fields = &field, .field_count = 1};
     const blitzdb_filter filter = {BLITZDB_TEST_RANGE, .field = "1"};
     const blitzdb_column column = {"1", BLITZDB_COLUMN_GROUP, -1};
-    uint64_t groups = 0, indexes = 0;
+    uint64_t groups = 0;
+    blitzdb_packed_elements packed = {.db = db};
     const blitzdb_question question = {sizeof question, "i", &filter, &column, 1, .total_out = &groups};
     blitzdb_status status = blitzdb_index_create(db, &index, NULL);
-    status = status == BLITZDB_OK ? blitzdb_ask(db, &question, NULL, NULL) : status;
-    status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, count_index, &indexes) : status;
+    status = status == BLITZDB_OK ? blitzdb_ask(db, &question, blitzdb_pack_row, &packed) : status;
+    status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, blitzdb_pack_index, &packed) : status;
     status = status == BLITZDB_OK ? blitzdb_index_drop(db, "i") : status;
-    return status == BLITZDB_OK && (groups != 1 || indexes != 1) ? BLITZDB_CORRUPT : status;
-}
-
-static void pass_key(void *user, const blitzdb_scan_entry *entry) {
-    (void)user;
-    (void)entry;
+    status = status == BLITZDB_OK ? packed.status : status;
+    blitzdb_free(db, packed.data);
+    return status == BLITZDB_OK && groups != 1 ? BLITZDB_CORRUPT : status;
 }
 
 static blitzdb_status use_order(blitzdb *db) {
     const blitzdb_key_range range = {sizeof range, "e", .prefix_size = 1};
     blitzdb_iterator *iterator = NULL;
     blitzdb_scan_entry entry;
+    blitzdb_packed_elements packed = {.db = db};
     size_t count = 0;
     blitzdb_status status = blitzdb_order_set(db, BLITZDB_ORDER_ON);
-    status = status == BLITZDB_OK ? blitzdb_order_scan(db, &range, pass_key, NULL, &count) : status;
+    status = status == BLITZDB_OK ? blitzdb_order_scan(db, &range, blitzdb_pack_scan_entry, &packed, &count)
+                                  : status;
     status = status == BLITZDB_OK ? blitzdb_order_iterator_create(db, &range, &iterator) : status;
     status = status == BLITZDB_OK ? blitzdb_iterator_next(iterator, &entry) : status;
     blitzdb_iterator_destroy(iterator);
     status = status == BLITZDB_OK ? blitzdb_order_set(db, BLITZDB_ORDER_OFF) : status;
+    status = status == BLITZDB_OK ? packed.status : status;
+    blitzdb_free(db, packed.data);
     return status == BLITZDB_OK && (count != 2 || entry.key_size != 1) ? BLITZDB_CORRUPT : status;
 }
 

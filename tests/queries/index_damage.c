@@ -43,7 +43,7 @@ static void try_declaration(struct schema *schema, const void *bytes, size_t siz
     struct mem_env *env = mem_env_create(1);
     const blitzdb_options options = {sizeof options, .shard_count = 1, .log_segment_bytes = 4096,
                                      .env = mem_env_table(env)};
-    struct writer writer = {{tried++}, 1000, 0};
+    struct writer writer = {{tried++}, .keys = 1000};
     struct model data = {0};
     blitzdb *db;
     OK(blitzdb_open("db", &options, &db));

@@ -15,9 +15,20 @@
 #include "mem_env.h"
 #include "operation.h"
 #include "things.h"
+#include "write/core.h"
 
 enum { NAMES = 3, BALLAST_SPACE = SPACES, FAULTS_PER_SEED = 40 };
-enum { TWIN = 1, UNIQUE = 2, TIME = 4, EVICTS = 8, FILES = 16, COPY = 32, AGREED = 64, GAPS = 128 };
+enum {
+    TWIN = 1,
+    UNIQUE = 2,
+    TIME = 4,
+    EVICTS = 8,
+    FILES = 16,
+    COPY = 32,
+    AGREED = 64,
+    GAPS = 128,
+    STARVES = 256
+};
 
 static const char *const names[NAMES] = {"i", "i2", "an index: \xff"};
 
@@ -36,6 +47,7 @@ static const struct world {
     {"agreed", AGREED | TIME, 4, 40, .steps = 500},
     {"compacted", GAPS | TIME, 1, 600, .steps = 200},
     {"large", 0, 1, 8000, .steps = 100},
+    {"starved", STARVES | TIME | UNIQUE, 6, 12, .steps = 1000},
     {"memory", FILES | COPY | TIME | UNIQUE, 2, 8, 60, {MEM_CALL_ANY_MEMORY, .error = ENOMEM}},
     {"nodes", TIME, 1, 300, 20, {MEM_CALL_ANY_MEMORY, .error = ENOMEM}},
     {"files", FILES | TIME, 1, 8, 100, {MEM_CALL_ANY_FILE, .error = EIO, .part = MEM_PART_HALF}},
@@ -48,10 +60,13 @@ static struct run {
     struct rng rng;
     struct mem_env *env;
     blitzdb *db, *twin, *follower;
+    blitzdb *inside[SPACES];          /**< handles of a section */
     uint64_t declared[SPACES][NAMES]; /**< seeds of schemas; 0: none */
     uint64_t calls;                   /**< of the kind that may fail, before the end */
     unsigned step, depth;
-    bool may_fail;
+    bool may_fail, fails_for_good;
+    bool may_strand; /**< an entry that leaves while a view is open and memory is refused stays until closing
+                      */
 } run;
 
 static void act(void);
@@ -63,7 +78,7 @@ static uint64_t below(uint64_t bound) {
 /** Whether a call ran into the fault; no other failure is allowed. */
 static bool has_failed(blitzdb_status status) {
     bool is_fault = status == BLITZDB_NO_MEMORY || status == BLITZDB_IO || status == BLITZDB_LOG_FAILED;
-    if ((is_fault && run.may_fail && mem_env_faults(run.env) > 0) ||
+    if ((is_fault && run.may_fail && (mem_env_faults(run.env) > 0 || world->traits & STARVES)) ||
         (status == BLITZDB_MEMORY_LIMIT && world->traits & EVICTS))
         return true;
     check(status, "a call");
@@ -180,40 +195,48 @@ static void act_meanwhile(void) {
     run.depth--;
 }
 
-static void question_index(blitzdb *db, unsigned space, uint64_t name, bool may_act) {
+static void question_index(blitzdb *db, unsigned space, uint64_t name, void (*meanwhile)(void)) {
     struct schema schema;
     if (run.declared[space][name] == 0)
         return;
-    db = space_of(db, space);
+    db = space == 0 ? db : space_of(db, space);
     schema_init(&schema, names[name], run.declared[space][name]);
+    if (counts_blocks && !run.may_strand)
+        meanwhile = NULL;
     struct things things = read_things(db, &schema);
     for (unsigned left = 4; left > 0; left--)
-        questions +=
-            !has_failed(ask_and_compare(&run.rng, db, &things, may_act && left == 1 ? act_meanwhile : NULL));
+        questions += !has_failed(ask_and_compare(&run.rng, db, &things, left == 1 ? meanwhile : NULL));
     things_free(&things);
 }
 
 static void question_all(blitzdb *db) {
     compare_declared(db);
     for (unsigned i = 0; i < SPACES * NAMES; i++)
-        question_index(db, i / NAMES, i % NAMES, false);
+        question_index(db, i / NAMES, i % NAMES, NULL);
+}
+
+static void question_follower(void) {
+    question_all(run.follower);
+    question_index(run.follower, 0, below(NAMES), run.depth == 0 ? act_meanwhile : NULL);
 }
 
 static void question_quietly(void) {
-    question_index(run.db, 0, below(NAMES), false);
+    question_index(run.db, 0, below(NAMES), NULL);
 }
 
 static void question(void) {
     unsigned space = below(4) == 0;
     bool may_act = run.depth < 2 && below(3) == 0;
-    question_index(run.db, space, below(NAMES), may_act);
+    question_index(run.db, space, below(NAMES), may_act ? act_meanwhile : NULL);
 }
 
 /* Writes */
 
 static struct writer new_writer(void) {
-    return (struct writer){
-        {rng_next(&run.rng)}, world->keys, world->traits & TIME ? mem_env_now_ms(run.env) : 0};
+    return (struct writer){{rng_next(&run.rng)},
+                           world->keys,
+                           world->traits & TIME ? mem_env_now_ms(run.env) : 0,
+                           !run.fails_for_good};
 }
 
 /** Whether the twin has to make the same write. */
@@ -224,16 +247,39 @@ static bool concerns_twin(blitzdb_status status) {
     return (operation_is_answer(status) || !has_failed(status)) && run.twin != NULL;
 }
 
-static void confirm_duplicate(struct writer *writer) {
+/** NULL: it ran into the fault. */
+static blitzdb_section *begin_whole(blitzdb *db) {
     const blitzdb_section_options whole = {sizeof whole, .whole = 1};
     blitzdb_section *section;
-    blitzdb *spaces[SPACES];
-    OK(blitzdb_section_begin_tentative(run.twin, &whole, &section));
+    if (has_failed(blitzdb_section_begin_tentative(db, &whole, &section)))
+        return NULL;
     for (unsigned space = 0; space < SPACES; space++)
-        OK(blitzdb_section_handle(section, space, &spaces[space]));
-    OK(write_atom(writer, spaces));
-    expect(violates_any(spaces), "what was refused makes a duplicate");
+        OK(blitzdb_section_handle(section, space, &run.inside[space]));
+    return section;
+}
+
+static void confirm_duplicate(struct writer *writer) {
+    blitzdb_section *section = begin_whole(run.twin);
+    OK(write_atom(writer, run.inside));
+    expect(violates_any(run.inside), "what was refused makes a duplicate");
     OK(blitzdb_section_abort(section));
+}
+
+static void change_inside(void) {
+    struct writer writer = new_writer();
+    for (unsigned i = 0; i < 4; i++)
+        (void)write_atom(&writer, run.inside);
+}
+
+/** It sees its own writes, which are then taken back. */
+static void question_in_section(void) {
+    blitzdb_section *section = begin_whole(run.db);
+    if (section == NULL)
+        return;
+    change_inside();
+    question_index(run.inside[0], 0, below(NAMES), change_inside);
+    if (has_failed(blitzdb_section_abort(section)))
+        (void)has_failed(blitzdb_section_end(section, 0));
 }
 
 static void change(void) {
@@ -309,7 +355,7 @@ static void settle(void) {
 
 /** Things lie between ballast of their sizes, which goes: then the upkeep moves them together. */
 static void leave_gaps(void) {
-    struct writer writer = {{seed}, UINT32_MAX, 0};
+    struct writer writer = {{seed}, .keys = UINT32_MAX};
     blitzdb *ballast = space_of(run.db, BALLAST_SPACE);
     for (unsigned i = 0; i < 30 * world->keys; i++)
         (void)concerns_twin(i % 30 ? write_thing(&writer, ballast, i) : write_thing(&writer, run.db, i / 30));
@@ -337,8 +383,7 @@ static void feed_copy(void) {
         OK(blitzdb_changes_apply(run.follower, NULL, 0));
         return;
     }
-    question_all(run.follower);
-    question_index(run.follower, 0, below(NAMES), run.depth == 0);
+    question_follower();
 }
 
 static void propose_all(void) {
@@ -359,8 +404,7 @@ static void feed_follower(void) {
         OK(blitzdb_agreed_snapshot(run.db, deliver, &(blitzdb_status){0}, &begin, &end));
         propose_all();
     }
-    question_all(run.follower);
-    question_index(run.follower, 0, below(NAMES), run.depth == 0);
+    question_follower();
 }
 
 static void change_leader(void) {
@@ -380,6 +424,8 @@ static void compare_twin(void) {
 }
 
 static void act_for_world(void) {
+    if (run.step > world->steps / 2 && !run.may_fail && !(world->traits & EVICTS))
+        things_compare_order(run.db, world->keys);
     if (world->traits & TWIN)
         compare_twin();
     if (world->traits & EVICTS)
@@ -398,11 +444,17 @@ static void act(void) {
     static const struct {
         unsigned share;
         void (*run)(void);
-    } acts[] = {{120, change}, {16, change_in_section}, {30, question}, {18, pass_time},
-                {7, declare},  {7, act_for_world},      {1, swap},      {1, empty_and_fill}};
+    } acts[] = {{116, change},           {4, question_in_section},
+                {16, change_in_section}, {30, question},
+                {18, pass_time},         {7, declare},
+                {7, act_for_world},      {1, swap},
+                {1, empty_and_fill}};
     size_t i = 0;
     for (uint64_t lot = below(200); lot >= acts[i].share; i++)
         lot -= acts[i].share;
+    if (world->traits & STARVES && below(4) == 0)
+        mem_env_fail(run.env, &(struct mem_env_fault){MEM_CALL_ANY_MEMORY, 1 + below(12),
+                                                      .for_good = run.fails_for_good && run.step % 2});
     acts[i].run();
 }
 
@@ -447,13 +499,16 @@ static void give_all_back(void) {
                 OK(blitzdb_index_drop(space_of(run.db, space), names[name]));
     }
     OK(blitzdb_flush_keyspace(space_of(run.db, BALLAST_SPACE)));
+    OK(blitzdb_order_set(run.db, BLITZDB_ORDER_OFF));
     settle();
     OK(blitzdb_stats(run.db, &stats));
-    expect(stats.keys == 0 && stats.entry_bytes == 0, "no entry is left");
+    expect(stats.keys == 0 && (stats.entry_bytes == 0 || run.may_strand), "no entry is left");
+    expect(run.db->core->store.follower_bytes == 0 && run.db->core->store.retired_bytes == 0, "nor counted");
 }
 
 static void begin_run(uint64_t run_seed) {
-    run = (struct run){{run_seed}, .env = mem_env_create(run_seed)};
+    run = (struct run){
+        {run_seed}, .env = mem_env_create(run_seed), .may_strand = counts_blocks && run_seed % 2};
     run.db =
         open_database(world->traits & FILES ? "db" : NULL, world->traits & AGREED ? BLITZDB_OPEN_AGREED : 0);
     run.twin = world->traits & TWIN ? open_database(NULL, 0) : NULL;
@@ -479,8 +534,9 @@ static void end_run(void) {
 
 static void run_once(uint64_t run_seed, const struct mem_env_fault *fault) {
     begin_run(run_seed);
-    run.may_fail = fault != NULL;
-    if (run.may_fail)
+    run.may_fail = fault != NULL || world->traits & STARVES;
+    run.fails_for_good = fault != NULL ? fault->for_good : run.may_fail && run_seed % 3 == 0;
+    if (fault != NULL)
         mem_env_fail(run.env, fault);
     for (unsigned i = 0; i < 2 * NAMES; i++) {
         if (i == NAMES && world->traits & GAPS)
@@ -500,7 +556,7 @@ static void run_once(uint64_t run_seed, const struct mem_env_fault *fault) {
 static void run_world(void) {
     struct rng seeds = {seed + (uint64_t)(world - worlds) * UINT32_MAX};
     struct mem_env_fault fault = world->fault;
-    counts_blocks = fault.error == ENOMEM;
+    counts_blocks = fault.error == ENOMEM || world->traits & STARVES;
     for (unsigned i = 0; i < world->runs; i++) {
         uint64_t run_seed = rng_next(&seeds);
         run_once(run_seed, NULL);

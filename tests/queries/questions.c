@@ -194,6 +194,8 @@ static void make_question(struct trial *trial) {
     make_order(trial);
     question->offset = one_in(rng, 4) ? random_count(trial) : 0;
     question->limit = one_in(rng, 2) ? random_count(trial) : 0;
+    question->effort = one_in(rng, 10) ? random_count(trial) : 0;
+    question->timeout_ms = one_in(rng, 4) ? UINT32_MAX : 0;
     question->total_out = one_in(rng, 2) ? &trial->total : NULL;
     if (index->type == BLITZDB_TYPE_HASH && !is_grouped && one_in(rng, 6))
         question->flags = BLITZDB_QUESTION_WHOLE_HASH;
@@ -257,5 +259,5 @@ blitzdb_status ask_and_compare(struct rng *rng, blitzdb *db, const struct things
         compare_counts(&trial);
     free(trial.answer.rows);
     free(trial.answer.ordered);
-    return status;
+    return status == BLITZDB_TOO_LARGE && trial.question.effort != 0 && trial.rows == 0 ? BLITZDB_OK : status;
 }

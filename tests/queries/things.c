@@ -268,3 +268,20 @@ void things_free(struct things *things) {
         free(things->all[i].value);
     free(things->all);
 }
+
+static void follow_key(void *last, const blitzdb_scan_entry *entry) {
+    char key[KEY_MAX] = "";
+    expect(entry->key_size < KEY_MAX, "a key is as short as it was written");
+    expect(entry->key_size == 0 || strcmp(last, memcpy(key, entry->key, entry->key_size)) < 0, "keys rise");
+    memcpy(last, key, sizeof key);
+}
+
+void things_compare_order(blitzdb *db, unsigned keys) {
+    char key[KEY_MAX] = "";
+    size_t count;
+    OK(blitzdb_order_set(db, BLITZDB_ORDER_ON));
+    OK(blitzdb_order_scan(db, NULL, follow_key, key, &count));
+    for (unsigned number = 0; number < keys; number++)
+        count -= blitzdb_exists(db, key, thing_key(number, key)) == BLITZDB_OK;
+    expect(count == 0, "all keys are in order");
+}

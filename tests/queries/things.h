@@ -14,7 +14,6 @@
 #include <string.h>
 
 #include <blitzdb/blitzdb.h>
-#include <blitzdb/question.h>
 
 #include "expect.h"
 #include "rng.h"
@@ -85,6 +84,7 @@ struct writer {
     struct rng rng;
     unsigned keys;
     int64_t now_ms; /**< 0: nothing is given an expiry */
+    bool may_pause; /**< not if memory is refused for good: the end of the section would wait for it */
 };
 
 static inline bool one_in(struct rng *rng, uint64_t count) {
@@ -107,6 +107,8 @@ size_t thing_source(blitzdb_bytes name);
 void thing_point(const struct cell *cell, uint32_t type, double point_out[2]);
 struct things things_read(blitzdb *db, const struct schema *schema, unsigned keys);
 void things_free(struct things *things);
+/** Ends the program unless the keys in order are those that plain reads find. */
+void things_compare_order(blitzdb *db, unsigned keys);
 
 /** Stores a whole struct or hash. */
 blitzdb_status write_thing(struct writer *writer, blitzdb *db, unsigned number);

@@ -226,8 +226,8 @@ blitzdb_status write_section(struct writer *writer, blitzdb *db, unsigned atoms,
         const blitzdb_key *first = &keys[rng_below(&writer->rng, 3)];
         OK(blitzdb_section_handle(section, first->keyspace, &db));
         status = write_keys(writer, db, first);
-        if (is_tentative && one_in(&writer->rng, 3) && blitzdb_section_pause(section) == BLITZDB_OK &&
-            meanwhile != NULL)
+        if (is_tentative && writer->may_pause && one_in(&writer->rng, 3) &&
+            blitzdb_section_pause(section) == BLITZDB_OK && meanwhile != NULL)
             meanwhile();
     }
     if (is_tentative && one_in(&writer->rng, 2) && blitzdb_section_abort(section) == BLITZDB_OK)

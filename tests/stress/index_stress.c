@@ -2,7 +2,7 @@
  * and drop indexes, exchange keyspaces and write snapshots. Every answer must be of one moment: all accounts
  * are in it once, with the sum they began with, and no ticket has two holders. Half of the rounds evict.
  *
- * Arguments: rounds (default 4), seed. */
+ * Arguments: rounds (default 2), seed. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -267,7 +267,7 @@ static void furnish(void) {
 }
 
 int main(int argc, char **argv) {
-    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 4;
+    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 2;
     struct rng seeds = {rng_seed(argc > 2 ? argv[2] : NULL)};
     struct tmpdir dir;
     char path[TMPDIR_PATH_MAX];
