@@ -24,29 +24,8 @@ uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word) 
            (folds ? (uint32_t)hash_of_folded(field->heap->hash_key, word) : bzd_heap_hash(field->heap, word));
 }
 
-static __attribute__((noinline)) struct bzd_slice bytes_in_hash(const struct bzd_field *field,
-                                                                const uint8_t *block, int64_t now_ms) {
-    struct bzd_entry entry;
-    struct bzd_value value;
-    struct bzd_found found;
-    bzd_entry_decode_general(block, &entry);
-    bzd_value_of_entry(&value, (struct bzd_home){field->heap, 0}, &entry);
-    const blitzdb_element *element = bzd_value_find(&value, field->source, now_ms, &found);
-    if (element == NULL || (field->is.kind == BLITZDB_FIELD_VECTOR && element->value_size != field->is.size))
-        return bzd_slice_of(NULL, 0);
-    return bzd_slice_of(element->value, element->value_size);
-}
-
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms) {
-    if (field->source.data != NULL)
-        return bytes_in_hash(field, entry, now_ms);
-    struct bzd_slice value = bzd_entry_value(entry);
-    if (value.size < (size_t)field->is.offset + field->is.size)
-        return bzd_slice_of(NULL, 0);
-    const uint8_t *begin = (const uint8_t *)value.data + field->is.offset;
-    bool has_words = field->is.kind == BLITZDB_FIELD_WORD || field->is.kind == BLITZDB_FIELD_TEXT;
-    const uint8_t *end = has_words ? memchr(begin, 0, field->is.size) : NULL;
-    return bzd_slice_of(begin, end != NULL ? (size_t)(end - begin) : field->is.size);
+    return bzd_field_read(field, bzd_field_hash(field), entry, now_ms);
 }
 
 /** NaN if it is no number. Up to 15 digits and their power of ten are exact, so the quotient is the nearest

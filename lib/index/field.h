@@ -13,6 +13,7 @@
 #define BZD_FIELD_H
 
 #include "index/words.h"
+#include "types/type_hash.h"
 #include "types/value.h"
 
 #define BZD_CODE_SIGN ((uint64_t)1 << 63)
@@ -59,6 +60,27 @@ static inline struct bzd_slice bzd_field_stored(const struct bzd_field *field, c
 
 static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
+}
+
+static inline uint32_t bzd_field_hash(const struct bzd_field *field) {
+    return field->source.data != NULL ? bzd_heap_hash(field->heap, field->source) : 0;
+}
+
+/** bzd_field_bytes() for a loop, which has bzd_field_hash() made once. */
+static inline struct bzd_slice bzd_field_read(const struct bzd_field *field, uint32_t hash,
+                                              const uint8_t *entry, int64_t now_ms) {
+    const struct bzd_slice none = {NULL, 0};
+    if (field->source.data != NULL) {
+        struct bzd_slice value = bzd_type_hash_value(field->heap, entry, field->source, hash, now_ms);
+        return field->is.kind != BLITZDB_FIELD_VECTOR || value.size == field->is.size ? value : none;
+    }
+    struct bzd_slice value = bzd_entry_value(entry);
+    if (value.size < (size_t)field->is.offset + field->is.size)
+        return none;
+    const uint8_t *begin = (const uint8_t *)value.data + field->is.offset;
+    bool has_words = field->is.kind == BLITZDB_FIELD_WORD || field->is.kind == BLITZDB_FIELD_TEXT;
+    const uint8_t *end = has_words ? memchr(begin, 0, field->is.size) : NULL;
+    return bzd_slice_of(begin, end != NULL ? (size_t)(end - begin) : field->is.size);
 }
 
 /** Goes through the codes of a sorted field; zeroed but for `bytes` at first. */

@@ -64,27 +64,46 @@ uint64_t bzd_pairs_count(const struct bzd_pairs *root) {
     return root->is_leaf ? root->count : count_before(root, root->count);
 }
 
-uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code) {
+unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code) {
+    unsigned slot = 0;
+    for (unsigned count = run->count; count > 1; count -= count / 2)
+        slot += run->pairs[slot + count / 2].code < code ? count / 2 : 0;
+    return slot + (run->count > 0 && run->pairs[slot].code < code);
+}
+
+struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code) {
     uint64_t rank = 0;
     for (const struct bzd_pairs *node = root; node != NULL;) {
-        unsigned slot = slot_of(node, (struct bzd_pair){code, NULL});
+        const unsigned first = !node->is_leaf;
+        for (size_t at = 0; !node->is_leaf && at < sizeof *node->below; at += 64)
+            __builtin_prefetch((const char *)node->below + at);
+        const unsigned slot =
+            bzd_pair_run_below(&(struct bzd_pair_run){node->pairs + first, 0, node->count - first}, code);
         if (node->is_leaf)
-            return rank + slot + (node->pairs[slot].code < code);
+            return (struct bzd_pair_run){node->pairs + slot, rank + slot, node->count - slot};
+        __builtin_prefetch(node->below->children[slot]);
         load_pairs(node->below->children[slot]);
         rank += count_before(node, slot);
         node = node->below->children[slot];
     }
-    return 0;
+    return (struct bzd_pair_run){0};
+}
+
+uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code) {
+    return bzd_pairs_seek(root, code).rank;
 }
 
 struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank) {
+    const struct bzd_pairs *next = root;
     uint64_t left = rank;
     while (!root->is_leaf) {
         unsigned slot = 0;
         while (left >= root->below->counts[slot])
             left -= root->below->counts[slot++];
+        next = root->below->children[slot + (slot + 1 < root->count)];
         root = root->below->children[slot];
     }
+    load_pairs(next);
     return (struct bzd_pair_run){root->pairs, rank - left, root->count};
 }
 

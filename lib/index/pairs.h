@@ -30,7 +30,11 @@ struct bzd_pair_run {
 uint64_t bzd_pairs_count(const struct bzd_pairs *root);
 /** How many have a smaller code. */
 uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code);
-/** The whole run that a rank below the count is in. */
+/** The same in a run. */
+unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code);
+/** A run from the first pair on that has no smaller code; it may be empty even if there is one. */
+struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code);
+/** The whole run that a rank below the count is in. Starts loading the next. */
 struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank);
 
 /** Where the nodes of some trees come from. */

@@ -2,11 +2,12 @@
 
 #include <math.h>
 
-enum { LINE = 64, PAGE_LINES = 3 };
+enum { LINE = 64, NAME_BYTES = 24, PAGE_LINES = 3 };
 
-static void load_page(const struct bzd_heap *heap, const uint8_t *entry) {
-    const uint8_t *anchor = bzd_entry_value(entry).data;
-    bzd_ref root = bzd_load_u48(anchor + 6);
+/** Inline, or the compiler finds that it has no effect. */
+static inline __attribute__((always_inline)) void load_page(const struct bzd_heap *heap,
+                                                            const uint8_t *entry) {
+    bzd_ref root = bzd_type_hash_root(entry);
     for (size_t line = 0; root != 0 && line < PAGE_LINES; line++)
         __builtin_prefetch((const uint8_t *)bzd_heap_at(heap, root) + line * LINE);
 }
@@ -14,11 +15,13 @@ static void load_page(const struct bzd_heap *heap, const uint8_t *entry) {
 void bzd_bunch_load(struct bzd_bunch *bunch, uint64_t keys, bool with_fields) {
     const struct bzd_view *view = &bunch->asking->view;
     keys &= ~bunch->loaded;
-    for (uint64_t left = keys; left != 0;) {
+    for (uint64_t left = keys & ~bunch->started; left != 0;) {
         const uint8_t *entry = bunch->pairs[bzd_bunch_next(&left)].entry;
         __builtin_prefetch(entry);
-        __builtin_prefetch(entry + (with_fields ? LINE * 3 / 4 : LINE / 4) - 1);
+        __builtin_prefetch(entry + (with_fields ? LINE - 1 : NAME_BYTES));
     }
+    if (keys != 0)
+        bunch->started = 0;
     if (!with_fields)
         return;
     bunch->loaded |= keys;
@@ -29,10 +32,18 @@ void bzd_bunch_load(struct bzd_bunch *bunch, uint64_t keys, bool with_fields) {
 uint64_t bzd_bunch_bytes(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field,
                          struct bzd_slice bytes_out[]) {
     uint64_t having = 0;
+    const struct bzd_field copy = *field; /* which no store can change */
+    const uint32_t hash = bzd_field_hash(field);
+    const size_t reach = NAME_BYTES + (size_t)field->is.offset + 8;
     bzd_bunch_load(bunch, keys, true);
+    bunch->started |= bunch->filled > BZD_BUNCH_MAX ? keys : 0;
     while (keys != 0) {
         unsigned i = bzd_bunch_next(&keys);
-        bytes_out[i] = bzd_field_bytes(field, bunch->pairs[i].entry, bunch->asking->view.now_ms);
+        if (i + BZD_BUNCH_MAX < bunch->filled) {
+            __builtin_prefetch(bunch->pairs[i + BZD_BUNCH_MAX].entry);
+            __builtin_prefetch(bunch->pairs[i + BZD_BUNCH_MAX].entry + reach);
+        }
+        bytes_out[i] = bzd_field_read(&copy, hash, bunch->pairs[i].entry, bunch->asking->view.now_ms);
         __builtin_prefetch(bytes_out[i].data);
         having |= (uint64_t)(bytes_out[i].data != NULL) << i;
     }

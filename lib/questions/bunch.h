@@ -16,7 +16,9 @@ struct bzd_bunch {
     struct bzd_asking *asking;
     const struct bzd_field *coded; /**< each key has this field, with the code of its pair; or NULL */
     uint64_t loaded;
-    struct bzd_pair pairs[BZD_BUNCH_MAX];
+    uint64_t started; /**< keys that were loaded ahead with the bunch before */
+    unsigned filled;  /**< pairs; behind those of the bunch come those of the next */
+    struct bzd_pair pairs[2 * BZD_BUNCH_MAX];
 };
 
 /** Takes some keys of a bunch, at least one; false: it wants no more. */

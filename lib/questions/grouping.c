@@ -91,19 +91,22 @@ static struct bzd_key_group *find_group(struct bzd_grouping *grouping, const uin
     }
 }
 
-static bool find_groups(struct bzd_grouping *grouping, struct bzd_bunch *bunch, uint64_t keys,
-                        struct bzd_key_group *groups_out[]) {
+static bool find_groups(struct bzd_grouping *grouping, struct bzd_bunch *bunch, uint64_t keys) {
     for (size_t i = 0; i < grouping->trait_count && bzd_asking_step(grouping->asking, BZD_BUNCH_MAX); i++)
         read_trait(&grouping->traits[i], grouping->columns->all[grouping->traits[i].column].field, bunch,
                    keys);
     if (grouping->asking->status != BLITZDB_OK ||
         !bzd_slots_reserve(&grouping->table, grouping->asking, keys))
         return false;
-    while (keys != 0) {
+    /* In the tree of their field the keys of a group stand together. */
+    const bool are_sorted = grouping->columns->all[grouping->traits->column].field == bunch->coded;
+    for (struct bzd_key_group *group = NULL; keys != 0;) {
         unsigned i = bzd_bunch_next(&keys);
-        groups_out[i] = find_group(grouping, bunch->pairs[i].entry, i);
-        if (groups_out[i] == NULL)
+        if (!are_sorted || group == NULL || !belongs(grouping, group, i))
+            group = find_group(grouping, bunch->pairs[i].entry, i);
+        if (group == NULL)
             return false;
+        grouping->of_keys[i] = group;
     }
     return true;
 }
@@ -152,7 +155,7 @@ static void add_column(const struct bzd_grouping *grouping, size_t index, struct
 
 bool bzd_grouping_take(void *user, struct bzd_bunch *bunch, uint64_t keys) {
     struct bzd_grouping *grouping = user;
-    if (grouping->trait_count > 0 && !find_groups(grouping, bunch, keys, grouping->of_keys))
+    if (grouping->trait_count > 0 && !find_groups(grouping, bunch, keys))
         return false;
     for (size_t i = 0; i < grouping->columns->count && bzd_asking_step(grouping->asking, BZD_BUNCH_MAX); i++)
         if (grouping->columns->all[i].kind != BLITZDB_COLUMN_GROUP)

@@ -23,10 +23,15 @@ static void locate(const struct bzd_asking *asking, struct bzd_plan *test) {
         test->cost = test->count = 0;
     } else if (test->field->is_sorted) {
         const struct bzd_pairs *tree = bzd_asking_tree(asking, test->field);
-        test->rank = bzd_pairs_rank(tree, test->low);
-        test->cost =
-            (test->high < UINT64_MAX ? bzd_pairs_rank(tree, test->high + 1) : bzd_pairs_count(tree)) -
-            test->rank;
+        test->first = bzd_pairs_seek(tree, test->low);
+        if (test->high == UINT64_MAX)
+            test->cost = bzd_pairs_count(tree) - test->first.rank;
+        else if (test->first.count > 0 && test->first.pairs[test->first.count - 1].code > test->high)
+            test->cost = bzd_pair_run_below(&test->first, test->high + 1);
+        else
+            test->cost = bzd_pairs_rank(tree, test->high + 1) - test->first.rank;
+        if (test->first.count > 0)
+            __builtin_prefetch(test->first.pairs->entry);
         test->repeats = test->low != test->high && !bzd_has_one_pair(test->field);
         test->is_exact = test->is_exact && !asking->view.has_expired;
         test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;

@@ -24,8 +24,8 @@ struct bzd_plan {
     const struct bzd_field *field;
     const struct bzd_probe *probe;
     double radius;
-    uint64_t low, high; /**< a key that passes has one of these codes */
-    uint64_t rank;      /**< of the first candidate */
+    uint64_t low, high;        /**< a key that passes has one of these codes */
+    struct bzd_pair_run first; /**< begins with the first candidate */
     /* of AND, OR and NOT */
     struct bzd_plan *parts;
     size_t part_count;

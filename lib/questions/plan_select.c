@@ -15,6 +15,8 @@ static bool begins_with(const blitzdb_field *field, struct bzd_slice word, struc
 
 static bool word_passes(const blitzdb_field *field, const blitzdb_filter *filter, struct bzd_slice word) {
     const struct bzd_slice value = bzd_datum_bytes(&filter->value);
+    if (filter->test == BLITZDB_TEST_EQUAL && !bzd_words_are_folded(field))
+        return bzd_slice_equal(word, value);
     if (filter->test != BLITZDB_TEST_RANGE)
         return (filter->test == BLITZDB_TEST_PREFIX || word.size == value.size) &&
                begins_with(field, word, value);

@@ -50,7 +50,7 @@ static uint64_t select_keys(struct bzd_walk *walk, const struct span *span, stru
 /** 0: the effort is spent. */
 static unsigned next_count(const struct bzd_walk *walk, uint64_t left) {
     const uint64_t effort = walk->asking->question.effort;
-    uint64_t most = walk->is_short && walk->looked_at == 0 ? BZD_BUNCH_MAX / 4 : BZD_BUNCH_MAX;
+    uint64_t most = walk->is_short ? BZD_BUNCH_MAX / 4 : BZD_BUNCH_MAX;
     if (effort != 0 && effort - walk->looked_at < most)
         most = effort - walk->looked_at;
     return (unsigned)(left < most ? left : most);
@@ -61,20 +61,28 @@ static bool walk_span(struct bzd_walk *walk, struct span *span) {
     struct bzd_asking *asking = walk->asking;
     struct bzd_bunch bunch;
     bunch.asking = asking;
+    bunch.started = 0;
     bunch.coded = span->field != NULL && bzd_has_one_pair(span->field) && !asking->view.has_expired
                       ? span->field
                       : NULL;
-    while (span->count > 0) {
-        const unsigned count = next_count(walk, span->count);
+    bunch.filled = 0;
+    for (uint64_t left = span->count; left > 0;) {
+        const unsigned count = next_count(walk, left);
         if (count == 0)
             return bzd_asking_fail(asking, BLITZDB_TOO_LARGE, NULL,
                                    "the question has more keys to look at; raise its effort");
         walk->looked_at += count;
-        fill(span, walk->falls, bunch.pairs, count);
+        left -= count;
+        const unsigned filled = count + (walk->is_short ? 0 : next_count(walk, left));
+        walk->is_short = false;
+        fill(span, walk->falls, bunch.pairs + bunch.filled, filled - bunch.filled);
+        bunch.filled = filled;
         bunch.loaded = 0;
         const uint64_t keys = select_keys(walk, span, &bunch, bzd_bunch_first(count));
         if (!bzd_asking_step(asking, count) || (keys != 0 && !walk->take(walk->user, &bunch, keys)))
             return false;
+        bunch.filled -= count;
+        memmove(bunch.pairs, bunch.pairs + count, bunch.filled * sizeof *bunch.pairs);
     }
     return true;
 }
@@ -88,14 +96,15 @@ static void walk_all(struct bzd_walk *walk) {
         walk_tree(walk, walk->asking->view.keys[1], NULL);
 }
 
-static bool walk_candidates(struct bzd_walk *walk, const struct bzd_plan *of) {
+static __attribute__((noinline)) bool walk_candidates(struct bzd_walk *walk, const struct bzd_plan *of) {
     while (of->cheapest != NULL)
         of = of->cheapest;
     if (of->field != NULL)
         return walk_span(walk, &(struct span){.tree = bzd_asking_tree(walk->asking, of->field),
                                               .field = of->field,
                                               .test = of,
-                                              .rank = of->rank,
+                                              .run = of->first,
+                                              .rank = of->first.rank,
                                               .count = of->cost});
     for (size_t i = 0; i < of->part_count; i++)
         if (!walk_candidates(walk, &of->parts[i]))
@@ -120,8 +129,9 @@ void bzd_walk(struct bzd_walk *walk, const struct bzd_field *useful) {
     }
 }
 
-/** A test of a field that every key has to pass, or NULL. */
-static const struct bzd_plan *test_of(const struct bzd_plan *whole, const struct bzd_field *field) {
+/** A test of a field that every key has to pass, or NULL. Recursions here are not worth unfolding. */
+static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd_plan *whole,
+                                                                const struct bzd_field *field) {
     const struct bzd_plan *test = whole->field == field ? whole : NULL;
     for (size_t i = 0; test == NULL && whole->filter->test == BLITZDB_TEST_AND && i < whole->part_count; i++)
         test = test_of(&whole->parts[i], field);

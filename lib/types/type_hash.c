@@ -4,7 +4,7 @@
  *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
  *     | 6 bytes: the expiry, if it has one | field | value |
  */
-#include "types/type.h"
+#include "types/type_hash.h"
 
 enum { EXPIRES = 0x80, LONG_FIELD = 0x7F };
 
@@ -48,6 +48,24 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
         out->it.element = element_of(bzd_place_item(place));
         out->is_there = bzd_slice_equal(name, bzd_element_name(&out->it.element));
     }
+}
+
+struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
+                                     uint32_t hash, int64_t now_ms) {
+    struct bzd_place place;
+    bzd_place_at_hash(&place, &(struct bzd_tree){{heap, 0}, bzd_type_hash.shapes, bzd_type_hash_root(entry)},
+                      hash);
+    const struct bzd_page *page = place.page;
+    const uint8_t *body = place.body;
+    for (unsigned i = 0; page != NULL && i < page->head.count;
+         body += bzd_body_size(bzd_page_sizes(page)[i++])) {
+        if (page->bytes[i] != (uint8_t)hash)
+            continue;
+        const blitzdb_element element = element_of(bzd_cell_bytes(heap, body, bzd_page_sizes(page)[i]));
+        if (bzd_slice_equal(name, bzd_element_name(&element)) && !bzd_is_past(element.expire_at_ms, now_ms))
+            return bzd_slice_of(element.value, element.value_size);
+    }
+    return bzd_slice_of(NULL, 0);
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
