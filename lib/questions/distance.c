@@ -9,93 +9,106 @@
 #define ON_X86
 #endif
 
-/** Bytes of a step: one line of the cache is summed while another is asked for. */
-enum { STEP_SIZE = 64 };
+enum {
+    STREAMS = 4,    /**< places at which memory is read at once; they share the loads of the origin */
+    STEP_SIZE = 64, /**< one line of the cache is summed while another is asked for */
+    OWN_SQUARE = 0, /**< as a metric: of the vector's length */
+};
 
 /** In a sum of squares below this, what floats lose by underflow could matter. */
 static const double square_min = 1e-24;
 static const double earth_radius_m = 6372797.560856;
 static const double degree = 3.14159265358979323846 / 180;
 
-/** A vector v and the origin o. Memory sets the pace, so one loop serves all metrics. */
-struct pair {
-    const uint8_t *vector, *origin, *ahead;
-    float weight; /**< 1 for L2, else 0 */
+/** Vectors v that are summed side by side with the origin o, while those ahead of them are loaded. */
+struct front {
+    const uint8_t *vectors[STREAMS], *ahead[STREAMS];
 };
 
 struct sums {
-    double square;  /**< of v - weight * o */
-    double product; /**< of v and o */
+    double square;  /**< of v - o for L2, else of v */
+    double product; /**< of that and o */
 };
 
 /** Four floats, which the compiler keeps in a register of SSE or NEON. */
-typedef float quad __attribute__((vector_size(16)));
+typedef float __attribute__((vector_size(16))) quad;
+
+static float weight_of(const struct bzd_origin *origin) {
+    return origin->metric == BLITZDB_METRIC_L2 ? 1 : 0;
+}
+
+#ifdef ON_X86
+__attribute__((target("avx2,fma"))) static void
+sum_avx2(const struct bzd_origin *origin, const struct front *front, quad lanes_out[STREAMS][2]) {
+    const __m256 weight = _mm256_set1_ps(weight_of(origin));
+    __m256 squares[STREAMS] = {{0}}, products[STREAMS] = {{0}};
+    for (size_t at = 0; at + STEP_SIZE <= origin->size; at += STEP_SIZE) {
+#pragma GCC unroll 8
+        for (size_t n = 0; n < (size_t)2 * STREAMS; n++) {
+            const size_t i = n % STREAMS, half = at + n / STREAMS * sizeof weight;
+            if (n < STREAMS)
+                __builtin_prefetch(front->ahead[i] + at + STEP_SIZE - 1);
+            const __m256 o = _mm256_loadu_ps((const void *)((const uint8_t *)origin->vector + half));
+            const __m256 shift = _mm256_fnmadd_ps(weight, o, _mm256_setzero_ps()); /* once for all */
+            const __m256 v = _mm256_loadu_ps((const void *)(front->vectors[i] + half)) + shift;
+            squares[i] = _mm256_fmadd_ps(v, v, squares[i]);
+            products[i] = _mm256_fmadd_ps(v, o, products[i]);
+        }
+    }
+#pragma GCC unroll 4
+    for (size_t i = 0; i < STREAMS; i++) {
+        lanes_out[i][0] = _mm256_castps256_ps128(squares[i]) + _mm256_extractf128_ps(squares[i], 1);
+        lanes_out[i][1] = _mm256_castps256_ps128(products[i]) + _mm256_extractf128_ps(products[i], 1);
+    }
+}
+#endif
+
+/** Square and product of each vector, as far as its bytes are whole steps. */
+static void sum_floats(const struct bzd_origin *origin, const struct front *front,
+                       quad lanes_out[STREAMS][2]) {
+#ifdef ON_X86
+    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) {
+        sum_avx2(origin, front, lanes_out);
+        return;
+    }
+#endif
+    const float weight = weight_of(origin);
+    quad lanes[STREAMS][2] = {{{0}}}, o, v;
+    for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += sizeof o) {
+        memcpy(&o, (const uint8_t *)origin->vector + at, sizeof o);
+        __builtin_prefetch(front->ahead[at / sizeof o % STREAMS] + at);
+#pragma GCC unroll 4
+        for (size_t i = 0; i < STREAMS; i++) {
+            memcpy(&v, front->vectors[i] + at, sizeof v);
+            v -= weight * o;
+            lanes[i][0] += v * v;
+            lanes[i][1] += v * o;
+        }
+    }
+    memcpy(lanes_out, lanes, sizeof lanes);
+}
 
 static double total_of(quad lanes) {
     return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
 }
 
-#ifdef ON_X86
-/** With _mm256_loadu_ps() gcc would load each number twice. */
-__attribute__((target("avx2,fma"))) static struct sums sum_avx2(const struct pair *pair, size_t size) {
-    const __m256 weight = _mm256_set1_ps(pair->weight);
-    __m256 squares[2] = {{0}}, products[2] = {{0}};
-    for (size_t at = 0; at < size; at += STEP_SIZE) {
-        __builtin_prefetch(pair->ahead + at);
-#pragma GCC unroll 2
-        for (size_t i = 0; i < 2; i++) {
-            const __m256 v = (__m256)_mm256_lddqu_si256((const void *)(pair->vector + at + i * sizeof v));
-            const __m256 o = (__m256)_mm256_lddqu_si256((const void *)(pair->origin + at + i * sizeof o));
-            const __m256 difference = _mm256_fnmadd_ps(weight, o, v);
-            squares[i] = _mm256_fmadd_ps(difference, difference, squares[i]);
-            products[i] = _mm256_fmadd_ps(v, o, products[i]);
-        }
-    }
-    const __m256 square = squares[0] + squares[1], product = products[0] + products[1];
-    return (struct sums){total_of(_mm256_castps256_ps128(square) + _mm256_extractf128_ps(square, 1)),
-                         total_of(_mm256_castps256_ps128(product) + _mm256_extractf128_ps(product, 1))};
-}
-#endif
-
-/** Of the first `size` bytes, which are whole steps. */
-static struct sums sum_floats(const struct pair *pair, size_t size) {
-#ifdef ON_X86
-    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma"))
-        return sum_avx2(pair, size);
-#endif
-    quad squares[4] = {{0}}, products[4] = {{0}};
-    for (size_t at = 0; at < size; at += STEP_SIZE) {
-        __builtin_prefetch(pair->ahead + at);
-#pragma GCC unroll 4
-        for (size_t i = 0; i < 4; i++) {
-            quad v, o;
-            memcpy(&v, pair->vector + at + i * sizeof v, sizeof v);
-            memcpy(&o, pair->origin + at + i * sizeof o, sizeof o);
-            const quad difference = v - pair->weight * o;
-            squares[i] += difference * difference;
-            products[i] += v * o;
-        }
-    }
-    return (struct sums){total_of(squares[0] + squares[1] + squares[2] + squares[3]),
-                         total_of(products[0] + products[1] + products[2] + products[3])};
-}
-
-/** Whole steps in floats and the rest in doubles; all in doubles, which nothing finite overflows, if need be.
+/** Adds the rest in doubles, which nothing finite overflows; starts anew in these if floats were too narrow.
  */
-static struct sums sum_pair(const struct pair *pair, size_t size, bool is_tiny) {
-    size_t at = size - size % STEP_SIZE;
-    struct sums sums = sum_floats(pair, at);
-    if (is_tiny || sums.square < square_min || !isfinite(sums.square + sums.product)) {
+static struct sums complete(const struct bzd_origin *origin, const uint8_t *vector, const quad *lanes) {
+    size_t at = origin->size - origin->size % STEP_SIZE;
+    struct sums sums = {total_of(lanes[0]), total_of(lanes[1])};
+    if (sums.square < square_min || !isfinite(sums.square + sums.product) ||
+        (origin->metric == BLITZDB_METRIC_COSINE && origin->square < square_min)) {
         sums = (struct sums){0, 0};
         at = 0;
     }
-    for (; at < size; at += sizeof(float)) {
-        float v, o;
-        memcpy(&v, pair->vector + at, sizeof v);
-        memcpy(&o, pair->origin + at, sizeof o);
-        const double difference = (double)v - pair->weight * o;
-        sums.square += difference * difference;
-        sums.product += (double)v * o;
+    for (; at < origin->size; at += sizeof(float)) {
+        float given, o;
+        memcpy(&given, vector + at, sizeof given);
+        memcpy(&o, (const uint8_t *)origin->vector + at, sizeof o);
+        const double v = (double)given - weight_of(origin) * o;
+        sums.square += v * v;
+        sums.product += v * o;
     }
     return sums;
 }
@@ -119,27 +132,43 @@ static double root_of(double share) {
 #endif
 }
 
-bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size) {
-    const struct pair pair = {vector, vector, vector, 0};
-    *origin = (struct bzd_origin){vector, size, metric, sum_pair(&pair, size, false).square};
-    return isfinite(origin->square);
-}
-
-double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead) {
-    const bool is_l2 = origin->metric == BLITZDB_METRIC_L2;
-    const bool is_cosine = origin->metric == BLITZDB_METRIC_COSINE;
-    const struct pair pair = {vector, origin->vector, ahead != NULL ? ahead : vector, is_l2 ? 1 : 0};
-    __builtin_prefetch(pair.ahead + origin->size - 1);
-    const struct sums sums = sum_pair(&pair, origin->size, is_cosine && origin->square < square_min);
+static double distance_of(const struct bzd_origin *origin, struct sums sums) {
     if (!isfinite(sums.square))
         return NAN;
-    if (is_l2)
+    if (origin->metric == BLITZDB_METRIC_L2 || origin->metric == OWN_SQUARE)
         return sums.square;
-    if (!is_cosine || sums.product == 0)
+    if (origin->metric == BLITZDB_METRIC_INNER || sums.product == 0)
         return 1 - sums.product;
     /* The root comes last, so that a vector is exactly 0 from itself. */
     const double cosine = root_of(sums.product * sums.product / (sums.square * origin->square));
     return 1 - (double)((sums.product > 0) - (sums.product < 0)) * cosine;
+}
+
+static size_t at_most(size_t index, size_t last) {
+    return index < last ? index : last;
+}
+
+void bzd_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
+                   double distances_out[]) {
+    const size_t length = (count + STREAMS - 1) / STREAMS;
+    for (size_t first = 0; first < length; first++) {
+        struct front front;
+        quad lanes[STREAMS][2];
+        for (size_t i = 0; i < STREAMS; i++) {
+            front.vectors[i] = vectors[at_most(first + i * length, count - 1)];
+            front.ahead[i] = vectors[at_most(first + i * length + 1, count - 1)];
+        }
+        sum_floats(origin, &front, lanes);
+        for (size_t i = 0, at = first; i < STREAMS && at < count; i++, at += length)
+            distances_out[at] = distance_of(origin, complete(origin, vectors[at], lanes[i]));
+    }
+}
+
+bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size) {
+    *origin = (struct bzd_origin){vector, size, OWN_SQUARE, 0};
+    bzd_distances(origin, &vector, 1, &origin->square);
+    origin->metric = metric;
+    return !isnan(origin->square);
 }
 
 /** Of -180 to 180 degrees, by its power series. */

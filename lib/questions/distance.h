@@ -28,10 +28,19 @@ struct bzd_origin {
 bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
 
 /**
- * The distance of a vector of the origin's size; NaN if one of its numbers is infinite or NaN. By cosine it
- * is from 0 to 2, and 1 if either vector is zero. Meanwhile the vector `ahead`, if not NULL, is loaded.
+ * The distances of vectors of the origin's size; NaN where a number is infinite or NaN. By cosine they are
+ * from 0 to 2, and 1 if either vector is zero. Fastest for dozens in the order of their addresses; a vector
+ * has the same distance in any company.
  */
-double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
+void bzd_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
+                   double distances_out[]);
+
+static inline double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead) {
+    double distance;
+    (void)ahead;
+    bzd_distances(origin, &vector, 1, &distance);
+    return distance;
+}
 
 /**
  * Metres between two points, each longitude and latitude in degrees, on the sphere that GEODIST has. NaN if

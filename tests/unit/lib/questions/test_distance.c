@@ -7,15 +7,16 @@
 
 /* The same file once more, in its portable form. */
 bool portable_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
-double portable_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
+void portable_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
+                        double distances_out[]);
 double portable_distance_m(const double from[2], const double to[2]);
 #define BZD_DISTANCE_PORTABLE
 #define bzd_origin_init portable_init
-#define bzd_distance portable_distance
+#define bzd_distances portable_distances
 #define bzd_distance_m portable_distance_m
 #include "questions/distance.c"
 #undef bzd_origin_init
-#undef bzd_distance
+#undef bzd_distances
 #undef bzd_distance_m
 
 enum { COUNT = 37, COUNT_MAX = 1536 };
@@ -42,9 +43,11 @@ static void expect(uint32_t metric, const float *a, const float *b, size_t count
     struct bzd_origin origin, portable;
     cr_assert(bzd_origin_init(&origin, metric, first + 1, size));
     cr_assert(portable_init(&portable, metric, first + 1, size));
-    const double got[] = {bzd_distance(&origin, second + 3, NULL), bzd_distance(&origin, second + 3, a),
-                          portable_distance(&portable, second + 3, a)};
-    for (size_t i = 0; i < 3; i++) {
+    const void *vector = second + 3;
+    double got[2];
+    bzd_distances(&origin, &vector, 1, &got[0]);
+    portable_distances(&portable, &vector, 1, &got[1]);
+    for (size_t i = 0; i < 2; i++) {
         cr_assert(isnan(wanted) ? isnan(got[i]) : fabs(got[i] - wanted) <= error,
                   "metric %u, %zu numbers, form %zu: %.17g, not %.17g", metric, count, i, got[i], wanted);
         cr_assert(metric != BLITZDB_METRIC_COSINE || !(got[i] < 0 || got[i] > 2));
@@ -75,6 +78,27 @@ static void expect_as_defined(size_t count, double scale_a, double scale_b) {
 Test(distance, is_as_defined) {
     for (size_t count = 1; count <= COUNT_MAX; count += count < 96 ? 1 : 96)
         expect_as_defined(count, 1, 1);
+}
+
+/* However many are given, each gets the distance that it has alone, and nothing else is written. */
+Test(distance, is_the_same_in_company) {
+    enum { MANY = 14 };
+    float numbers[COUNT + MANY];
+    const void *vectors[MANY];
+    struct bzd_origin origin;
+    fill(numbers, COUNT + MANY, 1, 1);
+    for (size_t i = 0; i < MANY; i++)
+        vectors[i] = numbers + i + 1;
+    cr_assert(bzd_origin_init(&origin, BLITZDB_METRIC_COSINE, numbers, COUNT * sizeof(float)));
+
+    for (size_t n = 0; n < (size_t)2 * MANY; n++) {
+        double together[MANY] = {0}, alone;
+        (n < MANY ? bzd_distances : portable_distances)(&origin, vectors, n % MANY, together);
+        for (size_t i = 0; i < MANY; i++) {
+            (n < MANY ? bzd_distances : portable_distances)(&origin, vectors + i, 1, &alone);
+            cr_assert(together[i] == (i < n % MANY ? alone : 0));
+        }
+    }
 }
 
 /* Zero vectors, and numbers whose squares or products no float holds. */
