@@ -25,12 +25,6 @@ static void hear(struct bzs_member *member, struct bzs_contact *contact, const s
     contact->stamp_ms = letter->stamp_ms;
 }
 
-/** When this member sent the stamp that comes back; 0: not since its start. */
-static int64_t echoed_ms(const struct bzs_member *member, const struct bzs_letter *letter) {
-    uint64_t then_ms = letter->echo_ms - member->origin_ms;
-    return letter->echo_ms != 0 && then_ms <= (uint64_t)member->now_ms ? (int64_t)then_ms : 0;
-}
-
 /* ---- From the leader ---- */
 
 /** Enough to send clients there; it promises nothing. */
@@ -46,7 +40,7 @@ static void name_leader(struct bzs_member *member, const struct bzs_letter *lett
 
 static void hear_leader(struct bzs_member *member, const struct bzs_letter *letter) {
     struct bzs_replica *replica = &member->replica;
-    int64_t echo_ms = echoed_ms(member, letter);
+    int64_t echo_ms = bzs_state_echoed_ms(member, letter);
     name_leader(member, letter);
     hear(member, &member->leader, letter);
     member->leader.is_ready |= echo_ms != 0;
@@ -113,7 +107,8 @@ static void take_receipt(struct bzs_member *member, const struct bzs_letter *let
     struct raft_append_entries_result result = {
         .term = letter->term, .rejected = letter->rejected, .last_log_index = letter->index};
     uint64_t match = bzs_state_match(member, letter->from);
-    int64_t echo_ms = echoed_ms(member, letter), promised_ms = echo_ms + (uint32_t)letter->promise_ms;
+    int64_t echo_ms = bzs_state_echoed_ms(member, letter),
+            promised_ms = echo_ms + (uint32_t)letter->promise_ms;
     bool denies = letter->rejected != 0 && letter->index < match;
     if (denies && echo_ms > follower->matched_ms) {
         bzs_state_say(member, true, "%s has lost entries that it had synced: check its disk",

@@ -33,7 +33,8 @@ void bzs_roster_greet(struct bzs_member *member) {
     unsigned own = contact_at(setup, setup->address);
     bool founds = own < setup->contact_count && member->inviter[0] == '\0';
     if (member->inviter[0] != '\0')
-        bzs_state_send(member, member->inviter, (struct bzs_letter){.kind = BZS_LETTER_HELLO});
+        bzs_state_send(member, member->inviter,
+                       (struct bzs_letter){.kind = BZS_LETTER_HELLO, .echo_ms = member->inviter_stamp_ms});
     for (unsigned i = 0; i < setup->contact_count; i++) {
         bool is_empty = (member->empty_contacts >> i & 1) != 0;
         if (i == own)
@@ -54,6 +55,7 @@ bool bzs_roster_take_as_empty(struct bzs_member *member, const struct bzs_letter
     unsigned at = contact_at(&member->setup, letter->address);
     if (letter->group_id != 0) {
         snprintf(member->inviter, sizeof(member->inviter), "%s", letter->address);
+        member->inviter_stamp_ms = letter->stamp_ms;
     } else if (at < member->setup.contact_count) {
         member->empty_ids[at] = letter->from;
         member->empty_contacts |= (unsigned)(letter->to == ballot.id) << at;
@@ -134,13 +136,21 @@ bool bzs_roster_remove(struct bzs_member *member, uint64_t id) {
     return true;
 }
 
+/** Only a greeting that is younger than the last sign of the listed member proves that it is gone. */
+static void displace(struct bzs_member *member, uint64_t id, const struct bzs_letter *hello) {
+    if (id == member->raft.id)
+        return;
+    if (bzs_state_echoed_ms(member, hello) > bzs_state_follower(member, id)->heard_ms)
+        (void)bzs_roster_remove(member, id);
+    else
+        bzs_state_send(member, hello->address, (struct bzs_letter){.kind = BZS_LETTER_TERM});
+}
+
 static void admit(struct bzs_member *member, const struct bzs_letter *hello) {
     const struct raft_server *former = bzs_roster_find(member, hello->address);
     char address[BZS_MEMBER_ADDRESS_SIZE];
     if (former != NULL) {
-        if (!answers(member, former->id) &&
-            !bzs_state_is_within(member, bzs_state_follower(member, former->id)->heard_ms, BZS_TIMEOUT_BEATS))
-            (void)bzs_roster_remove(member, former->id);
+        displace(member, former->id, hello);
     } else if (member->raft.configuration.n < BZS_MEMBERS_MAX) {
         snprintf(address, sizeof(address), "%s", hello->address);
         bzs_state_say(member, false, "adding %s", address);

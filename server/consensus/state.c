@@ -109,6 +109,11 @@ uint64_t bzs_state_match(const struct bzs_member *member, uint64_t id) {
     return raft_match_index(&member->raft, id, &index) == 0 ? index : 0;
 }
 
+int64_t bzs_state_echoed_ms(const struct bzs_member *member, const struct bzs_letter *letter) {
+    uint64_t then_ms = letter->echo_ms - member->origin_ms;
+    return letter->echo_ms != 0 && then_ms <= (uint64_t)member->now_ms ? (int64_t)then_ms : 0;
+}
+
 void bzs_state_pass_on(struct bzs_member *member, const char *address, const struct bzs_letter *letter) {
     const char *head = bzs_letter_encode_head(letter, member->body);
     if (bzs_state_is_well(member))

@@ -95,6 +95,7 @@ struct bzs_member {
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< of its contacts */
     unsigned empty_contacts;             /**< a bit for each that was empty when it knew of this one */
     char inviter[BZS_MEMBER_ADDRESS_SIZE];
+    uint64_t inviter_stamp_ms;
 
     /* While it follows */
     struct bzs_contact leader;
@@ -167,6 +168,8 @@ struct bzs_contact *bzs_state_follower(struct bzs_member *member, uint64_t id);
 /** The last entry that it knows a member to have on disk. */
 uint64_t bzs_state_match(const struct bzs_member *member, uint64_t id);
 
+/** When this member sent the stamp that comes back; 0: not since its start. */
+int64_t bzs_state_echoed_ms(const struct bzs_member *member, const struct bzs_letter *letter);
 /** Signs and sends a letter, whose body is in the member's. */
 void bzs_state_send(struct bzs_member *member, const char *address, struct bzs_letter letter);
 /** Sends one as it is. */
