@@ -65,15 +65,37 @@ uint64_t bzd_bunch_numbers(struct bzd_bunch *bunch, uint64_t keys, const struct 
     return having;
 }
 
+/** In a hash a vector is a blob, at whose head stands the name by which it is found. */
+static void load_blobs(struct bzd_bunch *bunch, uint64_t keys) {
+    const struct bzd_heap *heap = bunch->asking->view.heap;
+    bzd_bunch_load(bunch, keys, true);
+    while (keys != 0) {
+        const bzd_ref root = bzd_type_hash_root(bunch->pairs[bzd_bunch_next(&keys)].entry);
+        if (root == 0 || bzd_node_at(heap, root) != NULL)
+            continue;
+        const struct bzd_page *page = bzd_heap_at(heap, root);
+        for (unsigned i = 0; i < page->head.count; i++)
+            if (bzd_page_sizes(page)[i] == BZD_BLOB_MARK)
+                __builtin_prefetch(bzd_cell_bytes(heap, bzd_page_body(page, i), BZD_BLOB_MARK).data);
+    }
+}
+
 uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_probe *probe,
                              double distances_out[]) {
     struct bzd_slice bytes[BZD_BUNCH_MAX];
+    const void *vectors[BZD_BUNCH_MAX] = {NULL};
+    double distances[BZD_BUNCH_MAX];
+    size_t count = 0;
     uint64_t having = 0;
-    for (uint64_t left = bzd_bunch_bytes(bunch, keys, probe->field, bytes); left != 0;) {
-        unsigned i = bzd_bunch_next(&left);
-        uint64_t later = left & (left - 1);
-        distances_out[i] =
-            bzd_probe_distance(probe, bytes[i], later != 0 ? bytes[bzd_bunch_next(&later)].data : NULL);
+    if (probe->field->is.kind == BLITZDB_FIELD_VECTOR && probe->field->source.data != NULL)
+        load_blobs(bunch, keys);
+    keys = bzd_bunch_bytes(bunch, keys, probe->field, bytes);
+    for (uint64_t left = keys; probe->field->is.kind == BLITZDB_FIELD_VECTOR && left != 0;)
+        vectors[count++] = bytes[bzd_bunch_next(&left)].data;
+    bzd_distances(&probe->origin, vectors, count, distances);
+    for (size_t n = 0; keys != 0; n++) {
+        unsigned i = bzd_bunch_next(&keys);
+        distances_out[i] = n < count ? distances[n] : bzd_probe_distance(probe, bytes[i]);
         having |= (uint64_t)!isnan(distances_out[i]) << i;
     }
     return having;
@@ -123,9 +145,9 @@ const struct bzd_probe *bzd_probe_create(struct bzd_asking *asking, const struct
     return wrong == NULL || bzd_asking_fail(asking, BLITZDB_INVALID, field->is.name, wrong) ? probe : NULL;
 }
 
-double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes, const void *ahead) {
+double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes) {
     double point[2];
     if (probe->field->is.kind == BLITZDB_FIELD_VECTOR)
-        return bzd_distance(&probe->origin, bytes.data, ahead);
+        return bzd_distance(&probe->origin, bytes.data);
     return bzd_field_point(probe->field, bytes, point) ? bzd_distance_m(probe->point, point) : (double)NAN;
 }

@@ -60,7 +60,7 @@ uint64_t bzd_bunch_having(struct bzd_bunch *bunch, uint64_t keys, const struct b
 /** NULL: the question has failed. */
 const struct bzd_probe *bzd_probe_create(struct bzd_asking *asking, const struct bzd_field *field,
                                          blitzdb_bytes from);
-/** NaN: the bytes of the field have none. `ahead` as for bzd_distance(). */
-double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes, const void *ahead);
+/** NaN: the bytes of the field have none. */
+double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes);
 
 #endif

@@ -94,7 +94,7 @@ void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int6
         if (field->source.data != NULL)
             datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
     } else if (column->probe != NULL) {
-        bzd_datum_of_real(bzd_probe_distance(column->probe, bytes, NULL), datum_out);
+        bzd_datum_of_real(bzd_probe_distance(column->probe, bytes), datum_out);
     } else {
         *datum_out = blitzdb_datum_bytes(bytes.data, bytes.size);
     }

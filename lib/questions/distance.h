@@ -35,9 +35,8 @@ bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vec
 void bzd_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
                    double distances_out[]);
 
-static inline double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead) {
+static inline double bzd_distance(const struct bzd_origin *origin, const void *vector) {
     double distance;
-    (void)ahead;
     bzd_distances(origin, &vector, 1, &distance);
     return distance;
 }
