@@ -28,23 +28,25 @@ local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case u
 local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
 local QUESTION_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort"
 
-local kept = setmetatable({}, { __mode = "k" }) -- what an array points to lives as long as it does
-
--- An array of structures, of the tables of members that convert() makes of a list; and their number.
+-- An array of structures, their number, and the tables of members that convert() makes of a list. The array points to
+-- what these hold: keep them in the table of its parent, where the FFI passes over names that are no members.
 local function linked(name, list, convert)
   local rows = {}
   for i in pairs(of_type("table", list)) do
     if type(i) ~= "number" then error("a list is needed, not a table with " .. tostring(i), 3) end
   end
   for i = 1, table.maxn(list) do rows[i] = convert and convert(list[i]) or list[i] end
-  local array = ffi.new(name .. "[?]", #rows, rows)
-  kept[array] = rows
-  return array, #rows
+  return ffi.new(name .. "[?]", #rows, rows), #rows, rows
 end
 
-local function structure(name, members)
-  members.struct_size = ffi.sizeof(name)
-  return (linked(name, { members }))
+local in_use = {} -- the collector follows no pointer of C
+
+-- Calls a function of the library with a structure of these members behind the handle.
+local function call_with(call, handle, name, members, ...)
+  members.struct_size, in_use[members] = ffi.sizeof(name), true
+  local status = call(handle, ffi.new(name, members), ...)
+  in_use[members] = nil
+  return status
 end
 
 local function name_of(name)
@@ -75,8 +77,8 @@ end
 local function filter_of(it)
   for name, test in pairs(JOINS) do
     if it[name] then
-      local parts, count = linked("blitzdb_filter", checked(it, option_names(name))[name], filter_of)
-      return { test = test, parts = parts, part_count = count }
+      local parts, count, rows = linked("blitzdb_filter", checked(it, option_names(name))[name], filter_of)
+      return { test = test, parts = parts, part_count = count, part_rows = rows }
     end
   end
   local test, value, upper = test_of(it)
@@ -106,12 +108,15 @@ end
 
 local function question_of(index, options)
   local it = {
-    index = name_of(index), filter = options.where and linked("blitzdb_filter", { options.where }, filter_of),
-    near = options.near and slice(options.near), near_field = name_of(options.near_field),
+    index = name_of(index), near = options.near and slice(options.near), near_field = name_of(options.near_field),
     timeout_ms = in_range("timeout_ms", options.timeout_ms or 0, "uint32_t"), error = ffi.new("blitzdb_error"),
     total_out = options.total and ffi.new("uint64_t[1]") or nil,
   }
-  it.columns, it.column_count = linked("blitzdb_column", options.columns or {}, column_of)
+  if options.where then
+    it.filter_row = filter_of(options.where)
+    it.filter = ffi.new("blitzdb_filter", it.filter_row)
+  end
+  it.columns, it.column_count, it.column_rows = linked("blitzdb_column", options.columns or {}, column_of)
   for _, name in ipairs { "offset", "limit", "nearest", "effort" } do it[name] = in_range(name, options[name] or 0, "uint64_t") end
   return it
 end
@@ -149,9 +154,9 @@ function Queries:ordered(options)
     if seen == limit then return nil end
     if seen % WALK_STEP == 0 then
       range.limit = math.min(limit - seen, WALK_STEP)
-      local step, lib, handle = structure("blitzdb_key_range", range), self:enter()
+      local lib, handle = self:enter()
       status, shown = shown_by(lib, handle, function(user)
-        return lib.blitzdb_order_scan(handle, step, lib.blitzdb_pack_scan_entry, user, nil)
+        return call_with(lib.blitzdb_order_scan, handle, "blitzdb_key_range", range, lib.blitzdb_pack_scan_entry, user, nil)
       end)
       terms.check(lib, status)
     end
@@ -170,10 +175,10 @@ function Queries:create_index(name, fields, options)
     if rows[#rows].offset then it.type = TYPE_STRING end
   end
   table.sort(rows, function(one, other) return one.name < other.name end) -- the same declaration in every run
-  it.fields, it.field_count = linked("blitzdb_field", rows)
-  it.prefixes, it.prefix_count = linked("blitzdb_bytes", options.prefixes or {}, slice)
-  local index, detail, lib, handle = structure("blitzdb_index", it), ffi.new("blitzdb_error"), self:enter()
-  local status = lib.blitzdb_index_create(handle, index, detail)
+  it.fields, it.field_count, it.field_rows = linked("blitzdb_field", rows)
+  it.prefixes, it.prefix_count, it.prefix_rows = linked("blitzdb_bytes", options.prefixes or {}, slice)
+  local detail, lib, handle = ffi.new("blitzdb_error"), self:enter()
+  local status = call_with(lib.blitzdb_index_create, handle, "blitzdb_index", it, detail)
   if status ~= OK and status ~= CONDITION_FAILED then terms.fail(lib, status, detail) end
   return status == OK
 end
@@ -208,9 +213,9 @@ end
 function Queries:ask(index, options)
   options = checked(options, QUESTION_OPTIONS)
   local it = question_of(index, options)
-  local question, lib, handle = structure("blitzdb_question", it), self:enter()
+  local lib, handle = self:enter()
   local status, shown = shown_by(lib, handle, function(user)
-    return lib.blitzdb_ask(handle, question, options.limit ~= 0 and lib.blitzdb_pack_row or nil, user)
+    return call_with(lib.blitzdb_ask, handle, "blitzdb_question", it, options.limit ~= 0 and lib.blitzdb_pack_row or nil, user)
   end)
   if status ~= OK then terms.fail(lib, status, it.error) end
   local rows, has_keys = {}, it.column_count == 0 or it.columns[0].kind < COLUMN_KINDS.group
