@@ -101,9 +101,11 @@ end)
 
 on_memory("indexes_are_those_of_strings", function(db)
   local list = select(4, fill(db))
+  local function sub(first, last) return (("abcd"):sub(first, last)) end
+  jit.off(sub) -- compiled by LuaJIT 2.1.0-beta3, it can give "cd" for 3 and -2
   for first = -6, 6 do
-    equal(list:get(first) or "", ("abcd"):sub(first, first))
-    for last = -6, 6 do equal(table.concat(list:range { rank = { first, last } }), ("abcd"):sub(first, last)) end
+    equal(list:get(first) or "", sub(first, first))
+    for last = -6, 6 do equal(table.concat(list:range { rank = { first, last } }), sub(first, last)) end
   end
 end)
 
