@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include <blitzdb/filters.h>
+
 #include "check.h"
 #include "study.h"
 
@@ -55,8 +57,7 @@ static void expect_answer(blitzdb *db, uint32_t tenant, const char *prompt, cons
     struct cached found = {.answer = "(a miss)"};
     float vector[DIMENSIONS] = {0};
     embed(prompt, vector);
-    const blitzdb_filter own = {BLITZDB_TEST_EQUAL, .field = "tenant",
-                                .value = {BLITZDB_DATUM_INTEGER, .integer = tenant}};
+    const blitzdb_filter own = blitzdb_filter_equal("tenant", blitzdb_datum_integer(tenant));
     const blitzdb_column columns[] = {{"vector", BLITZDB_COLUMN_DISTANCE, 0}, {.kind = BLITZDB_COLUMN_VALUE}};
     blitzdb_question question = {sizeof question, "cache", &own, columns, .column_count = 2};
     question.near = (blitzdb_bytes){vector, sizeof vector};

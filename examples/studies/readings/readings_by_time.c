@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include <blitzdb/filters.h>
+
 #include "check.h"
 #include "study.h"
 
@@ -56,10 +58,9 @@ static size_t read_window(blitzdb *db) {
 
 static uint64_t count_hot(blitzdb *db) {
     const blitzdb_filter parts[] = {
-        {BLITZDB_TEST_RANGE, .field = "time_ms", .value = {BLITZDB_DATUM_INTEGER, .integer = FROM_MS},
-         .upper = {BLITZDB_DATUM_INTEGER, .integer = TO_MS}},
-        {BLITZDB_TEST_RANGE, .field = "degrees", .value = {BLITZDB_DATUM_REAL, .real = HOT}}};
-    const blitzdb_filter both = {BLITZDB_TEST_AND, .parts = parts, .part_count = 2};
+        blitzdb_filter_range("time_ms", blitzdb_datum_integer(FROM_MS), blitzdb_datum_integer(TO_MS)),
+        blitzdb_filter_range("degrees", blitzdb_datum_real(HOT), blitzdb_datum_none())};
+    const blitzdb_filter both = blitzdb_filter_of(BLITZDB_TEST_AND, parts, 2);
     uint64_t count;
     const blitzdb_question question = {sizeof question, "readings", &both, .total_out = &count};
     check(blitzdb_ask(db, &question, NULL, NULL), "counting hot readings");
