@@ -11,19 +11,42 @@
 
 #include <blitzdb/question.h>
 
-/** The open end of a range. */
+/**
+ * @brief Makes the open end of a range.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_none(void) {
     blitzdb_datum datum = {BLITZDB_DATUM_NONE, 0, 0, {NULL, 0}};
     return datum;
 }
 
-/** A signed integer. */
+/**
+ * @brief Makes a signed integer.
+ * @param[in] number any.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_integer(int64_t number) {
     blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, number, (double)number, {NULL, 0}};
     return datum;
 }
 
-/** An unsigned integer. */
+/**
+ * @brief Makes an unsigned integer.
+ * @param[in] number any.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
     blitzdb_datum datum = {BLITZDB_DATUM_INTEGER, (int64_t)number, (double)number, {NULL, 0}};
     if (datum.integer < 0)
@@ -31,36 +54,87 @@ static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
     return datum;
 }
 
-/** A double. */
+/**
+ * @brief Makes a double.
+ * @param[in] number no question takes a NaN.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_real(double number) {
     blitzdb_datum datum = {BLITZDB_DATUM_REAL, 0, number, {NULL, 0}};
     return datum;
 }
 
-/** Bytes, which are borrowed. */
+/**
+ * @brief Makes bytes.
+ * @param[in] data,size borrowed as long as the datum is used.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_bytes(const void *data, size_t size) {
     blitzdb_datum datum = {BLITZDB_DATUM_BYTES, 0, 0, {data, size}};
     return datum;
 }
 
-/** The same of a C string. */
+/**
+ * @brief Makes the bytes of a C string.
+ * @param[in] text borrowed as long as the datum is used.
+ * @return the datum.
+ * @any_thread
+ * @par Complexity
+ * linear in the text.
+ * @since 0.1.1
+ */
 static inline blitzdb_datum blitzdb_datum_text(const char *text) {
     return blitzdb_datum_bytes(text, strlen(text));
 }
 
-/** The field is from `low` to `high`, both included. */
+/**
+ * @brief Makes the test that a field is in a range.
+ * @param[in] field of the index; borrowed.
+ * @param[in] low,high both are included.
+ * @return the filter.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_filter blitzdb_filter_range(const char *field, blitzdb_datum low, blitzdb_datum high) {
     blitzdb_filter filter = {BLITZDB_TEST_RANGE, 0, field, low, high, NULL, 0};
     return filter;
 }
 
-/** The field is `value`. */
+/**
+ * @brief Makes the test that a field has a value.
+ * @param[in] field of the index; borrowed.
+ * @param[in] value a number, a word or a phrase.
+ * @return the filter.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_filter blitzdb_filter_equal(const char *field, blitzdb_datum value) {
     blitzdb_filter filter = {BLITZDB_TEST_EQUAL, 0, field, value, blitzdb_datum_none(), NULL, 0};
     return filter;
 }
 
-/** ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT of some parts, which are borrowed. */
+/**
+ * @brief Makes one filter of several.
+ * @param[in] test ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT.
+ * @param[in] parts,count borrowed as long as the filter is used.
+ * @return the filter.
+ * @any_thread
+ * @par Complexity
+ * constant.
+ * @since 0.1.1
+ */
 static inline blitzdb_filter blitzdb_filter_of(uint32_t test, const blitzdb_filter *parts, size_t count) {
     blitzdb_filter filter = {test, 0, NULL, blitzdb_datum_none(), blitzdb_datum_none(), parts, count};
     return filter;

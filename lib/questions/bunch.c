@@ -80,22 +80,22 @@ static void load_blobs(struct bzd_bunch *bunch, uint64_t keys) {
     }
 }
 
-uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_probe *probe,
+uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_gauge *gauge,
                              double distances_out[]) {
     struct bzd_slice bytes[BZD_BUNCH_MAX];
     const void *vectors[BZD_BUNCH_MAX] = {NULL};
     double distances[BZD_BUNCH_MAX];
     size_t count = 0;
     uint64_t having = 0;
-    if (probe->field->is.kind == BLITZDB_FIELD_VECTOR && probe->field->source.data != NULL)
+    if (gauge->field->is.kind == BLITZDB_FIELD_VECTOR && gauge->field->source.data != NULL)
         load_blobs(bunch, keys);
-    keys = bzd_bunch_bytes(bunch, keys, probe->field, bytes);
-    for (uint64_t left = keys; probe->field->is.kind == BLITZDB_FIELD_VECTOR && left != 0;)
+    keys = bzd_bunch_bytes(bunch, keys, gauge->field, bytes);
+    for (uint64_t left = keys; gauge->field->is.kind == BLITZDB_FIELD_VECTOR && left != 0;)
         vectors[count++] = bytes[bzd_bunch_next(&left)].data;
-    bzd_distances(&probe->origin, vectors, count, distances);
+    bzd_distances(&gauge->origin, vectors, count, distances);
     for (size_t n = 0; keys != 0; n++) {
         unsigned i = bzd_bunch_next(&keys);
-        distances_out[i] = n < count ? distances[n] : bzd_probe_distance(probe, bytes[i]);
+        distances_out[i] = n < count ? distances[n] : bzd_gauge_distance(gauge, bytes[i]);
         having |= (uint64_t)!isnan(distances_out[i]) << i;
     }
     return having;
@@ -118,36 +118,36 @@ uint64_t bzd_bunch_having(struct bzd_bunch *bunch, uint64_t keys, const struct b
 }
 
 /** Returns what is wrong, or NULL. */
-static const char *aim(struct bzd_probe *probe, blitzdb_bytes from) {
-    const blitzdb_field *field = &probe->field->is;
+static const char *aim(struct bzd_gauge *gauge, blitzdb_bytes from) {
+    const blitzdb_field *field = &gauge->field->is;
     if (field->kind == BLITZDB_FIELD_VECTOR)
         return from.data != NULL && from.size == field->size &&
-                       bzd_origin_init(&probe->origin, field->format, from.data, from.size)
+                       bzd_origin_init(&gauge->origin, field->format, from.data, from.size)
                    ? NULL
                    : "needs a vector of finite floats in the size that it was declared with";
     if (field->kind != BLITZDB_FIELD_POINT)
         return "has no distances; name a vector or a point of the index";
-    if (from.data != NULL && from.size == sizeof probe->point) {
-        memcpy(probe->point, from.data, from.size);
-        if (!isnan(bzd_distance_m(probe->point, probe->point)))
+    if (from.data != NULL && from.size == sizeof gauge->point) {
+        memcpy(gauge->point, from.data, from.size);
+        if (!isnan(bzd_distance_m(gauge->point, gauge->point)))
             return NULL;
     }
     return "needs two doubles: a longitude within 180 degrees of 0, a latitude within 90";
 }
 
-const struct bzd_probe *bzd_probe_create(struct bzd_asking *asking, const struct bzd_field *field,
+const struct bzd_gauge *bzd_gauge_create(struct bzd_asking *asking, const struct bzd_field *field,
                                          blitzdb_bytes from) {
-    struct bzd_probe *probe = bzd_asking_alloc(asking, 1, sizeof *probe);
-    if (probe == NULL)
+    struct bzd_gauge *gauge = bzd_asking_alloc(asking, 1, sizeof *gauge);
+    if (gauge == NULL)
         return NULL;
-    probe->field = field;
-    const char *wrong = aim(probe, from);
-    return wrong == NULL || bzd_asking_fail(asking, BLITZDB_INVALID, field->is.name, wrong) ? probe : NULL;
+    gauge->field = field;
+    const char *wrong = aim(gauge, from);
+    return wrong == NULL || bzd_asking_fail(asking, BLITZDB_INVALID, field->is.name, wrong) ? gauge : NULL;
 }
 
-double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes) {
+double bzd_gauge_distance(const struct bzd_gauge *gauge, struct bzd_slice bytes) {
     double point[2];
-    if (probe->field->is.kind == BLITZDB_FIELD_VECTOR)
-        return bzd_distance(&probe->origin, bytes.data);
-    return bzd_field_point(probe->field, bytes, point) ? bzd_distance_m(probe->point, point) : (double)NAN;
+    if (gauge->field->is.kind == BLITZDB_FIELD_VECTOR)
+        return bzd_distance(&gauge->origin, bytes.data);
+    return bzd_field_point(gauge->field, bytes, point) ? bzd_distance_m(gauge->point, point) : (double)NAN;
 }

@@ -25,7 +25,7 @@ struct bzd_bunch {
 typedef bool (*bzd_bunch_fn)(void *user, struct bzd_bunch *bunch, uint64_t keys);
 
 /** What distances in a field are taken from. */
-struct bzd_probe {
+struct bzd_gauge {
     const struct bzd_field *field;
     struct bzd_origin origin;
     double point[2];
@@ -51,16 +51,16 @@ uint64_t bzd_bunch_bytes(struct bzd_bunch *bunch, uint64_t keys, const struct bz
                          struct bzd_slice bytes_out[]);
 uint64_t bzd_bunch_numbers(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field,
                            uint64_t codes_out[]);
-uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_probe *probe,
+uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_gauge *gauge,
                              double distances_out[]);
 
 /** Those that have a field of any kind. */
 uint64_t bzd_bunch_having(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_field *field);
 
 /** NULL: the question has failed. */
-const struct bzd_probe *bzd_probe_create(struct bzd_asking *asking, const struct bzd_field *field,
+const struct bzd_gauge *bzd_gauge_create(struct bzd_asking *asking, const struct bzd_field *field,
                                          blitzdb_bytes from);
 /** NaN: the bytes of the field have none. */
-double bzd_probe_distance(const struct bzd_probe *probe, struct bzd_slice bytes);
+double bzd_gauge_distance(const struct bzd_gauge *gauge, struct bzd_slice bytes);
 
 #endif

@@ -38,7 +38,7 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_asking *asking, uint3
     if (column->field == NULL)
         return false;
     if (kind == BLITZDB_COLUMN_DISTANCE)
-        column->probe = bzd_probe_create(asking, column->field, asking->question.near);
+        column->gauge = bzd_gauge_create(asking, column->field, asking->question.near);
     if ((kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_MEAN) &&
         column->field->is.kind != BLITZDB_FIELD_NUMBER)
         return bzd_asking_fail(asking, BLITZDB_INVALID, name, "cannot be added up; declare it as a number");
@@ -93,8 +93,8 @@ void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int6
         bzd_datum_of_code(field->is.format, code, datum_out);
         if (field->source.data != NULL)
             datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
-    } else if (column->probe != NULL) {
-        bzd_datum_of_real(bzd_probe_distance(column->probe, bytes), datum_out);
+    } else if (column->gauge != NULL) {
+        bzd_datum_of_real(bzd_gauge_distance(column->gauge, bytes), datum_out);
     } else {
         *datum_out = blitzdb_datum_bytes(bytes.data, bytes.size);
     }

@@ -10,7 +10,7 @@
 struct bzd_column {
     uint32_t kind;                 /**< ::blitzdb_column_kind */
     const struct bzd_field *field; /**< NULL for VALUE and a COUNT of keys */
-    const struct bzd_probe *probe; /**< of a DISTANCE */
+    const struct bzd_gauge *gauge; /**< of a DISTANCE */
 };
 
 /** What rows are compared by. */

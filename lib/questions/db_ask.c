@@ -8,7 +8,7 @@
 struct course {
     struct bzd_walk walk;
     struct bzd_answer answer;
-    struct bzd_column near; /* has a probe if only the nearest keys count */
+    struct bzd_column near; /* has a gauge if only the nearest keys count */
     uint64_t total;
     uint64_t step;   /* of a walk in order: what the codes of the latest keys have in common */
     bool counts;     /* the total is wanted, and ranks do not tell it */
@@ -17,14 +17,14 @@ struct course {
 };
 
 struct nearest {
-    const struct bzd_probe *probe;
+    const struct bzd_gauge *gauge;
     struct bzd_ranking ranking;
 };
 
 static bool take_nearest(void *user, struct bzd_bunch *bunch, uint64_t keys) {
     struct nearest *nearest = user;
     double distances[BZD_BUNCH_MAX];
-    for (keys = bzd_bunch_distances(bunch, keys, nearest->probe, distances); keys != 0;) {
+    for (keys = bzd_bunch_distances(bunch, keys, nearest->gauge, distances); keys != 0;) {
         unsigned i = bzd_bunch_next(&keys);
         if (nearest->ranking.last != NULL && distances[i] > nearest->ranking.last->data->real)
             continue;
@@ -38,11 +38,11 @@ static bool take_nearest(void *user, struct bzd_bunch *bunch, uint64_t keys) {
 }
 
 /** As bzd_walk(), but only the nearest keys are handed on. */
-static void walk_nearest(const struct bzd_walk *outer, const struct bzd_probe *probe) {
+static void walk_nearest(const struct bzd_walk *outer, const struct bzd_gauge *gauge) {
     static const struct bzd_criterion rising = {.order = 1};
     struct bzd_asking *asking = outer->asking;
     struct nearest nearest = {
-        probe,
+        gauge,
         {.asking = asking, .criteria = &rising, .criterion_count = 1, .wanted = asking->question.nearest}};
     bzd_walk(
         &(struct bzd_walk){.asking = asking, .root = outer->root, .take = take_nearest, .user = &nearest},
@@ -101,8 +101,8 @@ static void walk_keys(struct course *course) {
     walk->take = take_keys;
     walk->user = course;
     walk->is_short = course->answer.end < BZD_BUNCH_MAX / 4;
-    if (course->near.probe != NULL)
-        walk_nearest(walk, course->near.probe);
+    if (course->near.gauge != NULL)
+        walk_nearest(walk, course->near.gauge);
     else if (first != NULL && first->kind == BLITZDB_COLUMN_FIELD &&
              bzd_walk_has_order(walk, first->field, course->counts ? UINT64_MAX : course->answer.end))
         bzd_walk_in_order(walk, first->field, columns->criteria->order < 0);
@@ -112,7 +112,7 @@ static void walk_keys(struct course *course) {
 
 static void answer_keys(struct course *course) {
     const struct bzd_asking *asking = course->walk.asking;
-    const uint64_t known = course->near.probe == NULL ? course->walk.root->count : BZD_UNKNOWN;
+    const uint64_t known = course->near.gauge == NULL ? course->walk.root->count : BZD_UNKNOWN;
     course->counts = asking->question.total_out != NULL && known == BZD_UNKNOWN;
     course->total = course->counts ? 0 : known;
     course->holds_back = course->counts || asking->question.effort != 0;
@@ -136,8 +136,8 @@ static void answer_groups(struct course *course) {
     course->answer.grouping = grouping;
     walk->take = bzd_grouping_take;
     walk->user = grouping;
-    if (course->near.probe != NULL)
-        walk_nearest(walk, course->near.probe);
+    if (course->near.gauge != NULL)
+        walk_nearest(walk, course->near.gauge);
     else if (useful == NULL && walk->root->count != BZD_UNKNOWN)
         bzd_grouping_take_count(grouping, walk->root->count);
     else

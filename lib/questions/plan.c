@@ -118,12 +118,12 @@ static bool bound_distance(struct bzd_asking *asking, struct bzd_plan *test) {
         !bzd_datum_to_number(&test->filter->upper, &radius))
         return refuse(asking, test, "is tested by WITHIN, which takes bytes as value and a number as upper");
     test->radius = radius.real;
-    test->probe = bzd_probe_create(asking, test->field, test->filter->value.bytes);
-    if (test->probe != NULL && test->field->is.kind == BLITZDB_FIELD_POINT) {
-        test->low = bzd_code_of_real(test->probe->point[1] - radius.real / BZD_METRES_PER_DEGREE);
-        test->high = bzd_code_of_real(test->probe->point[1] + radius.real / BZD_METRES_PER_DEGREE);
+    test->gauge = bzd_gauge_create(asking, test->field, test->filter->value.bytes);
+    if (test->gauge != NULL && test->field->is.kind == BLITZDB_FIELD_POINT) {
+        test->low = bzd_code_of_real(test->gauge->point[1] - radius.real / BZD_METRES_PER_DEGREE);
+        test->high = bzd_code_of_real(test->gauge->point[1] + radius.real / BZD_METRES_PER_DEGREE);
     }
-    return test->probe != NULL;
+    return test->gauge != NULL;
 }
 
 static bool bound(struct bzd_asking *asking, struct bzd_plan *test) {

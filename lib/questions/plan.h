@@ -22,7 +22,7 @@ struct bzd_plan {
     /* of a test */
     bool is_exact; /**< every candidate passes */
     const struct bzd_field *field;
-    const struct bzd_probe *probe;
+    const struct bzd_gauge *gauge;
     double radius;
     uint64_t low, high;        /**< a key that passes has one of these codes */
     struct bzd_pair_run first; /**< begins with the first candidate */

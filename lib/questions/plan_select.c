@@ -70,11 +70,11 @@ static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *
     }
     if (test->filter->test == BLITZDB_TEST_PRESENT)
         return bzd_bunch_having(bunch, keys, test->field);
-    keys = test->probe != NULL ? bzd_bunch_distances(bunch, keys, test->probe, read.distances)
+    keys = test->gauge != NULL ? bzd_bunch_distances(bunch, keys, test->gauge, read.distances)
                                : bzd_bunch_bytes(bunch, keys, test->field, read.bytes);
     while (keys != 0) {
         unsigned i = bzd_bunch_next(&keys);
-        if (test->probe != NULL ? read.distances[i] <= test->radius
+        if (test->gauge != NULL ? read.distances[i] <= test->radius
                                 : words_pass(bunch->asking, test, read.bytes[i]))
             passed |= (uint64_t)1 << i;
     }
