@@ -14,7 +14,7 @@ static const char HELP[] = R"(usage: bench_queries [OPTION VALUE]...
   --stores LIST  of structs,hashes,peers; all
   --rows TEXT    only the races that have this in their names
   --items N      1000000; a tenth as many vectors
-  --rounds N     7
+  --rounds N     5
   --before FILE  an earlier libblitzdb.so, for the part plain
 )";
 

@@ -20,7 +20,7 @@ struct Wishes {
     std::string rows;   // only those whose names have this in them
     std::string before; // the shared library of an earlier version
     uint64_t items = 1000000;
-    uint64_t rounds = 7;
+    uint64_t rounds = 5;
 
     bool has(const std::string &part_or_store) const;
     std::vector<uint32_t> types() const; // of BlitzDB's values

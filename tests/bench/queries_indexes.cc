@@ -154,7 +154,7 @@ uint64_t change(const Database &db, const Key &key, const Item *item) {
 void race_write(const Stores &stores, const Write &write, bool is_bulk) {
     const uint64_t items = stores.wishes.items;
     Race race = {write.name + std::string(is_bulk ? ", SQLite in one transaction" : ", two indexes"),
-                 is_bulk ? 0. : 3., items / 100};
+                 is_bulk ? 0. : 3., items / 200};
     std::vector<std::pair<Key, Item>> drawn;
     for (uint64_t i = 0; i < stores.wishes.rounds * race.operations; i++) {
         const uint64_t seed = std::hash<std::string>()(race.name) + i;
@@ -196,7 +196,7 @@ void measure_indexes(const Wishes &wishes) {
         stores.peers = {Sqlite(true, wishes.items), Sqlite(false, wishes.items)};
     if (wishes.has("questions"))
         for (const Question &asked : QUESTIONS)
-            race_question(stores, asked, {asked.name, 3, asked.filter == same_time ? 20000u : 1000u});
+            race_question(stores, asked, {asked.name, 3, asked.filter == same_time ? 10000u : 500u});
     if (wishes.has("aggregates"))
         for (const Question &asked : AGGREGATES)
             race_question(stores, asked, {asked.name, 2, 1});
