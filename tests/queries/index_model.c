@@ -8,50 +8,17 @@
  *
  * Usage: index_model [SECONDS [SEED [WORLD]]]; it goes on with the next seeds until the time is over.
  */
-#include <errno.h>
 #include <inttypes.h>
 
 #include "counted_blocks.h"
-#include "mem_env.h"
 #include "operation.h"
 #include "things.h"
+#include "worlds.h"
 #include "write/core.h"
 
 enum { NAMES = 3, BALLAST_SPACE = SPACES, FAULTS_PER_SEED = 40 };
-enum {
-    TWIN = 1,
-    UNIQUE = 2,
-    TIME = 4,
-    EVICTS = 8,
-    FILES = 16,
-    COPY = 32,
-    AGREED = 64,
-    GAPS = 128,
-    STARVES = 256
-};
 
 static const char *const names[NAMES] = {"i", "i2", "an index: \xff"};
-
-static const struct world {
-    const char *name;
-    unsigned traits, runs, keys, steps;
-    struct mem_env_fault fault;
-} worlds[] = {
-    {"timeless", TWIN, 6, 30, .steps = 1000},
-    {"expiring", TWIN | TIME, 6, 30, .steps = 1000},
-    {"crowded", TIME, 6, 5, .steps = 1000},
-    {"unique", TWIN | UNIQUE | TIME, 8, 12, .steps = 600},
-    {"contended", UNIQUE | TIME | FILES | COPY, 4, 8, .steps = 600},
-    {"evicting", EVICTS | TIME, 3, 200, .steps = 600},
-    {"durable", FILES | COPY | TIME, 4, 40, .steps = 500},
-    {"agreed", AGREED | TIME, 4, 40, .steps = 500},
-    {"compacted", GAPS | TIME, 1, 600, .steps = 200},
-    {"large", 0, 1, 8000, .steps = 100},
-    {"starved", STARVES | TIME | UNIQUE, 6, 12, .steps = 1000},
-    {"memory", FILES | COPY | TIME | UNIQUE, 2, 8, 60, {MEM_CALL_ANY_MEMORY, .error = ENOMEM}},
-    {"nodes", TIME, 1, 300, 20, {MEM_CALL_ANY_MEMORY, .error = ENOMEM}},
-    {"files", FILES | TIME, 1, 8, 100, {MEM_CALL_ANY_FILE, .error = EIO, .part = MEM_PART_HALF}},
-};
 
 static const struct world *world;
 static uint64_t seed, questions, faults;
@@ -65,8 +32,6 @@ static struct run {
     uint64_t calls;                   /**< of the kind that may fail, before the end */
     unsigned step, depth;
     bool may_fail, fails_for_good;
-    bool may_strand; /**< an entry that leaves while a view is open and memory is refused stays until closing
-                      */
 } run;
 
 static void act(void);
@@ -190,6 +155,8 @@ static void declare(void) {
 
 static void act_meanwhile(void) {
     run.depth++;
+    if (below(3) == 0)
+        declare();
     for (uint64_t left = below(8); left > 0; left--)
         act();
     run.depth--;
@@ -201,8 +168,7 @@ static void question_index(blitzdb *db, unsigned space, uint64_t name, void (*me
         return;
     db = space == 0 ? db : space_of(db, space);
     schema_init(&schema, names[name], run.declared[space][name]);
-    if (counts_blocks && !run.may_strand)
-        meanwhile = NULL;
+
     struct things things = read_things(db, &schema);
     for (unsigned left = 4; left > 0; left--)
         questions += !has_failed(ask_and_compare(&run.rng, db, &things, left == 1 ? meanwhile : NULL));
@@ -235,6 +201,8 @@ static void question(void) {
 static struct writer new_writer(void) {
     return (struct writer){{rng_next(&run.rng)},
                            world->keys,
+                           world->variety,
+                           world->struct_size,
                            world->traits & TIME ? mem_env_now_ms(run.env) : 0,
                            !run.fails_for_good};
 }
@@ -386,30 +354,31 @@ static void feed_copy(void) {
     question_follower();
 }
 
-static void propose_all(void) {
+static void propose_all(bool arrives) {
     char piece[4096];
     uint64_t position;
     for (size_t size = 1; size > 0;) {
         OK(blitzdb_agreed_propose(run.db, piece, sizeof piece, &size, &position));
-        OK(blitzdb_changes_apply(run.follower, piece, size));
+        OK(blitzdb_changes_apply(run.follower, piece, arrives ? size : 0));
         OK(blitzdb_agreed_commit(run.db, position));
     }
 }
 
 static void feed_follower(void) {
     uint64_t begin, end;
-    propose_all();
-    if (below(4) == 0) {
+    bool has_fallen_behind = below(3) == 0;
+    propose_all(!has_fallen_behind);
+    if (has_fallen_behind) {
         OK(blitzdb_agreed_clear(run.follower));
         OK(blitzdb_agreed_snapshot(run.db, deliver, &(blitzdb_status){0}, &begin, &end));
-        propose_all();
+        propose_all(true);
     }
     question_follower();
 }
 
 static void change_leader(void) {
     blitzdb *resigned = run.db;
-    propose_all();
+    propose_all(true);
     OK(blitzdb_agreed_follow(resigned));
     OK(blitzdb_agreed_lead(run.follower));
     run.db = run.follower;
@@ -502,13 +471,14 @@ static void give_all_back(void) {
     OK(blitzdb_order_set(run.db, BLITZDB_ORDER_OFF));
     settle();
     OK(blitzdb_stats(run.db, &stats));
-    expect(stats.keys == 0 && (stats.entry_bytes == 0 || run.may_strand), "no entry is left");
+    bool may_strand =
+        run.fails_for_good && world->keys > 100; /* more may leave a view than it has spare notes for */
+    expect(stats.keys == 0 && (stats.entry_bytes == 0 || may_strand), "no entry is left");
     expect(run.db->core->store.follower_bytes == 0 && run.db->core->store.retired_bytes == 0, "nor counted");
 }
 
 static void begin_run(uint64_t run_seed) {
-    run = (struct run){
-        {run_seed}, .env = mem_env_create(run_seed), .may_strand = counts_blocks && run_seed % 2};
+    run = (struct run){{run_seed}, .env = mem_env_create(run_seed)};
     run.db =
         open_database(world->traits & FILES ? "db" : NULL, world->traits & AGREED ? BLITZDB_OPEN_AGREED : 0);
     run.twin = world->traits & TWIN ? open_database(NULL, 0) : NULL;
@@ -545,6 +515,8 @@ static void run_once(uint64_t run_seed, const struct mem_env_fault *fault) {
             change_all(write_thing);
         declare();
     }
+    if (world->traits & GAPS)
+        question_index(run.db, 0, below(NAMES), settle);
     for (; run.step < world->steps; run.step++) {
         act();
         if (world->traits & (FILES | AGREED) && below(50) == 0)

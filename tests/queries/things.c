@@ -27,7 +27,7 @@ void *zeroed(size_t count, size_t size) {
 }
 
 size_t thing_key(unsigned number, char key_out[KEY_MAX]) {
-    static const char *const prefixes[] = {"", "a", "ab:", "b:"};
+    static const char *const prefixes[] = {"", "a", "ab:of a name:", "b:of a longer key, for that path:"};
     return (size_t)snprintf(key_out, KEY_MAX, "%s%.0u", prefixes[number % 4], number / 4);
 }
 

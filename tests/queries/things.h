@@ -22,7 +22,7 @@
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 #define ONE_OF(rng, array) (array)[rng_below(rng, COUNT(array))]
 
-enum { SPACES = 2, FIELDS = 12, DIMENSIONS = 5, VALUE_MAX = 96, THING_SIZE = 183, COLUMNS = 4, KEY_MAX = 16 };
+enum { SPACES = 2, FIELDS = 12, DIMENSIONS = 5, VALUE_MAX = 96, THING_SIZE = 183, COLUMNS = 4, KEY_MAX = 48 };
 
 /** All fields there are; `source` is the name in a hash. */
 extern const blitzdb_field thing_fields[FIELDS];
@@ -83,8 +83,10 @@ struct answer {
 struct writer {
     struct rng rng;
     unsigned keys;
-    int64_t now_ms; /**< 0: nothing is given an expiry */
-    bool may_pause; /**< not if memory is refused for good: the end of the section would wait for it */
+    unsigned variety;     /**< different values; 0: any */
+    unsigned struct_size; /**< of most; 0: ::THING_SIZE */
+    int64_t now_ms;       /**< 0: nothing is given an expiry */
+    bool may_pause;       /**< not if memory is refused for good: the end of the section would wait for it */
 };
 
 static inline bool one_in(struct rng *rng, uint64_t count) {

@@ -14,23 +14,29 @@ static int64_t random_expiry(struct writer *writer, unsigned rarity) {
                : 0;
 }
 
+static struct rng source_of_value(struct writer *writer) {
+    return (struct rng){rng_below(&writer->rng, writer->variety ? writer->variety : UINT64_MAX)};
+}
+
 /** Valid until the next one. Some are cut short, some have a tail. */
-static blitzdb_bytes random_struct(struct rng *rng) {
+static blitzdb_bytes random_struct(struct writer *writer) {
+    struct rng *rng = &writer->rng, source = source_of_value(writer);
     static char bytes[HUGE_SIZE];
     for (const blitzdb_field *field = thing_fields; field < thing_fields + FIELDS; field++) {
         char value[VALUE_MAX];
         memset(value, 'a' + (int)rng_below(rng, 2), sizeof value); /* what follows the zero does not count */
-        value[random_value(rng, field, BLITZDB_TYPE_STRING, value)] = 0;
+        value[random_value(&source, field, BLITZDB_TYPE_STRING, value)] = 0;
         memcpy(bytes + field->offset, value, field->size);
     }
     if (one_in(rng, 8))
         return (blitzdb_bytes){bytes, one_in(rng, 400) ? HUGE_SIZE : rng_below(rng, 2 * THING_SIZE)};
-    return (blitzdb_bytes){bytes, THING_SIZE};
+    return (blitzdb_bytes){bytes, writer->struct_size ? writer->struct_size : THING_SIZE};
 }
 
 static blitzdb_element random_field(struct writer *writer, size_t i, char value[VALUE_MAX]) {
     const blitzdb_field *field = &thing_fields[i];
-    size_t size = random_value(&writer->rng, field, BLITZDB_TYPE_HASH, value);
+    struct rng source = source_of_value(writer);
+    size_t size = random_value(&source, field, BLITZDB_TYPE_HASH, value);
     return (blitzdb_element){field->source, strlen(field->source), value, size, 0, random_expiry(writer, 30)};
 }
 
@@ -75,7 +81,7 @@ static blitzdb_status edit_hash(struct writer *writer, blitzdb *db, blitzdb_key 
 }
 
 static blitzdb_status set_struct(struct writer *writer, blitzdb *db, blitzdb_key key) {
-    blitzdb_bytes value = random_struct(&writer->rng);
+    blitzdb_bytes value = random_struct(writer);
     blitzdb_set_options options = {sizeof options, .expire_at_ms = random_expiry(writer, 3)};
     options.keep_ttl = options.expire_at_ms == 0;
     return one_in(&writer->rng, 2)
@@ -84,8 +90,9 @@ static blitzdb_status set_struct(struct writer *writer, blitzdb *db, blitzdb_key
 }
 
 /** Changes one field and keeps the others, or appends what a short struct lacks. */
-static blitzdb_status edit_struct(struct rng *rng, blitzdb *db, blitzdb_key key) {
-    const char *other = random_struct(rng).data;
+static blitzdb_status edit_struct(struct writer *writer, blitzdb *db, blitzdb_key key) {
+    struct rng *rng = &writer->rng;
+    const char *other = random_struct(writer).data;
     const blitzdb_field *field = &ONE_OF(rng, thing_fields);
     char value[2 * THING_SIZE];
     size_t size = 0;
@@ -111,7 +118,7 @@ static blitzdb_status store_hash(struct writer *writer, blitzdb *db, blitzdb_key
 }
 
 static blitzdb_status add_to_batch(struct writer *writer, blitzdb_batch *batch, blitzdb_key key) {
-    blitzdb_bytes value = random_struct(&writer->rng);
+    blitzdb_bytes value = random_struct(writer);
     blitzdb *db;
     OK(blitzdb_batch_select(batch, key.keyspace));
     OK(blitzdb_batch_handle(batch, &db));
@@ -147,7 +154,7 @@ static blitzdb_status write_transaction(struct writer *writer, blitzdb *db, cons
     blitzdb_status status = blitzdb_txn_begin(db, keys, 3, &txn);
     for (uint64_t left = 1 + rng_below(&writer->rng, 4); left > 0 && status == BLITZDB_OK; left--) {
         size_t i = rng_below(&writer->rng, 3);
-        blitzdb_bytes value = random_struct(&writer->rng);
+        blitzdb_bytes value = random_struct(writer);
         OK(blitzdb_txn_handle(txn, keys[i].keyspace, &db));
         status = one_in(&writer->rng, 2) ? edit_hash(writer, db, keys[i])
                  : one_in(&writer->rng, 4)
@@ -196,7 +203,7 @@ static blitzdb_status write_keys(struct writer *writer, blitzdb *db, const blitz
         return set_struct(writer, db, key);
     case 12:
     case 13:
-        return edit_struct(&writer->rng, db, key);
+        return edit_struct(writer, db, key);
     default:
         return edit_hash(writer, db, key);
     }

@@ -141,6 +141,20 @@ static void set_ticket(struct rng *rng, blitzdb *handle, const uint8_t key[2]) {
     allow(operation_is_answer(status) ? BLITZDB_OK : status, BLITZDB_DUPLICATE, "a ticket");
 }
 
+static void yield(void *unused) {
+    (void)unused;
+    (void)sched_yield();
+}
+
+/** Others get their turn between the check of a ticket and its publication. */
+static void take_slowly(struct rng *rng, const uint8_t key[2]) {
+    blitzdb_watch *watch;
+    OK(blitzdb_watch_create(db, key, 2, &watch));
+    OK(blitzdb_watch_notify(watch, yield, NULL));
+    set_ticket(rng, db, key);
+    blitzdb_watch_destroy(watch);
+}
+
 /** A ticket that a section gives up is not free before that stands. */
 static void compete(struct rng *rng) {
     uint8_t key[2] = {rng_below(rng, 2) ? STRUCT_TICKETS : HASH_TICKETS};
@@ -149,7 +163,7 @@ static void compete(struct rng *rng) {
     blitzdb_section *section;
     blitzdb *handle;
     key[1] = (uint8_t)rng_below(rng, 2 * TICKETS);
-    set_ticket(rng, db, key);
+    take_slowly(rng, key);
     if (rng_below(rng, 8) != 0)
         return;
     OK(blitzdb_section_begin_tentative(db, &options, &section));
@@ -183,6 +197,8 @@ static int count_row(void *user, const blitzdb_row *row) {
     struct tally *tally = user;
     if (tally->count == tally->yield_at)
         (void)sched_yield();
+    if (row->columns->bytes.size > 0)
+        expect(*(const char *)row->columns->bytes.data != 0, "the text of a number stays");
     bool *was_seen = &tally->was_seen[((const uint8_t *)row->key.data)[1]];
     double held = row->columns->real;
     expect(!*was_seen && held >= tally->last, "each key comes once, and in order");
@@ -208,10 +224,9 @@ static blitzdb *space_for(struct rng *rng, const char *name) {
     return *name == LITTER ? space(1 + (unsigned)rng_below(rng, 2)) : db;
 }
 
-static void audit(struct rng *rng) {
+static void audit_index(struct rng *rng, const char *name) {
     static const blitzdb_column rows[] = {{"n", .order = 1}, {.kind = BLITZDB_COLUMN_VALUE}};
     static const blitzdb_column sums[] = {{.kind = BLITZDB_COLUMN_COUNT}, {"n", BLITZDB_COLUMN_SUM, 0}};
-    const char *name = names[rng_below(rng, 8)];
     bool has_accounts = *name == STRUCTS || *name == HASHES, adds_up = has_accounts && rng_below(rng, 2);
     const blitzdb_question question = {sizeof question, name, NULL, adds_up ? sums : rows,
                                        .column_count =
@@ -226,6 +241,10 @@ static void audit(struct rng *rng) {
         expect(tally.count == ACCOUNTS && tally.sum == 0, "all accounts are there, with their sum");
     else
         expect(*name == LITTER || tally.ties == 0, "a ticket has one holder");
+}
+
+static void audit(struct rng *rng) {
+    audit_index(rng, names[rng_below(rng, 8)]);
 }
 
 static void look(void *unused, const blitzdb_index_info *info) {
@@ -247,6 +266,15 @@ static void administer(struct rng *rng) {
         OK(lot % 2 ? blitzdb_pump(db, NULL) : blitzdb_index_describe(handle, NULL, look, NULL));
 }
 
+static void *race(void *rng) {
+    for (unsigned i = 0; i < OPERATIONS / 2; i++) {
+        take_slowly(rng, (uint8_t[]){STRUCT_TICKETS, (uint8_t)rng_below(rng, 2 * TICKETS)});
+        audit_index(rng, "S");
+        pass_time();
+    }
+    return NULL;
+}
+
 static void *work(void *rng) {
     static void (*const acts[])(struct rng *) = {move_amount, move_amount, rename_account, compete,   compete,
                                                  litter,      audit,       audit,          administer};
@@ -257,9 +285,22 @@ static void *work(void *rng) {
     return NULL;
 }
 
+/** The pages of the hashes lie far apart, so that the upkeep moves them together beside the questions. */
+static void leave_gaps(void) {
+    enum { BETWEEN = 40 };
+    static const char padding[1000];
+    for (uint32_t i = 0; i < BETWEEN * ACCOUNTS; i++) {
+        const uint8_t key[] = {(uint8_t)(HASHES + i % BETWEEN), (uint8_t)(i / BETWEEN)};
+        OK(blitzdb_hash_set(space(*key == HASHES ? 0 : 3), key, 2, "padding", 7, padding, sizeof padding));
+        OK(blitzdb_hash_set(space(*key == HASHES ? 0 : 3), key, 2, "n", 1, "0", 1));
+    }
+    OK(blitzdb_flush_keyspace(space(3)));
+}
+
 static void furnish(void) {
-    for (unsigned i = 0; i < 2 * ACCOUNTS; i++)
-        OK(add(db, (uint8_t[]){i % 2 ? STRUCTS : HASHES, (uint8_t)(i / 2)}, 0));
+    leave_gaps();
+    for (unsigned i = 0; i < ACCOUNTS; i++)
+        OK(add(db, (uint8_t[]){STRUCTS, (uint8_t)i}, 0));
     for (unsigned i = 0; *names[i] != LITTER; i++)
         OK(declare(db, names[i], 0));
     OK(declare(space(1), "l", 0));
@@ -277,8 +318,9 @@ int main(int argc, char **argv) {
     open_database(path, 0);
     furnish();
     for (uint64_t round = 0; round < rounds; round++) {
-        OK(blitzdb_set_memory_limit(db, round % 2 * 200000, BLITZDB_EVICTION_VOLATILE_RANDOM));
+        OK(blitzdb_set_memory_limit(db, round % 2 * 400000, BLITZDB_EVICTION_VOLATILE_RANDOM));
         run_writers(&seeds, work);
+        run_writers(&seeds, race);
         reopen_and_compare(path, 0);
     }
     OK(blitzdb_close(db));
