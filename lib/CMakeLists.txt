@@ -41,22 +41,7 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
     target_compile_definitions(blitzdb_internal PRIVATE $<$<CONFIG:>:NDEBUG>)
 endif()
 
-# The library stays under 400 KiB: only look-ups and pages are worth what -O3 adds, and rare work is made small.
-target_compile_options(blitzdb_internal PRIVATE $<$<CONFIG:Release>:-ffunction-sections>) # the linker drops unused ones
-get_target_property(sources blitzdb_internal SOURCES)
-foreach(source IN LISTS sources)
-    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
-    if(name MATCHES "check|^snapshot/(backup|manifest|pace)|^log/wal_(reader|spare)|^recovery/(recovery|progress)"
-       OR name MATCHES "^log/(agreement|feed|frame|wal_segment)|^api/db_(agreed|changes|copy)"
-       OR name MATCHES "^index/(build|declaration|indexes|unique)|^api/db_index"
-       OR name MATCHES "^write/(lane|upkeep|whole)|stream_groups|arena_drain|^store/(attachment|compact)|^os/(fork|mapping)"
-       OR name MATCHES "^api/db_(open|options|upkeep|keyspace|value|derive)|^os/(dir|env|file|listing|path|temp)|^base/error")
-        set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-Os>)
-    elseif(NOT name MATCHES "^api/db_(string|read_many)|^pages/p|^base/hash")
-        set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
-                     $<$<AND:$<CONFIG:Release>,$<C_COMPILER_ID:GNU>>:-fno-align-jumps>)
-    endif()
-endforeach()
+include(release_size.cmake)
 
 # Both kinds, unless whoever builds asks for static libraries only: then blitzdb::blitzdb is the static one. So it is
 # inside another project that does not ask for shared ones: its programs start wherever they are installed.

@@ -1,0 +1,43 @@
+# Keeps the stripped library of a release build under 400 KiB, by compiling each file for what it is used for.
+
+# Look-ups and pages: only these are worth what -O3 adds.
+set(fastest "^api/db_(string|read_many)|^pages/p|^base/hash")
+set(rare
+    "check"
+    "^api/db_(agreed|changes|copy|derive|index|keyspace|open|options|order|read_packed|upkeep|value)"
+    "^base/(error|logger)"
+    "^index/(build|declaration|indexes|unique)"
+    "^log/(agreement|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
+    "^memory/arena_drain"
+    "^order/"
+    "^os/(dir|env|file|fork|listing|mapping|path|temp)"
+    "^pages/tree_tidy"
+    "^recovery/(loader|recovery|progress)"
+    "^snapshot/(backup|checkpoint|manifest|pace|snapshot_reader)"
+    "^store/(attachment|compact|key_events)"
+    "^streams/db_stream_groups"
+    "^write/(lane|upkeep|whole)")
+list(JOIN rare "|" rare)
+set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
+            -freorder-blocks-algorithm=simple)
+# What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
+set(unwound "^(api|questions|order)/|_read[.]|reading|scan|deliver|db_list|tree_common|request|lock_posix")
+
+get_target_property(sources blitzdb_internal SOURCES)
+foreach(source IN LISTS sources)
+    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
+    set(flags -ffunction-sections) # the linker drops unused ones
+    if(name MATCHES "${rare}")
+        list(APPEND flags -Os)
+    elseif(NOT name MATCHES "${fastest}")
+        list(APPEND flags -O2)
+        if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
+            list(APPEND flags ${compact})
+        endif()
+    endif()
+    if(NOT name MATCHES "${unwound}")
+        list(APPEND flags -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
+    endif()
+    list(TRANSFORM flags REPLACE ".+" "$<$<CONFIG:Release>:\\0>")
+    set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS ${flags})
+endforeach()
