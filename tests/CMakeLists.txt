@@ -508,7 +508,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(integration 600 http ${BLITZDB_PYTHON} ${scripts}/monitoring.py http ${server})
     if(TARGET blitzdb::serve AND sanitizer_at EQUAL -1 AND NOT CMAKE_CROSSCOMPILING) # Python loads the library
         blitzdb_add_script(
-            integration 300 serving_doors ${BLITZDB_PYTHON} ${scripts}/serving_doors.py $<TARGET_FILE:blitzdb> users
+            integration 300 serving_doors ${BLITZDB_PYTHON} ${scripts}/serving_doors.py $<TARGET_FILE:blitzdb> users indexes
             $<$<BOOL:${BLITZDB_MICROHTTPD}>:http> $<$<BOOL:${BLITZDB_HAS_TLS}>:tls> $<$<BOOL:${BLITZDB_HAS_LUA}>:scripts>)
     endif()
     foreach(run requests stranger)

@@ -1,8 +1,6 @@
 /**
  * @file
- * @brief The query language of FT.SEARCH and FT.AGGREGATE: a pure function from a text to a filter.
- *
- * docs/search.md has the language. Work and memory are linear in the text, and bounded by the limits below.
+ * @brief A query before and after it is read, and its limits.
  */
 #ifndef BLITZDB_SERVER_QUERY_H
 #define BLITZDB_SERVER_QUERY_H
@@ -49,9 +47,5 @@ struct bzs_query {
     uint64_t nearest;             /**< of KNN; 0: there is none */
     char error[BZS_QUERY_ERROR_SIZE];
 };
-
-/** False: `error` is the reply. */
-bool bzs_query_parse(const struct bzs_query_source *source, struct bzs_pile *pile,
-                     struct bzs_query *query_out);
 
 #endif

@@ -11,7 +11,7 @@
 #include "search/query.h"
 #include "search/schema.h"
 
-/** The state of bzs_query_parse(). */
+/** The state of bzs_parse_query(). */
 struct bzs_reader {
     const struct bzs_query_source *source;
     struct bzs_pile *pile;

@@ -98,8 +98,12 @@ def execute(path, port):
 
 
 def hidden_errors(client):
-    """Programs swallow errors, so the server is asked. NOSCRIPT is how a client learns to send its script."""
+    """Programs swallow errors, so the server is asked. NOSCRIPT is how a client learns to send its script, and
+    Redis OM drops an index before it makes it."""
     codes = [name.removeprefix("errorstat_") for name in client.info("errorstats") if name != "errorstat_NOSCRIPT"]
+    failed_drops = client.info("commandstats").get("cmdstat_ft.dropindex", "").partition("failed_calls=")[2]
+    if client.info("errorstats").get("errorstat_Unknown") == "count=" + failed_drops:
+        codes.remove("Unknown")
     return "it ends well, but got errors: " + ", ".join(codes) if codes else None
 
 

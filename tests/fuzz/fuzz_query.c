@@ -7,6 +7,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "search/explain.h"
+#include "search/parser.h"
 #include "search/schema.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -78,7 +79,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     for (source.dialect = 1; source.dialect <= 2; source.dialect++) {
         struct bzs_pile pile = {0};
         struct bzs_query query;
-        bool is_fine = bzs_query_parse(&source, &pile, &query);
+        bool is_fine = bzs_parse_query(&source, &pile, &query);
         require(is_fine == (query.error[0] == '\0'));
         if (is_fine)
             check(&query);

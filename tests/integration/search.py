@@ -202,6 +202,8 @@ def scripts(server, client):
     same(run(client, "EVAL", "redis.call('DEL', 'p:1') " + count, 0), [3])
     same(run(client, "EVAL_RO", count, 0), [3])
     refuses(user_with(server, client, "~q* +@all"), "EVAL", "NOPERM", count, 0)
+    twice = "redis.call('FT.CREATE', 'j', 'SCHEMA', 't', 'TEXT') redis.call('FT.DROPINDEX', 'i', 'DD') "  # begins again aside
+    same(run(client, "EVAL", twice + count.replace("'i'", "'j'"), 0), [1])
     same(run(client, "EVAL", "redis.call('FLUSHDB') return redis.call('FT._LIST')", 0), [])
 
 

@@ -5,6 +5,7 @@ import locale
 import os
 import re
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -38,6 +39,24 @@ def users(db):
     for wrong, reason in (("user ann +absent", "settings:2: rule 1: Unknown command"), ("aclfile absent", "absent")):
         said = refusal(db.serve, "port 0\n" + wrong)
         assert reason in said and "memory" not in said, said
+
+
+def indexes(db):
+    fields = {"id": blitzdb.Field("number", 0, 8, "unsigned", unique=True), "place": blitzdb.Field("point", 8, 16)}
+    db.create_index("i", fields, prefixes=[b"s:"])
+    db[b"s:1"], db[b"s:2"] = (struct.pack("Qdd", 2**64 - less, 1.5, 2) for less in (1, 2))
+    with db.serve("port 0", read_only=True) as server, db.serve("port 0") as other:
+        reader, writer = (redis.Redis("127.0.0.1", each.port).execute_command for each in (server, other))
+        found = reader("FT.SEARCH", "i", "@id:[%d] @place:[1.5 2 0.5 m]" % (2**64 - 1))
+        assert found == [1, b"s:1", [b"id", b"%d" % (2**64 - 1), b"place", b"1.5,2"]], found
+        assert "read" in refusal(reader, "FT.DROPINDEX", "i")
+        assert "read" in refusal(reader, *"FT.CREATE j SCHEMA f TAG".split())
+        assert "a program has declared" in refusal(writer, *"FT.ALTER i SCHEMA ADD f TAG".split())
+        for write in (("SET", "s:3", db[b"s:1"]), ("MSET", "s:3", db[b"s:1"]), ("COPY", "s:1", "s:3")):
+            assert refusal(writer, *write).startswith("DUPLICATE"), write
+        writer("FLUSHALL")
+        assert reader("FT._LIST") == [b"i"] and writer("FT.DROPINDEX", "i")
+    db[b"k"] = b"v"
 
 
 def http(db):

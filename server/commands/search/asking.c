@@ -6,6 +6,7 @@
 #include "dispatch/stand_in.h"
 #include "engine/shared.h"
 #include "search/explain.h"
+#include "search/parser.h"
 #include "session/rights.h"
 
 /** What a question may cost in the loop. One that needs more begins again in a side thread. */
@@ -192,7 +193,7 @@ const char *bzs_asking_name(struct bzs_asking *asking, struct bzs_slice name) {
 bool bzs_asking_parse(struct bzs_asking *asking) {
     const struct bzs_query *query = &asking->query;
     asking->source.text = asking->call->argv[2];
-    if (!bzs_query_parse(&asking->source, &asking->pile, &asking->query))
+    if (!bzs_parse_query(&asking->source, &asking->pile, &asking->query))
         return bzs_refuse(asking->call, query->error);
     asking->question.filter = query->filter;
     asking->question.near = query->near;

@@ -4,7 +4,7 @@
  *     factor      "-" factor | "(" expression ")" | "@" field operand | "*" | phrase | words
  *     words       dialect 1: as many as follow each other; later: one
  */
-#include "search/query.h"
+#include "search/parser.h"
 
 #include <stdlib.h>
 
@@ -248,7 +248,7 @@ static void finish(struct bzs_reader *reader) {
         reader->query->filter = root;
 }
 
-bool bzs_query_parse(const struct bzs_query_source *source, struct bzs_pile *pile,
+bool bzs_parse_query(const struct bzs_query_source *source, struct bzs_pile *pile,
                      struct bzs_query *query_out) {
     struct bzs_reader reader = {.source = source,
                                 .pile = pile,
