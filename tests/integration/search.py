@@ -195,6 +195,8 @@ def transactions(_, client):
              "FT.SEARCH i @x:{y}", "FLUSHALL", "FT._LIST"]
     ask_all(client, [line.split() for line in lines])
     answers(client, "EXEC", [1, [3], "OK", "OK", 1, "OK", [1, "p:9", ["x", "y"]], "OK", []])
+    ask_all(client, [line.split() for line in ("MULTI", CREATE, "HSET p:1 t x", "FT.INFO i")])
+    same(client.as_map(client.ask("EXEC")[2])[b"num_docs"], 1)
 
 
 def scripts(server, client):

@@ -216,6 +216,15 @@ static bool begin(struct draft *draft, struct bzs_asking *asking, const blitzdb_
     return true;
 }
 
+/** Then nothing is to be built, and programs expect FT.INFO to count their next writes at once. */
+static bool is_all_empty(blitzdb *db) {
+    uint64_t keys = 0;
+    for (unsigned i = 0; keys == 0 && i < BLITZDB_KEYSPACES; i++)
+        if (blitzdb_keyspace(db, i, &db) != BLITZDB_OK || blitzdb_count(db, &keys, NULL) != BLITZDB_OK)
+            return false;
+    return keys == 0;
+}
+
 /** Reads the fields, which are the last arguments, and answers. */
 static void declare(struct draft *draft, uint32_t flags) {
     struct bzs_call *call = draft->asking->call;
@@ -224,7 +233,7 @@ static void declare(struct draft *draft, uint32_t flags) {
         if (!read_field(draft))
             return;
     } while (draft->asking->at < call->argc);
-    draft->index.flags = flags | BLITZDB_INDEX_BACKGROUND;
+    draft->index.flags = is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
     blitzdb_status status = blitzdb_index_create(call->db, &draft->index, &error);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_refuse(call, "Index already exists");
