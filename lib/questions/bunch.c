@@ -65,21 +65,6 @@ uint64_t bzd_bunch_numbers(struct bzd_bunch *bunch, uint64_t keys, const struct 
     return having;
 }
 
-/** In a hash a vector is a blob, at whose head stands the name by which it is found. */
-static void load_blobs(struct bzd_bunch *bunch, uint64_t keys) {
-    const struct bzd_heap *heap = bunch->asking->view.heap;
-    bzd_bunch_load(bunch, keys, true);
-    while (keys != 0) {
-        const bzd_ref root = bzd_type_hash_root(bunch->pairs[bzd_bunch_next(&keys)].entry);
-        if (root == 0 || bzd_node_at(heap, root) != NULL)
-            continue;
-        const struct bzd_page *page = bzd_heap_at(heap, root);
-        for (unsigned i = 0; i < page->head.count; i++)
-            if (bzd_page_sizes(page)[i] == BZD_BLOB_MARK)
-                __builtin_prefetch(bzd_cell_bytes(heap, bzd_page_body(page, i), BZD_BLOB_MARK).data);
-    }
-}
-
 uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struct bzd_gauge *gauge,
                              double distances_out[]) {
     struct bzd_slice bytes[BZD_BUNCH_MAX];
@@ -87,8 +72,6 @@ uint64_t bzd_bunch_distances(struct bzd_bunch *bunch, uint64_t keys, const struc
     double distances[BZD_BUNCH_MAX];
     size_t count = 0;
     uint64_t having = 0;
-    if (gauge->field->is.kind == BLITZDB_FIELD_VECTOR && gauge->field->source.data != NULL)
-        load_blobs(bunch, keys);
     keys = bzd_bunch_bytes(bunch, keys, gauge->field, bytes);
     for (uint64_t left = keys; gauge->field->is.kind == BLITZDB_FIELD_VECTOR && left != 0;)
         vectors[count++] = bytes[bzd_bunch_next(&left)].data;
