@@ -164,6 +164,7 @@ def case_forms(_, client):
         ("SORTBY 1 @typo", "`typo` not loaded"), ("GROUPBY 1 @odd SORTBY 1 @m", "`m` not loaded"),
         ("GROUPBY 1 @m REDUCE COUNT 0 AS m", "more than once"), ("GROUPBY 0 REDUCE SUM 0", "Bad arguments"),
         ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "too many"),
+        ("GROUPBY 0 REDUCE MIN 1 @odd", "NUMERIC"),
         ("LIMIT -1 1", ""), ("LOAD 99 @m", ""), ("WITHCURSOR COUNT x", ""), ("REDUCE COUNT 0", "REDUCE"),
     ):
         refused(ask(knn, steps), text)

@@ -207,6 +207,11 @@ static bool resolve_groups(struct bzs_steps *steps) {
             return false;
         if (source->kind != BLITZDB_COLUMN_FIELD)
             return lacks(steps, "A distance in GROUPBY or REDUCE");
+        const blitzdb_field *field =
+            bzs_schema_field(steps->asking->info->index, bzs_slice_of(source->field));
+        if (property->column.kind != BLITZDB_COLUMN_GROUP && field != NULL &&
+            field->kind != BLITZDB_FIELD_NUMBER)
+            return refuse(steps, property->source, "has to be NUMERIC for REDUCE");
         property->column.field = source->field;
     }
     return true;
