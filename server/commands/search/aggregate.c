@@ -1,5 +1,4 @@
 /* FT.AGGREGATE: puts the question that its steps come to, and gathers the rows. */
-#include "commands/families.h"
 #include "commands/search/aggregate_steps.h"
 #include "commands/search/cursor.h"
 

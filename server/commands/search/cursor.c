@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "commands/families.h"
 #include "commands/long.h"
 #include "engine/shared.h"
 
