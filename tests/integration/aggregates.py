@@ -142,7 +142,7 @@ def case_forms(_, client):
         return client.ask("FT.AGGREGATE", "near", query, *steps.split(), "PARAMS", 2, "at", struct.pack("ff", 4, 0), "DIALECT", 2)
 
     for query, steps, total, *rows in (
-        ("@m:[8 8]", "VERBATIM TIMEOUT 600000", 1, ""),
+        ("@m:[8 8]", "VERBATIM SCORER TFIDF TIMEOUT 600000", 1, ""),
         ("*", "LIMIT 0 0", 5),
         ("*", "LIMIT 1 2 SORTBY 1 @m LOAD 1 odd", 5, "odd 1 m 9", "odd 0 m 10"),
         ("*", "LOAD 3 @__key AS k LOAD 3 m AS x SORTBY 2 @x DESC MAX 1", 5, "k v:4 x 12"),
@@ -164,7 +164,7 @@ def case_forms(_, client):
         ("SORTBY 1 @typo", "`typo` not loaded"), ("GROUPBY 1 @odd SORTBY 1 @m", "`m` not loaded"),
         ("GROUPBY 1 @m REDUCE COUNT 0 AS m", "more than once"), ("GROUPBY 0 REDUCE SUM 0", "Bad arguments"),
         ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "too many"),
-        ("GROUPBY 0 REDUCE MIN 1 @odd", "NUMERIC"),
+        ("GROUPBY 0 REDUCE MIN 1 @odd", "NUMERIC"), ("SCORER BM25 ADDSCORES", "ADDSCORES"),
         ("LIMIT -1 1", ""), ("LOAD 99 @m", ""), ("WITHCURSOR COUNT x", ""), ("REDUCE COUNT 0", "REDUCE"),
     ):
         refused(ask(knn, steps), text)

@@ -149,6 +149,8 @@ static bool read_step(struct bzs_steps *steps) {
         return read_sort(steps);
     if (bzs_asking_accept(asking, "limit"))
         return read_limit(steps);
+    if (bzs_asking_accept(asking, "scorer")) /* redis-py always says it; only ADDSCORES would use it */
+        return bzs_asking_several(asking, 1) != NULL;
     if (bzs_asking_accept(asking, "apply filter withschema"))
         return bzs_asking_lacks(asking, asking->call->argv[asking->option_at]);
     if (!bzs_asking_accept(asking, "withcursor"))
