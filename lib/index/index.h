@@ -2,8 +2,9 @@
  * @file
  * @brief An index: trees of pairs that follow the entries which it covers. It copies no key and no value.
  *
- * Each sorted field has a tree. The first one with at most one code a key, the *lister*, also serves to list
- * the keys; those that lack it are in the tree of the *rest*. That of the *deadlines* has what can expire.
+ * Each sorted field has a tree. If it is the only one and has at most one code a key, it also lists the
+ * keys, as the *lister*; all other keys are in the tree of the *rest*. That of the *deadlines* has what can
+ * expire.
  *
  * Adding what is there and removing what is not do nothing, so writers need not know how far an index is
  * built. Following cannot fail: an index that is refused memory empties itself, and is built again.

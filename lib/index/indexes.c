@@ -33,10 +33,20 @@ static void init_field(struct bzd_index *index, unsigned number) {
         if (given->kind == BLITZDB_FIELD_NUMBER)
             field->is.format = BLITZDB_NUMBER_FLOATING;
     }
-    if (number < index->lister && field->is_sorted && given->kind != BLITZDB_FIELD_TEXT &&
-        given->separator == 0)
-        index->lister = number;
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
+}
+
+/** Entries are read fastest in the order of their addresses, which the tree of the rest has. Only an index
+ * that such a tree would double does without. */
+static unsigned choose_lister(const struct bzd_index *index) {
+    unsigned lister = index->field_count, sorted = 0;
+    for (unsigned i = 0; i < index->field_count; i++) {
+        const struct bzd_field *field = &index->fields[i];
+        sorted += field->is_sorted || field->is.kind == BLITZDB_FIELD_VECTOR;
+        if (field->is_sorted && field->is.kind != BLITZDB_FIELD_TEXT && field->is.separator == 0)
+            lister = i;
+    }
+    return sorted == 1 ? lister : index->field_count;
 }
 
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
@@ -50,13 +60,12 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     }
     index->all = all;
     index->declaration = declaration;
-    index->field_count = index->lister = count;
+    index->field_count = count;
     index->memory.env = &core->env;
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
-    for (unsigned i = 0; i < count; i++) /* vectors are read fastest in the order of their addresses */
-        index->lister = declaration->fields[i].kind == BLITZDB_FIELD_VECTOR ? count : index->lister;
+    index->lister = choose_lister(index);
     core->unique_indexes_made += index->unique != 0;
     struct bzd_index **link = &all->first;
     while (*link != NULL)

@@ -140,6 +140,8 @@ static void answer_groups(struct course *course) {
         walk_nearest(walk, course->near.gauge);
     else if (useful == NULL && walk->root->count != BZD_UNKNOWN)
         bzd_grouping_take_count(grouping, walk->root->count);
+    else if (walk->asking->view.keys[0] == NULL && bzd_grouping_reads_entries(grouping, useful))
+        bzd_walk(walk, NULL); /* in the order of memory */
     else
         bzd_walk(walk, useful);
     tell_total(walk->asking, grouping->table.count);

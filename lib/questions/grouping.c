@@ -197,6 +197,17 @@ const struct bzd_field *bzd_grouping_field(const struct bzd_grouping *grouping) 
     return field;
 }
 
+bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struct bzd_field *field) {
+    for (size_t i = 0; i < grouping->columns->count; i++)
+        if (grouping->columns->all[i].field != NULL && grouping->columns->all[i].field != field)
+            return true;
+    if (field == NULL || !field->is_sorted || is_number(field))
+        return false;
+    const struct bzd_pair_run first = bzd_pairs_seek(bzd_asking_tree(grouping->asking, field), 0);
+    return bzd_words_are_folded(&field->is) ||
+           (first.count > 0 && !bzd_code_is_whole_word(first.pairs->code));
+}
+
 static void read_sum(const struct bzd_tally *tally, uint32_t format, blitzdb_datum *datum_out) {
     if (format == BLITZDB_NUMBER_FLOATING)
         bzd_datum_of_real(tally->sum, datum_out);

@@ -41,6 +41,8 @@ struct bzd_grouping *bzd_grouping_create(struct bzd_asking *asking, const struct
 
 /** The field whose codes would save the most, or NULL. */
 const struct bzd_field *bzd_grouping_field(const struct bzd_grouping *grouping);
+/** Whether the codes of that field are unlikely to tell all. */
+bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struct bzd_field *field);
 
 /** A ::bzd_bunch_fn. */
 bool bzd_grouping_take(void *user, struct bzd_bunch *bunch, uint64_t keys);
