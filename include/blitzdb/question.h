@@ -83,6 +83,9 @@ enum blitzdb_question_flags {
     BLITZDB_QUESTION_WHOLE_HASH = 1, /**< behind the columns come name and value of each field of the hash */
 };
 
+/** Asked by the thread of a question every few hundred keys; anything but 0 ends it. No lock is held. */
+typedef int (*blitzdb_cancel_fn)(void *user);
+
 /** A question; zero is the default everywhere. */
 typedef struct blitzdb_question {
     size_t struct_size;            /**< sizeof(blitzdb_question) */
@@ -100,6 +103,9 @@ typedef struct blitzdb_question {
     uint64_t effort;      /**< most keys to look at, or else ::BLITZDB_TOO_LARGE before any row; 0: any */
     uint64_t *total_out;  /**< gets the number of rows without offset and limit; NULL saves counting */
     blitzdb_error *error; /**< says what is wrong with the question; may be NULL */
+    uint64_t max_memory_bytes; /**< most that it allocates, or else ::BLITZDB_TOO_LARGE; 0: any */
+    blitzdb_cancel_fn cancel;  /**< may end it with ::BLITZDB_CANCELED; may be NULL */
+    void *cancel_user;         /**< for `cancel` */
 } blitzdb_question;
 
 /** Initializer for blitzdb_question. */
@@ -128,8 +134,9 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * @param[in] user for `fn`
  * @retval BLITZDB_OK also if there is no row, or `fn` wanted no more
  * @retval BLITZDB_NOT_FOUND there is no such index
- * @retval BLITZDB_TOO_LARGE `effort` does not suffice, or is set while the index is built; no row was shown
- * @retval BLITZDB_CANCELED `timeout_ms` have passed; the first rows may have been shown
+ * @retval BLITZDB_TOO_LARGE `effort` does not suffice, or is set while the index is built; no row was shown.
+ * Or `max_memory_bytes` do not; the first rows may have been shown
+ * @retval BLITZDB_CANCELED `timeout_ms` have passed, or `cancel` said so; the first rows may have been shown
  * @retval BLITZDB_NO_MEMORY the first rows may have been shown
  * @common_call
  * @any_thread

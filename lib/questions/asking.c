@@ -24,6 +24,9 @@ void bzd_asking_read_clock(struct bzd_asking *asking) {
     if (asking->deadline_ns != 0 && asking->env->monotonic_ns(asking->env->user) >= asking->deadline_ns)
         bzd_asking_fail(asking, BLITZDB_CANCELED, NULL,
                         "the question ran out of time; narrow its filter or raise its time limit");
+    if (asking->status == BLITZDB_OK && asking->question.cancel != NULL &&
+        asking->question.cancel(asking->question.cancel_user) != 0)
+        bzd_asking_fail(asking, BLITZDB_CANCELED, NULL, "the question was canceled by its callback");
 }
 
 static void open_view(struct bzd_asking *asking, const blitzdb *db) {
@@ -50,6 +53,7 @@ blitzdb_status bzd_asking_begin(struct bzd_asking *asking, const blitzdb *db,
                               ? env->monotonic_ns(env->user) + (uint64_t)question->timeout_ms * 1000000
                               : 0;
     asking->steps = 0;
+    asking->allowed_words = question->max_memory_bytes != 0 ? question->max_memory_bytes / 8 : UINT64_MAX;
     asking->spare = asking->room;
     asking->spare_words = BZD_ASKING_ROOM_WORDS;
     asking->chunks = NULL;
@@ -70,6 +74,12 @@ blitzdb_status bzd_asking_end(struct bzd_asking *asking) {
 }
 
 static bool add_chunk(struct bzd_asking *asking, size_t words) {
+    if (words >= asking->allowed_words) /* one is the link */
+        return bzd_asking_fail(asking, BLITZDB_TOO_LARGE, NULL,
+                               "the answer needs more than max_memory_bytes; ask for fewer rows or groups");
+    if (words < CHUNK_WORDS)
+        words = CHUNK_WORDS < asking->allowed_words ? CHUNK_WORDS : (size_t)asking->allowed_words - 1;
+    asking->allowed_words -= words + 1;
     struct bzd_chunk *chunk =
         words < SIZE_MAX / 16 ? bzd_alloc(asking->env, sizeof *chunk + 8 * words) : NULL;
     if (chunk == NULL)
@@ -84,8 +94,8 @@ static bool add_chunk(struct bzd_asking *asking, size_t words) {
 
 void *bzd_asking_alloc(struct bzd_asking *asking, size_t count, size_t size) {
     size_t bytes;
-    size_t words = __builtin_mul_overflow(count, size, &bytes) ? SIZE_MAX : bytes / 8 + (bytes % 8 != 0);
-    if (words > asking->spare_words && !add_chunk(asking, words > CHUNK_WORDS ? words : CHUNK_WORDS))
+    size_t words = __builtin_mul_overflow(count, size, &bytes) ? SIZE_MAX / 8 : bytes / 8 + (bytes % 8 != 0);
+    if (words > asking->spare_words && !add_chunk(asking, words))
         return NULL;
     asking->spare += words;
     asking->spare_words -= words;

@@ -22,7 +22,8 @@ struct bzd_asking {
     blitzdb_status status;
     uint64_t key_count; /**< of the view, expired ones included */
     uint64_t deadline_ns;
-    uint64_t steps; /**< since the clock was read */
+    uint64_t steps;         /**< since the clock was read */
+    uint64_t allowed_words; /**< that may still be allocated */
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;

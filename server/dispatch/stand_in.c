@@ -10,6 +10,7 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
         return NULL;
     errand->session = session;
     errand->session_id = session->id;
+    errand->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     errand->led_reign = session->worker->reign.leads ? session->worker->reign.number : 0;
     errand->caller = bzs_user_hold(session->user);
     errand->db = call->db;

@@ -7,6 +7,7 @@
 #include "net/admission.h"
 #include "net/delivery.h"
 #include "net/intake.h"
+#include "session/errand.h"
 
 enum {
     SEND_SIZE = 512 * 1024,            /* most that is sent to one client in one turn */
@@ -168,6 +169,8 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     if (bzs_reply_pending(&connection->reply) > 0)
         bzs_delivery_drop_if_over(connection);
     bzs_reply_give_back(&connection->reply, &loop->buffers);
+    if (connection->stream.has_ended && session->errand != NULL)
+        session->errand->has_input_ended = true;
     bool is_done = !connection->commands_left && !bzs_session_is_waiting(session);
     session->close_when_sent |=
         connection->stream.has_ended && (is_done || bzs_wait_is_for_others(&session->wait));

@@ -264,6 +264,7 @@ bool bzs_parse_query(const struct bzs_query_source *source, struct bzs_pile *pil
         bzs_reader_push(&reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
     if (bzs_reader_accept(&reader, "=>") && bzs_reader_expect(&reader, "["))
         bzs_operand_nearest(&reader);
+    bzs_reader_sees(&reader, ""); /* passes over blanks */
     bzs_reader_require(&reader, reader.at == reader.end);
     for (const struct bzs_query_restriction *each = source->restrictions; each != NULL; each = each->next)
         bzs_operand_restriction(&reader, each);

@@ -27,6 +27,7 @@ struct bzs_errand {
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
+    int64_t since_ms;        /**< when it was made, by the monotonic clock */
     uint64_t ticket;         /**< of a long one, see cluster/gate.h */
     uint64_t led_reign;      /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
@@ -35,6 +36,7 @@ struct bzs_errand {
 
     /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
     struct bzs_session *_Atomic session;
+    _Atomic bool has_input_ended; /**< its client has gone, or only sends no more: TCP does not tell which */
 
     /* For the thread of the worker */
     bool wants_input;        /**< the arguments stand in the connection's input, which it has to be given */

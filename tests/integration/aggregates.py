@@ -274,7 +274,7 @@ def main():
     parser.add_argument("--server", required=True)
     parser.add_argument("--cli", type=os.path.abspath)
     options = parser.parse_args()
-    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA")) as server:
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA", "--search-timeout", "0")) as server:
         client = Client(server)
         client.ask(*"FT.CREATE sales PREFIX 1 s: SCHEMA id NUMERIC city TAG kind TAG Price NUMERIC".split())
         for row in ROWS:

@@ -4,6 +4,7 @@
 import argparse
 import shlex
 import signal
+import socket
 import struct
 
 import redis
@@ -23,7 +24,7 @@ def vector(*numbers):
     return struct.pack("%df" % len(numbers), *numbers)
 
 
-CREATE = """FT.CREATE i ON HASH PREFIX 1 p: SCORE 1.0 SCHEMA t TEXT WEIGHT 1.0 NOSTEM u TEXT k TAG
+CREATE = """FT.CREATE i ON HASH PREFIX 1 p: SCORE 1.0 SCHEMA t TEXT WEIGHT 5.0 NOSTEM u TEXT k TAG
     k AS exact TAG SEPARATOR ; CASESENSITIVE weight AS n NUMERIC SORTABLE g GEO
     v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 16"""
 HASHES = {
@@ -65,7 +66,7 @@ BAD_COMMANDS = {
     CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name",
     "FT.DROPINDEX x": "Unknown index name", "FT.DROPINDEX i x": "Unknown argument `x`", "FT.TAGVALS i t": "Not a tag",
     "FT.CREATE x ON JSON SCHEMA a TAG": "JSON is not", "FT.CREATE x LANGUAGE german SCHEMA a TAG": "Stemming",
-    "FT.CREATE x SCHEMA a TEXT WEIGHT 2": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
+    "FT.CREATE x SCHEMA a TEXT WEIGHT x": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
     "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE FLOAT64": "FLOAT64 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
     "FT.CREATE x PREFIX 9 a SCHEMA a TAG": "for PREFIX", "FT.CREATE x PREFIX 1 a": "No schema", "FT.CREATE x SCHEMA a b": "type",
     "FT.CREATE x SCHEMA" + "".join(" f%d TAG" % i for i in range(65)): "limited to 64", "FT.INFO i\0": "zero byte",
@@ -132,7 +133,7 @@ def replies(server, client):
     answers(client, "FT.SEARCH i the NOSTOPWORDS NOCONTENT", [1, "p:1"])
     answers(client, "FT.SEARCH i red INFIELDS 1 u NOCONTENT", [1, "p:3"])
     answers(client, "FT.TAGVALS i k", ["a@b.c", "new york", "tame", "wild"])
-    for query in ("*=>[KNN 2 @v $v AS d]", "@v:[VECTOR_RANGE 9 $v]=>{$YIELD_DISTANCE_AS: d}"):
+    for query in ("*=>[KNN 2 @v $v AS d]", "*=>[KNN 2 @v $v]=>{$YIELD_DISTANCE_AS: d} ", "@v:[VECTOR_RANGE 9 $v]=>{$YIELD_DISTANCE_AS: d}"):
         same(run(client, "FT.SEARCH i '%s' SORTBY d DESC RETURN 1 d DIALECT 2" % query, *PARAMS),
              [2, "p:1", ["d", "9"], "p:2", ["d", "4"]])
     same(run(client, "FT.SEARCH i '*=>[KNN 1 @v $v]' DIALECT 2", *PARAMS)[2][:2], ["__v_score", "4"])
@@ -145,6 +146,10 @@ def replies(server, client):
     same([info["num_docs"], info["percent_indexed"], info["index_definition"]["prefixes"]], [4, 1, ["p:"]])
     same(info["attributes"][4], {"identifier": "weight", "attribute": "n", "type": "NUMERIC", "flags": ["SORTABLE"]})
     same(run(client, "COMMAND LIST FILTERBY MODULE search").count("ft.search"), 1)
+    for odd in ("12 EUR", "inf"):
+        client.ask("HSET", "p:3", "weight", odd, "g", "home")
+        answers(client, "FT.SEARCH i 'blue ismissing(@n)' RETURN 3 n weight g DIALECT 2",
+                [1, "p:3", ["n", odd, "weight", odd, "g", "home"]])
 
 
 def helpers_of_redis_py(server, _):
@@ -175,11 +180,54 @@ def large_questions(_, client):
     answers(client, "FT.SEARCH i blue RETURN 1 large", [1, "p:3", ["large", "x" * 2**21]])
     answers(client, "CONFIG SET search-reply-limit 2mb")
     refuses(client, "FT.SEARCH i blue", "search-reply-limit")
-    answers(client, "CONFIG SET search-timeout 1")
-    refuses(client, "FT.SEARCH i", "Timeout limit was reached", endless)
+    answers(client, "CONFIG SET search-memory-limit 200kb")
+    refuses(client, "FT.AGGREGATE i * GROUPBY 1 @n", "search-memory-limit")
+    answers(client, "FT.AGGREGATE i x GROUPBY 1 @t", [1, ["t", "x y"]])
+    answers(client, "CONFIG SET search-timeout 1 search-memory-limit 256mb")
+    for more in ((), ("TIMEOUT", 0), ("TIMEOUT", 10**9)):
+        refuses(client, "FT.SEARCH i", "Timeout limit was reached", endless, *more)
+    answers(client, "CONFIG SET maxmemory 1")
     answers(client, "FT.DROPINDEX i DD")
     answers(client, "KEYS *", ["other"])
-    answers(client, "CONFIG SET search-timeout 0")
+    answers(client, "CONFIG SET search-timeout 0 maxmemory 0")
+
+
+def under_way(server, watcher, line):
+    client = Client(server)
+    number = client.ask("CLIENT", "ID")
+    client.connection.sendall(line.encode() + b"\r\n")
+    until(lambda: "cmd=ft." in run(watcher, "CLIENT LIST ID", number), "the command has begun")
+    return client, number
+
+
+def endless_questions(server, client):
+    ask_all(client, [("HSET", "p:x%d" % i, "t", "x " * 200 + "y") for i in range(2500)])
+    answers(client, COUNT, [2504])
+    endless = "FT.SEARCH i '%s' LIMIT 0 0" % ('"x y" ' * 4000)
+    busy = [under_way(server, client, endless) for _ in range(3)]  # all side threads
+    queued, _ = under_way(server, client, "FT.SEARCH i * NOCONTENT LIMIT 0 9999 TIMEOUT 100")
+    ask_all(client, [["MULTI"], shlex.split(endless + " TIMEOUT 100")])
+    answers(client, "EXEC", ["Timeout limit was reached"])  # so the time of the queued one is over too
+    for _, number in busy[:2]:
+        answers(client, "CLIENT KILL ID %d" % number, 1)
+    same(queued.read(), "Timeout limit was reached")
+    last, _ = under_way(server, client, endless)
+    busy[2][0].connection.shutdown(socket.SHUT_WR)
+    expect("client has closed" in busy[2][0].read(), "the question of a client that has gone ends")
+    same(server.signal(signal.SIGTERM), 0)
+    expect("shutting down" in last.read(), "a question ends with the server")
+    server.start()
+
+
+def dropping_spares_strings(server, client):
+    keys = ["p:x%d" % i for i in range(5000)]
+    ask_all(client, [("HSET", key, "x", 1) for key in keys])
+    dropper = Client(server)
+    dropper.connection.sendall(b"FT.DROPINDEX i DD\r\n")
+    while client.ask("DBSIZE") == len(keys) + len(HASHES):
+        pass
+    client.ask("MSET", *(word for key in keys[::100] for word in (key, "string")))
+    same((dropper.read(), client.ask("DBSIZE")), (b"OK", 50 + 1))
 
 
 def rivals_alter(server, client):
@@ -270,7 +318,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("--group", type=int, default=1)
     options = parser.parse_args()
-    cases = [language, replies, helpers_of_redis_py, large_questions, rivals_alter, transactions, rights, restarts]
+    cases = [language, replies, helpers_of_redis_py, large_questions, endless_questions, dropping_spares_strings,
+             rivals_alter, transactions, rights, restarts]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --threads 2 --search-timeout 0".split())) as server:
         for case in cases + [scripts] * options.scripts:
             print(case.__name__, flush=True)

@@ -163,7 +163,7 @@ const STRUCTURES = {
   blitzdb_column: 'field:ptr kind:u32 order:i32',
   blitzdb_question: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
     near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
-    error:ptr`,
+    error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr`,
 };
 
 const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };

@@ -18,6 +18,9 @@ enum {
     TRIAL_ARGUMENTS = 256
 };
 
+/** So long a question may take although the server stops, or its client has closed its side. */
+enum { GRACE_MS = 1000 };
+
 /* ---- The index ---- */
 
 bool bzs_asking_has_all_keys(struct bzs_call *call) {
@@ -31,8 +34,6 @@ bool bzs_asking_has_all_keys(struct bzs_call *call) {
 bool bzs_asking_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error) {
     if (status == BLITZDB_NOT_FOUND)
         return bzs_refuse(call, "Unknown index name");
-    if (status == BLITZDB_CANCELED)
-        return bzs_refuse(call, "Timeout limit was reached");
     if (error == NULL || (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE))
         return bzs_data_succeeded(call, status);
     bzs_reply_error(call->reply, "ERR %s",
@@ -63,6 +64,7 @@ void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct b
             return;
         asking->is_trial = bzs_stand_in_is_possible(call);
         asking->question.timeout_ms = (uint32_t)call->server->config->search_timeout_ms;
+        asking->question.max_memory_bytes = (uint64_t)call->server->config->search_memory_max;
     }
     asking->question.index = bzs_asking_name(asking, call->argv[name_at]);
     if (asking->question.index != NULL)
@@ -158,7 +160,8 @@ bool bzs_asking_option(struct bzs_asking *asking) {
     } else if (bzs_asking_accept(asking, "timeout")) {
         if (!bzs_asking_number(asking, UINT32_MAX, &number))
             return false;
-        asking->question.timeout_ms = (uint32_t)number;
+        if (number != 0 && (asking->question.timeout_ms == 0 || number < asking->question.timeout_ms))
+            asking->question.timeout_ms = (uint32_t)number;
     } else if (bzs_asking_accept(asking, "nostopwords")) {
         source->keeps_stop_words = true;
     } else if (bzs_asking_accept(asking, "language")) {
@@ -245,17 +248,51 @@ bool bzs_asking_is_still_allowed(struct bzs_asking *asking) {
     return allowed != NULL && bzs_asking_succeeded(allowed, status, NULL) && bzs_asking_has_all_keys(allowed);
 }
 
+/** What ends a question that is no trial. Its time includes the wait for a side thread. */
+struct patience {
+    const struct bzs_server *server;
+    const struct bzs_errand *errand; /**< NULL in a transaction or a script */
+    int64_t since_ms, timeout_ms;
+    const char *error;
+};
+
+static int is_patience_over(void *user) {
+    struct patience *self = user;
+    const struct bzs_errand *errand = self->errand;
+    int64_t age_ms = bzs_clock_ms(CLOCK_MONOTONIC) - self->since_ms;
+    if (self->timeout_ms != 0 && age_ms > self->timeout_ms)
+        self->error = "Timeout limit was reached";
+    else if (self->server->stopping && age_ms > GRACE_MS)
+        self->error = "ERR The query was canceled: the server is shutting down";
+    else if (errand != NULL && (errand->session == NULL || (errand->has_input_ended && age_ms > GRACE_MS)))
+        self->error = "ERR The query was canceled: the client has closed its side of the connection";
+    return self->error != NULL;
+}
+
 bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
     blitzdb_error error = {0};
     blitzdb_question question = asking->question;
+    const struct bzs_errand *errand = asking->call->session->errand;
+    struct patience patience = {asking->call->server, errand, .timeout_ms = question.timeout_ms};
     question.error = &error;
     if (asking->is_trial) {
         question.effort = TRIAL_KEYS;
         question.timeout_ms = TRIAL_MS;
+    } else {
+        patience.since_ms = errand != NULL ? errand->since_ms : bzs_clock_ms(CLOCK_MONOTONIC);
+        question.timeout_ms = 0;
+        question.cancel = is_patience_over;
+        question.cancel_user = &patience;
     }
     blitzdb_status status = blitzdb_ask(asking->call->db, &question, fn, user);
     if (asking->is_trial && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
         return begin_again_aside(asking);
+    if (patience.error != NULL)
+        return bzs_refuse(asking->call, patience.error);
+    if (status == BLITZDB_TOO_LARGE)
+        return bzs_refuse(
+            asking->call,
+            "ERR The query needs more than search-memory-limit: ask for fewer rows, groups or fields");
     return bzs_asking_succeeded(asking->call, status, &error) && bzs_asking_is_still_allowed(asking);
 }
 

@@ -12,8 +12,25 @@ struct deletion {
     bool has_begun, is_answered;
 };
 
-static bool delete_key(struct bzs_call *call, struct bzs_slice key) {
-    blitzdb_status status = blitzdb_del(call->db, key.data, key.size);
+/** A key that has got another type since the question began is not the index's any more: NOT_FOUND. */
+static blitzdb_status stage_deletion(blitzdb_txn *txn, const blitzdb_key *key, uint32_t index_type) {
+    blitzdb *inside = NULL;
+    uint32_t type = BLITZDB_TYPE_NONE;
+    blitzdb_status status = blitzdb_txn_handle(txn, key->keyspace, &inside);
+    if (status == BLITZDB_OK)
+        status = blitzdb_type_of(inside, key->data, key->size, &type);
+    if (status != BLITZDB_OK)
+        return status;
+    return type == index_type ? blitzdb_txn_del(txn, 0) : BLITZDB_NOT_FOUND;
+}
+
+static bool delete_key(struct bzs_asking *asking, struct bzs_slice key) {
+    struct bzs_call *call = asking->call;
+    const blitzdb_key named = {key.data, key.size, bzs_data_keyspace(call)};
+    blitzdb_txn *txn = NULL;
+    blitzdb_status status = blitzdb_txn_begin(call->db, &named, 1, &txn);
+    if (status == BLITZDB_OK)
+        status = bzs_data_end(txn, stage_deletion(txn, &named, asking->info->index->type));
     if (status == BLITZDB_OK)
         bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
     return status == BLITZDB_NOT_FOUND || bzs_data_succeeded(call, status);
@@ -23,7 +40,7 @@ static int delete_row(void *user, const blitzdb_row *row) {
     struct deletion *deletion = user;
     deletion->has_begun = deletion->has_begun || bzs_asking_is_still_allowed(deletion->asking);
     deletion->is_answered =
-        !deletion->has_begun || !delete_key(deletion->asking->call, bzs_slice_of_bytes(row->key));
+        !deletion->has_begun || !delete_key(deletion->asking, bzs_slice_of_bytes(row->key));
     return deletion->is_answered;
 }
 

@@ -11,6 +11,7 @@ enum { DEFAULT_LIMIT = 10 };
 struct label {
     struct bzs_slice name;
     const blitzdb_field *field;
+    const char *source; /**< in the hash, of a number or point: its column is empty if it is malformed */
 };
 
 struct search {
@@ -99,14 +100,25 @@ static struct bzs_slice without_at(struct bzs_slice name) {
     return bzs_slice_from(name, name.size > 0 && name.data[0] == '@');
 }
 
+static const char *source_of(const blitzdb_index *index, const blitzdb_column *column) {
+    const blitzdb_field *field = bzs_schema_field(index, bzs_slice_of(column->field));
+    if (field == NULL || index->type != BLITZDB_TYPE_HASH ||
+        (field->kind != BLITZDB_FIELD_NUMBER && field->kind != BLITZDB_FIELD_POINT))
+        return NULL;
+    return field->source != NULL ? field->source : field->name;
+}
+
 static bool show(struct search *search, struct bzs_slice name, struct bzs_slice label) {
     const blitzdb_index *index = search->asking->info->index;
     const blitzdb_field *field = bzs_schema_field(index, name);
     blitzdb_column *column = &search->columns[search->label_count];
     if (!bzs_asking_column(search->asking, name, column))
         return false;
+    const char *source = source_of(index, column);
+    if (source != NULL)
+        search->asking->question.flags = BLITZDB_QUESTION_WHOLE_HASH;
     if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
-        search->labels[search->label_count++] = (struct label){label, field};
+        search->labels[search->label_count++] = (struct label){label, field, source};
     return true;
 }
 
@@ -160,22 +172,35 @@ static bool choose_columns(struct search *search) {
 
 /* ---- The reply ---- */
 
+/** What stands behind a label; NULL: nothing. */
+static const blitzdb_datum *content_of(const struct search *search, const blitzdb_row *row, size_t label) {
+    const char *source = search->labels[label].source;
+    if (row->columns[label].kind != BLITZDB_DATUM_NONE)
+        return &row->columns[label];
+    for (size_t i = search->asking->question.column_count; source != NULL && i < row->column_count; i += 2)
+        if (bzs_slice_equals(bzs_slice_of_bytes(row->columns[i].bytes), bzs_slice_of(source)))
+            return &row->columns[i + 1];
+    return NULL;
+}
+
 static void put_content(struct search *search, const blitzdb_row *row) {
     struct bzs_reply *rows = &search->rows;
     size_t asked = search->asking->question.column_count;
-    size_t pairs = (row->column_count - asked) / 2;
+    size_t end = search->returns != NULL ? asked : row->column_count;
+    size_t pairs = (end - asked) / 2;
     for (size_t i = 0; i < search->label_count; i++)
-        pairs += row->columns[i].kind != BLITZDB_DATUM_NONE;
+        pairs += content_of(search, row, i) != NULL;
     if (rows->protocol == 3)
         bzs_reply_text(rows, "extra_attributes");
     bzs_reply_map(rows, pairs);
     for (size_t i = 0; i < search->label_count; i++) {
-        if (row->columns[i].kind == BLITZDB_DATUM_NONE)
+        const blitzdb_datum *content = content_of(search, row, i);
+        if (content == NULL)
             continue;
         bzs_reply_bulk(rows, search->labels[i].name.data, search->labels[i].name.size);
-        bzs_asking_reply_datum(search->asking, rows, search->labels[i].field, &row->columns[i]);
+        bzs_asking_reply_datum(search->asking, rows, search->labels[i].field, content);
     }
-    for (size_t i = asked; i < row->column_count; i++)
+    for (size_t i = asked; i < end; i++)
         bzs_asking_reply_datum(search->asking, rows, NULL, &row->columns[i]);
 }
 

@@ -220,6 +220,7 @@ typedef struct blitzdb_index_info blitzdb_index_info;
 typedef struct blitzdb_row blitzdb_row;
 typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
 typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
+typedef int (*blitzdb_cancel_fn)(void *user);
 typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
 typedef struct blitzdb_key_range { size_t struct_size; const void *prefix; size_t prefix_size; const void *low;
     size_t low_size; const void *high; size_t high_size; const void *after; size_t after_size; size_t limit;
@@ -237,7 +238,7 @@ typedef struct blitzdb_column { const char *field; uint32_t kind; int32_t order;
 typedef struct blitzdb_question { size_t struct_size; const char *index; const blitzdb_filter *filter; const
     blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
     *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
-    blitzdb_error *error; } blitzdb_question;
+    blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; } blitzdb_question;
 void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 int blitzdb_pack_row(void *user, const blitzdb_row *row);

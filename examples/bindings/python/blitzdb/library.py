@@ -328,6 +328,9 @@ class Question(ctypes.Structure):
         ("effort", c_uint64),
         ("total_out", POINTER(c_uint64)),
         ("error", POINTER(ErrorDetail)),
+        ("max_memory_bytes", c_uint64),
+        ("cancel", c_void_p),
+        ("cancel_user", c_void_p),
     ]
 
 

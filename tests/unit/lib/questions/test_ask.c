@@ -304,6 +304,30 @@ Test(structs, time_runs_out_at_any_stage) {
     }
 }
 
+static int count_down(void *calls_left) {
+    return --*(int *)calls_left == 0;
+}
+
+Test(structs, a_callback_cancels) {
+    static int calls_left;
+    question.cancel = count_down;
+    question.cancel_user = &calls_left;
+    for (int is_grouped = 0; is_grouped < 2; is_grouped++) {
+        calls_left = 5;
+        cr_expect_str_eq(ask_much(is_grouped), "CANCELED");
+        cr_expect_eq(calls_left, 0);
+        cr_expect_eq(ask_much(is_grouped), rows);
+    }
+}
+
+Test(structs, memory_has_a_budget) {
+    for (question.max_memory_bytes = 1; ask_much(true) != rows; question.max_memory_bytes *= 4) {
+        cr_assert_eq(error.status, BLITZDB_TOO_LARGE);
+        cr_assert_not_null(strstr(error.text, "max_memory_bytes"));
+    }
+    cr_expect(question.max_memory_bytes > 1 << 16 && question.max_memory_bytes <= 1 << 20);
+}
+
 Test(structs, memory_is_refused_at_any_stage) {
     for (int is_grouped = 0; is_grouped < 2; is_grouped++) {
         struct mem_env_fault fault = {.call = MEM_CALL_ALLOC};
