@@ -51,7 +51,8 @@ static const char *fault_of_field(const blitzdb_index *index, const blitzdb_fiel
     if (is_vector ? field->format - 1 >= BLITZDB_METRIC_COSINE
                   : is_placed && field->kind == BLITZDB_FIELD_NUMBER &&
                         field->format - 1 >= BLITZDB_NUMBER_FLOATING)
-        return "unknown format";
+        return is_vector ? "set format to BLITZDB_METRIC_L2, _INNER or _COSINE"
+                         : "set format to BLITZDB_NUMBER_SIGNED, _UNSIGNED or _FLOATING";
     if ((is_placed || is_vector) && !has_its_size(field))
         return "impossible size or offset";
     if ((field->flags & BLITZDB_FIELD_UNIQUE) != 0 &&
@@ -77,7 +78,7 @@ static const char *fault_of_index(const blitzdb_index *index) {
     return are_bytes(index->note, NOTE_MAX) ? NULL : "a note of at most 1 MiB";
 }
 
-blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error) {
+__attribute__((cold)) blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error) {
     const char *fault = fault_of_index(index);
     if (fault != NULL)
         return bzd_error_set(error, BLITZDB_INVALID, 0, "an index needs %s", fault);
@@ -203,8 +204,9 @@ static bool take_rest(struct bzd_declaration *made, const struct bzd_record *rec
            strlen(name) == record->key.size;
 }
 
-blitzdb_status bzd_declaration_decode(const blitzdb_env *env, const struct bzd_record *record,
-                                      struct bzd_declaration **declaration_out) {
+__attribute__((cold)) blitzdb_status bzd_declaration_decode(const blitzdb_env *env,
+                                                            const struct bzd_record *record,
+                                                            struct bzd_declaration **declaration_out) {
     struct bzd_cursor cursor = bzd_cursor_over(record->value);
     blitzdb_index index = BLITZDB_INDEX_INIT;
     uint32_t version = take_number(&cursor);

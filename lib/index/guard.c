@@ -15,10 +15,7 @@ static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_
 }
 
 /** An entry that keeps its address keeps the pairs of the fields that stay as they are. */
-static enum bzd_fate fate_of(const struct bzd_index *index, const uint8_t *before, const uint8_t *after) {
-    for (; index != NULL; index = index->next)
-        if (index->views > 0 && bzd_index_covered(index, before) != NULL)
-            return BZD_FATE_KEPT;
+static enum bzd_fate fate_of(const uint8_t *before, const uint8_t *after) {
     if (before == NULL || after == NULL)
         return BZD_FATE_FREE;
     size_t size = bzd_entry_block_size(before);
@@ -46,7 +43,9 @@ static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bz
             continue;
         if (!is_locked) {
             bzd_follower_acquire_for(&all->lock, shard);
-            fate = fate_of(index, before, may_exchange ? after : NULL);
+            fate = all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref)
+                       ? BZD_FATE_KEPT
+                       : fate_of(before, may_exchange ? after : NULL);
             is_locked = true;
         }
         if (index->state != BZD_INDEX_DROPPED)

@@ -64,6 +64,16 @@ uint64_t bzd_pairs_count(const struct bzd_pairs *root) {
     return root->is_leaf ? root->count : count_before(root, root->count);
 }
 
+__attribute__((cold)) bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair) {
+    while (root != NULL) {
+        unsigned slot = slot_of(root, pair);
+        if (root->is_leaf)
+            return root->pairs[slot].code == pair.code && root->pairs[slot].entry == pair.entry;
+        root = root->below->children[slot];
+    }
+    return false;
+}
+
 unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code) {
     unsigned slot = 0;
     for (unsigned count = run->count; count > 1; count -= count / 2)

@@ -28,6 +28,7 @@ struct bzd_pair_run {
 };
 
 uint64_t bzd_pairs_count(const struct bzd_pairs *root);
+bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair);
 /** How many have a smaller code. */
 uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code);
 /** The same in a run. */

@@ -5,9 +5,6 @@
 #include "index/build.h"
 #include "write/section.h"
 
-/* A large hash shares most of its pages with the one that replaces it. */
-enum { REPLACED_HASH_BYTES_MAX = 4096 };
-
 static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_ms) {
     struct bzd_indexes *all = index->all;
     const unsigned rest = index->field_count;
@@ -22,6 +19,7 @@ static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_m
     view->keys[1] = index->trees[rest];
     view->index = index;
     view->retired = view->last_retired = NULL;
+    view->left_bytes = 0;
     view->newer = NULL;
     view->older = all->newest_view;
     if (view->older != NULL)
@@ -59,7 +57,7 @@ static void hand_over(struct bzd_view *view, struct bzd_retired *first, struct b
     view->retired = first;
 }
 
-static void free_retired(struct bzd_store *store, struct bzd_retired *retired) {
+static __attribute__((cold)) void free_retired(struct bzd_store *store, struct bzd_retired *retired) {
     for (struct bzd_retired *next; retired != NULL; retired = next) {
         next = retired->next;
         bzd_shard_drop_entry(retired->shard, retired->ref);
@@ -77,8 +75,10 @@ void bzd_view_close(struct bzd_view *view) {
         bzd_pairs_release(view->trees[i], index->memory.env);
     index->views--;
     *(view->newer != NULL ? &view->newer->older : &all->newest_view) = view->older;
-    if (view->older != NULL)
+    if (view->older != NULL) {
         view->older->newer = view->newer;
+        view->older->left_bytes += view->left_bytes;
+    }
     if (view->older != NULL && view->retired != NULL)
         hand_over(view->older, view->retired, view->last_retired);
     if (view->older == NULL && view->retired != NULL) {
@@ -86,6 +86,8 @@ void bzd_view_close(struct bzd_view *view) {
         free_retired(all->lock.store, view->retired);
         bzd_index_lock(all);
     }
+    if (view->older == NULL && view->left_bytes != 0)
+        all->lock.store->retired_bytes -= view->left_bytes;
     all->guard.readers--; /* only now may a flush reset the arenas */
     index->users--;
     bzd_index_unlock(all);
@@ -93,6 +95,60 @@ void bzd_view_close(struct bzd_view *view) {
 
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
     return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
+}
+
+/** An entry that is still in its table is known to the newest view of an index if it is to any. */
+static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
+    const struct bzd_view *view = index->all->newest_view;
+    while (view->index != index)
+        view = view->older;
+    if (view->keys[0] != NULL) {
+        const struct bzd_field *lister = &index->fields[index->lister];
+        struct bzd_codes codes = {.bytes = bzd_field_stored(lister, entry)};
+        if (bzd_field_next(lister, &codes))
+            return bzd_pairs_has(view->keys[0], (struct bzd_pair){codes.code, entry});
+    }
+    return bzd_pairs_has(view->keys[1], (struct bzd_pair){0, entry});
+}
+
+static __attribute__((cold)) bzd_ref root_of(const struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_value value;
+    if (ref == 0)
+        return 0;
+    bzd_shard_value(shard, ref, &value);
+    return value.trees->root;
+}
+
+/** What an entry has from the one that it replaces. Its writer may still be an owner of a new root. */
+static __attribute__((cold)) uint64_t inherited_bytes(const struct bzd_shard *shard, bzd_ref old_root,
+                                                      bzd_ref new_ref) {
+    bzd_ref root = root_of(shard, new_ref);
+    return bzd_tree_shared_bytes(shard->home.heap, root, root == old_root);
+}
+
+__attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_ref ref,
+                                          bzd_ref new_ref) {
+    const struct bzd_heap *heap = shard->home.heap;
+    const uint8_t *entry = bzd_arena_at(shard->arena, ref);
+    bool is_viewed = false;
+    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if (index->views > 0 && bzd_index_covered(index, entry) != NULL) {
+            if (is_known(index, entry))
+                return true;
+            is_viewed = true;
+        }
+    if (!is_viewed)
+        return false;
+    bzd_ref root = root_of(shard, ref);
+    uint64_t shared = bzd_tree_shared_bytes(heap, root, true),
+             inherited = inherited_bytes(shard, root, new_ref);
+    if (shared <= inherited)
+        return false;
+    if (bzd_head_is_shared(bzd_heap_head(heap, root)))
+        return true; /* the other owner may be no retired entry, and free what would be credited */
+    all->newest_view->left_bytes += shared - inherited;
+    all->lock.store->retired_bytes += shared - inherited;
+    return false;
 }
 
 static struct bzd_retired *create_retired(struct bzd_indexes *all) {
@@ -103,7 +159,8 @@ static struct bzd_retired *create_retired(struct bzd_indexes *all) {
     return retired;
 }
 
-void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced) {
+__attribute__((cold)) void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref,
+                                           bzd_ref new_ref) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     struct bzd_store *store = all->lock.store;
     struct bzd_retired *retired = create_retired(all);
@@ -112,10 +169,9 @@ void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref r
     retired->next = NULL;
     retired->shard = shard;
     retired->ref = ref;
-    retired->bytes = bzd_shard_memory_of(shard, ref);
-    if (is_replaced && retired->bytes > REPLACED_HASH_BYTES_MAX &&
-        !bzd_entry_is_string(bzd_arena_at(shard->arena, ref)))
-        retired->bytes = REPLACED_HASH_BYTES_MAX;
+    uint64_t bytes = bzd_shard_memory_of(shard, ref),
+             inherited = inherited_bytes(shard, root_of(shard, ref), new_ref);
+    retired->bytes = bytes > inherited ? bytes - inherited : 0;
     store->retired_bytes += retired->bytes;
     bzd_index_lock(all);
     if (all->newest_view != NULL)

@@ -11,6 +11,8 @@
 #include "index/pairs.h"
 #include "store/hooks.h"
 
+struct bzd_indexes;
+
 struct bzd_view {
     const blitzdb_index *declared;
     const struct bzd_field *fields;
@@ -23,6 +25,7 @@ struct bzd_view {
     struct bzd_index *index;
     struct bzd_view *older, *newer;
     struct bzd_retired *retired, *last_retired; /**< entries that it or older ones may read */
+    uint64_t left_bytes; /**< of their blocks, which their successors have given up since */
 };
 
 /** Opens one through a handle that was entered; allocates nothing if the index is built. BUSY: it is not, and
@@ -33,7 +36,11 @@ void bzd_view_close(struct bzd_view *view);
 /** Whether the key of an entry is there at the view's moment. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
 
+/** Whether an entry that leaves its table is to be retired. If not, the memory limit stops counting the
+ * blocks that it leaves to entries retired before. Under the lock, with a view open. */
+bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
+
 /** The `retire` of the indexes' guard. */
-void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced);
+void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
 
 #endif

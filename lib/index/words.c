@@ -39,9 +39,10 @@ static unsigned fold_letter(unsigned letter) {
         int16_t distance;
     } capitals[] = {
         {0xC0, 0xD6, 32},   {0xD8, 0xDE, 32},     {0x100, 0x12E, 1},  {0x132, 0x136, 1},  {0x139, 0x147, 1},
-        {0x14A, 0x176, 1},  {0x178, 0x178, -121}, {0x179, 0x17D, 1},  {0x386, 0x386, 38}, {0x388, 0x38A, 37},
-        {0x38C, 0x38C, 64}, {0x38E, 0x38F, 63},   {0x391, 0x3A1, 32}, {0x3A3, 0x3AB, 32}, {0x3C2, 0x3C2, 1},
-        {0x400, 0x40F, 80}, {0x410, 0x42F, 32},   {0x460, 0x480, 1},  {0x48A, 0x4BE, 1},  {0x4D0, 0x52E, 1},
+        {0x14A, 0x176, 1},  {0x178, 0x178, -121}, {0x179, 0x17D, 1},  {0x1A0, 0x1A0, 1},  {0x1AF, 0x1AF, 1},
+        {0x218, 0x21A, 1},  {0x386, 0x386, 38},   {0x388, 0x38A, 37}, {0x38C, 0x38C, 64}, {0x38E, 0x38F, 63},
+        {0x391, 0x3A1, 32}, {0x3A3, 0x3AB, 32},   {0x3C2, 0x3C2, 1},  {0x400, 0x40F, 80}, {0x410, 0x42F, 32},
+        {0x460, 0x480, 1},  {0x48A, 0x4BE, 1},    {0x4D0, 0x52E, 1},
     };
     for (size_t i = 0; i < sizeof capitals / sizeof *capitals && letter >= capitals[i].first; i++)
         if (letter <= capitals[i].last &&
@@ -55,6 +56,9 @@ uint8_t bzd_words_fold(struct bzd_slice word, size_t index) {
     unsigned byte = text[index];
     if (byte < 0x80)
         return (uint8_t)(byte - 'A' <= 'Z' - 'A' ? byte | 0x20 : byte);
+    if (index >= 2 && text[index - 2] == 0xE1 && byte < 0xC0 &&
+        (text[index - 1] == 0xBB || (text[index - 1] == 0xBA && byte >= 0xA0)))
+        return (uint8_t)(byte | 1); /* Vietnamese: U+1EA0 to U+1EFF take turns */
     size_t first = index - (byte < 0xC0 && index > 0);
     if (first + 1 >= word.size || text[first] >> 5 != 6 || text[first + 1] >> 6 != 2)
         return (uint8_t)byte; /* no part of a character of two bytes */

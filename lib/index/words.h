@@ -3,7 +3,8 @@
  * @brief The words of a field, and their case.
  *
  * A text is cut at every ASCII character but letters, digits and `_`. Folding makes small letters of the
- * capitals of ASCII, Latin-1, Latin Extended-A, Greek and Cyrillic in UTF-8, and never changes a size.
+ * capitals of ASCII, Latin-1, Latin Extended-A, Romanian, Vietnamese, Greek and Cyrillic in UTF-8, and never
+ * changes a size.
  */
 #ifndef BZD_WORDS_H
 #define BZD_WORDS_H

@@ -61,6 +61,16 @@ uint64_t bzd_page_bytes(const struct bzd_page *page) {
     return bytes;
 }
 
+__attribute__((cold)) uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap,
+                                                     const struct bzd_page *page) {
+    const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        if (sizes[i] == BZD_BLOB_MARK && bzd_head_is_shared(bzd_heap_head(heap, bzd_stub_ref(body))))
+            bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
+    return bytes;
+}
+
 unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out) {
     const uint8_t *sizes = bzd_page_sizes(page);
     const uint8_t *body = bzd_page_bodies(page);

@@ -43,6 +43,8 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 void bzd_page_prefetch(const struct bzd_page *page);
 /** Its memory, blobs included. */
 uint64_t bzd_page_bytes(const struct bzd_page *page);
+/** That of its blobs which other pages have too. */
+uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap, const struct bzd_page *page);
 /** Lists its items; returns their number. */
 unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out);
 

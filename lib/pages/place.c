@@ -14,6 +14,19 @@ uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root) {
     return node != NULL ? node->bytes : bzd_page_bytes(bzd_heap_at(heap, root));
 }
 
+__attribute__((cold)) uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root,
+                                                     bool may_be_shared) {
+    if (root == 0 || (may_be_shared && bzd_head_is_shared(bzd_heap_head(heap, root))))
+        return bzd_tree_bytes(heap, root);
+    const struct bzd_node *node = bzd_node_at(heap, root);
+    if (node == NULL)
+        return bzd_page_shared_bytes(heap, bzd_heap_at(heap, root));
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < node->head.count; i++)
+        bytes += bzd_tree_shared_bytes(heap, node->refs[i], true);
+    return bytes;
+}
+
 int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
     if (root == 0)
         return BZD_NEVER;

@@ -50,6 +50,8 @@ static inline struct bzd_node *bzd_node_at(const struct bzd_heap *heap, bzd_ref 
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root);
 uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root);
 int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root);
+/** The memory that other trees have too. Unless the root `may_be_shared`, its own owners are ignored. */
+uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool may_be_shared);
 /** Its first item; there is one. */
 struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root);
 /** Items whose deadline has come. Looks into the pages that are due. */

@@ -38,7 +38,7 @@ struct bzd_guard {
     enum bzd_fate (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                             bzd_ref new_ref, bool may_exchange);
     /** Takes over an entry that has left its table, and frees it when nobody reads it any more. */
-    void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bool is_replaced);
+    void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
     /** As a follower's. True: entries are being read, and have to go one by one. */
     bool (*flush)(struct bzd_guard *guard, uint64_t keyspaces);
     /** Whether a transaction may be published. May set its `held_guard`, or that of its section. */

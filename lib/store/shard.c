@@ -157,7 +157,7 @@ static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref o
     if (order != NULL)
         order->change(order, shard, before, stays);
     if (fate == BZD_FATE_KEPT)
-        guard->retire(guard, shard, old_ref, new_ref != 0);
+        guard->retire(guard, shard, old_ref, new_ref);
     else
         bzd_shard_drop_entry(shard, fate == BZD_FATE_EXCHANGED ? new_ref : old_ref);
     return stays;

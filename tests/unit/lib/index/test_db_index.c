@@ -1,6 +1,8 @@
 /** Indexes under the rarer ways in which data changes. Each key is a hash with the number `n`. */
 #include <errno.h>
 
+#include "index/index.h" /* before the fixture, whose `db` its parameters would shadow */
+
 #include "db_fixture.h"
 #include "index/view.h"
 
@@ -151,6 +153,69 @@ Test(index, a_view_costs_no_keys) {
 
     cr_assert(keys < 2000 && count_keys(db) > keys * 3 / 4);
     cr_assert_eq(close_view(&view), (int)keys);
+}
+
+static void put_large(int keys, int fields, char filler) {
+    static char value[200000];
+    bool is_fine = true;
+    memset(value, filler, sizeof value);
+    for (int key = 0; key < keys; key++)
+        for (int field = 0; field < fields; field++)
+            is_fine &= blitzdb_hash_set(db, &key, sizeof key, &field, sizeof field, value,
+                                        sizeof value / (size_t)fields) == BLITZDB_OK;
+    cr_assert(is_fine);
+}
+
+/** The limit counts neither more nor less beside a view, whichever write leaves a block to it. */
+Test(index, large_values_count_once) {
+    const struct bzd_store *store = &db->core->store;
+    cr_assert_eq(create(db, 0, 0), BLITZDB_OK);
+    for (int fields = 1; fields <= 200; fields += 199) {
+        struct bzd_view view;
+        fill(3, 1);
+        put_large(3, fields, 'a');
+        const uint64_t claimed = bzd_store_claimed_bytes(store);
+        open_view(&view, db);
+
+        put_large(1, fields, 'b');
+        fill(3, 2);
+        put_large(2, fields, 'c');
+        const uint64_t retired = store->retired_bytes;
+        put_large(2, fields, 'd');
+
+        cr_assert_eq(bzd_store_claimed_bytes(store), claimed);
+        cr_assert_eq(store->retired_bytes, retired);
+        cr_assert_eq(blitzdb_del(db, &(int){2}, sizeof(int)), BLITZDB_OK);
+        cr_assert_lt(bzd_store_claimed_bytes(store), claimed - 200000);
+        cr_assert(close_view(&view) == 3 && store->retired_bytes == 0);
+    }
+}
+
+/** Only the first change of a key beside a view touches the trees of fields that stay the same. */
+Test(index, a_view_keeps_only_what_it_knows) {
+    struct bzd_view view;
+    cr_assert_eq(create(db, 0, 0), BLITZDB_OK);
+    fill(1, 1);
+    open_view(&view, db);
+    put_large(2, 1, 'a');
+    const uint64_t changes = view.index->changes;
+
+    put_large(2, 1, 'b');
+
+    cr_assert_eq(view.index->changes, changes);
+    cr_assert_eq(close_view(&view), 1);
+}
+
+/** The error for a forgotten format names the choices. */
+Test(index, names_the_formats) {
+    blitzdb_field field = {.name = "n", .kind = BLITZDB_FIELD_NUMBER, .size = 4};
+    const blitzdb_index index = {sizeof index, "i", BLITZDB_TYPE_STRING, .fields = &field, .field_count = 1};
+    blitzdb_error error = {0};
+    cr_assert(blitzdb_index_create(db, &index, &error) == BLITZDB_INVALID &&
+              strstr(error.text, "BLITZDB_NUMBER_SIGNED") != NULL);
+    field.kind = BLITZDB_FIELD_VECTOR;
+    cr_assert(blitzdb_index_create(db, &index, &error) == BLITZDB_INVALID &&
+              strstr(error.text, "BLITZDB_METRIC_L2") != NULL);
 }
 
 /** An expired field gives its value up at once, and its pair when it is swept. */

@@ -115,6 +115,7 @@ Test(words, are_cut_and_folded) {
     expect_words(fields, " New York ,, \t,b", "new york|b|");
     expect_words(&prose, "It's A_1@[Z`{", "it|s|a_1|z|");
     expect_words(&prose, "ÄŸ× ŁÓDŹł ΟΔΌΣς ЁЖЯ €", "äÿ×|łódźł|οδόσσ|ёжя|€|");
+    expect_words(&prose, "ȘșȚ ĐƯỜNG ƠẠạỸ ẞ", "șșț|đường|ơạạỹ|ẞ|");
     expect_words(&prose, "\x84X\xC3", "\x84x\xC3|");
 }
 
