@@ -26,7 +26,7 @@ void bzs_attempt_run_script(struct bzs_attempt *attempt, struct bzs_call *call) 
     *script = (struct bzs_attempt_script){.argv = call->argv, .argc = call->argc, .runs = true};
     if (bzs_modes_matter(call))
         bzs_monitor_show_always(call);
-    session->address = "lua";
+    session->address = "lua\0"; /* and an empty one for this side */
     call->command->handler(call);
     session->address = attempt->call->session->address;
     if (session->keyspace != keyspace)
