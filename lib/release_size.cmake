@@ -2,10 +2,11 @@
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string|read_many)|^pages/p|^base/hash")
+set(writing "^write/txn|^store/shard|^collections/editing|^api/db_write|^types/type_hash")
 set(rare
     "check"
     "^api/db_(agreed|changes|copy|derive|index|keyspace|open|options|order|read_packed|upkeep|value)"
-    "^base/(error|logger)"
+    "^base/(error|logger|status)"
     "^index/(build|declaration|indexes|unique)"
     "^log/(agreement|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
@@ -13,15 +14,15 @@ set(rare
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
     "^pages/tree_tidy"
     "^recovery/(loader|recovery|progress)"
-    "^snapshot/(backup|checkpoint|manifest|pace|snapshot_reader)"
+    "^snapshot/(backup|checkpoint|manifest|pace|snapshot_)"
     "^store/(attachment|compact|key_events)"
     "^streams/db_stream_groups"
-    "^write/(lane|upkeep|whole)")
+    "^write/(core|lane|upkeep|whole)")
 list(JOIN rare "|" rare)
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
-set(unwound "^(api|questions|order)/|_read[.]|reading|scan|deliver|db_list|tree_common|request|lock_posix")
+set(unwound "^(questions|order)/|^api/db_(combine|index|order|read|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|lock_posix")
 
 get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)
@@ -31,7 +32,7 @@ foreach(source IN LISTS sources)
         list(APPEND flags -Os)
     elseif(NOT name MATCHES "${fastest}")
         list(APPEND flags -O2)
-        if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
+        if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT name MATCHES "${writing}")
             list(APPEND flags ${compact})
         endif()
     endif()

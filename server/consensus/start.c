@@ -3,39 +3,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "consensus/reserve.h"
 #include "consensus/steps.h"
-
-/** libraft frees twice after one of its few, small allocations was refused. Ending is safe at any moment. */
-static void *granted(void *memory, size_t size) {
-    if (memory == NULL && size > 0) {
-        (void)fputs("blitzdb-server: out of memory; this member ends, and can be started again\n", stderr);
-        _Exit(EXIT_FAILURE);
-    }
-    return memory;
-}
-
-static void *heap_realloc(void *data, void *memory, size_t size) {
-    (void)data;
-    return granted(realloc(memory, size), size);
-}
-
-static void *heap_malloc(void *data, size_t size) {
-    return heap_realloc(data, NULL, size);
-}
-
-static void *heap_calloc(void *data, size_t count, size_t size) {
-    (void)data;
-    return granted(calloc(count, size), count);
-}
-
-static void set_heap(void) {
-    static struct raft_heap heap;
-    heap = *raft_heap_get();
-    heap.malloc = heap_malloc;
-    heap.calloc = heap_calloc;
-    heap.realloc = heap_realloc;
-    raft_heap_set(&heap);
-}
 
 /** Lists of members are read, each into memory of its own. */
 static bool list_entry(struct bzs_member *member, uint64_t index, struct raft_entry *entry_out) {
@@ -53,7 +22,9 @@ static bool list_entry(struct bzs_member *member, uint64_t index, struct raft_en
 static bool take_first_step(struct bzs_member *member, struct bzs_ballot ballot) {
     uint64_t first = bzs_journal_first(member->journal);
     unsigned count = (unsigned)(bzs_journal_last(member->journal) + 1 - first);
-    struct raft_entry *entries = raft_calloc(count + 1, sizeof(*entries));
+    struct raft_entry *entries = calloc(count + 1, sizeof(*entries)); /* too many for the reserve */
+    if (entries == NULL)
+        return bzs_state_check(member, "starting", ENOMEM);
     struct raft_snapshot_metadata image;
     struct raft_event event = {.time = (raft_time)member->now_ms,
                                .type = RAFT_START,
@@ -76,8 +47,7 @@ static bool take_first_step(struct bzs_member *member, struct bzs_ballot ballot)
 bool bzs_start_from_files(struct bzs_member *member) {
     struct bzs_ballot ballot = bzs_journal_ballot(member->journal);
     struct raft *raft = &member->raft;
-    static pthread_once_t has_heap = PTHREAD_ONCE_INIT;
-    pthread_once(&has_heap, set_heap);
+    bzs_reserve_install();
     if (member->has_raft)
         raft_close(raft, NULL);
     memset(raft, 0, sizeof(*raft));

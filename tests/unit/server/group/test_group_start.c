@@ -1,11 +1,13 @@
 /* A member that cannot start; those that run are in integration/. */
 #include <criterion/criterion.h>
 #include <errno.h>
+#include <raft.h>
 #include <string.h>
 #include <unistd.h>
 
 #include <blitzdb/agreed.h>
 
+#include "consensus/reserve.h"
 #include "group/group.h"
 #include "refuse_allocations.h"
 #include "telemetry/messages.h"
@@ -55,4 +57,23 @@ Test(group_start, gives_everything_back) {
     cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
     bzs_standing_deinit(&standing);
     tmpdir_remove(&dir);
+}
+
+/* A list that libraft grows keeps its members, whichever of its blocks come from the reserve. */
+Test(group_start, libraft_is_never_refused) {
+    static const char *const addresses[] = {"a:1@2", "b:1@2", "c:1@2", "d:1@2"};
+    struct raft_configuration members;
+    bzs_reserve_install();
+    raft_configuration_init(&members);
+
+    for (unsigned i = 0; i < 4; i++) {
+        allocations_left = i == 1 || i == 2 ? 0 : -1;
+        int result = raft_configuration_add(&members, i + 1, addresses[i], RAFT_VOTER);
+        allocations_left = -1;
+        cr_assert_eq(result, 0);
+    }
+
+    for (unsigned i = 0; i < 4; i++)
+        cr_assert_str_eq(members.servers[i].address, addresses[i]);
+    raft_configuration_close(&members);
 }
