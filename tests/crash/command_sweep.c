@@ -209,12 +209,13 @@ static void free_outcome(struct outcome *outcome) {
     free(outcome->state.bytes);
 }
 
-/** Writes one command of a line, with its line end. */
+/** Writes one command of a line, with its line end. An @ before a name stands for itself. */
 static void expand(const char *command, size_t size, char text_out[TEXT_MAX]) {
     size_t used = 0;
     for (size_t i = 0; i < size; i++) {
-        size_t times = command[i] == '@' ? LONG_WORD : 1;
-        memset(text_out + used, command[i] == '@' ? 'x' : command[i], times);
+        bool is_long = command[i] == '@' && strspn(command + i + 1, "_abcdefghijklmnopqrstuvwxyz") == 0;
+        size_t times = is_long ? LONG_WORD : 1;
+        memset(text_out + used, is_long ? 'x' : command[i], times);
         used += times;
     }
     memcpy(text_out + used, "\r\n", 3);
