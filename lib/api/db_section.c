@@ -64,7 +64,7 @@ blitzdb_status blitzdb_watch_create(blitzdb *db, const void *key, size_t key_siz
     watch->watch.hash = spot.hash;
     watch->watch.selected = db->keyspace;
     watch->watch.was_present = is_present(watch, bzd_now_ms(db->core));
-    status = bzd_watchers_add(&spot.shard->watchers, env, &watch->watch);
+    status = bzd_shard_watch(spot.shard, env, &watch->watch);
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_write_release);
     if (status == BLITZDB_OK)
         *watch_out = watch;
@@ -91,7 +91,7 @@ void blitzdb_watch_destroy(blitzdb_watch *watch) {
         return;
     const blitzdb_env *env = &watch->db->core->env;
     bzd_rwlock_write_acquire(&watch->shard->lock);
-    bzd_watchers_remove(&watch->shard->watchers, env, &watch->watch);
+    bzd_shard_unwatch(watch->shard, env, &watch->watch);
     bzd_rwlock_write_release(&watch->shard->lock);
     bzd_free(env, watch);
 }

@@ -163,7 +163,8 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         goto general;
     struct bzd_core *core = kept_db->core;
     if (LIKELY(atomic_load_explicit(&kept_db->lane, memory_order_relaxed) == lane) &&
-        LIKELY(core->logging == has_log) && LIKELY(shard->watchers == NULL) &&
+        LIKELY(core->logging == has_log) &&
+        LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
         LIKELY(atomic_load_explicit(&lane->detours, memory_order_relaxed) == 0)) {
         uint8_t *block = find(&look, lane->keyspace, kept_key, key_size);
         uint64_t position = 0;

@@ -224,7 +224,7 @@ void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, st
 
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
-    if (shard->watchers != NULL && !shard->is_muted)
+    if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
     if (is_followed(shard, ref)) {
         (void)change_followed(shard, hash, ref, 0, false);
@@ -316,4 +316,17 @@ void bzd_shard_forget(struct bzd_shard *shard) {
     }
     atomic_store_explicit(&shard->entry_bytes, 0, memory_order_relaxed);
     (void)note_table(shard);
+}
+
+blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
+    blitzdb_status status = bzd_watchers_add(&shard->watchers, env, watch);
+    if (status == BLITZDB_OK)
+        shard->watched |= UINT64_C(1) << watch->hash % 64;
+    return status;
+}
+
+void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
+    bzd_watchers_remove(&shard->watchers, env, watch);
+    if (shard->watchers == NULL)
+        shard->watched = 0;
 }

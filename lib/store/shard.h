@@ -36,6 +36,7 @@ struct bzd_shard {
     /* guarded by `lock` */
     struct bzd_table table;
     struct bzd_arena *arena;
+    uint64_t watched; /**< a bit for each remainder by 64 that a watched hash has had since nobody watched */
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_followers *followers; /**< of the store; NULL: it has none */
     struct bzd_home home;                  /**< of the pages that writes to its collections make */
@@ -92,9 +93,18 @@ static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uin
 /** Whether it has: the entry has expired, or all of its few elements have. */
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms);
 
+/** NO_MEMORY: the watch was not added. */
+blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
+void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
+
+/** False for most keys while few are watched, so that the processor foresees it. */
+static inline bool bzd_shard_may_be_watched(const struct bzd_shard *shard, uint64_t hash) {
+    return (shard->watched >> hash % 64 & 1) != 0;
+}
+
 /** Tells who watches a key that it was written. */
 static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
-    if (shard->watchers != NULL && !shard->is_muted)
+    if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_put(shard->watchers, hash);
 }
 

@@ -2,8 +2,8 @@
  * @file
  * @brief Watched keys: who asked to be told whether a key changes, by shard.
  *
- * A shard that nobody watches has no list: its `watchers` is NULL, and that is all a write looks at.
- * Otherwise it is a small chained hash table of watches, which every key is looked up in that gets an entry.
+ * A shard that nobody watches has no list: its `watchers` is NULL. Otherwise it is a small chained
+ * hash table of watches, in which a key that gets an entry is looked up if bzd_shard_may_be_watched().
  * A watch knows the hash of its key, which is keyed by the database's secret and by the keyspace: two keys
  * with the same 64 bits would be one, which marks a watch too often, never too seldom.
  *

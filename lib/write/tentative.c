@@ -140,7 +140,7 @@ static blitzdb_status watch_keys_in_use(struct bzd_section *section) {
     for (struct bzd_kept *kept = section->tentative->in_use; kept != NULL; kept = kept->next_in_use) {
         kept->watch.alarm = &section->tentative->has_lost;
         if (kept->watch.link == NULL &&
-            bzd_watchers_add(&kept->spot.shard->watchers, &section->core->env, &kept->watch) != BLITZDB_OK)
+            bzd_shard_watch(kept->spot.shard, &section->core->env, &kept->watch) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
     }
     return BLITZDB_OK;
@@ -293,7 +293,7 @@ static void become_ordinary(struct bzd_section *section) {
         bool is_final = kept->is_in_use && bzd_kept_is_changed(kept);
         next = kept->next;
         if (kept->watch.link != NULL)
-            bzd_watchers_remove(&shard->watchers, env, &kept->watch);
+            bzd_shard_unwatch(shard, env, &kept->watch);
         if (is_final)
             bzd_shard_note_put(shard, kept->spot.hash);
         if (is_final && tentative->resumed_ms != 0) /* for who began to count during a pause */

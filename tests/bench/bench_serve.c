@@ -1,4 +1,4 @@
-/* What the calls of a program lose while it serves its database to 50 clients. Takes 25 seconds.
+/* What the calls of a program lose while it serves its database to 50 clients. Takes a minute.
  *
  * The program has one processor; the server and the clients share another. Both sides read nine times and
  * write once, on the same 100,000 keys. Short phases take turns, and the median of their ratios is reported:
@@ -14,7 +14,7 @@
 #include "rng.h"
 #include "served.h"
 
-enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, TURNS = 33, WARMING_MS = 15, PHASE_MS = 40 };
+enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, TURNS = 75, WARMING_MS = 15, PHASE_MS = 40 };
 
 struct load {
     const char *name;
