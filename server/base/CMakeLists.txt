@@ -10,9 +10,10 @@ add_library(
     words.c
     keyed_hash.c
     map.c
+    shared_library.c
     utf8.c)
 target_include_directories(blitzdb_server_base PUBLIC .. PRIVATE ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(
     blitzdb_server_base
     PUBLIC blitzdb::blitzdb_static Threads::Threads
-    PRIVATE blitzdb_warnings blitzdb_hardening)
+    PRIVATE ${CMAKE_DL_LIBS} blitzdb_warnings blitzdb_hardening)

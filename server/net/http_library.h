@@ -10,16 +10,17 @@
 
 #include <microhttpd.h>
 
-/** The functions that are called. */
+/** What is used, without `MHD_`. */
+#define BZS_HTTP_NAMES(X)                                                                                    \
+    X(add_response_header)                                                                                   \
+    X(create_response_from_buffer)                                                                           \
+    X(destroy_response)                                                                                      \
+    X(get_connection_info) X(lookup_connection_value) X(queue_response) X(start_daemon) X(stop_daemon)
+
+/** Their addresses. */
 struct bzs_http_library {
-    __typeof__(MHD_start_daemon) *start_daemon;
-    __typeof__(MHD_stop_daemon) *stop_daemon;
-    __typeof__(MHD_lookup_connection_value) *lookup_connection_value;
-    __typeof__(MHD_get_connection_info) *get_connection_info;
-    __typeof__(MHD_create_response_from_buffer) *create_response_from_buffer;
-    __typeof__(MHD_add_response_header) *add_response_header;
-    __typeof__(MHD_queue_response) *queue_response;
-    __typeof__(MHD_destroy_response) *destroy_response;
+#define BZS_HTTP_MEMBER(name) __typeof__(MHD_##name) *(name);
+    BZS_HTTP_NAMES(BZS_HTTP_MEMBER)
 };
 
 /** Theirs, once the library is loaded. */

@@ -9,9 +9,15 @@
 #include "settings/config_place.h"
 #include "tls/library.h"
 
+/** GnuTLS reads no more certificates from a file. */
+enum { BZS_CHAIN_MAX = 16 };
+
 /** Constant once read. Zeroed is initialized. */
 struct bzs_credentials {
     gnutls_certificate_credentials_t all;
+    gnutls_pcert_st chain[BZS_CHAIN_MAX]; /**< what is shown, the own certificate first */
+    unsigned chain_count;
+    gnutls_privkey_t signer;
     int64_t expires_s; /**< Unix time at which the own certificate does */
     bool has_rsa_key;
 };
@@ -20,8 +26,5 @@ struct bzs_credentials {
 bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
                           const struct bzs_config_place *place);
 void bzs_credentials_deinit(struct bzs_credentials *credentials);
-
-/** Why the certificate that a client or server has shown is not believed; NULL: it is. */
-const char *bzs_credentials_doubt(gnutls_session_t session, bool is_server);
 
 #endif

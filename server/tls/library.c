@@ -1,27 +1,16 @@
 #include "tls/library.h"
 
-#include <dlfcn.h>
 #include <pthread.h>
-#include <string.h>
+
+#include "base/shared_library.h"
 
 struct bzs_gnutls bzs_gnutls;
 
-static char trouble[256];
+static char trouble[BZS_LOADER_TROUBLE_SIZE];
 
 static void load(void) {
-#define NAME(name) "gnutls_" #name,
-    static const char names[][56] = {BZS_GNUTLS_NAMES(NAME)};
-    void *addresses[sizeof(names) / sizeof(names[0])];
-    _Static_assert(sizeof(addresses) == sizeof(bzs_gnutls), "POSIX: a function's address is like any other");
-    void *library = dlopen("libgnutls.so.30", RTLD_NOW | RTLD_LOCAL);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        addresses[i] = library != NULL ? dlsym(library, names[i]) : NULL;
-        if (addresses[i] == NULL) {
-            strncpy(trouble, dlerror(), sizeof(trouble) - 1);
-            return;
-        }
-    }
-    memcpy(&bzs_gnutls, addresses, sizeof(addresses));
+#define NAME(name) "gnutls_" #name "\0"
+    bzs_shared_library_load("libgnutls.so.30", BZS_GNUTLS_NAMES(NAME), &bzs_gnutls, trouble);
 }
 
 const char *bzs_gnutls_load(void) {

@@ -1,13 +1,15 @@
 #!/usr/bin/python3
 """TLS beside Redis: processor time of the server for an operation and for a connection, and memory of an idle one.
 
-    bench_tls.py --server BLITZDB_SERVER --redis PROGRAM [--parts operations,connections]
+    bench_tls.py --server BLITZDB_SERVER --benchmark BLITZDB_BENCHMARK --redis PROGRAM [--parts operations,connections]
 
-The servers take turns; times are medians of the rounds. No session is resumed. Needs redis-benchmark and openssl.
+The servers take turns; times are medians of the rounds. No session is resumed, and the client offers one group
+for the key exchange, so that both servers do the same work. Needs two processors, redis-benchmark and openssl.
 """
 
 import argparse
 import contextlib
+import json
 import socket
 import statistics
 import subprocess
@@ -19,7 +21,7 @@ sys.path.append(str(Path(__file__).parent.parent / "integration"))
 from certificates import CURVE, RSA, Certificates  # noqa: E402
 from server_process import free_port  # noqa: E402
 
-ROUNDS = 3
+ROUNDS = 7
 CONNECTIONS = 50  # of a round
 
 
@@ -27,9 +29,10 @@ class Server:
     def __init__(self, program, certificates, auth_clients):
         self.port = free_port()
         self.context = certificates.context(certificates.client)
+        self.context.set_ecdh_curve("X25519")
         self.idle = []
         self.process = subprocess.Popen(
-            [program, "--port", "0", "--bind", "127.0.0.1", "--save", "",
+            ["taskset", "-c", "0", program, "--port", "0", "--bind", "127.0.0.1", "--save", "",
              *certificates.server_arguments(self.port, auth_clients)], stdout=subprocess.PIPE)
         if not any(b"Ready to accept" in line for line in self.process.stdout):
             sys.exit(f"{program} did not start")
@@ -63,11 +66,22 @@ def running(options, *how):
         yield [stack.enter_context(contextlib.closing(Server(program, *how))) for program in (options.server, options.redis)]
 
 
-def operation_us(server, command, pipeline):
-    """With the handshakes of its 50 connections."""
+def load(server, program, *words):
+    return subprocess.run(["taskset", "-c", "1", program, "--tls", "--insecure", "-p", str(server.port), "-d", "64",
+                           "-r", "100000", *map(str, words)], check=True, capture_output=True).stdout
+
+
+def operation_us(server, benchmark, command, pipeline):
+    """Under the load of bench_server.py."""
+    printed = load(server, benchmark, "-P", pipeline, "--ratio", "1:0" if command == "SET" else "0:1", "--warm-up", 0.1,
+                   "--duration", 0.5, "--server-pid", server.process.pid, "--json", "--quiet")
+    return json.loads(printed)["server_cpu_us_per_operation"]
+
+
+def waiting_operation_us(server, command, pipeline):
+    """redis-benchmark is slower than the server, which sleeps between its requests. With 50 handshakes."""
     count, before = 50000 if pipeline == 1 else 400000, server.cpu_us()
-    subprocess.run(["redis-benchmark", "--tls", "--insecure", "-p", str(server.port), "-t", command, "-d", "64",
-                    "-r", "100000", "-n", str(count), "-P", str(pipeline)], check=True, capture_output=True)
+    load(server, "redis-benchmark", "-P", pipeline, "-t", command, "-n", count)
     return (server.cpu_us() - before) / count
 
 
@@ -94,7 +108,9 @@ def operations(options):
     with Certificates() as certificates, running(options, certificates, "no") as servers:
         for pipeline, goal in ((1, "<= 0.85"), (16, "<= 0.6")):
             for command in ("SET", "GET"):
-                compare(f"µs a {command}, pipeline {pipeline}", goal, servers, operation_us, command, pipeline)
+                title = f"µs a {command}, pipeline {pipeline}"
+                compare(title, goal, servers, operation_us, options.benchmark, command, pipeline)
+                compare(title + ", redis-benchmark", goal, servers, waiting_operation_us, command, pipeline)
 
 
 def connections(options):
@@ -108,6 +124,7 @@ def connections(options):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
+    parser.add_argument("--benchmark", required=True)
     parser.add_argument("--redis", required=True)
     parser.add_argument("--parts", default="operations,connections")
     options = parser.parse_args()

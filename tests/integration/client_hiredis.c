@@ -1,11 +1,14 @@
-/* The hiredis client, synchronous and pipelined, over TCP and the Unix socket. Arguments: port, socket path.
- */
+/* The hiredis client, synchronous and pipelined, over TCP and the Unix socket.
+ * Arguments: port, socket path, and for TLS the authority, or that with a certificate and its key. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <hiredis.h>
+#if HAS_SSL
+#include <hiredis_ssl.h>
+#endif
 
 static void expect(int fact, const char *what) {
     if (!fact) {
@@ -54,9 +57,25 @@ static void work(redisContext *context) {
     redisFree(context);
 }
 
+static void secure(redisContext *context, char **files) {
+#if HAS_SSL
+    redisSSLContext *ssl = redisCreateSSLContext(files[0], NULL, files[1], files[1] != NULL ? files[2] : NULL,
+                                                 "localhost", NULL);
+    expect(ssl != NULL && redisInitiateSSLWithContext(context, ssl) == REDIS_OK, "shake hands");
+    redisFreeSSLContext(ssl);
+#else
+    (void)context;
+    (void)files;
+    expect(0, "this hiredis has TLS");
+#endif
+}
+
 int main(int argc, char **argv) {
-    expect(argc == 3, "two arguments");
-    work(redisConnect("127.0.0.1", atoi(argv[1])));
+    expect(argc >= 3, "two arguments");
+    redisContext *context = redisConnect("127.0.0.1", atoi(argv[1]));
+    if (argc > 3)
+        secure(context, argv + 3);
+    work(context);
     work(redisConnectUnix(argv[2]));
     return 0;
 }

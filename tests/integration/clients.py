@@ -6,7 +6,7 @@
 CLIENT is redis-cli, redis-benchmark, hiredis, python3-redis, php, ruby, perl, lua, ioredis or node-redis. The two from npm are installed
 into FOLDER, which is part of a build, not of the tree. Exit status 77: the client is not on this machine.
 With --tls the client works through TLS, once without and once with a certificate of its own; that is for redis-cli,
-redis-benchmark, python3-redis, php, ioredis, node-redis and redigo.
+redis-benchmark, hiredis, python3-redis, php, ioredis, node-redis and redigo.
 """
 
 import argparse
@@ -125,7 +125,7 @@ def hiredis(server, options):
     if options.program is None:
         print("the hiredis program was not built")
         sys.exit(SKIPPED)
-    print(run(options.program, str(server.port), server.socket).strip())
+    print(run(options.program, str(server.port), server.socket, *server.files).strip())
 
 
 def python3_redis(server, _):

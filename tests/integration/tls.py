@@ -17,7 +17,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from attack_tools import wait_until  # noqa: E402
-from certificates import RSA, Certificates  # noqa: E402
+from certificates import CURVE, RSA, Certificates, openssl  # noqa: E402
 from server_process import ServerProcess, free_port, stopped_at_end  # noqa: E402
 from wire import Client, Failure, ask, client_of, connect, encode, expect, receive, receive_rest  # noqa: E402
 
@@ -176,6 +176,37 @@ def case_client_certificates(server):
             server.turns_away(server.context(version), "ertificate")
         server.restart("--tls-auth-clients", "yes", "--tls-ca-cert-dir", other.folder)
         server.visit(server.context(NEW, other.issue("later")))
+
+
+def case_expiring(server):
+    """A certificate that was let in is turned away once its only second is over."""
+    def is_let_in(identity):
+        with contextlib.suppress(ssl.SSLError, ConnectionError):
+            return server.visit(server.context(NEW, identity))
+
+    own = server.certificates
+    server.set("tls-auth-clients", "yes")
+    wait_until(lambda: is_let_in(own.issue("brief", days=0)), "one is let in")
+    with server.saying("has expired"):
+        wait_until(lambda: not is_let_in(own.paths("brief")), "it is turned away")
+
+
+def case_signatures(server):
+    """Every kind of key signs in every way that a client may ask for."""
+    both = ("-tls1_2", "-tls1_3")
+    for kind, ways in (
+        (RSA, {"RSA+SHA256": both[:1], "RSA+SHA512": both[:1], "rsa_pss_rsae_sha256": both, "rsa_pss_rsae_sha384": both}),
+        (CURVE, {"ECDSA+SHA256": both, "ECDSA+SHA512": both[:1]}),
+        (("ec", "-pkeyopt", "ec_paramgen_curve:P-384"), {"ECDSA+SHA384": both}),
+        (("ed25519",), {"ed25519": both}),
+    ):
+        certificate, key = server.certificates.issue("signing", kind=kind)
+        server.restart("--tls-cert-file", certificate, "--tls-key-file", key)
+        for way, versions in ways.items():
+            for version in versions:
+                answer = openssl("s_client", "-quiet", "-connect", "127.0.0.1:%d" % server.port, version, "-sigalgs", way,
+                                 given=b"QUIT\r\n")
+                expect(answer == b"+OK\r\n", "%s %s: %r" % (way, version, answer))
 
 
 def case_reset(server):
