@@ -248,6 +248,7 @@ if(TARGET blitzdb_server_core)
         blitzdb_add_unit_test(server/settings/config_group blitzdb_server_core -Wl,--wrap=strdup)
         blitzdb_add_unit_test(server/cluster/moves blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
                               -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_rest,--wrap=bzs_group_propose,--wrap=bzs_group_send_note)
+        blitzdb_add_unit_test(server/group/crowd blitzdb_group)
         blitzdb_add_unit_test(server/group/links blitzdb_group -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
         blitzdb_add_unit_test(server/group/group_start blitzdb_group
                               -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)
@@ -596,6 +597,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(integration 600 sharding ${BLITZDB_PYTHON} ${scripts}/sharding.py $<TARGET_FILE:blitzdb-server>)
+        if(sanitizer_at EQUAL -1)
+            blitzdb_add_script(integration 600 sharding_partitions ${BLITZDB_PYTHON} ${scripts}/sharding_partitions.py
+                               $<TARGET_FILE:blitzdb-server> --tls=$<BOOL:${BLITZDB_HAS_TLS}>)
+        endif()
         blitzdb_add_script(integration 300 group_links ${BLITZDB_PYTHON} ${scripts}/group_links.py $<TARGET_FILE:blitzdb-server>
                            $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
     endif()

@@ -92,7 +92,7 @@ bool bzs_office_agree(struct bzs_office *office) {
     struct bzs_cluster *cluster = office->cluster;
     uint64_t position = blitzdb_log_position(cluster->place.db);
     cluster->awaits_agreement = true;
-    bzs_group_propose(cluster->group);
+    bzs_group_propose(cluster->group, 0);
     while (bzs_office_lasts(office) &&
            bzs_standing_progress(cluster->place.standing, office->reign, 0).agreed < position)
         bzs_cluster_rest(cluster, cluster->election_ms);
@@ -238,7 +238,7 @@ bool bzs_office_sweep(struct bzs_office *office) {
     for (const struct bzs_key_name *key = strays.first; key != NULL && is_good; key = key->next)
         is_good = bzs_office_delete(office, (struct bzs_slice){key->data, key->size});
     bzs_key_set_clear(&strays);
-    bzs_group_propose(office->cluster->group);
+    bzs_group_propose(office->cluster->group, 0);
     if (!is_good)
         return false;
     office->sweep_cursor = walk.cursor;

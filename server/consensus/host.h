@@ -28,6 +28,8 @@ struct bzs_member_host {
     void (*tell)(void *user, bool is_progress_only);
     /** Has bzs_member_work() called once, beside the turns; never before the last such call has ended. */
     void (*begin_work)(void *user);
+    /** Whether it should not propose yet; then the host gives it another turn soon. May be NULL. */
+    bool (*lingers)(void *user);
     /** The order is over; `failure` is a constant text, or NULL. */
     void (*answer)(void *user, const char *failure);
     /** A line for the operator. */

@@ -166,6 +166,11 @@ static void propose(struct bzs_member *member) {
     }
 }
 
+static bool lingers(const struct bzs_member *member) {
+    const struct bzs_member_host *host = member->setup.host;
+    return host->lingers != NULL && bzs_member_may_propose(member) && host->lingers(member->setup.user);
+}
+
 /** A reign begins behind a barrier: when that is applied, so is all that anybody has acknowledged. */
 static void lead(struct bzs_member *member) {
     uint64_t last = bzs_journal_last(member->journal);
@@ -178,9 +183,11 @@ static void lead(struct bzs_member *member) {
         member->beats = 0;
         member->next_beat_ms = member->now_ms + 1;
     }
+    bool is_early = lingers(member);
     bzs_showing_update(member); /* replies leave while the disk is waited for */
     bzs_roster_promote(member);
-    propose(member);
+    if (!is_early)
+        propose(member);
     bzs_steps_persist(member);
 }
 

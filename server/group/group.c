@@ -10,6 +10,7 @@
 #include <blitzdb/snapshot.h>
 
 #include "base/clock.h"
+#include "group/crowd.h"
 #include "group/links.h"
 #include "journal/files.h"
 #include "telemetry/messages.h"
@@ -58,6 +59,7 @@ struct bzs_group_thread {
     bool has_work, is_over;
 
     /* Atomic */
+    struct bzs_crowd crowd;
     _Atomic int attention;
     _Atomic bool has_mail, stops;
 };
@@ -85,6 +87,11 @@ static void tell(void *user, bool is_progress_only) {
         group->place.tell(group->place.user, is_progress_only);
 }
 
+static bool lingers(void *user) {
+    struct bzs_group_thread *group = user;
+    return bzs_crowd_lingers(&group->crowd, bzs_clock_ns(CLOCK_MONOTONIC));
+}
+
 static void begin_work(void *user) {
     struct bzs_group_thread *group = user;
     announce(group, &group->has_work);
@@ -104,8 +111,12 @@ static void say(void *user, bool is_warning, const char *text) {
     bzs_say(group->place.messages, is_warning ? BZS_WARNING : BZS_NOTICE, "group: %s", text);
 }
 
-static const struct bzs_member_host host = {
-    .send = send_letter, .tell = tell, .begin_work = begin_work, .answer = answer, .say = say};
+static const struct bzs_member_host host = {.send = send_letter,
+                                            .tell = tell,
+                                            .lingers = lingers,
+                                            .begin_work = begin_work,
+                                            .answer = answer,
+                                            .say = say};
 
 /* ---- The threads ---- */
 
@@ -150,6 +161,9 @@ static void *run(void *argument) {
         if (group->has_mail)
             take_mail(group);
         due_ms = bzs_member_turn(group->member);
+        if (due_ms > BZS_CROWD_LINGER_MS && group->crowd.until_ns != 0 &&
+            bzs_member_may_propose(group->member))
+            due_ms = BZS_CROWD_LINGER_MS;
     }
     announce(group, &group->is_over);
     if (due_ms < 0)
@@ -187,8 +201,8 @@ const char *bzs_group_address(const struct bzs_group_thread *group) {
     return group->place.config->group.address;
 }
 
-void bzs_group_propose(struct bzs_group_thread *group) {
-    if (atomic_exchange(&group->attention, ASKED) == ASLEEP)
+void bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
+    if (bzs_crowd_join(&group->crowd, clients) && atomic_exchange(&group->attention, ASKED) == ASLEEP)
         bzs_links_wake(group->links);
 }
 

@@ -43,8 +43,9 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
 /** The own address. */
 const char *bzs_group_address(const struct bzs_group_thread *group);
 
-/** Has all proposed that was written so far. A system call only if the thread sleeps. */
-void bzs_group_propose(struct bzs_group_thread *group);
+/** Has all proposed that was written so far, for which so many more `clients` wait. A system call only if the
+ * thread sleeps. */
+void bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
 
 /** Has an image written soon. */
 void bzs_group_save(struct bzs_group_thread *group);

@@ -27,7 +27,8 @@ const char *bzs_group_address(const struct bzs_group_thread *group) {
     return "";
 }
 
-void bzs_group_propose(struct bzs_group_thread *group) {
+void bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
+    (void)clients;
     (void)group;
 }
 

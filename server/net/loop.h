@@ -67,6 +67,7 @@ struct bzs_loop {
     struct bzs_mail mail;       /**< the envelopes being delivered */
     bool watches_soft_limits;   /**< a client is above its soft limit of output */
     bool must_write_out;        /**< a client wrote in this turn: hand the log over before answering */
+    unsigned newly_held;        /**< connections, since it has last asked for a sync */
     bool must_sync;             /**< replies were held, or clients wait, and the syncer was not asked */
     unsigned gather_turns;      /**< turns that may still pass before it is asked */
     uint64_t durable_seen;      /**< what waits for this position or less has been let go */

@@ -25,6 +25,7 @@ static void hold(struct bzs_loop *loop, struct bzs_connection *connection, uint6
     begin_to_await(loop);
     bzs_connection_hold(connection, log_position);
     bzs_link_append(&loop->held, &connection->held);
+    loop->newly_held++;
     loop->must_sync = true;
 }
 
@@ -145,10 +146,11 @@ static void ask_or_gather(struct bzs_loop *loop, bool is_drained) {
         return;
     }
     if (loop->worker.server->group != NULL)
-        bzs_group_propose(loop->worker.server->group);
+        bzs_group_propose(loop->worker.server->group, loop->newly_held);
     else
         bzs_syncer_request(&loop->worker.server->syncer);
     loop->must_sync = false;
+    loop->newly_held = 0;
     loop->gather_turns = GATHER_TURNS;
 }
 

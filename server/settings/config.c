@@ -197,6 +197,8 @@ const char *bzs_config_value(struct bzs_config *config, size_t index, char *buff
     const struct bzs_setting *setting = bzs_setting_find(bzs_config_name(index));
     if (setting != NULL)
         bzs_config_show(config, setting, buffer, buffer_size);
+    else if (config->group.address != NULL && strcmp(bzs_config_name(index), "cluster-enabled") == 0)
+        snprintf(buffer, buffer_size, "yes");
     else
         snprintf(buffer, buffer_size, "%s", bzs_inert_settings[index - bzs_setting_count].value);
     return buffer;

@@ -87,6 +87,7 @@ def one_group(group):
     same([line.split()[3] for line in other.ask("CLUSTER", "REPLICAS", name)], [name, name])
     same(leader.ask("CLUSTER", "MYSHARDID"), other.ask("CLUSTER", "MYSHARDID"))
     same((info(other, "state"), info(other, "known_nodes")), ("ok", "3"))
+    same(other.ask("CONFIG", "GET", "cluster-enabled")[1], b"yes")
     for key, tag in (("", ""), ("x{ä}{b}", "ä"), ("{}{b}", "{}{b}"), ("{{b}}", "{b"), ("}{", "}{")):
         same(other.ask("CLUSTER", "KEYSLOT", key), slot_of(tag))
     same(leader.ask("MSET", "a", 1, "{a}2", 2, "b", 3), b"OK")

@@ -8,7 +8,7 @@
 # Shown: the service becomes ready by its own message, under all of the unit's restrictions; it runs as its user without
 # capabilities, with a filter for system calls, in folders of the right modes; it keeps data over stop and start, and over
 # a kill, after which it is started again; a reload keeps the process; what cannot listen is tried until it can, and
-# leaves the socket of another instance alone; and a bad configuration is not tried twice.
+# leaves the socket of another instance alone; three instances make a group; and a bad configuration is not tried twice.
 # server/packaging/boot_debian.sh boots the same unit as the Debian packages install it.
 set -u
 
@@ -129,6 +129,18 @@ check "the first one cannot come back" inside sh -c '! systemctl start blitzdb-s
 check "and leaves the socket of the second one" inside redis-cli -s /run/blitzdb/second/socket PING
 check "until that one stops" inside systemctl stop blitzdb@second
 until_true "then it has its port" is SubState running
+for number in 7412 7413 7414; do
+    printf 'port %s\ndir /var/lib/blitzdb/%s\ngroup-address localhost:%s\ngroup localhost:7412,localhost:7413,localhost:7414\n' \
+        $number $number $number | inside tee /etc/blitzdb/$number.conf >/dev/null
+    check "a member is ready without waiting for its group" inside systemctl start blitzdb@$number
+done
+port=7412 expected=OK
+until_true "the group takes data" answers -c SET key shared
+expected=shared
+for number in 7412 7413 7414; do
+    check "a member restarts" inside systemctl restart blitzdb@$number
+    until_true "and the group has its data" answers -c GET key
+done
 check "a bad setting" inside sh -c 'echo "port nonsense" >>/etc/blitzdb/blitzdb.conf; ! systemctl restart blitzdb-server'
 check "is told by the exit status" is ExecMainStatus 1
 check "and not tried again" is ActiveState failed

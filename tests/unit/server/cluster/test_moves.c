@@ -86,8 +86,9 @@ static void attend(struct side *side) {
         continue;
 }
 
-void __wrap_bzs_group_propose(struct bzs_group_thread *group);
-void __wrap_bzs_group_propose(struct bzs_group_thread *group) {
+void __wrap_bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
+void __wrap_bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
+    (void)clients;
     (void)group;
     pass_moment();
 }
