@@ -15,7 +15,11 @@
     X(add_response_header)                                                                                   \
     X(create_response_from_buffer)                                                                           \
     X(destroy_response)                                                                                      \
-    X(get_connection_info) X(lookup_connection_value) X(queue_response) X(start_daemon) X(stop_daemon)
+    X(get_connection_info)                                                                                   \
+    X(lookup_connection_value)                                                                               \
+    X(queue_response)                                                                                        \
+    X(start_daemon)                                                                                          \
+    X(stop_daemon)
 
 /** Their addresses. */
 struct bzs_http_library {

@@ -14,9 +14,16 @@
     X(EVP_PKEY_CTX_free)                                                                                     \
     X(EVP_PKEY_CTX_new)                                                                                      \
     X(EVP_PKEY_CTX_set_rsa_padding)                                                                          \
-    X(EVP_PKEY_CTX_set_rsa_pss_saltlen) X(EVP_PKEY_CTX_set_signature_md) X(EVP_PKEY_free)                    \
-        X(EVP_PKEY_get_base_id) X(EVP_PKEY_get_bits) X(EVP_PKEY_get_size) X(EVP_PKEY_sign)                   \
-            X(EVP_PKEY_sign_init) X(EVP_get_digestbyname) X(d2i_AutoPrivateKey)
+    X(EVP_PKEY_CTX_set_rsa_pss_saltlen)                                                                      \
+    X(EVP_PKEY_CTX_set_signature_md)                                                                         \
+    X(EVP_PKEY_free)                                                                                         \
+    X(EVP_PKEY_get_base_id)                                                                                  \
+    X(EVP_PKEY_get_bits)                                                                                     \
+    X(EVP_PKEY_get_size)                                                                                     \
+    X(EVP_PKEY_sign)                                                                                         \
+    X(EVP_PKEY_sign_init)                                                                                    \
+    X(EVP_get_digestbyname)                                                                                  \
+    X(d2i_AutoPrivateKey)
 #define MEMBER(name) __typeof__(name) *(name);
 #define NAME(name) #name "\0"
 
