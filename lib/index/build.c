@@ -101,7 +101,7 @@ static bool fill_tree(struct bzd_index *index, unsigned tree, const struct bzd_b
         return false;
     const struct bzd_pair *pairs = sort_pairs((void *)unsorted->data, spare, count);
     for (size_t i = 0; i < count && !index->has_failed; i++)
-        bzd_index_change(index, &index->trees[tree], pairs[i], true);
+        bzd_index_add(index, tree, pairs[i]);
     bzd_free(unsorted->env, spare);
     return !index->has_failed;
 }

@@ -2,6 +2,13 @@
 
 #include <math.h>
 
+void bzd_field_set_source(struct bzd_field *field, const char *name) {
+    field->source = bzd_slice_of(name, strlen(name));
+    field->hash = bzd_heap_hash(field->heap, field->source);
+    if (field->is.kind == BLITZDB_FIELD_NUMBER)
+        field->is.format = BLITZDB_NUMBER_FLOATING;
+}
+
 static uint64_t hash_of_folded(const struct bzd_hash_key *key, struct bzd_slice word) {
     uint64_t hash = 0;
     for (size_t at = 0; at < word.size;) {
@@ -25,7 +32,11 @@ uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word) 
 }
 
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms) {
-    return bzd_field_read(field, bzd_field_hash(field), entry, now_ms);
+    if (field->source.data == NULL)
+        return bzd_field_member(field, entry);
+    struct bzd_slice value = bzd_type_hash_value(field->heap, entry, field->source, field->hash, now_ms);
+    return field->is.kind != BLITZDB_FIELD_VECTOR || value.size == field->is.size ? value
+                                                                                  : bzd_slice_of(NULL, 0);
 }
 
 /** NaN if it is no number. Up to 15 digits and their power of ten are exact, so the quotient is the nearest
@@ -88,6 +99,34 @@ bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uin
     return true;
 }
 
+/** Reads 1 to 8 digits at once; below 0 if the text is something else. The 7 bytes before it can be read. */
+static inline int64_t read_digits(struct bzd_slice text) {
+    const uint64_t ones = UINT64_MAX / 255;
+    if (text.size - 1 >= 8)
+        return -1;
+    uint64_t digits = bzd_load_u64((const uint8_t *)text.data + text.size - 8) ^ ones * '0';
+    digits &= UINT64_MAX << (64 - 8 * text.size);
+    if (((digits | (digits + ones * 6)) & ones * 0xF0) != 0)
+        return -1;
+    digits = (digits * 10 + (digits >> 8)) & 0x00FF00FF00FF00FF;
+    digits = (digits * 100 + (digits >> 16)) & 0x0000FFFF0000FFFF;
+    return (uint32_t)(digits * 10000 + (digits >> 32));
+}
+
+uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
+                           uint64_t codes_out[]) {
+    const bool is_text = field->source.data != NULL; /* behind the head of its page, or a long name */
+    for (uint64_t left = some; left != 0; left &= left - 1) {
+        const int i = __builtin_ctzll(left);
+        const int64_t whole = is_text ? read_digits(bytes[i]) : -1;
+        if (whole >= 0)
+            codes_out[i] = bzd_bits_of_double((double)whole) | BZD_CODE_SIGN;
+        else if (!bzd_field_number(field, bytes[i], &codes_out[i]))
+            some ^= (uint64_t)1 << i;
+    }
+    return some;
+}
+
 bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]) {
     static const blitzdb_field parts = {.separator = ','};
     if (bytes.data == NULL)
@@ -119,4 +158,25 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
         return false;
     codes->code = bzd_code_of_word(field, codes->word);
     return true;
+}
+
+struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code) {
+    enum { SEARCHED_MAX = 256 }; /* bytes: it is done for each word */
+    struct bzd_codes codes = {.bytes = bzd_field_stored(field, entry)};
+    struct bzd_slice word = {NULL, 0};
+    if (field->is.separator == 0)
+        return codes.bytes;
+    while (codes.bytes.size <= SEARCHED_MAX && bzd_field_next(field, &codes)) {
+        if (codes.code != code)
+            continue;
+        if (word.data != NULL && bzd_words_compare(&field->is, word, codes.word) != 0)
+            return bzd_slice_of(NULL, 0);
+        word = codes.word;
+    }
+    return word;
+}
+
+bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word) {
+    return word.data != NULL &&
+           bzd_words_compare(&field->is, word, bzd_field_word(field, pair.entry, pair.code)) == 0;
 }

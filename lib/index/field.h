@@ -12,6 +12,7 @@
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
 
+#include "index/pairs.h"
 #include "index/words.h"
 #include "types/type_hash.h"
 #include "types/value.h"
@@ -25,8 +26,12 @@ struct bzd_field {
     blitzdb_field is;        /**< as declared, but a number in a hash is ::BLITZDB_NUMBER_FLOATING */
     struct bzd_slice source; /**< the field of the hash; `data` is NULL in a struct */
     struct bzd_heap *heap;
+    uint32_t hash;  /**< of `source` */
     bool is_sorted; /**< it has pairs */
 };
+
+/** Makes it a field of hashes; the name is borrowed. */
+void bzd_field_set_source(struct bzd_field *field, const char *name);
 
 /** Not of a NaN. Both zeros have one code. */
 static inline uint64_t bzd_code_of_real(double number) {
@@ -45,11 +50,19 @@ static inline bool bzd_code_is_whole_word(uint64_t code) {
     return (code & 1) == 0;
 }
 
+/** Its place in a set of the codes of longer words, which many share. */
+static inline uint64_t bzd_code_bit(uint64_t code) {
+    return (uint64_t)1 << (code >> 1) % 64;
+}
+
 /** The bytes of a field at a moment (0: nothing has expired); `data` is NULL if there are none. Words in a
  * struct end before a zero; a vector has its size. Nothing is aligned. */
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
 /** The code of the number that such bytes are; false: they are absent, or none. */
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
+/** The same for some of many, a bit each; returns those that are numbers. */
+uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
+                           uint64_t codes_out[]);
 /** The same for longitude and latitude. */
 bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]);
 
@@ -62,21 +75,11 @@ static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
 
-static inline uint32_t bzd_field_hash(const struct bzd_field *field) {
-    return field->source.data != NULL ? bzd_heap_hash(field->heap, field->source) : 0;
-}
-
-/** bzd_field_bytes() for a loop, which has bzd_field_hash() made once. */
-static inline struct bzd_slice bzd_field_read(const struct bzd_field *field, uint32_t hash,
-                                              const uint8_t *entry, int64_t now_ms) {
-    const struct bzd_slice none = {NULL, 0};
-    if (field->source.data != NULL) {
-        struct bzd_slice value = bzd_type_hash_value(field->heap, entry, field->source, hash, now_ms);
-        return field->is.kind != BLITZDB_FIELD_VECTOR || value.size == field->is.size ? value : none;
-    }
+/** bzd_field_bytes() of a struct. */
+static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, const uint8_t *entry) {
     struct bzd_slice value = bzd_entry_value(entry);
     if (value.size < (size_t)field->is.offset + field->is.size)
-        return none;
+        return bzd_slice_of(NULL, 0);
     const uint8_t *begin = (const uint8_t *)value.data + field->is.offset;
     bool has_words = field->is.kind == BLITZDB_FIELD_WORD || field->is.kind == BLITZDB_FIELD_TEXT;
     const uint8_t *end = has_words ? memchr(begin, 0, field->is.size) : NULL;
@@ -93,5 +96,11 @@ struct bzd_codes {
 
 /** False: there is no more. */
 bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes);
+
+/** The word by which an entry has a code in a field of words; `data` is NULL if there are several, or too
+ * many to tell. */
+struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code);
+/** Whether that is this word, whose `data` may be NULL too. */
+bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word);
 
 #endif

@@ -69,24 +69,36 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
     return take_apart(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
 }
 
-void bzd_index_catch_up(struct bzd_indexes *all) {
-    struct bzd_pair_change *const end = all->waiting + all->waiting_count;
-    for (bool goes_on = true; goes_on;) {
-        goes_on = false;
-        for (struct bzd_pair_change *change = all->waiting; change < end; change++) {
-            change->loaded =
-                change->loaded != NULL ? bzd_pairs_load_ahead(change->loaded, change->pair) : NULL;
-            goes_on |= change->loaded != NULL;
-        }
-    }
-    for (const struct bzd_pair_change *change = all->waiting; change < end; change++)
-        bzd_index_change(change->index, change->root, change->pair, change->adds);
-    all->waiting_count = 0;
+static bool adds_long_word(const struct bzd_pair_change *change) {
+    const struct bzd_index *index = change->index;
+    return change->source != NULL && change->tree < index->field_count &&
+           index->fields[change->tree].is.kind == BLITZDB_FIELD_WORD &&
+           !bzd_code_is_whole_word(change->way.pair.code);
 }
 
-void bzd_index_change(struct bzd_index *index, struct bzd_pairs **root, struct bzd_pair pair, bool adds) {
+/** The entry with which the word of a change is to be compared; its own if no other has the code. */
+static const uint8_t *find_kin(const struct bzd_pair_change *change) {
+    const struct bzd_field *field = &change->index->fields[change->tree];
+    const uint8_t *kin = bzd_pairs_kin(change->index->trees[change->tree], &change->way);
+    if (kin == NULL || kin == change->way.pair.entry)
+        return change->source;
+    if (field->source.data != NULL)
+        (void)bzd_type_hash_load(field->heap, kin);
+    return kin;
+}
+
+static void compare_words(const struct bzd_pair_change *change, const uint8_t *kin) {
+    const struct bzd_field *field = &change->index->fields[change->tree];
+    const uint64_t code = change->way.pair.code;
+    if (!bzd_field_has_word(field, (struct bzd_pair){code, kin}, bzd_field_word(field, change->source, code)))
+        change->index->mixed[change->tree] |= bzd_code_bit(code);
+}
+
+static void make_change(const struct bzd_pair_change *change) {
+    struct bzd_index *index = change->index;
     const uint64_t bytes = index->memory.bytes;
-    bool is_done = bzd_pairs_change(root, &index->memory, pair, adds);
+    bool is_done =
+        bzd_pairs_change(&index->trees[change->tree], &index->memory, &change->way, change->source != NULL);
     if (index->memory.bytes != bytes)
         bzd_followers_count(index->all->lock.store, index->memory.bytes - bytes);
     if (is_done)
@@ -95,7 +107,44 @@ void bzd_index_change(struct bzd_index *index, struct bzd_pairs **root, struct b
     bzd_index_clear(index, false);
 }
 
-static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair pair, bool adds) {
+/** Takes all ways one level down; false: they have ended. */
+static bool load_level(struct bzd_indexes *all) {
+    bool goes_on = false;
+    for (struct bzd_pair_change *change = all->waiting; change < all->waiting + all->waiting_count;
+         change++) {
+        const struct bzd_pair *beside = change->way.node != NULL ? bzd_pairs_load_ahead(&change->way) : NULL;
+        if (beside != NULL && beside->code == change->way.pair.code && adds_long_word(change)) {
+            __builtin_prefetch(beside->entry);
+            __builtin_prefetch(beside->entry + 63);
+        }
+        goes_on |= change->way.node != NULL;
+    }
+    return goes_on;
+}
+
+void bzd_index_catch_up(struct bzd_indexes *all) {
+    const uint8_t *kin[BZD_PAIR_CHANGES_MAX];
+    while (load_level(all))
+        continue;
+    const unsigned count = all->waiting_count;
+    for (unsigned i = 0; i < count; i++) {
+        kin[i] = adds_long_word(&all->waiting[i]) ? find_kin(&all->waiting[i]) : NULL;
+        make_change(&all->waiting[i]);
+    }
+    for (unsigned i = 0; i < count; i++)
+        if (kin[i] != NULL)
+            compare_words(&all->waiting[i], kin[i]);
+    all->waiting_count = 0;
+}
+
+void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair) {
+    const struct bzd_pair_change change = {index, {.pair = pair}, pair.entry, tree};
+    if (adds_long_word(&change))
+        compare_words(&change, find_kin(&change));
+    make_change(&change);
+}
+
+static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair pair, const uint8_t *source) {
     struct bzd_indexes *all = index->all;
     if (pair.entry == NULL)
         return;
@@ -104,19 +153,19 @@ static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair 
         index->has_failed |= bzd_buffer_append(&index->unsorted[tree], &pair, sizeof pair) != BLITZDB_OK;
     else
         all->waiting[all->waiting_count++] =
-            (struct bzd_pair_change){index, &index->trees[tree], index->trees[tree], pair, adds};
+            (struct bzd_pair_change){index, {.pair = pair, .node = index->trees[tree]}, source, tree};
     if (all->waiting_count == BZD_PAIR_CHANGES_MAX)
         bzd_index_catch_up(all);
 }
 
 static void change_field(struct bzd_index *index, unsigned field, struct bzd_slice bytes,
-                         const uint8_t *address, bool adds) {
+                         const uint8_t *address, const uint8_t *source) {
     struct bzd_codes codes = {.bytes = bytes};
     bool is_listed = field != index->lister;
     for (; bzd_field_next(&index->fields[field], &codes); is_listed = true)
-        change_pair(index, field, (struct bzd_pair){codes.code, address}, adds);
+        change_pair(index, field, (struct bzd_pair){codes.code, address}, source);
     if (!is_listed)
-        change_pair(index, index->field_count, (struct bzd_pair){0, address}, adds);
+        change_pair(index, index->field_count, (struct bzd_pair){0, address}, source);
 }
 
 static void follow_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
@@ -129,9 +178,9 @@ static void follow_fields(struct bzd_index *index, const uint8_t *before, const 
         if (before == address && bzd_field_is_same(was, is))
             continue;
         if (before != NULL)
-            change_field(index, i, was, before, false);
+            change_field(index, i, was, before, NULL);
         if (after != NULL)
-            change_field(index, i, is, address, true);
+            change_field(index, i, is, address, after);
     }
 }
 
@@ -144,8 +193,8 @@ static struct bzd_pair deadline_of(const struct bzd_index *index, const uint8_t 
 static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair was, struct bzd_pair is) {
     if (was.code == is.code && was.entry == is.entry)
         return;
-    change_pair(index, tree, was, false);
-    change_pair(index, tree, is, true);
+    change_pair(index, tree, was, NULL);
+    change_pair(index, tree, is, is.entry);
 }
 
 void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
@@ -164,6 +213,7 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
     for (unsigned i = 0; i < index->field_count + 2; i++) {
         bzd_pairs_release(index->trees[i], store->env);
         index->trees[i] = NULL;
+        index->mixed[i] = 0;
     }
     bzd_followers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;

@@ -6,6 +6,9 @@
  * keys, as the *lister*; all other keys are in the tree of the *rest*. That of the *deadlines* has what can
  * expire.
  *
+ * A long word that is added is compared with one that has its code. So a code stands for one word unless it
+ * is noted as *mixed*, and questions need not look at each entry.
+ *
  * Adding what is there and removing what is not do nothing, so writers need not know how far an index is
  * built. Following cannot fail: an index that is refused memory empties itself, and is built again.
  *
@@ -40,9 +43,10 @@ struct bzd_index {
     uint32_t users; /**< who come back to it without holding a lock meanwhile */
     uint32_t views; /**< of these */
     uint32_t built_shards;
-    uint64_t cursor;  /**< in the next shard */
-    uint64_t changes; /**< of pairs: a measure of work */
-    bool has_failed;  /**< was refused memory since a builder last looked */
+    uint64_t cursor;                     /**< in the next shard */
+    uint64_t changes;                    /**< of pairs: a measure of work */
+    bool has_failed;                     /**< was refused memory since a builder last looked */
+    uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< by bzd_code_bit(); only emptying the trees clears them */
     struct bzd_pair_memory memory;
     struct bzd_buffer *unsorted; /**< during open: for each tree, the pairs that it is to get */
     struct bzd_pairs **trees;
@@ -52,10 +56,9 @@ struct bzd_index {
 /** Changes of pairs wait for each other, so that their cache misses overlap. */
 struct bzd_pair_change {
     struct bzd_index *index;
-    struct bzd_pairs **root;
-    const struct bzd_pairs *loaded;
-    struct bzd_pair pair;
-    bool adds;
+    struct bzd_pair_way way;
+    const uint8_t *source; /**< where the bytes of the pair's entry are now; NULL: the pair is to go */
+    unsigned tree;
 };
 
 /** An entry that has left its table, and that views may read. */
@@ -118,8 +121,8 @@ void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint
                       const uint8_t *address);
 /** Makes the changes that wait. */
 void bzd_index_catch_up(struct bzd_indexes *all);
-/** Changes one of its trees at once. */
-void bzd_index_change(struct bzd_index *index, struct bzd_pairs **root, struct bzd_pair pair, bool adds);
+/** Adds a pair to one of its trees at once. */
+void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
 /** Empties the trees. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 

@@ -27,12 +27,8 @@ static void init_field(struct bzd_index *index, unsigned number) {
     field->is = *given;
     field->heap = &index->all->core->store.heap;
     field->is_sorted = given->kind != BLITZDB_FIELD_VECTOR && (given->flags & BLITZDB_FIELD_UNSORTED) == 0;
-    if (index->declaration->index.type == BLITZDB_TYPE_HASH) {
-        const char *source = given->source != NULL ? given->source : given->name;
-        field->source = bzd_slice_of(source, strlen(source));
-        if (given->kind == BLITZDB_FIELD_NUMBER)
-            field->is.format = BLITZDB_NUMBER_FLOATING;
-    }
+    if (index->declaration->index.type == BLITZDB_TYPE_HASH)
+        bzd_field_set_source(field, given->source != NULL ? given->source : given->name);
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
 }
 

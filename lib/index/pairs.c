@@ -7,7 +7,6 @@ enum {
     WIDTH = 63,
     WIDTH_MIN = 26,
     ROOM_MIN = 6, /* a neighbour with so much room spares a split: nodes are more than four fifths full */
-    DEPTH_MAX = 12,
 };
 
 struct branches {
@@ -45,6 +44,13 @@ static unsigned slot_of(const struct bzd_pairs *node, struct bzd_pair pair) {
     return (unsigned)(at - node->pairs);
 }
 
+static unsigned slot_on_way(const struct bzd_pairs *node, const struct bzd_pair_way *way, unsigned depth) {
+    const unsigned slot = way->slots[depth];
+    bool holds = slot < node->count && (slot == 0 || !is_behind(node->pairs[slot], way->pair)) &&
+                 (slot + 1 == node->count || is_behind(node->pairs[slot + 1], way->pair));
+    return holds ? slot : slot_of(node, way->pair);
+}
+
 static inline __attribute__((always_inline)) void load_pairs(const struct bzd_pairs *node) {
 #pragma GCC unroll 16
     for (unsigned i = 2; i < WIDTH; i += 4)
@@ -64,14 +70,23 @@ uint64_t bzd_pairs_count(const struct bzd_pairs *root) {
     return root->is_leaf ? root->count : count_before(root, root->count);
 }
 
-__attribute__((cold)) bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair) {
-    while (root != NULL) {
-        unsigned slot = slot_of(root, pair);
-        if (root->is_leaf)
-            return root->pairs[slot].code == pair.code && root->pairs[slot].entry == pair.entry;
-        root = root->below->children[slot];
+const uint8_t *bzd_pairs_kin(const struct bzd_pairs *root, const struct bzd_pair_way *way) {
+    const struct bzd_pair pair = way->pair;
+    const struct bzd_pairs *node = root;
+    unsigned depth = 0;
+    if (root == NULL)
+        return NULL;
+    while (!node->is_leaf)
+        node = node->below->children[slot_on_way(node, way, depth++)];
+    const unsigned slot = slot_on_way(node, way, depth);
+    const struct bzd_pair *near = &node->pairs[slot];
+    if (near->code < pair.code && slot + 1 < node->count) {
+        near++;
+    } else if (near->code != pair.code) { /* they may be in a leaf beside */
+        const struct bzd_pair_run run = bzd_pairs_seek(root, pair.code);
+        near = run.count > 0 ? run.pairs : near;
     }
-    return false;
+    return near->code == pair.code ? near->entry : NULL;
 }
 
 unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code) {
@@ -81,7 +96,8 @@ unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code) {
     return slot + (run->count > 0 && run->pairs[slot].code < code);
 }
 
-struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code) {
+/** The run may be the empty end of a leaf. */
+static struct bzd_pair_run find_code(const struct bzd_pairs *root, uint64_t code) {
     uint64_t rank = 0;
     for (const struct bzd_pairs *node = root; node != NULL;) {
         const unsigned first = !node->is_leaf;
@@ -100,7 +116,12 @@ struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code) 
 }
 
 uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code) {
-    return bzd_pairs_seek(root, code).rank;
+    return find_code(root, code).rank;
+}
+
+struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code) {
+    const struct bzd_pair_run run = find_code(root, code);
+    return run.count == 0 && run.rank < bzd_pairs_count(root) ? bzd_pairs_run(root, run.rank) : run;
 }
 
 struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank) {
@@ -220,8 +241,7 @@ static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_mem
 }
 
 /** Adds the pair to a leaf or removes it; returns by how much the count has changed. */
-static int change_leaf(struct bzd_pairs *leaf, struct bzd_pair pair, bool adds) {
-    unsigned slot = slot_of(leaf, pair);
+static int change_leaf(struct bzd_pairs *leaf, unsigned slot, struct bzd_pair pair, bool adds) {
     if (adds == (leaf->pairs[slot].code == pair.code && leaf->pairs[slot].entry == pair.entry))
         return 0;
     if (!adds) {
@@ -234,39 +254,42 @@ static int change_leaf(struct bzd_pairs *leaf, struct bzd_pair pair, bool adds) 
     return 1;
 }
 
-static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, struct bzd_pair pair, bool adds) {
-    uint64_t *counts[DEPTH_MAX];
+static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
+                    bool adds) {
+    uint64_t *counts[BZD_PAIRS_DEPTH_MAX];
     unsigned depth = 0;
     while (!node->is_leaf) {
-        unsigned slot = slot_of(node, pair);
+        unsigned slot = slot_on_way(node, way, depth);
         struct bzd_pairs **children = node->below->children;
         if (!own(children + slot, memory))
             return false;
         if (adds ? children[slot]->count == WIDTH : children[slot]->count <= WIDTH_MIN) {
             if (!(adds ? make_room(node, slot, memory) : even_out(node, slot - (slot > 0), memory, true)))
                 return false;
-            slot = slot_of(node, pair);
+            slot = slot_of(node, way->pair);
         }
         counts[depth++] = node->below->counts + slot;
         node = children[slot];
     }
-    for (int difference = change_leaf(node, pair, adds); depth > 0;)
+    for (int difference = change_leaf(node, slot_on_way(node, way, depth), way->pair, adds); depth > 0;)
         *counts[--depth] += (uint64_t)difference;
     return true;
 }
 
-const struct bzd_pairs *bzd_pairs_load_ahead(const struct bzd_pairs *node, struct bzd_pair pair) {
+const struct bzd_pair *bzd_pairs_load_ahead(struct bzd_pair_way *way) {
+    const struct bzd_pairs *node = way->node;
+    const unsigned slot = slot_of(node, way->pair);
+    way->slots[way->depth++] = (uint8_t)slot;
+    way->node = node->is_leaf ? NULL : node->below->children[slot];
     if (node->is_leaf)
-        return NULL;
-    unsigned slot = slot_of(node, pair);
-    const struct bzd_pairs *child = node->below->children[slot];
+        return &node->pairs[slot];
     __builtin_prefetch(node->below->counts + slot);
-    __builtin_prefetch(child);
-    load_pairs(child);
-    return child;
+    __builtin_prefetch(way->node);
+    load_pairs(way->node);
+    return NULL;
 }
 
-bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, struct bzd_pair pair,
+bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
                       bool adds) {
     if (adds && (*root == NULL || (*root)->count == WIDTH)) {
         struct bzd_pairs *above = create_node(memory, *root == NULL);
@@ -278,7 +301,7 @@ bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, s
     }
     if (*root == NULL)
         return true;
-    bool is_done = own(root, memory) && descend(*root, memory, pair, adds);
+    bool is_done = own(root, memory) && descend(*root, memory, way, adds);
     struct bzd_pairs *top = *root;
     if (top->count == (top->is_leaf ? 0 : 1)) {
         *root = top->is_leaf ? NULL : top->below->children[0];

@@ -56,7 +56,8 @@ const struct bzd_field *bzd_unique_find_clash(const struct bzd_index *index, con
 static blitzdb_status suppose(struct trial *trial, const uint8_t *entry, bool adds) {
     struct bzd_pair_memory memory = {.env = trial->index->memory.env};
     for (struct bzd_codes codes = live_codes(trial, entry); bzd_field_next(trial->field, &codes);)
-        if (!bzd_pairs_change(&trial->tree, &memory, (struct bzd_pair){codes.code, entry}, adds))
+        if (!bzd_pairs_change(&trial->tree, &memory, &(struct bzd_pair_way){.pair = {codes.code, entry}},
+                              adds))
             return BLITZDB_NO_MEMORY;
     return BLITZDB_OK;
 }

@@ -13,8 +13,10 @@ static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_m
     view->heap = index->fields->heap;
     view->now_ms = now_ms;
     view->has_expired = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)now_ms + 1) > 0;
-    for (unsigned i = 0; i <= rest; i++)
+    for (unsigned i = 0; i <= rest; i++) {
         view->trees[i] = bzd_pairs_retain(index->trees[i]);
+        view->mixed[i] = index->mixed[i];
+    }
     view->keys[0] = index->lister < rest ? index->trees[index->lister] : NULL;
     view->keys[1] = index->trees[rest];
     view->index = index;

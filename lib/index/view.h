@@ -21,6 +21,7 @@ struct bzd_view {
     bool has_expired;                /**< false: no key and no field has by then, so every pair counts */
     const struct bzd_pairs *keys[2]; /**< every key is once in one of them */
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< by field: a pair for each code that an entry has */
+    uint64_t mixed[BZD_INDEX_TREES_MAX];          /**< as the index had them */
     /* of the indexes */
     struct bzd_index *index;
     struct bzd_view *older, *newer;
@@ -32,6 +33,12 @@ struct bzd_view {
  * a piece of that was done: call again. NOT_FOUND. NO_MEMORY. INVALID: a section that is not whole. */
 blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name);
 void bzd_view_close(struct bzd_view *view);
+
+/** Whether all keys that have a code in a sorted field of the kind WORD have it by the same word. */
+static inline bool bzd_view_has_one_word(const struct bzd_view *view, const struct bzd_field *field,
+                                         uint64_t code) {
+    return bzd_code_is_whole_word(code) || (view->mixed[field - view->fields] & bzd_code_bit(code)) == 0;
+}
 
 /** Whether the key of an entry is there at the view's moment. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);

@@ -152,12 +152,12 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
     }
 }
 
-/** The block for a page of another size: its own while little of that is unused, or if there is no smaller
- * one. NULL: no memory. */
+/** The block for a page of another size: its own while it grows or little of that is unused, or if there is
+ * no smaller one. NULL: no memory. */
 static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     bool fits = HEAD_SIZE + size <= page->block_size;
-    if (fits && page->block_size - HEAD_SIZE - size <= page->block_size / 8u)
+    if (fits && (size > page->head.size || page->block_size - HEAD_SIZE - size <= page->block_size / 8u))
         return page;
     struct bzd_page *other = allocate(home, size, ref);
     return other == NULL && fits ? page : other;
@@ -220,9 +220,15 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
     struct bzd_cell cell;
     if (!assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
-    *ref_out = bzd_page_create(home, flags | (item->deadline_ms != 0 ? BZD_HAS_DEADLINES : 0), &cell, 1);
-    bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
-    return *ref_out != 0 ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+    const size_t size = index_size(flags) + bzd_body_size(cell.size);
+    struct bzd_page *page = allocate(home, size + item->room, ref_out);
+    if (page == NULL) {
+        bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
+        return BLITZDB_NO_MEMORY;
+    }
+    write_head(page, flags | (item->deadline_ms != 0 ? BZD_HAS_DEADLINES : 0), 1, size);
+    write_cell(page, 0, index_size(flags), &cell);
+    return BLITZDB_OK;
 }
 
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,

@@ -13,6 +13,7 @@
 struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< in a hashed tree; its lowest byte is the tag */
+    uint32_t room;       /**< if it is the first of its page: bytes for those that are about to follow */
     int64_t deadline_ms; /**< 0: none */
 };
 

@@ -11,6 +11,7 @@ target_sources(
             walk.c
             column.c
             ranking.c
-            grouping.c
+            gauge.c
+    grouping.c
             answer.c
             db_ask.c)

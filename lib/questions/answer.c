@@ -80,6 +80,25 @@ bool bzd_answer_show(struct bzd_answer *answer, const void *subject) {
     return answer->shown < answer->end;
 }
 
+bool bzd_answer_show_keys(struct bzd_answer *answer, struct bzd_bunch *bunch, uint64_t keys) {
+    enum { AHEAD = 40 }; /* each key loads one behind it, which may be of the next bunch */
+    blitzdb_row row = {0};
+    bzd_bunch_load(bunch, keys & ~(keys << AHEAD), false);
+    bunch->started = keys >> (BZD_BUNCH_MAX - AHEAD);
+    while (keys != 0) {
+        unsigned i = bzd_bunch_next(&keys);
+        bzd_bunch_load_ahead(bunch, i + AHEAD, 0);
+        if (answer->shown++ < answer->asking->question.offset)
+            continue;
+        struct bzd_entry entry;
+        bzd_entry_decode(bunch->pairs[i].entry, &entry);
+        row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
+        if (answer->fn(answer->user, &row) != 0 || answer->shown >= answer->end)
+            return false;
+    }
+    return true;
+}
+
 bool bzd_answer_keep(struct bzd_answer *answer, const void *subject) {
     struct bzd_ranked *row = answer->end > 0 ? bzd_ranking_prepare(&answer->kept, subject) : NULL;
     if (row == NULL)

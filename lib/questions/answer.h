@@ -28,5 +28,7 @@ bool bzd_answer_init(struct bzd_answer *answer, struct bzd_asking *asking, blitz
 bool bzd_answer_show(struct bzd_answer *answer, const void *subject);
 bool bzd_answer_keep(struct bzd_answer *answer, const void *subject);
 bool bzd_answer_show_kept(struct bzd_answer *answer);
+/** As bzd_answer_show() for some keys of a bunch, if rows have nothing else. */
+bool bzd_answer_show_keys(struct bzd_answer *answer, struct bzd_bunch *bunch, uint64_t keys);
 
 #endif

@@ -16,9 +16,8 @@ static const struct bzd_field *undeclared(struct bzd_asking *asking, const char 
         return NULL;
     field->is.name = name;
     field->is.kind = is_number ? BLITZDB_FIELD_NUMBER : BLITZDB_FIELD_WORD;
-    field->is.format = BLITZDB_NUMBER_FLOATING;
-    field->source = bzd_slice_of(name, strlen(name));
     field->heap = asking->view.heap;
+    bzd_field_set_source(field, name);
     return field;
 }
 

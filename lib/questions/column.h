@@ -5,7 +5,7 @@
 #ifndef BZD_COLUMN_H
 #define BZD_COLUMN_H
 
-#include "questions/bunch.h"
+#include "questions/gauge.h"
 
 struct bzd_column {
     uint32_t kind;                 /**< ::blitzdb_column_kind */

@@ -24,7 +24,7 @@ struct nearest {
 static bool take_nearest(void *user, struct bzd_bunch *bunch, uint64_t keys) {
     struct nearest *nearest = user;
     double distances[BZD_BUNCH_MAX];
-    for (keys = bzd_bunch_distances(bunch, keys, nearest->gauge, distances); keys != 0;) {
+    for (keys = bzd_gauge_distances(nearest->gauge, bunch, keys, distances); keys != 0;) {
         unsigned i = bzd_bunch_next(&keys);
         if (nearest->ranking.last != NULL && distances[i] > nearest->ranking.last->data->real)
             continue;
@@ -44,13 +44,17 @@ static void walk_nearest(const struct bzd_walk *outer, const struct bzd_gauge *g
     struct nearest nearest = {
         gauge,
         {.asking = asking, .criteria = &rising, .criterion_count = 1, .wanted = asking->question.nearest}};
-    bzd_walk(
-        &(struct bzd_walk){.asking = asking, .root = outer->root, .take = take_nearest, .user = &nearest},
-        NULL);
-    struct bzd_bunch one = {.asking = asking, .loaded = 1};
+    bzd_walk(&(struct bzd_walk){.asking = asking,
+                                .root = outer->root,
+                                .take = take_nearest,
+                                .user = &nearest,
+                                .is_braided = true},
+             NULL);
+    struct bzd_bunch one = {.asking = asking};
     const size_t count = bzd_ranking_finish(&nearest.ranking);
     for (size_t i = 0; i < count && bzd_asking_step(asking, 1); i++) {
         one.pairs->entry = nearest.ranking.rows[i]->subject;
+        one.loaded = 0;
         if (!outer->take(outer->user, &one, 1))
             return;
     }
@@ -84,6 +88,8 @@ static bool take_key(struct course *course, struct bzd_pair pair) {
 
 static bool take_keys(void *user, struct bzd_bunch *bunch, uint64_t keys) {
     struct course *course = user;
+    if (!course->holds_back && course->answer.columns.count == 0 && bunch->asking->question.flags == 0)
+        return bzd_answer_show_keys(&course->answer, bunch, keys);
     if (course->counts)
         course->total += (uint64_t)__builtin_popcountll(keys);
     if (!course->has_enough)

@@ -10,7 +10,7 @@
 #endif
 
 enum {
-    STREAMS = 4,    /**< places at which memory is read at once; they share the loads of the origin */
+    STREAMS = BZD_STREAMS,
     STEP_SIZE = 64, /**< one line of the cache is summed while another is asked for */
     OWN_SQUARE = 0, /**< as a metric: of the vector's length */
 };
@@ -19,11 +19,6 @@ enum {
 static const double square_min = 1e-24;
 static const double earth_radius_m = 6372797.560856;
 static const double degree = 3.14159265358979323846 / 180;
-
-/** Vectors v that are summed side by side with the origin o, while those ahead of them are loaded. */
-struct front {
-    const uint8_t *vectors[STREAMS], *ahead[STREAMS];
-};
 
 struct sums {
     double square;  /**< of v - o for L2, else of v */
@@ -39,7 +34,7 @@ static float weight_of(const struct bzd_origin *origin) {
 
 #ifdef ON_X86
 __attribute__((target("avx2,fma"))) static void
-sum_avx2(const struct bzd_origin *origin, const struct front *front, quad lanes_out[STREAMS][2]) {
+sum_avx2(const struct bzd_origin *origin, const struct bzd_front *front, quad lanes_out[STREAMS][2]) {
     const __m256 weight = _mm256_set1_ps(weight_of(origin));
     __m256 squares[STREAMS] = {{0}}, products[STREAMS] = {{0}};
     for (size_t at = 0; at + STEP_SIZE <= origin->size; at += STEP_SIZE) {
@@ -64,7 +59,7 @@ sum_avx2(const struct bzd_origin *origin, const struct front *front, quad lanes_
 #endif
 
 /** Square and product of each vector, as far as its bytes are whole steps. */
-static void sum_floats(const struct bzd_origin *origin, const struct front *front,
+static void sum_floats(const struct bzd_origin *origin, const struct bzd_front *front,
                        quad lanes_out[STREAMS][2]) {
 #ifdef ON_X86
     if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) {
@@ -144,29 +139,26 @@ static double distance_of(const struct bzd_origin *origin, struct sums sums) {
     return 1 - (double)((sums.product > 0) - (sums.product < 0)) * cosine;
 }
 
-static size_t at_most(size_t index, size_t last) {
-    return index < last ? index : last;
+void bzd_distances(const struct bzd_origin *origin, const struct bzd_front *front,
+                   double distances_out[STREAMS]) {
+    quad lanes[STREAMS][2];
+    sum_floats(origin, front, lanes);
+    for (size_t i = 0; i < STREAMS; i++)
+        distances_out[i] = distance_of(origin, complete(origin, front->vectors[i], lanes[i]));
 }
 
-void bzd_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
-                   double distances_out[]) {
-    const size_t length = (count + STREAMS - 1) / STREAMS;
-    for (size_t first = 0; first < length; first++) {
-        struct front front;
-        quad lanes[STREAMS][2];
-        for (size_t i = 0; i < STREAMS; i++) {
-            front.vectors[i] = vectors[at_most(first + i * length, count - 1)];
-            front.ahead[i] = vectors[at_most(first + i * length + 1, count - 1)];
-        }
-        sum_floats(origin, &front, lanes);
-        for (size_t i = 0, at = first; i < STREAMS && at < count; i++, at += length)
-            distances_out[at] = distance_of(origin, complete(origin, vectors[at], lanes[i]));
-    }
+double bzd_distance(const struct bzd_origin *origin, const void *vector) {
+    struct bzd_front front;
+    double distances[STREAMS];
+    for (size_t i = 0; i < STREAMS; i++)
+        front.vectors[i] = front.ahead[i] = vector;
+    bzd_distances(origin, &front, distances);
+    return distances[0];
 }
 
 bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size) {
     *origin = (struct bzd_origin){vector, size, OWN_SQUARE, 0};
-    bzd_distances(origin, &vector, 1, &origin->square);
+    origin->square = bzd_distance(origin, vector);
     origin->metric = metric;
     return !isnan(origin->square);
 }

@@ -1,6 +1,7 @@
 #include "questions/grouping.h"
 
 #include "questions/datum.h"
+#include "questions/plan.h"
 
 /** What the keys of a bunch have in a column GROUP. */
 struct bzd_trait {
@@ -15,6 +16,15 @@ static bool is_number(const struct bzd_field *field) {
     return field->is.kind == BLITZDB_FIELD_NUMBER;
 }
 
+/** Whether keys with this code have the same bytes. */
+static inline bool tells_word(const struct bzd_view *view, const struct bzd_field *field, uint64_t code) {
+    if (bzd_words_are_folded(&field->is))
+        return false;
+    return field->is.kind == BLITZDB_FIELD_WORD && bzd_has_one_pair(field)
+               ? bzd_view_has_one_word(view, field, code)
+               : bzd_code_is_whole_word(code);
+}
+
 static void read_words(struct bzd_trait *trait, const struct bzd_field *field, struct bzd_bunch *bunch,
                        uint64_t keys) {
     const bool is_coded = field == bunch->coded && field->is.kind == BLITZDB_FIELD_WORD;
@@ -26,7 +36,7 @@ static void read_words(struct bzd_trait *trait, const struct bzd_field *field, s
     for (uint64_t left = trait->having; left != 0;) {
         unsigned i = bzd_bunch_next(&left);
         trait->codes[i] = is_coded ? bunch->pairs[i].code : bzd_code_of_word(field, trait->bytes[i]);
-        trait->unsure |= (uint64_t)(is_folded || !bzd_code_is_whole_word(trait->codes[i])) << i;
+        trait->unsure |= (uint64_t)!tells_word(&bunch->asking->view, field, trait->codes[i]) << i;
     }
     if (is_coded)
         bzd_bunch_bytes(bunch, trait->unsure, field, trait->bytes);
@@ -111,7 +121,7 @@ static bool find_groups(struct bzd_grouping *grouping, struct bzd_bunch *bunch, 
     return true;
 }
 
-static void add_number(struct bzd_tally *tally, uint32_t kind, uint32_t format, uint64_t code) {
+static inline void add_number(struct bzd_tally *tally, uint32_t kind, uint32_t format, uint64_t code) {
     if (kind == BLITZDB_COLUMN_LEAST || kind == BLITZDB_COLUMN_GREATEST) {
         if (tally->count == 0 || (code < tally->code) == (kind == BLITZDB_COLUMN_LEAST))
             tally->code = code;
@@ -131,6 +141,26 @@ static void add_word(struct bzd_tally *tally, const struct bzd_column *column, s
         tally->bytes = word;
 }
 
+static void add_numbers(const struct bzd_grouping *grouping, size_t index, struct bzd_bunch *bunch,
+                        uint64_t keys) {
+    const struct bzd_column *column = &grouping->columns->all[index];
+    const uint32_t kind = column->kind, format = column->field->is.format;
+    uint64_t codes[BZD_BUNCH_MAX];
+    keys = bzd_bunch_numbers(bunch, keys, column->field, codes);
+    if (grouping->trait_count == 0 && format == BLITZDB_NUMBER_FLOATING &&
+        (kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_MEAN)) {
+        struct bzd_tally *tally = &grouping->groups->tallies[index];
+        double sum = tally->sum; /* in a register: each addition waits for the one before */
+        for (; keys != 0; tally->count++)
+            sum += bzd_real_of_code(codes[bzd_bunch_next(&keys)]);
+        tally->sum = sum;
+    }
+    while (keys != 0) {
+        unsigned i = bzd_bunch_next(&keys);
+        add_number(&grouping->of_keys[i]->tallies[index], kind, format, codes[i]);
+    }
+}
+
 static void add_column(const struct bzd_grouping *grouping, size_t index, struct bzd_bunch *bunch,
                        uint64_t keys) {
     const struct bzd_column column = grouping->columns->all[index];
@@ -139,11 +169,7 @@ static void add_column(const struct bzd_grouping *grouping, size_t index, struct
         for (keys = column.field != NULL ? bzd_bunch_having(bunch, keys, column.field) : keys; keys != 0;)
             groups[bzd_bunch_next(&keys)]->tallies[index].count++;
     } else if (is_number(column.field)) {
-        uint64_t codes[BZD_BUNCH_MAX];
-        for (keys = bzd_bunch_numbers(bunch, keys, column.field, codes); keys != 0;) {
-            unsigned i = bzd_bunch_next(&keys);
-            add_number(&groups[i]->tallies[index], column.kind, column.field->is.format, codes[i]);
-        }
+        add_numbers(grouping, index, bunch, keys);
     } else {
         struct bzd_slice bytes[BZD_BUNCH_MAX];
         for (keys = bzd_bunch_bytes(bunch, keys, column.field, bytes); keys != 0;) {
@@ -204,8 +230,7 @@ bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struc
     if (field == NULL || !field->is_sorted || is_number(field))
         return false;
     const struct bzd_pair_run first = bzd_pairs_seek(bzd_asking_tree(grouping->asking, field), 0);
-    return bzd_words_are_folded(&field->is) ||
-           (first.count > 0 && !bzd_code_is_whole_word(first.pairs->code));
+    return first.count > 0 && !tells_word(&grouping->asking->view, field, first.pairs->code);
 }
 
 static void read_sum(const struct bzd_tally *tally, uint32_t format, blitzdb_datum *datum_out) {

@@ -5,6 +5,7 @@
 enum {
     DEPTH_MAX = 64,
     COMPARED_MAX = 64, /* so many parts are compared with each other */
+    LOADED_EARLY = 8,  /* entries, while the end of the candidates is sought */
     ORDERED_BYTES = 4, /* of the code of a word */
 };
 
@@ -17,6 +18,28 @@ static void pass_none(struct bzd_plan *test) {
     test->high = 0;
 }
 
+/** Whether the candidates for a long word are known to have it, because the first does. */
+static bool all_have_word(const struct bzd_asking *asking, const struct bzd_plan *test) {
+    if (test->cost == 0 || test->field->is.kind != BLITZDB_FIELD_WORD ||
+        test->filter->test != BLITZDB_TEST_EQUAL ||
+        !bzd_view_has_one_word(&asking->view, test->field, test->low))
+        return false;
+    return bzd_field_has_word(test->field, *test->first.pairs, bzd_datum_bytes(&test->filter->value));
+}
+
+static uint64_t count_candidates(const struct bzd_pairs *tree, const struct bzd_plan *test) {
+    const struct bzd_pair_run *first = &test->first;
+    unsigned count = 0;
+    for (; count < LOADED_EARLY && count < first->count && first->pairs[count].code <= test->high; count++)
+        __builtin_prefetch(first->pairs[count].entry);
+    if (test->high == UINT64_MAX)
+        return bzd_pairs_count(tree) - first->rank;
+    if (first->count == 0 || first->pairs[first->count - 1].code > test->high)
+        return count < LOADED_EARLY ? count : bzd_pair_run_below(first, test->high + 1);
+    (void)bzd_pairs_run(tree, first->rank); /* starts loading the second run */
+    return bzd_pairs_rank(tree, test->high + 1) - first->rank;
+}
+
 /** From codes to ranks. */
 static void locate(const struct bzd_asking *asking, struct bzd_plan *test) {
     if (test->low > test->high) {
@@ -24,16 +47,9 @@ static void locate(const struct bzd_asking *asking, struct bzd_plan *test) {
     } else if (test->field->is_sorted) {
         const struct bzd_pairs *tree = bzd_asking_tree(asking, test->field);
         test->first = bzd_pairs_seek(tree, test->low);
-        if (test->high == UINT64_MAX)
-            test->cost = bzd_pairs_count(tree) - test->first.rank;
-        else if (test->first.count > 0 && test->first.pairs[test->first.count - 1].code > test->high)
-            test->cost = bzd_pair_run_below(&test->first, test->high + 1);
-        else
-            test->cost = bzd_pairs_rank(tree, test->high + 1) - test->first.rank;
-        if (test->first.count > 0)
-            __builtin_prefetch(test->first.pairs->entry);
+        test->cost = count_candidates(tree, test);
         test->repeats = test->low != test->high && !bzd_has_one_pair(test->field);
-        test->is_exact = test->is_exact && !asking->view.has_expired;
+        test->is_exact = !asking->view.has_expired && (test->is_exact || all_have_word(asking, test));
         test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;
     }
 }

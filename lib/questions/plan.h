@@ -8,7 +8,7 @@
 #ifndef BZD_PLAN_H
 #define BZD_PLAN_H
 
-#include "questions/bunch.h"
+#include "questions/gauge.h"
 
 /** As a cost: no tree helps. As a count: the keys have to be looked at. */
 #define BZD_UNKNOWN UINT64_MAX

@@ -70,7 +70,7 @@ static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *
     }
     if (test->filter->test == BLITZDB_TEST_PRESENT)
         return bzd_bunch_having(bunch, keys, test->field);
-    keys = test->gauge != NULL ? bzd_bunch_distances(bunch, keys, test->gauge, read.distances)
+    keys = test->gauge != NULL ? bzd_gauge_distances(test->gauge, bunch, keys, read.distances)
                                : bzd_bunch_bytes(bunch, keys, test->field, read.bytes);
     while (keys != 0) {
         unsigned i = bzd_bunch_next(&keys);

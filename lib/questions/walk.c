@@ -10,19 +10,44 @@ struct span {
     struct bzd_pair_run run;
 };
 
+static inline const struct bzd_pair *go_to(struct span *span, uint64_t rank) {
+    if (rank - span->run.rank >= span->run.count)
+        span->run = bzd_pairs_run(span->tree, rank);
+    return span->run.pairs + (rank - span->run.rank);
+}
+
 static void fill(struct span *span, bool falls, struct bzd_pair *to, unsigned count) {
     while (count > 0) {
-        const uint64_t rank = falls ? span->rank + span->count - 1 : span->rank;
-        if (rank - span->run.rank >= span->run.count)
-            span->run = bzd_pairs_run(span->tree, rank);
-        const unsigned index = (unsigned)(rank - span->run.rank);
-        const unsigned there = falls ? 1 : span->run.count - index;
+        const struct bzd_pair *from = go_to(span, falls ? span->rank + span->count - 1 : span->rank);
+        const unsigned there = falls ? 1 : (unsigned)(span->run.pairs + span->run.count - from);
         const unsigned taken = there < count ? there : count;
-        memcpy(to, span->run.pairs + index, taken * sizeof *to);
+        memcpy(to, from, taken * sizeof *to);
         to += taken;
         count -= taken;
         span->count -= taken;
         span->rank += falls ? 0 : taken;
+    }
+}
+
+/** A span as several, which give a pair in turn. */
+struct braid {
+    struct span strands[BZD_STREAMS];
+    unsigned turn;
+};
+
+static void make_braid(struct braid *braid, struct span rest) {
+    braid->turn = 0;
+    for (unsigned i = 0; i < BZD_STREAMS; i++) {
+        braid->strands[i] = rest;
+        braid->strands[i].count = (rest.count + BZD_STREAMS - 1 - i) / BZD_STREAMS;
+        rest.rank += braid->strands[i].count;
+    }
+}
+
+static void fill_braided(struct braid *braid, struct bzd_pair *to, unsigned count) {
+    for (unsigned i = 0; i < count; i++) {
+        struct span *strand = &braid->strands[braid->turn++ % BZD_STREAMS];
+        to[i] = *go_to(strand, strand->rank++);
     }
 }
 
@@ -66,6 +91,9 @@ static bool walk_span(struct bzd_walk *walk, struct span *span) {
                       ? span->field
                       : NULL;
     bunch.filled = 0;
+    struct braid braid;
+    if (walk->is_braided)
+        make_braid(&braid, *span);
     for (uint64_t left = span->count; left > 0;) {
         const unsigned count = next_count(walk, left);
         if (count == 0)
@@ -75,7 +103,10 @@ static bool walk_span(struct bzd_walk *walk, struct span *span) {
         left -= count;
         const unsigned filled = count + (walk->is_short ? 0 : next_count(walk, left));
         walk->is_short = false;
-        fill(span, walk->falls, bunch.pairs + bunch.filled, filled - bunch.filled);
+        if (walk->is_braided)
+            fill_braided(&braid, bunch.pairs + bunch.filled, filled - bunch.filled);
+        else
+            fill(span, walk->falls, bunch.pairs + bunch.filled, filled - bunch.filled);
         bunch.filled = filled;
         bunch.loaded = 0;
         const uint64_t keys = select_keys(walk, span, &bunch, bzd_bunch_first(count));

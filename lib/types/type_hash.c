@@ -6,7 +6,7 @@
  */
 #include "types/type_hash.h"
 
-enum { EXPIRES = 0x80, LONG_FIELD = 0x7F };
+enum { EXPIRES = 0x80, LONG_FIELD = BZD_HASH_LONG_FIELD };
 
 static inline blitzdb_element element_of(struct bzd_slice item) {
     const uint8_t *at = item.data;
@@ -43,6 +43,7 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
     struct bzd_place *place = out->places;
     out->hash = bzd_heap_hash(tree->home.heap, name);
     out->is_there = false;
+    out->room = 0;
     bzd_place_at_hash(place, tree, out->hash);
     for (unsigned i = 0; !out->is_there && bzd_place_match(place, i, out->hash); i = place->index + 1) {
         out->it.element = element_of(bzd_place_item(place));
@@ -52,6 +53,9 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
 
 struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
                                      uint32_t hash, int64_t now_ms) {
+    const struct bzd_slice item = bzd_type_hash_guess(heap, bzd_type_hash_load(heap, entry), hash);
+    if (bzd_type_hash_is_plain(item, name))
+        return bzd_type_hash_plain_value(item, name);
     struct bzd_place place;
     bzd_place_at_hash(&place, &(struct bzd_tree){{heap, 0}, bzd_type_hash.shapes, bzd_type_hash_root(entry)},
                       hash);
@@ -66,6 +70,18 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
             return bzd_slice_of(element.value, element.value_size);
     }
     return bzd_slice_of(NULL, 0);
+}
+
+uint32_t bzd_type_hash_room(const blitzdb_element fields[], size_t count) {
+    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* so that it needs no blob */ };
+    size_t room = 0;
+    for (size_t i = 0; i < count; i++) {
+        const size_t size = fields[i].size + fields[i].value_size;
+        room += BESIDE_FIELD + size;
+        if (size > FIELD_MAX || room > ROOM_MAX)
+            return 0;
+    }
+    return (uint32_t)room;
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
@@ -83,6 +99,7 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
                   bzd_element_name(element),
                   {element->value, element->value_size}},
         .hash = found->hash,
+        .room = found->room,
         .deadline_ms = element->expire_at_ms,
     };
     if (found->is_there)

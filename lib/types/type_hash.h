@@ -1,12 +1,17 @@
 /**
  * @file
- * @brief The short way to one field, for those who read the same field of many hashes.
+ * @brief Short ways into hashes: for who reads the same field of many, or makes one of several fields.
  */
 #ifndef BZD_TYPE_HASH_H
 #define BZD_TYPE_HASH_H
 
 #include "types/entry.h"
 #include "types/type.h"
+
+enum { BZD_HASH_LONG_FIELD = 0x7F };
+
+/** What these fields take in a page; 0 if that is much. */
+uint32_t bzd_type_hash_room(const blitzdb_element fields[], size_t count);
 
 /** The root in the anchor (value.h) of the entry of a hash. */
 static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
@@ -16,8 +21,49 @@ static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
     return bzd_load_u48(anchor + 6);
 }
 
+/** Starts loading that root, as far as a small hash reaches, and returns it. NULL: expiry has taken all
+ * fields. */
+static inline __attribute__((always_inline)) const struct bzd_page *
+bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
+    const bzd_ref ref = bzd_type_hash_root(entry);
+    if (ref == 0)
+        return NULL;
+    const void *root = bzd_heap_at(heap, ref);
+    __builtin_prefetch(root);
+    __builtin_prefetch((const uint8_t *)root + 64);
+    return root;
+}
+
 /** The value of the field with a name and its bzd_heap_hash(); `data` is NULL if it is absent by then. */
 struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
                                      uint32_t hash, int64_t now_ms);
+
+/** The item in which that field probably is; of size 0 unless the root is a page. No blob is touched. */
+static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, const struct bzd_page *root,
+                                                   uint32_t hash) {
+    if (root == NULL || (root->head.flags & BZD_IS_NODE) != 0)
+        return bzd_slice_of(NULL, 0);
+    const size_t count = root->head.count;
+    const uint8_t *sizes = root->bytes + count, *body = sizes + count;
+    for (size_t i = 0; i < count; body += bzd_body_size(sizes[i++]))
+        if (root->bytes[i] == (uint8_t)hash)
+            return bzd_cell_bytes(heap, body, sizes[i]);
+    return bzd_slice_of(NULL, 0);
+}
+
+/** Whether an item is one byte, this name and a value. One that expires or has a long name is not. */
+static inline bool bzd_type_hash_is_plain(struct bzd_slice item, struct bzd_slice name) {
+    const uint8_t *bytes = item.data, *wanted = name.data;
+    if (item.size == 0 || bytes[0] != name.size || name.size >= BZD_HASH_LONG_FIELD)
+        return false;
+    if (name.size - 4 <= 4)
+        return bzd_load_u32(bytes + 1) == bzd_load_u32(wanted) &&
+               bzd_load_u32(bytes + name.size - 3) == bzd_load_u32(wanted + name.size - 4);
+    return bzd_slice_equal(bzd_slice_of(bytes + 1, name.size), name);
+}
+
+static inline struct bzd_slice bzd_type_hash_plain_value(struct bzd_slice item, struct bzd_slice name) {
+    return bzd_slice_of((const uint8_t *)item.data + 1 + name.size, item.size - 1 - name.size);
+}
 
 #endif

@@ -148,3 +148,18 @@ Test(field, reads_numbers) {
         cr_assert(!is_number || bzd_real_of_code(code) == number);
     }
 }
+
+/** So does the way for many, with any byte at any place in or before up to nine digits. */
+Test(field, reads_digits_at_once) {
+    enum { ROOM = 17 };
+    const struct bzd_field field = {.is.format = BLITZDB_NUMBER_FLOATING, .source = {"n", 1}};
+    for (size_t n = 0; n < (size_t)10 * 10 * 256; n++) {
+        uint8_t room[] = "77777777918273640";
+        const struct bzd_slice digits = {room + ROOM - n % 10, n % 10};
+        uint64_t alone, among;
+        room[ROOM - 1 - n / 10 % 10] = (uint8_t)(n / 100);
+        const bool is_number = bzd_field_number(&field, digits, &alone);
+        if (bzd_field_numbers(&field, &digits, 1, &among) != is_number || (is_number && alone != among))
+            cr_assert_fail("case %zu", n);
+    }
+}

@@ -33,7 +33,12 @@ static const blitzdb_env env = {.alloc = allocate, .free = give_back};
 static struct bzd_pair_memory memory = {.env = &env};
 
 static void change(unsigned i, bool adds) {
-    if (bzd_pairs_change(&set.root, &memory, (struct bzd_pair){i / PER_CODE, entries + i}, adds))
+    static struct bzd_pair_way way; /* every other change has the slots of the one before */
+    way.pair = (struct bzd_pair){i / PER_CODE, entries + i};
+    way.depth = 0;
+    for (way.node = i % 2 ? set.root : NULL; way.node != NULL;)
+        (void)bzd_pairs_load_ahead(&way);
+    if (bzd_pairs_change(&set.root, &memory, &way, adds))
         set.has[i] = adds;
 }
 
@@ -81,4 +86,20 @@ Test(pairs, is_frozen_and_survives_refusals) {
     }
     bzd_pairs_release(set.root, &env);
     cr_assert_eq(blocks, 0);
+}
+
+/** Another pair with the same code is found wherever the leaves end. */
+Test(pairs, finds_kin) {
+    for (unsigned i = 0; i < PAIRS; i++)
+        change(i * STEP % PAIRS, true);
+    for (unsigned i = 0; i < PAIRS; i++)
+        change(i, i % PER_CODE == i / PER_CODE % (PER_CODE + 1));
+
+    for (unsigned i = 0; i < PAIRS / PER_CODE * PER_CODE; i++) {
+        const size_t code = i / PER_CODE, kept = code % (PER_CODE + 1);
+        if (bzd_pairs_kin(set.root, &(struct bzd_pair_way){.pair = {code, entries + i}}) !=
+            (kept < PER_CODE ? entries + code * PER_CODE + kept : NULL))
+            cr_assert_fail("pair %u", i);
+    }
+    bzd_pairs_release(set.root, &env);
 }

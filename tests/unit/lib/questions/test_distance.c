@@ -7,16 +7,19 @@
 
 /* The same file once more, in its portable form. */
 bool portable_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
-void portable_distances(const struct bzd_origin *origin, const void *const vectors[], size_t count,
-                        double distances_out[]);
+void portable_distances(const struct bzd_origin *origin, const struct bzd_front *front,
+                        double distances_out[BZD_STREAMS]);
+double portable_distance(const struct bzd_origin *origin, const void *vector);
 double portable_distance_m(const double from[2], const double to[2]);
 #define BZD_DISTANCE_PORTABLE
 #define bzd_origin_init portable_init
 #define bzd_distances portable_distances
+#define bzd_distance portable_distance
 #define bzd_distance_m portable_distance_m
 #include "questions/distance.c"
 #undef bzd_origin_init
 #undef bzd_distances
+#undef bzd_distance
 #undef bzd_distance_m
 
 enum { COUNT = 37, COUNT_MAX = 1536 };
@@ -44,9 +47,7 @@ static void expect(uint32_t metric, const float *a, const float *b, size_t count
     cr_assert(bzd_origin_init(&origin, metric, first + 1, size));
     cr_assert(portable_init(&portable, metric, first + 1, size));
     const void *vector = second + 3;
-    double got[2];
-    bzd_distances(&origin, &vector, 1, &got[0]);
-    portable_distances(&portable, &vector, 1, &got[1]);
+    const double got[] = {bzd_distance(&origin, vector), portable_distance(&portable, vector)};
     for (size_t i = 0; i < 2; i++) {
         cr_assert(isnan(wanted) ? isnan(got[i]) : fabs(got[i] - wanted) <= error,
                   "metric %u, %zu numbers, form %zu: %.17g, not %.17g", metric, count, i, got[i], wanted);
@@ -80,24 +81,23 @@ Test(distance, is_as_defined) {
         expect_as_defined(count, 1, 1);
 }
 
-/* However many are given, each gets the distance that it has alone, and nothing else is written. */
+/* Each of a front gets the distance that it has alone. */
 Test(distance, is_the_same_in_company) {
-    enum { MANY = 14 };
-    float numbers[COUNT + MANY];
-    const void *vectors[MANY];
+    float numbers[COUNT + BZD_STREAMS];
+    struct bzd_front front;
     struct bzd_origin origin;
-    fill(numbers, COUNT + MANY, 1, 1);
-    for (size_t i = 0; i < MANY; i++)
-        vectors[i] = numbers + i + 1;
+    double together[2][BZD_STREAMS];
+    fill(numbers, COUNT + BZD_STREAMS, 1, 1);
+    for (size_t i = 0; i < BZD_STREAMS; i++)
+        front.vectors[i] = front.ahead[i] = (const uint8_t *)(numbers + i + 1);
     cr_assert(bzd_origin_init(&origin, BLITZDB_METRIC_COSINE, numbers, COUNT * sizeof(float)));
 
-    for (size_t n = 0; n < (size_t)2 * MANY; n++) {
-        double together[MANY] = {0}, alone;
-        (n < MANY ? bzd_distances : portable_distances)(&origin, vectors, n % MANY, together);
-        for (size_t i = 0; i < MANY; i++) {
-            (n < MANY ? bzd_distances : portable_distances)(&origin, vectors + i, 1, &alone);
-            cr_assert(together[i] == (i < n % MANY ? alone : 0));
-        }
+    bzd_distances(&origin, &front, together[0]);
+    portable_distances(&origin, &front, together[1]);
+
+    for (size_t i = 0; i < BZD_STREAMS; i++) {
+        cr_assert(together[0][i] == bzd_distance(&origin, front.vectors[i]));
+        cr_assert(together[1][i] == portable_distance(&origin, front.vectors[i]));
     }
 }
 
