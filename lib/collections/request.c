@@ -7,7 +7,7 @@ static size_t value_size_of(const struct bzd_request *request, size_t index) {
     return request->has_values ? request->elements[index].value_size : 0;
 }
 
-static size_t bytes_of_elements(const struct bzd_request *request) {
+static inline size_t bytes_of_elements(const struct bzd_request *request) {
     size_t bytes = 0;
     for (size_t i = 0; i < request->count; i++)
         bytes += request->elements[i].size + value_size_of(request, i);
@@ -93,8 +93,8 @@ static blitzdb_status check(const struct bzd_request *request, const blitzdb *db
     return status;
 }
 
-static blitzdb_status run(const struct bzd_request *request, struct bzd_editing *editing,
-                          struct bzd_subject subject) {
+static inline blitzdb_status run(const struct bzd_request *request, struct bzd_editing *editing,
+                                 struct bzd_subject subject) {
     blitzdb_status status = bzd_editing_begin(editing, subject, request->type);
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }

@@ -22,7 +22,7 @@ void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_valu
     bzd_value_of_entry(value_out, shard->home, &entry);
 }
 
-static void note_deadlines(struct bzd_shard *shard, const struct bzd_value *value) {
+static inline void note_deadlines(struct bzd_shard *shard, const struct bzd_value *value) {
     if (!bzd_value_has_deadlines(value) || shard->has_deadlines)
         return;
     atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);

@@ -42,7 +42,7 @@ static void acquire(struct bzd_txn *txn, uint64_t map) {
     bzd_store_write_acquire(store, &txn->shards);
 }
 
-static void unlock(struct bzd_txn *txn) {
+static inline void unlock(struct bzd_txn *txn) {
     if (txn->db->section != NULL)
         return;
     if (txn->count == 1)
@@ -75,7 +75,7 @@ static blitzdb_status lock_drafts(struct bzd_txn *txn) {
     }
 }
 
-static void release(struct bzd_txn *txn) {
+static inline void release(struct bzd_txn *txn) {
     if (txn->promised > 0)
         bzd_log_withdraw(&txn->core->log, txn->promised);
     unlock(txn);
