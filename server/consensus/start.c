@@ -58,6 +58,9 @@ bool bzs_start_from_files(struct bzs_member *member) {
     raft_seed(raft, (unsigned)bzs_state_draw(member));
     raft_set_election_timeout(raft, member->setup.election_ms);
     raft_set_heartbeat_timeout(raft, (unsigned)bzs_state_beat_ms(member));
+    /* An offer is repeated when a heartbeat is refused; but if there is a newer image, only after this time.
+     */
+    raft_set_install_snapshot_timeout(raft, member->setup.election_ms);
     raft_set_pre_vote(raft, true);
     return take_first_step(member, ballot);
 }

@@ -42,7 +42,7 @@ void world_pass(int64_t span) {
 }
 
 void world_await(bool (*holds)(void), const char *what) {
-    for (int64_t end = world.now + 100 * TIMEOUT; !holds(); world_pass(TIMEOUT / 10))
+    for (int64_t end = world.now + 30 * TIMEOUT; !holds(); world_pass(TIMEOUT / 10))
         if (world.now > end)
             fail("waited in vain until %s", what);
 }
