@@ -6,8 +6,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tls/signer.h"
-
 enum { RSA_BITS_MIN = 2048 };
 
 /** GnuTLS would not say which file it cannot read or why, and would wait for a pipe. */
@@ -76,8 +74,8 @@ static bool take_key(struct bzs_credentials *credentials) {
     gnutls_x509_privkey_t key;
     if (bzs_gnutls.certificate_get_x509_key(credentials->all, 0, &key) < 0)
         return false;
-    bool is_taken =
-        bzs_gnutls.privkey_init(&credentials->signer) >= 0 && bzs_signer_import(credentials->signer, key);
+    bool is_taken = bzs_gnutls.privkey_init(&credentials->signer) >= 0 &&
+                    bzs_gnutls.privkey_import_x509(credentials->signer, key, GNUTLS_PRIVKEY_IMPORT_COPY) >= 0;
     bzs_gnutls.x509_privkey_deinit(key);
     return is_taken;
 }

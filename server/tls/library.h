@@ -35,7 +35,6 @@
     X(db_set_retrieve_function)                                                                              \
     X(db_set_store_function)                                                                                 \
     X(deinit)                                                                                                \
-    X(digest_get_name)                                                                                       \
     X(free)                                                                                                  \
     X(handshake)                                                                                             \
     X(handshake_set_post_client_hello_function)                                                              \
@@ -49,7 +48,6 @@
     X(priority_init)                                                                                         \
     X(priority_set)                                                                                          \
     X(privkey_deinit)                                                                                        \
-    X(privkey_import_ext4)                                                                                   \
     X(privkey_import_x509)                                                                                   \
     X(privkey_init)                                                                                          \
     X(protocol_get_version)                                                                                  \
@@ -62,9 +60,6 @@
     X(session_set_verify_function)                                                                           \
     X(session_ticket_enable_server)                                                                          \
     X(session_ticket_key_generate)                                                                           \
-    X(sign_get_hash_algorithm)                                                                               \
-    X(sign_get_pk_algorithm)                                                                                 \
-    X(sign_supports_pk_algorithm)                                                                            \
     X(strerror)                                                                                              \
     X(transport_set_ptr)                                                                                     \
     X(transport_set_pull_function)                                                                           \
@@ -77,9 +72,7 @@
     X(x509_crt_get_pk_algorithm)                                                                             \
     X(x509_crt_import)                                                                                       \
     X(x509_crt_init)                                                                                         \
-    X(x509_privkey_deinit)                                                                                   \
-    X(x509_privkey_export2_pkcs8)                                                                            \
-    X(x509_privkey_get_pk_algorithm2)
+    X(x509_privkey_deinit)
 
 /** Their addresses. */
 struct bzs_gnutls {
