@@ -1,11 +1,10 @@
 /**
  * @file
- * @brief GnuTLS, loaded when it is needed.
+ * @brief GnuTLS, loaded when it is needed: it takes more memory than the rest of an idle server.
  */
 #ifndef BLITZDB_SERVER_TLS_LIBRARY_H
 #define BLITZDB_SERVER_TLS_LIBRARY_H
 
-#include <gnutls/abstract.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 
@@ -17,13 +16,14 @@
     X(bye)                                                                                                   \
     X(certificate_allocate_credentials)                                                                      \
     X(certificate_free_credentials)                                                                          \
+    X(certificate_free_keys)                                                                                 \
     X(certificate_get_crt_raw)                                                                               \
     X(certificate_get_issuer)                                                                                \
     X(certificate_get_peers)                                                                                 \
     X(certificate_get_x509_key)                                                                              \
     X(certificate_send_x509_rdn_sequence)                                                                    \
     X(certificate_server_set_request)                                                                        \
-    X(certificate_set_retrieve_function2)                                                                    \
+    X(certificate_set_x509_key)                                                                              \
     X(certificate_set_x509_key_file2)                                                                        \
     X(certificate_set_x509_trust_dir)                                                                        \
     X(certificate_set_x509_trust_file)                                                                       \
@@ -41,15 +41,9 @@
     X(handshake_set_timeout)                                                                                 \
     X(init)                                                                                                  \
     X(malloc)                                                                                                \
-    X(pcert_deinit)                                                                                          \
-    X(pcert_import_x509)                                                                                     \
-    X(pcert_import_x509_raw)                                                                                 \
     X(priority_deinit)                                                                                       \
     X(priority_init)                                                                                         \
     X(priority_set)                                                                                          \
-    X(privkey_deinit)                                                                                        \
-    X(privkey_import_x509)                                                                                   \
-    X(privkey_init)                                                                                          \
     X(protocol_get_version)                                                                                  \
     X(record_recv)                                                                                           \
     X(record_send)                                                                                           \

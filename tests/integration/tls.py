@@ -199,6 +199,7 @@ def case_signatures(server):
         (CURVE, {"ECDSA+SHA256": both, "ECDSA+SHA512": both[:1]}),
         (("ec", "-pkeyopt", "ec_paramgen_curve:P-384"), {"ECDSA+SHA384": both}),
         (("ed25519",), {"ed25519": both}),
+        (("ed448",), {"ed448": both}),
     ):
         certificate, key = server.certificates.issue("signing", kind=kind)
         server.restart("--tls-cert-file", certificate, "--tls-key-file", key)
