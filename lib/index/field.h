@@ -60,7 +60,8 @@ static inline uint64_t bzd_code_bit(uint64_t code) {
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
 /** The code of the number that such bytes are; false: they are absent, or none. */
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
-/** The same for some of many, a bit each; returns those that are numbers. */
+/** The same for some of many, a bit each; returns those that are numbers. Reads up to 7 bytes before the
+ * text of a hash, which its page has. */
 uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
                            uint64_t codes_out[]);
 /** The same for longitude and latitude. */
@@ -100,7 +101,7 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes);
 /** The word by which an entry has a code in a field of words; `data` is NULL if there are several, or too
  * many to tell. */
 struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code);
-/** Whether that is this word, whose `data` may be NULL too. */
+/** Whether bzd_field_word() of a pair is this word; false if either has no `data`. */
 bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word);
 
 #endif

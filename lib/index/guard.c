@@ -53,7 +53,7 @@ static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bz
     }
     if (!is_locked)
         return fate;
-    bzd_index_catch_up(all);
+    bzd_index_catch_up(all); /* first: it reads the new words from `after` */
     if (fate == BZD_FATE_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);

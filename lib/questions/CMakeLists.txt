@@ -12,6 +12,6 @@ target_sources(
             column.c
             ranking.c
             gauge.c
-    grouping.c
+            grouping.c
             answer.c
             db_ask.c)

@@ -24,7 +24,7 @@ struct bzd_decoded {
 
 /** The end of a search for a name. */
 struct bzd_found {
-    uint32_t room; /**< of a hash, 0 after `find`: for the item that is put */
+    uint32_t room; /**< bytes that a new hash reserves for more fields; its `find` sets 0 */
     bool is_there; /**< expired or not */
     uint32_t hash;
     struct bzd_decoded it;

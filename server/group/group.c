@@ -58,8 +58,9 @@ struct bzs_group_thread {
     struct request *request; /**< until it is answered */
     bool has_work, is_over;
 
+    struct bzs_crowd crowd; /**< partly atomic, partly of `thread` */
+
     /* Atomic */
-    struct bzs_crowd crowd;
     _Atomic int attention;
     _Atomic bool has_mail, stops;
 };
