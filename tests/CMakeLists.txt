@@ -249,6 +249,7 @@ if(TARGET blitzdb_server_core)
         blitzdb_add_unit_test(server/settings/config_group blitzdb_server_core -Wl,--wrap=strdup)
         blitzdb_add_unit_test(server/cluster/moves blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
                               -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_rest,--wrap=bzs_group_propose,--wrap=bzs_group_send_note)
+        blitzdb_add_unit_test(server/process/instance blitzdb_server_core blitzdb_group)
         blitzdb_add_unit_test(server/group/crowd blitzdb_group)
         blitzdb_add_unit_test(server/group/links blitzdb_group -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
         blitzdb_add_unit_test(server/group/group_start blitzdb_group

@@ -224,6 +224,8 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     bzs_opener_join(&server->loader);
     blitzdb_status status = server->loader.status;
     blitzdb *db = server->loader.db;
+    if (status == BLITZDB_OK && server->db == db)
+        return BLITZDB_OK;
     pthread_mutex_lock(&server->change_mutex); /* the limit may have been changed meanwhile */
     if (status == BLITZDB_OK && limits_memory(config))
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);

@@ -18,8 +18,8 @@ enum bzs_final_snapshot {
 /** Prepares what is shared, with an empty database in memory; NULL if the system refused something. */
 struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messages *messages);
 
-/** Takes the loaded database over. If it could not be loaded, or a thread is refused, the server stops, and
- * the answer is not ::BLITZDB_OK. */
+/** Takes the loaded database over, unless it has. If it could not be loaded, or a thread is refused, the
+ * server stops, and the answer is not ::BLITZDB_OK. */
 blitzdb_status bzs_server_attach(struct bzs_server *server);
 
 /** A worker has the loaded database now; the last one ends the loading. */

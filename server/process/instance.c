@@ -9,7 +9,8 @@
 #include "net/admin_http.h"
 #include "process/config_oddities.h"
 
-/* A database that is loaded within this time lets the first connections wait; they see no -LOADING. */
+/* A database that is loaded within this time lets the first connections wait; they see no -LOADING. So does
+ * that of a member, which is open before the member can say that it leads. */
 enum { SHORT_LOADING_MS = 50 };
 
 static enum bzs_instance_result open_parts(struct bzs_instance *instance) {
@@ -42,8 +43,11 @@ bool bzs_instance_start(struct bzs_instance *instance) {
     bool started = bzs_opener_start(loader);
     if (started && instance->server->standing != NULL && !bzs_membership_start(instance->server))
         return false;
-    if (started)
-        bzs_opener_wait(loader, SHORT_LOADING_MS);
+    if (started && bzs_opener_wait(loader, SHORT_LOADING_MS)) {
+        bzs_opener_join(loader);
+        if (loader->status == BLITZDB_OK && bzs_server_attach(instance->server) != BLITZDB_OK)
+            return false;
+    }
     return (started && bzs_network_start(&instance->network)) || bzs_server_give_up(instance->server);
 }
 

@@ -31,7 +31,8 @@ enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct
 
 /**
  * Starts to load the database and to accept connections; false if the system refused a thread (those that run
- * are stopped again). Once `loader.done_fd` of the server is readable, bzs_server_attach() has to be called.
+ * are stopped again). Once `loader.done_fd` of the server is readable, bzs_server_attach() has to be called;
+ * a database that is there at once is taken over before the first command.
  */
 bool bzs_instance_start(struct bzs_instance *instance);
 
