@@ -28,6 +28,7 @@ libluajit-5.1-dev pkg-config --exists luajit
 libmd-dev pkg-config --exists libmd
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
 libgnutls28-dev pkg-config --exists gnutls
+libssl-dev pkg-config --exists libcrypto
 openssl command -v openssl
 liburing-dev pkg-config --exists liburing
 libxxhash-dev pkg-config --exists libxxhash

@@ -97,6 +97,7 @@ struct bzs_tls_settings {
     _Atomic int64_t port; /**< 0: no TLS */
     _Atomic int64_t auth_clients, prefers_own_ciphers, caches_sessions, cache_size, cache_timeout_s;
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
+    bool owns_process; /**< no setting: this is blitzdb-server, see tls/signer.h */
 };
 
 /** Most addresses in `group` or `group-join`. */

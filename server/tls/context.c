@@ -31,6 +31,21 @@ static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_s
     return true;
 }
 
+/** There is one, whatever the peer wishes for. */
+static int show_identity(gnutls_session_t session, const gnutls_datum_t *authorities, int authority_count,
+                         const gnutls_pk_algorithm_t *kinds, int kind_count, gnutls_pcert_st **chain_out,
+                         unsigned *chain_count_out, gnutls_privkey_t *signer_out) {
+    (void)authorities;
+    (void)authority_count;
+    (void)kinds;
+    (void)kind_count;
+    const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
+    *chain_out = peer->context->credentials.chain;
+    *chain_count_out = peer->context->credentials.chain_count;
+    *signer_out = peer->context->credentials.signer;
+    return 0;
+}
+
 static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settings *settings,
                     const struct bzs_config_place *place) {
     const char *trouble = bzs_gnutls_load();
@@ -44,8 +59,10 @@ static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settin
         if (context->resumption == NULL)
             return bzs_config_refuse(place, "out of memory");
     }
-    return bzs_credentials_read(&context->credentials, settings, place) &&
-           set_priority(context, settings, BZS_TLS_1_2, place) &&
+    if (!bzs_credentials_read(&context->credentials, settings, place))
+        return false;
+    bzs_gnutls.certificate_set_retrieve_function2(context->credentials.all, show_identity);
+    return set_priority(context, settings, BZS_TLS_1_2, place) &&
            set_priority(context, settings, BZS_TLS_1_3, place);
 }
 
@@ -132,7 +149,7 @@ static int follow_context(gnutls_session_t session, const struct bzs_tls_peer *p
 int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context) {
     peer->context = context;
     gnutls_session_t session;
-    unsigned side = peer->is_called ? GNUTLS_CLIENT | GNUTLS_FORCE_CLIENT_CERT : GNUTLS_SERVER;
+    unsigned side = peer->is_called ? GNUTLS_CLIENT : GNUTLS_SERVER;
     int code = bzs_gnutls.init(&session, side | GNUTLS_NONBLOCK);
     if (code < 0)
         return code;

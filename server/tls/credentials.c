@@ -6,7 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { CHAIN_MAX = 8, RSA_BITS_MIN = 2048 };
+#include "tls/signer.h"
+
+enum { RSA_BITS_MIN = 2048 };
 
 /** GnuTLS would not say which file it cannot read or why, and would wait for a pipe. */
 static bool check_file(const char *setting, const char *path, const struct bzs_config_place *place) {
@@ -49,34 +51,44 @@ static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_
     return bzs_gnutls.x509_crt_get_activation_time(own) > time(NULL) ? "is not valid yet" : NULL;
 }
 
+static bool take_chain(struct bzs_credentials *credentials) {
+    gnutls_datum_t bytes;
+    for (unsigned *count = &credentials->chain_count;
+         bzs_gnutls.certificate_get_crt_raw(credentials->all, 0, *count, &bytes) >= 0; ++*count)
+        if (*count == BZS_CHAIN_MAX ||
+            bzs_gnutls.pcert_import_x509_raw(&credentials->chain[*count], &bytes, GNUTLS_X509_FMT_DER, 0) < 0)
+            return false;
+    return true;
+}
+
 /** As with OpenSSL, a certificate that is alone in its file gets its intermediates from the authorities. */
-static bool complete_chain(gnutls_certificate_credentials_t all, gnutls_x509_crt_t own) {
-    gnutls_x509_crt_t chain[CHAIN_MAX] = {own};
+static bool complete_chain(struct bzs_credentials *credentials, gnutls_x509_crt_t last) {
+    for (unsigned *count = &credentials->chain_count;
+         *count < BZS_CHAIN_MAX && bzs_gnutls.certificate_get_issuer(credentials->all, last, &last, 0) >= 0 &&
+         !bzs_gnutls.x509_crt_check_issuer(last, last);
+         ++*count)
+        if (bzs_gnutls.pcert_import_x509(&credentials->chain[*count], last, 0) < 0)
+            return false;
+    return true;
+}
+
+static bool take_key(struct bzs_credentials *credentials, bool owns_process) {
     gnutls_x509_privkey_t key;
-    gnutls_datum_t second;
-    int count = 1;
-    while (count < CHAIN_MAX &&
-           bzs_gnutls.certificate_get_issuer(all, chain[count - 1], &chain[count], 0) >= 0 &&
-           !bzs_gnutls.x509_crt_check_issuer(chain[count], chain[count]))
-        count++;
-    if (count == 1 || bzs_gnutls.certificate_get_crt_raw(all, 0, 1, &second) >= 0)
-        return true;
-    if (bzs_gnutls.certificate_get_x509_key(all, 0, &key) < 0)
+    if (bzs_gnutls.certificate_get_x509_key(credentials->all, 0, &key) < 0)
         return false;
-    bzs_gnutls.certificate_free_keys(all);
-    int code = bzs_gnutls.certificate_set_x509_key(all, chain, count, key);
+    bool is_taken = bzs_gnutls.privkey_init(&credentials->signer) >= 0 &&
+                    bzs_signer_import(credentials->signer, key, owns_process);
     bzs_gnutls.x509_privkey_deinit(key);
-    return code >= 0;
+    return is_taken;
 }
 
 /** Makes the own certificate ready to be shown; NULL, or why it cannot be. */
-static const char *prepare(struct bzs_credentials *credentials) {
-    gnutls_datum_t bytes;
+static const char *prepare(struct bzs_credentials *credentials, bool owns_process) {
     gnutls_x509_crt_t own = NULL;
-    bool is_ready = bzs_gnutls.certificate_get_crt_raw(credentials->all, 0, 0, &bytes) >= 0 &&
+    bool is_ready = take_key(credentials, owns_process) && take_chain(credentials) &&
                     bzs_gnutls.x509_crt_init(&own) >= 0 &&
-                    bzs_gnutls.x509_crt_import(own, &bytes, GNUTLS_X509_FMT_DER) >= 0 &&
-                    complete_chain(credentials->all, own);
+                    bzs_gnutls.x509_crt_import(own, &credentials->chain[0].cert, GNUTLS_X509_FMT_DER) >= 0 &&
+                    (credentials->chain_count > 1 || complete_chain(credentials, own));
     const char *flaw = is_ready ? examine(credentials, own) : "cannot be examined";
     bzs_gnutls.x509_crt_deinit(own);
     return flaw;
@@ -108,11 +120,15 @@ bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_
     credentials->all = all;
     if (!read_identity(credentials, settings, place) || !read_authorities(credentials, settings, place))
         return false;
-    const char *flaw = prepare(credentials);
+    const char *flaw = prepare(credentials, settings->owns_process);
     return flaw == NULL || bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, flaw);
 }
 
 void bzs_credentials_deinit(struct bzs_credentials *credentials) {
-    if (credentials->all != NULL)
-        bzs_gnutls.certificate_free_credentials(credentials->all);
+    if (credentials->all == NULL)
+        return;
+    for (unsigned i = 0; i < credentials->chain_count; i++)
+        bzs_gnutls.pcert_deinit(&credentials->chain[i]);
+    bzs_gnutls.privkey_deinit(credentials->signer);
+    bzs_gnutls.certificate_free_credentials(credentials->all);
 }

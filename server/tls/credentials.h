@@ -9,9 +9,15 @@
 #include "settings/config_place.h"
 #include "tls/library.h"
 
+/** GnuTLS reads no more certificates from a file. */
+enum { BZS_CHAIN_MAX = 16 };
+
 /** Constant once read. Zeroed is initialized. */
 struct bzs_credentials {
     gnutls_certificate_credentials_t all;
+    gnutls_pcert_st chain[BZS_CHAIN_MAX]; /**< what is shown, the own certificate first */
+    unsigned chain_count;
+    gnutls_privkey_t signer;
     int64_t expires_s; /**< Unix time at which the own certificate does */
     bool has_rsa_key;
 };

@@ -5,6 +5,7 @@
 #ifndef BLITZDB_SERVER_TLS_LIBRARY_H
 #define BLITZDB_SERVER_TLS_LIBRARY_H
 
+#include <gnutls/abstract.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 
@@ -16,14 +17,13 @@
     X(bye)                                                                                                   \
     X(certificate_allocate_credentials)                                                                      \
     X(certificate_free_credentials)                                                                          \
-    X(certificate_free_keys)                                                                                 \
     X(certificate_get_crt_raw)                                                                               \
     X(certificate_get_issuer)                                                                                \
     X(certificate_get_peers)                                                                                 \
     X(certificate_get_x509_key)                                                                              \
     X(certificate_send_x509_rdn_sequence)                                                                    \
     X(certificate_server_set_request)                                                                        \
-    X(certificate_set_x509_key)                                                                              \
+    X(certificate_set_retrieve_function2)                                                                    \
     X(certificate_set_x509_key_file2)                                                                        \
     X(certificate_set_x509_trust_dir)                                                                        \
     X(certificate_set_x509_trust_file)                                                                       \
@@ -35,15 +35,23 @@
     X(db_set_retrieve_function)                                                                              \
     X(db_set_store_function)                                                                                 \
     X(deinit)                                                                                                \
+    X(digest_get_name)                                                                                       \
     X(free)                                                                                                  \
     X(handshake)                                                                                             \
     X(handshake_set_post_client_hello_function)                                                              \
     X(handshake_set_timeout)                                                                                 \
     X(init)                                                                                                  \
     X(malloc)                                                                                                \
+    X(pcert_deinit)                                                                                          \
+    X(pcert_import_x509)                                                                                     \
+    X(pcert_import_x509_raw)                                                                                 \
     X(priority_deinit)                                                                                       \
     X(priority_init)                                                                                         \
     X(priority_set)                                                                                          \
+    X(privkey_deinit)                                                                                        \
+    X(privkey_import_ext4)                                                                                   \
+    X(privkey_import_x509)                                                                                   \
+    X(privkey_init)                                                                                          \
     X(protocol_get_version)                                                                                  \
     X(record_recv)                                                                                           \
     X(record_send)                                                                                           \
@@ -54,6 +62,9 @@
     X(session_set_verify_function)                                                                           \
     X(session_ticket_enable_server)                                                                          \
     X(session_ticket_key_generate)                                                                           \
+    X(sign_get_hash_algorithm)                                                                               \
+    X(sign_get_pk_algorithm)                                                                                 \
+    X(sign_supports_pk_algorithm)                                                                            \
     X(strerror)                                                                                              \
     X(transport_set_ptr)                                                                                     \
     X(transport_set_pull_function)                                                                           \
@@ -66,7 +77,9 @@
     X(x509_crt_get_pk_algorithm)                                                                             \
     X(x509_crt_import)                                                                                       \
     X(x509_crt_init)                                                                                         \
-    X(x509_privkey_deinit)
+    X(x509_privkey_deinit)                                                                                   \
+    X(x509_privkey_export2_pkcs8)                                                                            \
+    X(x509_privkey_get_pk_algorithm2)
 
 /** Their addresses. */
 struct bzs_gnutls {

@@ -6,6 +6,7 @@
 
 import argparse
 import contextlib
+import os
 import random
 import shutil
 import signal
@@ -208,6 +209,18 @@ def case_signatures(server):
                 answer = openssl("s_client", "-quiet", "-connect", "127.0.0.1:%d" % server.port, version, "-sigalgs", way,
                                  given=b"QUIT\r\n")
                 expect(answer == b"+OK\r\n", "%s %s: %r" % (way, version, answer))
+
+
+def case_second_signer(server):
+    """GnuTLS signs where OpenSSL is set up to do nothing."""
+    barren = Path(server.certificates.folder, "openssl.cnf")
+    barren.write_text("openssl_conf = all\n[all]\nproviders = these\n[these]\nnull = on\n[on]\nactivate = 1\n")
+    server.popen["env"] = {**os.environ, "OPENSSL_CONF": str(barren)}
+    for kind in (RSA, CURVE):
+        certificate, key = server.certificates.issue("signing", kind=kind)
+        server.restart("--tls-cert-file", certificate, "--tls-key-file", key)
+        for version in (OLD, NEW):
+            server.visit(server.context(version))
 
 
 def case_reset(server):
