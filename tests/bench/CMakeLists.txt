@@ -127,6 +127,16 @@ target_compile_features(bench_writers PRIVATE c_std_11)
 target_compile_definitions(bench_writers PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_writers PRIVATE blitzdb_warnings)
 
+# The two libraries for TLS, for bench_tls.py.
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(both_tls QUIET IMPORTED_TARGET gnutls libssl libcrypto)
+if(both_tls_FOUND)
+    add_executable(bench_handshakes bench_handshakes.c)
+    target_compile_features(bench_handshakes PRIVATE c_std_11)
+    target_compile_definitions(bench_handshakes PRIVATE _GNU_SOURCE)
+    target_link_libraries(bench_handshakes PRIVATE PkgConfig::both_tls blitzdb_warnings Threads::Threads)
+endif()
+
 # What misses.sh counts the cache misses of.
 add_executable(bench_misses bench_misses.c)
 target_compile_features(bench_misses PRIVATE c_std_11)

@@ -1,14 +1,16 @@
 #!/usr/bin/python3
 """TLS beside Redis: processor time of the server for an operation and for a connection, and memory of an idle one.
 
-    bench_tls.py --server BLITZDB_SERVER --benchmark BLITZDB_BENCHMARK --redis PROGRAM [--parts operations,connections]
+    bench_tls.py --bin FOLDER --redis PROGRAM [--parts operations,connections,libraries]
 
 The servers take turns; times are medians of the rounds. No session is resumed, and the client offers one group
-for the key exchange, so that both servers do the same work. Needs two processors, redis-benchmark and openssl.
+for the key exchange, so that both servers do the same work. The part "libraries" is OpenSSL beside GnuTLS. Needs
+two processors, redis-benchmark and openssl.
 """
 
 import argparse
 import contextlib
+import itertools
 import json
 import socket
 import statistics
@@ -26,10 +28,11 @@ CONNECTIONS = 50  # of a round
 
 
 class Server:
-    def __init__(self, program, certificates, auth_clients):
+    def __init__(self, program, certificates, identities):
+        """Clients show the identities in turn. None is asked for if there is none."""
+        auth_clients = "yes" if identities else "no"
         self.port = free_port()
-        self.context = certificates.context(certificates.client)
-        self.context.set_ecdh_curve("X25519")
+        self.contexts = itertools.cycle([certificates.context(identity) for identity in identities or [None]])
         self.idle = []
         self.process = subprocess.Popen(
             ["taskset", "-c", "0", program, "--port", "0", "--bind", "127.0.0.1", "--save", "",
@@ -53,7 +56,9 @@ class Server:
     def connect(self):
         plain = socket.create_connection(("127.0.0.1", self.port))
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        connection = self.context.wrap_socket(plain, server_hostname="localhost")
+        context = next(self.contexts)
+        context.set_ecdh_curve("X25519")
+        connection = context.wrap_socket(plain, server_hostname="localhost")
         connection.sendall(b"PING\r\n")
         if connection.recv(7) != b"+PONG\r\n":
             sys.exit("PING was not answered")
@@ -63,7 +68,8 @@ class Server:
 @contextlib.contextmanager
 def running(options, *how):
     with contextlib.ExitStack() as stack:
-        yield [stack.enter_context(contextlib.closing(Server(program, *how))) for program in (options.server, options.redis)]
+        programs = (options.bin / "blitzdb-server", options.redis)
+        yield [stack.enter_context(contextlib.closing(Server(program, *how))) for program in programs]
 
 
 def load(server, program, *words):
@@ -105,32 +111,50 @@ def compare(title, goal, servers, measure, *how):
 
 
 def operations(options):
-    with Certificates() as certificates, running(options, certificates, "no") as servers:
+    with Certificates() as certificates, running(options, certificates, []) as servers:
         for pipeline, goal in ((1, "<= 0.85"), (16, "<= 0.6")):
             for command in ("SET", "GET"):
                 title = f"µs a {command}, pipeline {pipeline}"
-                compare(title, goal, servers, operation_us, options.benchmark, command, pipeline)
+                compare(title, goal, servers, operation_us, options.bin / "blitzdb-benchmark", command, pipeline)
                 compare(title + ", redis-benchmark", goal, servers, waiting_operation_us, command, pipeline)
 
 
 def connections(options):
     for name, kind in (("P-256", CURVE), ("RSA 2048", RSA)):
-        for auth_clients, whose in (("no", ""), ("yes", ", client certificate")):
-            with Certificates(kind) as certificates, running(options, certificates, auth_clients) as servers:
-                compare(f"connections a processor second, {name}{whose}", ">= 1", servers, connections_a_second)
-                compare(f"KiB an idle connection, {name}{whose}", "<= 0.5", servers, idle_kib)
+        with Certificates(kind) as certificates:
+            distinct = [certificates.renew("client", "client-%d" % i) for i in range(ROUNDS * CONNECTIONS)]
+            for identities, whose in (([], ""), (distinct[:1], ", one client certificate"), (distinct, ", one for each client")):
+                with running(options, certificates, identities) as servers:
+                    compare(f"connections a processor second, {name}{whose}", ">= 1", servers, connections_a_second)
+                    compare(f"KiB an idle connection, {name}{whose}", "<= 0.5", servers, idle_kib)
+
+
+def handshakes(options, threads, files):
+    """Microseconds and bytes of OpenSSL, then those of GnuTLS."""
+    command = [options.bin / "bench_handshakes", str(threads), *files]
+    rounds = [map(float, subprocess.check_output(command).split()) for _ in range(ROUNDS)]
+    return [statistics.median(figures) for figures in zip(*rounds)]
+
+
+def libraries(options):
+    print("\n| us a handshake with 1 and 2 threads; kB when idle | OpenSSL | GnuTLS |\n|---|---|---|")
+    for name, kind in (("P-256", CURVE), ("RSA 2048", RSA)):
+        with Certificates(kind) as certificates:
+            for more, whose in (((), ""), ((certificates.ca, *certificates.client), ", client certificate")):
+                one, two = (handshakes(options, threads, certificates.server + more) for threads in (1, 2))
+                cells = [f"{one[at]:.0f}, {two[at]:.0f}; {one[at + 1] / 1000:.0f}" for at in (0, 2)]
+                print(f"| {name}{whose} | {cells[0]} | {cells[1]} |", flush=True)
 
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--server", required=True)
-    parser.add_argument("--benchmark", required=True)
+    parser.add_argument("--bin", required=True, type=Path)
     parser.add_argument("--redis", required=True)
-    parser.add_argument("--parts", default="operations,connections")
+    parser.add_argument("--parts", default="operations,connections,libraries")
     options = parser.parse_args()
     print("| | BlitzDB | Redis | ratio | goal |\n|---|---|---|---|---|")
     for part in options.parts.split(","):
-        {"operations": operations, "connections": connections}[part](options)
+        {"operations": operations, "connections": connections, "libraries": libraries}[part](options)
 
 
 if __name__ == "__main__":

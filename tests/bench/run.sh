@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -7,7 +7,8 @@
 # also hold 10 million items (some 13 GiB of memory; with less they are measured in groups). --server measures only
 # the goals of the server, some ten minutes; --matrix all combinations of its load, some 40 minutes and up to
 # 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes;
-# --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one.
+# --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one;
+# --tls the encrypted port beside that of Redis, three.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -15,13 +16,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --tls]" >&2
     exit 2
     ;;
 esac
@@ -38,6 +39,9 @@ pkg-config command -v pkg-config
 libsodium-dev pkg-config --exists libsodium
 libluajit-5.1-dev pkg-config --exists luajit
 libmd-dev pkg-config --exists libmd
+libgnutls28-dev pkg-config --exists gnutls
+libssl-dev pkg-config --exists libssl
+openssl command -v openssl
 util-linux command -v taskset
 python3 test -x /usr/bin/python3
 libtkrzw-dev test -e /usr/include/tkrzw_dbm_tiny.h
@@ -137,6 +141,11 @@ case $wanted in
 --queries)
     "$build/bin/bench_queries" >"$results/queries.md"
     cat "$results/queries.md"
+    exit
+    ;;
+--tls)
+    /usr/bin/python3 tests/bench/bench_tls.py --bin "$build/bin" --redis "$redis" >"$results/tls.md"
+    cat "$results/tls.md"
     exit
     ;;
 --matrix)

@@ -47,6 +47,12 @@ class Certificates:
                 "-out", certificate, given=request)
         return certificate, key
 
+    def renew(self, name, new_name):
+        """Another certificate for a key that there is: it differs in its serial number."""
+        (old, key), (new, _) = self.paths(name), self.paths(new_name)
+        openssl("x509", "-in", old, "-CA", self.ca, "-CAkey", self.ca_key, "-out", new)
+        return new, key
+
     def server_arguments(self, port, auth_clients="yes"):
         """For blitzdb-server and redis-server."""
         return ["--tls-port", str(port), "--tls-cert-file", self.server[0], "--tls-key-file", self.server[1],
