@@ -15,18 +15,21 @@ bool bzs_write_stop_is_on(const struct bzs_server *server) {
            bzs_config_save_points(server->config, points) > 0;
 }
 
+bool bzs_write_stop_refuses_change(struct bzs_call *call) {
+    bool is_refused = call->server->is_guest && call->server->is_read_only;
+    if (is_refused)
+        bzs_reply_error(call->reply, "READONLY The program serves its database to be read only.");
+    return is_refused;
+}
+
 static bool host_refuses(struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     bool changes = (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_ADMINISTERS) != 0;
-    if ((command->traits & BZS_FOR_OWNER) != 0)
-        bzs_reply_error(
-            call->reply,
-            "ERR '%s' is refused: process and files belong to the program that this server runs in",
-            command->name);
-    else if (changes && call->server->is_read_only)
-        bzs_reply_error(call->reply, "READONLY The program serves its database to be read only.");
-    else
-        return false;
+    if ((command->traits & BZS_FOR_OWNER) == 0)
+        return changes && bzs_write_stop_refuses_change(call);
+    bzs_reply_error(call->reply,
+                    "ERR '%s' is refused: process and files belong to the program that this server runs in",
+                    command->name);
     return true;
 }
 

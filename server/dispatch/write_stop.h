@@ -15,6 +15,9 @@
 /** Whether writes are refused because snapshots fail and nothing else would keep them. */
 bool bzs_write_stop_is_on(const struct bzs_server *server);
 
+/** For a command that only ::BZS_ADMINISTERS with some arguments. True: it has been answered. */
+bool bzs_write_stop_refuses_change(struct bzs_call *call);
+
 /** The part of bzs_write_stop_refuses() that has to look closer. */
 bool bzs_write_stop_refuses_now(struct bzs_call *call);
 

@@ -55,7 +55,10 @@ def indexes(db):
         for write in (("SET", "s:3", db[b"s:1"]), ("MSET", "s:3", db[b"s:1"]), ("COPY", "s:1", "s:3")):
             assert refusal(writer, *write).startswith("DUPLICATE"), write
         writer("FLUSHALL")
-        assert reader("FT._LIST") == [b"i"] and writer("FT.DROPINDEX", "i")
+        for dropping in (("FT.DROPINDEX", "i"), ("FT.DROP", "i")):
+            assert "belongs to the program" in refusal(writer, *dropping)
+        assert writer(*"FT.CREATE j SCHEMA f TAG".split()) and writer("FT.DROPINDEX", "j")
+        assert reader("FT._LIST") == [b"i"]
     db[b"k"] = b"v"
 
 

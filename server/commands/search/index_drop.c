@@ -59,6 +59,8 @@ static void drop(struct bzs_asking *asking, bool with_keys) {
         asking->at++;
     if (asking->at < call->argc)
         bzs_asking_unknown(asking, "");
+    else if (call->server->is_guest && bzs_schema_note(asking->info->index) == NULL)
+        bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
     else if ((!with_keys || delete_keys(asking)) &&
              bzs_asking_succeeded(call, blitzdb_index_drop(call->db, asking->question.index), NULL))
         bzs_reply_simple(call->reply, "OK");

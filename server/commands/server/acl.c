@@ -12,6 +12,7 @@
 #include "catalog/catalog.h"
 #include "commands/command.h"
 #include "commands/long.h"
+#include "dispatch/write_stop.h"
 #include "engine/server.h"
 #include "session/rights.h"
 
@@ -204,6 +205,8 @@ static void run_log(struct bzs_call *call) {
     if (call->argc > 3) {
         bzs_reply_subcommand_error(call);
     } else if (call->argc == 3 && bzs_arg_is(call->argv[2], "reset")) {
+        if (bzs_write_stop_refuses_change(call))
+            return;
         bzs_denials_trim(denials, 0);
         bzs_reply_simple(call->reply, "OK");
     } else if (call->argc == 2 || bzs_arg_integer(call, 2, &count)) {

@@ -281,6 +281,7 @@ static const struct bzs_command latency_commands[] = {
      .handler = run_reset,
      .arity = -2,
      .flags = WATCHING,
+     .traits = BZS_ADMINISTERS,
      .since = "2.8.13",
      .summary = "Forgets the samples of events.",
      .arguments = "?*event",

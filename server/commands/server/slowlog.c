@@ -73,6 +73,7 @@ static const struct bzs_command slowlog_commands[] = {
      .handler = run_reset,
      .arity = 2,
      .flags = WATCHING,
+     .traits = BZS_ADMINISTERS,
      .since = "2.2.12",
      .summary = "Empties the slow log.",
      .complexity = "O(N) for N entries",
