@@ -316,13 +316,25 @@ CASES = (case_login, case_curves, case_types, case_pages, case_indexes, case_mar
 
 
 def check_group(browser, program):
+    """Seen from a follower."""
     port = Port()
-    with Group(program, *port.options, size=1, election_ms=200) as group:
+    with Group(program, size=1, election_ms=1000) as group:
+        group.leader().ask("FT.CREATE", "pets", "SCHEMA", "kind", "TAG")
+        group.leader().ask("HSET", "pet", "kind", "tortoise")
+        group.newcomer("--group-join", group.leader().address, *port.options)
+        group.settle()
+        group.digest()
         page = Page(browser, "http://%s/" % port.host)
         browser.get(page.url)
         page.submit(password="")
         page.sees("#overview-panel tr", "%s\tleader" % group.leader())
         page.sees("#overview-panel dt", "Term")
+        page.go("keys")
+        page.open_key("pet")
+        page.sees("#value", "tortoise")
+        page.go("indexes")
+        page.open_index("pets")
+        page.sees("#answer td", "tortoise")
 
 
 def main():

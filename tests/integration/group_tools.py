@@ -64,6 +64,19 @@ def check_redirections(tools, follower):
     tools.run(*at, "cluster", "keyslot", "foo", says="12182")
 
 
+def check_surveys(tools, group):
+    leader, at = group.leader(), ("-s", group.followers()[0].socket)
+    leader.ask("FT.CREATE", "pets", "SCHEMA", "kind", "TAG")
+    leader.ask("HSET", "pet", "kind", "tortoise")
+    group.digest()
+    tools.run(*at, "--indexes", says="(kind TAG)")
+    for mode in ("--bigkeys", "--memkeys"):
+        tools.run(*at, mode, says='"pet"')
+    group.followers()[0].ask("ACL", "SETUSER", "blind", "on", "nopass", "+scan")
+    tools.run(*at, "--user", "blind", "-a", "any", "--bigkeys", status=1, says="NOPERM")
+    leader.ask("FT.DROPINDEX", "pets", "DD")
+
+
 def check_transfers(tools, group):
     leader, follower = group.leader(), group.followers()[0]
     fill(leader)
@@ -110,6 +123,7 @@ def check_losses(tools, group):
 def case_group(tools):
     with tools.group() as group:
         check_redirections(tools, group.followers()[0])
+        check_surveys(tools, group)
         check_transfers(tools, group)
         check_members(tools, group)
         check_losses(tools, group)

@@ -119,12 +119,14 @@ export class Session {
      */
     hear = () => {};
     #login;
+    #acceptsLag;
     /** @type {Promise<Connection> | null} */
     #connection = null;
 
-    /** @param {Login} login */
-    constructor(login, database = 0) {
+    /** @param {Login} login @param {boolean} acceptsLag so that a follower of a group answers from its own data */
+    constructor(login, database = 0, acceptsLag = false) {
         this.#login = login;
+        this.#acceptsLag = acceptsLag;
         this.database = database;
     }
 
@@ -155,7 +157,10 @@ export class Session {
         let hear = () => {};
         const connection = new Connection(await post("open", ""), (reply) => hear(reply));
         try {
-            await connection.ask(["HELLO", 2, "AUTH", this.#login.user, this.#login.password, "SETNAME", "console"]);
+            const { user, password } = this.#login;
+            const hello = await connection.ask(["HELLO", 2, "AUTH", user, password, "SETNAME", "console"]);
+            // Who has no right to it can still read the leader.
+            if (this.#acceptsLag && hello.includes("cluster")) await connection.ask(["READONLY"]).catch(() => {});
             if (this.database !== 0) await connection.ask(["SELECT", this.database]);
         } catch (error) {
             connection.close(/** @type {Error} */ (error));
@@ -174,11 +179,11 @@ export class Session {
  * @param {Login} login @returns {(database: number) => Session}
  */
 export function sessionFor(login) {
-    let current = new Session(login);
+    let current = new Session(login, 0, true);
     return (database) => {
         if (database !== current.database) {
             current.close();
-            current = new Session(login, database);
+            current = new Session(login, database, true);
         }
         return current;
     };

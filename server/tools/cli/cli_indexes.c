@@ -84,7 +84,7 @@ static bool show_all(struct cli_session *session, const struct bzt_reply *names,
 
 int cli_indexes(struct cli_session *session) {
     struct bzt_error error;
-    if (!cli_session_connect(session, &error))
+    if (!cli_walk_connect(session, &error))
         return cli_mode_fail(&error);
     struct bzt_reply *names = bzt_client_call(session->client, &error, "FT._LIST", NULL);
     bool is_shown = names != NULL && show_all(session, names, &error);

@@ -51,13 +51,24 @@ static const char *unit_of(const struct survey *survey, const struct kind *kind)
     return survey->by_memory ? "bytes" : kind->unit;
 }
 
-/** Asks for the type of each key; false if the connection failed. */
+/** NULL, with an error, also if it is a refusal. WRONGTYPE is none: the key has been replaced meanwhile. */
+static struct bzt_reply *next_reply(struct survey *survey) {
+    struct bzt_reply *reply = bzt_client_read(survey->session->client, &survey->error);
+    if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE"))
+        return reply;
+    bzt_error_set(&survey->error, "%s answers with %s", bzt_client_name(survey->session->client),
+                  reply->text);
+    bzt_reply_destroy(reply);
+    return NULL;
+}
+
+/** Asks for the type of each key; false if that failed. */
 static bool ask_types(struct survey *survey, const struct bzt_reply *keys, struct kind **kinds_out) {
     for (size_t i = 0; i < keys->count; i++)
         if (!cli_walk_ask(survey->session, "TYPE", NULL, &keys->elements[i]))
             return false;
     for (size_t i = 0; i < keys->count; i++) {
-        struct bzt_reply *type = bzt_client_read(survey->session->client, &survey->error);
+        struct bzt_reply *type = next_reply(survey);
         if (type == NULL)
             return false;
         kinds_out[i] = kind_of(survey, type);
@@ -95,7 +106,7 @@ static bool ask_sizes(struct survey *survey, const struct bzt_reply *keys, struc
             survey->unknown++; /* gone meanwhile, or of a type of its own */
             continue;
         }
-        struct bzt_reply *size = bzt_client_read(survey->session->client, &survey->error);
+        struct bzt_reply *size = next_reply(survey);
         int64_t number;
         if (size == NULL)
             return false;
@@ -160,7 +171,7 @@ static void print(const struct survey *survey, bool is_whole, FILE *out) {
 int cli_keys(struct cli_session *session) {
     struct survey survey = {.session = session, .by_memory = session->settings->mode == CLI_MODE_MEMKEYS};
     memcpy(survey.kinds, kinds, sizeof kinds);
-    if (!cli_session_connect(session, &survey.error))
+    if (!cli_walk_connect(session, &survey.error))
         return cli_mode_fail(&survey.error);
     count_keys(&survey);
     progress_line_begin(&survey.progress, "scanning", false);

@@ -5,6 +5,16 @@
 
 #include "bzt_interrupt.h"
 
+/** A server that is in no group refuses READONLY, and needs none. */
+bool cli_walk_connect(struct cli_session *session, struct bzt_error *error) {
+    struct bzt_reply *reply = cli_session_connect(session, error)
+                                  ? bzt_client_call(session->client, error, "READONLY", NULL)
+                                  : NULL;
+    bool has_reply = reply != NULL;
+    bzt_reply_destroy(reply);
+    return has_reply;
+}
+
 bool cli_walk_ask(struct cli_session *session, const char *command, const char *subcommand,
                   const struct bzt_reply *key) {
     struct bzt_slice argv[3] = {{command, strlen(command)}};
