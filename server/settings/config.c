@@ -77,6 +77,10 @@ static bool apply_inert(struct bzs_config *config, const struct bzs_inert *setti
         return bzs_config_refuse(place, "'%s' takes a value", setting->name);
     if (setting->kind == BZS_INERT_REFUSED && !bzs_inert_is_default(setting, line))
         return bzs_config_refuse(place, "'%s' is not supported; leave it out", setting->name);
+    if (setting->kind == BZS_INERT_OF_CLUSTER && !bzs_inert_is_default(setting, line))
+        return bzs_config_refuse(
+            place, "'%s' is not supported; leave it out, and see 'group' and 'group-tls' for several servers",
+            setting->name);
     config->inert_was_set[setting - bzs_inert_settings] = true;
     return true;
 }
@@ -197,10 +201,10 @@ const char *bzs_config_value(struct bzs_config *config, size_t index, char *buff
     const struct bzs_setting *setting = bzs_setting_find(bzs_config_name(index));
     if (setting != NULL)
         bzs_config_show(config, setting, buffer, buffer_size);
-    else if (config->group.address != NULL && strcmp(bzs_config_name(index), "cluster-enabled") == 0)
-        snprintf(buffer, buffer_size, "yes");
     else
-        snprintf(buffer, buffer_size, "%s", bzs_inert_settings[index - bzs_setting_count].value);
+        snprintf(
+            buffer, buffer_size, "%s",
+            bzs_inert_value(&bzs_inert_settings[index - bzs_setting_count], config->group.address != NULL));
     return buffer;
 }
 

@@ -55,7 +55,7 @@ static enum bzs_change_result refuse(struct bzs_config_change *change, const cha
 static enum bzs_change_result check_inert(struct bzs_config_change *change, const struct bzs_inert *setting,
                                           const char *value) {
     const struct bzs_config_line line = {2, {setting->name, value}};
-    if (setting->kind == BZS_INERT_REFUSED)
+    if (setting->kind == BZS_INERT_REFUSED || setting->kind == BZS_INERT_OF_CLUSTER)
         return refuse(change, "can't set immutable config");
     if (setting->kind == BZS_INERT_PROTECTED)
         return refuse(change, "can't set protected config");

@@ -54,7 +54,7 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"cluster-config-file", "nodes.conf", BZS_INERT},
     {"cluster-config-save-behavior", "sync", BZS_INERT},
     {"cluster-databases", "1", BZS_INERT},
-    {"cluster-enabled", "no", BZS_INERT_REFUSED},
+    {"cluster-enabled", "no", BZS_INERT_OF_CLUSTER},
     {"cluster-link-sendbuf-limit", "0", BZS_INERT},
     {"cluster-manual-failover-timeout", "5000", BZS_INERT},
     {"cluster-migration-barrier", "1", BZS_INERT},
@@ -152,7 +152,7 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"replica-priority", "100", BZS_INERT},
     {"replica-read-only", "yes", BZS_INERT},
     {"replica-serve-stale-data", "yes", BZS_INERT},
-    {"replicaof", "", BZS_INERT_REFUSED},
+    {"replicaof", "", BZS_INERT_OF_CLUSTER},
     {"sanitize-dump-payload", "no", BZS_INERT},
     {"server-cpulist", "", BZS_INERT},
     {"server_cpulist", "", BZS_INERT},
@@ -167,7 +167,7 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"slave-priority", "100", BZS_INERT},
     {"slave-read-only", "yes", BZS_INERT},
     {"slave-serve-stale-data", "yes", BZS_INERT},
-    {"slaveof", "", BZS_INERT_REFUSED},
+    {"slaveof", "", BZS_INERT_OF_CLUSTER},
     {"slot-migration-max-failover-repl-bytes", "0", BZS_INERT},
     {"slowlog-entry-max-argc", "32", BZS_INERT},
     {"slowlog-entry-max-string-len", "128", BZS_INERT},
@@ -181,9 +181,9 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"tls-client-cert-file", "", BZS_INERT},
     {"tls-client-key-file", "", BZS_INERT},
     {"tls-client-key-file-pass", "", BZS_INERT},
-    {"tls-cluster", "no", BZS_INERT_REFUSED},
+    {"tls-cluster", "no", BZS_INERT_OF_CLUSTER},
     {"tls-dh-params-file", "", BZS_INERT},
-    {"tls-replication", "no", BZS_INERT_REFUSED},
+    {"tls-replication", "no", BZS_INERT_OF_CLUSTER},
     {"unixsocketgroup", "", BZS_INERT_REFUSED},
     {"vset-force-single-threaded-execution", "no", BZS_INERT},
 };
@@ -195,6 +195,10 @@ const struct bzs_inert *bzs_inert_find(const char *name) {
         if (strcasecmp(bzs_inert_settings[i].name, name) == 0)
             return &bzs_inert_settings[i];
     return NULL;
+}
+
+const char *bzs_inert_value(const struct bzs_inert *setting, bool is_member) {
+    return is_member && strcmp(setting->name, "cluster-enabled") == 0 ? "yes" : setting->value;
 }
 
 /** True for the words with which Redis ends a replication. */

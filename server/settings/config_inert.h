@@ -14,17 +14,18 @@
 
 #include "settings/config_line.h"
 
-/** What is done with another value than the one that is shown. */
+/** What is done with another value than the default. */
 enum bzs_inert_kind {
-    BZS_INERT = 0,       /**< accepted, and named in the log */
-    BZS_INERT_REFUSED,   /**< refused: something would be less safe than it seems */
-    BZS_INERT_PROTECTED, /**< as BZS_INERT in a file; protected from CONFIG SET */
+    BZS_INERT = 0,        /**< accepted, and named in the log */
+    BZS_INERT_REFUSED,    /**< refused: something would be less safe than it seems */
+    BZS_INERT_OF_CLUSTER, /**< the same, and the settings of a group are named instead */
+    BZS_INERT_PROTECTED,  /**< as BZS_INERT in a file; protected from CONFIG SET */
 };
 
 /** One of these settings. */
 struct bzs_inert {
     const char *name;
-    const char *value; /**< what CONFIG GET shows */
+    const char *value; /**< its default */
     enum bzs_inert_kind kind;
 };
 
@@ -36,7 +37,10 @@ extern const size_t bzs_inert_count;
 /** Finds one by name, case-insensitively; NULL if there is none. */
 const struct bzs_inert *bzs_inert_find(const char *name);
 
-/** True if a line sets the value that is shown. */
+/** What CONFIG GET shows, on a server alone or on a member of a group. */
+const char *bzs_inert_value(const struct bzs_inert *setting, bool is_member);
+
+/** True if a line sets the default. */
 bool bzs_inert_is_default(const struct bzs_inert *setting, const struct bzs_config_line *line);
 
 #endif

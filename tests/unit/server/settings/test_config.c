@@ -295,7 +295,8 @@ Test(config, without_effect) {
               error.text);
     cr_assert(config.inert_was_set[bzs_inert_find("hz") - bzs_inert_settings]);
     cr_assert_not(config.inert_was_set[bzs_inert_find("repl-timeout") - bzs_inert_settings]);
-    refused("tls-cluster yes", "test.conf:1: 'tls-cluster' is not supported; leave it out");
+    refused("tls-cluster yes", "test.conf:1: 'tls-cluster' is not supported; leave it out, and see 'group' "
+                               "and 'group-tls' for several servers");
     cr_assert(parse("replicaof no one\nSLAVEOF NO ONE"));
     refused("loadmodule x.so", "test.conf:1: 'loadmodule' is not supported: there are no modules");
     refused("bind", "test.conf:1: 'bind' takes one value or more");
@@ -306,7 +307,8 @@ Test(config, without_effect) {
     refused("reported-version 7..4",
             "test.conf:1: 'reported-version' must be a version such as 7.4.0, not '7..4'");
     cr_assert(parse("reported-version 8.0.12"));
-    refused("replicaof 10.0.0.1 6379", "test.conf:1: 'replicaof' is not supported; leave it out");
+    refused("replicaof 10.0.0.1 6379", "test.conf:1: 'replicaof' is not supported; leave it out, and see "
+                                       "'group' and 'group-tls' for several servers");
     cr_assert_leq(bzs_inert_count, BZS_CONFIG_INERT_MAX);
 }
 
