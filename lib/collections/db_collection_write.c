@@ -4,7 +4,6 @@
 #include <math.h>
 
 #include "collections/stretch.h"
-#include "types/type_hash.h"
 
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
     if (old == NULL)
@@ -48,8 +47,8 @@ blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request
         struct bzd_found found;
         const blitzdb_element *old =
             type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
-        if (editing->value.trees->root == 0 && type == &bzd_type_hash)
-            found.room = bzd_type_hash_room(request->elements + i + 1, request->count - i - 1);
+        if (editing->value.trees->root == 0 && type->room != NULL)
+            found.room = type->room(request->elements + i + 1, request->count - i - 1);
         if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
             element.expire_at_ms = old->expire_at_ms;
         if (isnan(element.score) || bzd_conditions_allow(request->flags, old, element.score))

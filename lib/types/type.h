@@ -24,7 +24,7 @@ struct bzd_decoded {
 
 /** The end of a search for a name. */
 struct bzd_found {
-    uint32_t room; /**< bytes that a new hash reserves for more fields; its `find` sets 0 */
+    uint32_t room; /**< of a type that has `room`, whose `find` sets 0 */
     bool is_there; /**< expired or not */
     uint32_t hash;
     struct bzd_decoded it;
@@ -51,6 +51,8 @@ struct bzd_type {
     /** Makes an edit whose ranks exist, or whose name was searched for and, if it is to be removed, found. A
      * failure changes no element, but in a CUT of more than one. */
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
+    /** Bytes that a new one reserves for elements that will follow its first. NULL: none. */
+    uint32_t (*room)(const blitzdb_element elements[], size_t count);
     /** Whether an element may have this name. NULL: any. */
     bool (*is_name)(struct bzd_slice name);
     /** The length that users are told of a type that hides its elements from them. NULL: it does not. */

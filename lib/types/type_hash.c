@@ -72,7 +72,8 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
     return bzd_slice_of(NULL, 0);
 }
 
-uint32_t bzd_type_hash_room(const blitzdb_element fields[], size_t count) {
+/** What these fields take in a page; 0 if that is much. */
+static uint32_t room_for(const blitzdb_element fields[], size_t count) {
     enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* so that it needs no blob */ };
     size_t room = 0;
     for (size_t i = 0; i < count; i++) {
@@ -117,4 +118,5 @@ const struct bzd_type bzd_type_hash = {
     .decode = decode,
     .find = find,
     .apply = apply,
+    .room = room_for,
 };

@@ -10,9 +10,6 @@
 
 enum { BZD_HASH_LONG_FIELD = 0x7F };
 
-/** What these fields take in a page; 0 if that is much. */
-uint32_t bzd_type_hash_room(const blitzdb_element fields[], size_t count);
-
 /** The root in the anchor (value.h) of the entry of a hash. */
 static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
     const bool is_plain = (entry[0] & ~BZD_ENTRY_KEYSPACE_MASK) == 1 << BZD_ENTRY_TYPE_SHIFT;
