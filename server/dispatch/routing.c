@@ -132,9 +132,12 @@ static void await_leader(struct bzs_call *call) {
         refuse(call, "CLUSTERDOWN The cluster is down");
 }
 
-static void redirect(struct bzs_call *call, int slot, const struct bzs_member_address *address) {
+/** Without a key it is ASK: after MOVED, redis-py looks for the key to choose the server. */
+static void redirect(struct bzs_call *call, const struct bzs_slice *key,
+                     const struct bzs_member_address *address) {
     char error[BZS_ADDRESS_TEXT_SIZE + 32];
-    snprintf(error, sizeof(error), "MOVED %d %s:%d", slot, address->host, address->port);
+    snprintf(error, sizeof(error), "%s %d %s:%d", key != NULL ? "MOVED" : "ASK",
+             key != NULL ? bzs_slot_of(*key) : 0, address->host, address->port);
     refuse(call, error);
 }
 
@@ -156,7 +159,7 @@ static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) 
         await_leader(call);
     else if (key != NULL || (call->command->traits & BZS_ON_INDEX) != 0 ||
              (need == FRESH_DATA && reads_unnamed_keys(call)))
-        redirect(call, key != NULL ? bzs_slot_of(*key) : 0, &leader);
+        redirect(call, key, &leader);
     else if (need == FRESH_DATA)
         refuse(call, "LOADING This member is catching up with its leader");
     else

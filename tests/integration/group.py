@@ -112,7 +112,7 @@ def followers_redirect(group, leader, follower):
     there = moved("k", leader)
     client = follower.client()
     equal(talk(client, "SET k v; GET k; GET k; BLPOP k 0; WATCH k; EVAL x 1 k"), [there] * 6)
-    fails(client.ask("EVAL_RO", "return redis.call('get','k')", 0), "MOVED 0 ")
+    fails(client.ask("EVAL_RO", "return redis.call('get','k')", 0), "ASK 0 ")
     equal(talk(client, "MULTI; SET k v")[1], there)
     fails(client.ask("EXEC"), "EXECABORT")
     for reply in talk(client, "FLUSHALL; SWAPDB 0 1; FUNCTION FLUSH"):

@@ -24,7 +24,7 @@ def vector(*numbers):
     return struct.pack("%df" % len(numbers), *numbers)
 
 
-CREATE = """FT.CREATE i ON HASH PREFIX 1 p: SCORE 1.0 SCHEMA t TEXT WEIGHT 5.0 NOSTEM u TEXT k TAG
+CREATE = """FT.CREATE i ON HASH PREFIX 1 p: SCORE 1.0 SCHEMA t TEXT WEIGHT 1.0 NOSTEM u TEXT k TAG
     k AS exact TAG SEPARATOR ; CASESENSITIVE weight AS n NUMERIC SORTABLE g GEO
     v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 16"""
 HASHES = {
@@ -66,7 +66,7 @@ BAD_COMMANDS = {
     CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name",
     "FT.DROPINDEX x": "Unknown index name", "FT.DROPINDEX i x": "Unknown argument `x`", "FT.TAGVALS i t": "Not a tag",
     "FT.CREATE x ON JSON SCHEMA a TAG": "JSON is not", "FT.CREATE x LANGUAGE german SCHEMA a TAG": "Stemming",
-    "FT.CREATE x SCHEMA a TEXT WEIGHT x": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
+    "FT.CREATE x SCHEMA a TEXT WEIGHT 5": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
     "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE FLOAT64": "FLOAT64 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
     "FT.CREATE x PREFIX 9 a SCHEMA a TAG": "for PREFIX", "FT.CREATE x PREFIX 1 a": "No schema", "FT.CREATE x SCHEMA a b": "type",
     "FT.CREATE x SCHEMA" + "".join(" f%d TAG" % i for i in range(65)): "limited to 64", "FT.INFO i\0": "zero byte",
@@ -299,9 +299,12 @@ def groups(program):
         fill(leader.client())
         follower = group.followers()[0].client()
         for line in (COUNT, "FT._LIST", CREATE):
-            refuses(follower, line, "MOVED 0 " + leader.address)
+            refuses(follower, line, "ASK 0 " + leader.address)
         answers(follower, "READONLY")
         until(lambda: run(follower, COUNT) == [4], "the follower has the index")
+        cluster = redis.RedisCluster(leader.host, leader.port)
+        answers(leader, "CLUSTER HANDOVER")
+        same(cluster.ft("i").search("blue").total, 1, "a cluster client follows without a key")
         leader.end()
         leader = group.leader()
         answers(leader, "FT.SEARCH i blue NOCONTENT", [1, "p:3"])

@@ -18,19 +18,11 @@ struct draft {
 };
 
 /** There are no scores, but the helpers of clients send the factor 1 unasked. */
-static bool read_score(struct bzs_asking *asking) {
+static bool read_factor(struct bzs_asking *asking, const char *lacking) {
     struct bzs_slice text;
     double factor;
-    return bzs_asking_text(asking, &text) &&
-           ((bzs_parse_double(text, &factor) && factor == 1) ||
-            bzs_asking_lacks(asking, bzs_slice_of("Scoring by a SCORE other than 1")));
-}
-
-static bool read_weight(struct bzs_asking *asking) {
-    struct bzs_slice text;
-    double unused;
-    return bzs_asking_text(asking, &text) &&
-           (bzs_parse_double(text, &unused) || bzs_asking_refuse(asking, "Expected a number"));
+    return bzs_asking_text(asking, &text) && ((bzs_parse_double(text, &factor) && factor == 1) ||
+                                              bzs_asking_lacks(asking, bzs_slice_of(lacking)));
 }
 
 /** Takes the name of a number from 1 to `last`; 0 if none comes. */
@@ -107,7 +99,7 @@ static bool read_field_options(struct bzs_asking *asking, blitzdb_field *field, 
         else if (is_tag && !is_at_field(asking) && bzs_asking_accept(asking, "separator"))
             is_fine = read_separator(asking, field);
         else if (!is_at_field(asking) && bzs_asking_accept(asking, "weight"))
-            is_fine = read_weight(asking);
+            is_fine = read_factor(asking, "Scoring by a WEIGHT other than 1");
         else if (bzs_asking_accept(asking, is_at_field(asking) ? "withsuffixtrie indexempty"
                                                                : "withsuffixtrie indexempty phonetic"))
             is_fine = bzs_asking_lacks(asking, asking->call->argv[asking->option_at]);
@@ -202,7 +194,7 @@ static bool read_index_option(struct draft *draft) {
     if (bzs_asking_accept(asking, "stopwords"))
         return read_stop_words(draft);
     if (bzs_asking_accept(asking, "score"))
-        return read_score(asking);
+        return read_factor(asking, "Scoring by a SCORE other than 1");
     if (bzs_asking_accept(asking, "language"))
         return bzs_asking_language(asking);
     return bzs_asking_accept(asking, "maxtextfields nooffsets nohl nofields nofreqs") ||
