@@ -12,12 +12,14 @@ import argparse
 import contextlib
 import itertools
 import json
+import os
 import socket
 import statistics
 import subprocess
 import sys
 from pathlib import Path
 
+os.environ["OPENSSL_CONF"] = str(Path(__file__).with_name("x25519.cnf"))  # before OpenSSL is loaded
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).parent.parent / "integration"))
 from certificates import CURVE, RSA, Certificates  # noqa: E402
@@ -56,9 +58,7 @@ class Server:
     def connect(self):
         plain = socket.create_connection(("127.0.0.1", self.port))
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        context = next(self.contexts)
-        context.set_ecdh_curve("X25519")
-        connection = context.wrap_socket(plain, server_hostname="localhost")
+        connection = next(self.contexts).wrap_socket(plain, server_hostname="localhost")
         connection.sendall(b"PING\r\n")
         if connection.recv(7) != b"+PONG\r\n":
             sys.exit("PING was not answered")

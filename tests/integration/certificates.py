@@ -48,9 +48,9 @@ class Certificates:
         return certificate, key
 
     def renew(self, name, new_name):
-        """Another certificate for a key that there is: it differs in its serial number."""
-        (old, key), (new, _) = self.paths(name), self.paths(new_name)
-        openssl("x509", "-in", old, "-CA", self.ca, "-CAkey", self.ca_key, "-out", new)
+        """A certificate of another name for the key of one that there is."""
+        key, new = self.paths(name)[1], self.paths(new_name)[0]
+        openssl("req", "-key", key, "-subj", "/CN=" + new_name, "-CA", self.ca, "-CAkey", self.ca_key, "-out", new)
         return new, key
 
     def server_arguments(self, port, auth_clients="yes"):
