@@ -44,12 +44,9 @@ static void walk_nearest(const struct bzd_walk *outer, const struct bzd_gauge *g
     struct nearest nearest = {
         gauge,
         {.asking = asking, .criteria = &rising, .criterion_count = 1, .wanted = asking->question.nearest}};
-    bzd_walk(&(struct bzd_walk){.asking = asking,
-                                .root = outer->root,
-                                .take = take_nearest,
-                                .user = &nearest,
-                                .is_braided = true},
-             NULL);
+    bzd_walk(
+        &(struct bzd_walk){.asking = asking, .root = outer->root, .take = take_nearest, .user = &nearest},
+        NULL);
     struct bzd_bunch one = {.asking = asking};
     const size_t count = bzd_ranking_finish(&nearest.ranking);
     for (size_t i = 0; i < count && bzd_asking_step(asking, 1); i++) {

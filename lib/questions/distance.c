@@ -10,7 +10,6 @@
 #endif
 
 enum {
-    STREAMS = BZD_STREAMS,
     STEP_SIZE = 64, /**< one line of the cache is summed while another is asked for */
     OWN_SQUARE = 0, /**< as a metric: of the vector's length */
 };
@@ -22,7 +21,7 @@ static const double degree = 3.14159265358979323846 / 180;
 
 struct sums {
     double square;  /**< of v - o for L2, else of v */
-    double product; /**< of that and o */
+    double product; /**< of v and o; L2 has no use for it */
 };
 
 /** Four floats, which the compiler keeps in a register of SSE or NEON. */
@@ -32,66 +31,74 @@ static float weight_of(const struct bzd_origin *origin) {
     return origin->metric == BLITZDB_METRIC_L2 ? 1 : 0;
 }
 
+static inline double total_of(quad lanes) {
+    return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
+}
+
+/** Into the outer caches: the innermost has room for too few lines under way. */
+static inline __attribute__((always_inline)) void load_later(const uint8_t *line) {
+    __builtin_prefetch(line, 0, 1);
+}
+
 #ifdef ON_X86
-__attribute__((target("avx2,fma"))) static void
-sum_avx2(const struct bzd_origin *origin, const struct bzd_front *front, quad lanes_out[STREAMS][2]) {
-    const __m256 weight = _mm256_set1_ps(weight_of(origin));
-    __m256 squares[STREAMS] = {{0}}, products[STREAMS] = {{0}};
-    for (size_t at = 0; at + STEP_SIZE <= origin->size; at += STEP_SIZE) {
-#pragma GCC unroll 8
-        for (size_t n = 0; n < (size_t)2 * STREAMS; n++) {
-            const size_t i = n % STREAMS, half = at + n / STREAMS * sizeof weight;
-            if (n < STREAMS)
-                __builtin_prefetch(front->ahead[i] + at + STEP_SIZE - 1);
+#define WITH_AVX2 __attribute__((target("avx2,fma")))
+
+WITH_AVX2 static inline __attribute__((always_inline)) struct sums
+sum_lines(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t *ahead, bool is_l2) {
+    __m256 squares[2] = {{0}}, products[2] = {{0}};
+#pragma GCC unroll 2
+    for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += STEP_SIZE) {
+        load_later(ahead + at);
+#pragma GCC unroll 2
+        for (size_t i = 0; i < 2; i++) {
+            const size_t half = at + i * sizeof *squares;
             const __m256 o = _mm256_loadu_ps((const void *)((const uint8_t *)origin->vector + half));
-            const __m256 shift = _mm256_fnmadd_ps(weight, o, _mm256_setzero_ps()); /* once for all */
-            const __m256 v = _mm256_loadu_ps((const void *)(front->vectors[i] + half)) + shift;
+            __m256 v = _mm256_loadu_ps((const void *)(vector + half));
+            if (is_l2)
+                v -= o;
+            else
+                products[i] = _mm256_fmadd_ps(v, o, products[i]);
             squares[i] = _mm256_fmadd_ps(v, v, squares[i]);
-            products[i] = _mm256_fmadd_ps(v, o, products[i]);
         }
     }
-#pragma GCC unroll 4
-    for (size_t i = 0; i < STREAMS; i++) {
-        lanes_out[i][0] = _mm256_castps256_ps128(squares[i]) + _mm256_extractf128_ps(squares[i], 1);
-        lanes_out[i][1] = _mm256_castps256_ps128(products[i]) + _mm256_extractf128_ps(products[i], 1);
-    }
+    const __m256 square = squares[0] + squares[1], product = products[0] + products[1];
+    return (struct sums){total_of(_mm256_castps256_ps128(square) + _mm256_extractf128_ps(square, 1)),
+                         total_of(_mm256_castps256_ps128(product) + _mm256_extractf128_ps(product, 1))};
+}
+
+WITH_AVX2 static struct sums sum_avx2(const struct bzd_origin *origin, const uint8_t *vector,
+                                      const uint8_t *ahead) {
+    return origin->metric == BLITZDB_METRIC_L2 ? sum_lines(origin, vector, ahead, true)
+                                               : sum_lines(origin, vector, ahead, false);
 }
 #endif
 
-/** Square and product of each vector, as far as its bytes are whole steps. */
-static void sum_floats(const struct bzd_origin *origin, const struct bzd_front *front,
-                       quad lanes_out[STREAMS][2]) {
+/** As far as the bytes of the vector are whole steps. */
+static struct sums sum_floats(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t *ahead) {
 #ifdef ON_X86
-    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) {
-        sum_avx2(origin, front, lanes_out);
-        return;
-    }
+    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma"))
+        return sum_avx2(origin, vector, ahead);
 #endif
     const float weight = weight_of(origin);
-    quad lanes[STREAMS][2] = {{{0}}}, o, v;
-    for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += sizeof o) {
-        memcpy(&o, (const uint8_t *)origin->vector + at, sizeof o);
-        __builtin_prefetch(front->ahead[at / sizeof o % STREAMS] + at);
+    quad squares[2] = {{0}}, products[2] = {{0}}, o, v;
+    for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += STEP_SIZE) {
+        load_later(ahead + at);
 #pragma GCC unroll 4
-        for (size_t i = 0; i < STREAMS; i++) {
-            memcpy(&v, front->vectors[i] + at, sizeof v);
+        for (size_t i = 0; i < 4; i++) {
+            memcpy(&o, (const uint8_t *)origin->vector + at + i * sizeof o, sizeof o);
+            memcpy(&v, vector + at + i * sizeof v, sizeof v);
             v -= weight * o;
-            lanes[i][0] += v * v;
-            lanes[i][1] += v * o;
+            squares[i % 2] += v * v;
+            products[i % 2] += v * o;
         }
     }
-    memcpy(lanes_out, lanes, sizeof lanes);
-}
-
-static double total_of(quad lanes) {
-    return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
+    return (struct sums){total_of(squares[0] + squares[1]), total_of(products[0] + products[1])};
 }
 
 /** Adds the rest in doubles, which nothing finite overflows; starts anew in these if floats were too narrow.
  */
-static struct sums complete(const struct bzd_origin *origin, const uint8_t *vector, const quad *lanes) {
+static struct sums complete(const struct bzd_origin *origin, const uint8_t *vector, struct sums sums) {
     size_t at = origin->size - origin->size % STEP_SIZE;
-    struct sums sums = {total_of(lanes[0]), total_of(lanes[1])};
     if (sums.square < square_min || !isfinite(sums.square + sums.product) ||
         (origin->metric == BLITZDB_METRIC_COSINE && origin->square < square_min)) {
         sums = (struct sums){0, 0};
@@ -136,29 +143,17 @@ static double distance_of(const struct bzd_origin *origin, struct sums sums) {
         return 1 - sums.product;
     /* The root comes last, so that a vector is exactly 0 from itself. */
     const double cosine = root_of(sums.product * sums.product / (sums.square * origin->square));
-    return 1 - (double)((sums.product > 0) - (sums.product < 0)) * cosine;
+    return 1 - __builtin_copysign(cosine, sums.product);
 }
 
-void bzd_distances(const struct bzd_origin *origin, const struct bzd_front *front,
-                   double distances_out[STREAMS]) {
-    quad lanes[STREAMS][2];
-    sum_floats(origin, front, lanes);
-    for (size_t i = 0; i < STREAMS; i++)
-        distances_out[i] = distance_of(origin, complete(origin, front->vectors[i], lanes[i]));
-}
-
-double bzd_distance(const struct bzd_origin *origin, const void *vector) {
-    struct bzd_front front;
-    double distances[STREAMS];
-    for (size_t i = 0; i < STREAMS; i++)
-        front.vectors[i] = front.ahead[i] = vector;
-    bzd_distances(origin, &front, distances);
-    return distances[0];
+double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead) {
+    load_later((const uint8_t *)ahead + origin->size);
+    return distance_of(origin, complete(origin, vector, sum_floats(origin, vector, ahead)));
 }
 
 bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size) {
     *origin = (struct bzd_origin){vector, size, OWN_SQUARE, 0};
-    origin->square = bzd_distance(origin, vector);
+    origin->square = bzd_distance(origin, vector, vector);
     origin->metric = metric;
     return !isnan(origin->square);
 }

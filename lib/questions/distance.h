@@ -24,25 +24,14 @@ struct bzd_origin {
     double square;      /**< of its length */
 };
 
-/** Places at which memory is read at once; they share the loads of the origin. */
-enum { BZD_STREAMS = 4 };
-
-/** Vectors v that are summed side by side with the origin o, while those ahead, at any address, are loaded.
- */
-struct bzd_front {
-    const uint8_t *vectors[BZD_STREAMS], *ahead[BZD_STREAMS];
-};
-
 /** False if one of the numbers is infinite or NaN. */
 bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
 
 /**
- * The distances of vectors of the origin's size; NaN where a number is infinite or NaN. By cosine they are
- * from 0 to 2, and 1 if either vector is zero. A vector has the same distance in any company.
+ * The distance of a vector of the origin's size; NaN if a number is infinite or NaN. By cosine it is from 0
+ * to 2, and 1 if either vector is zero. Meanwhile as many bytes are loaded `ahead`, which may be any address.
  */
-void bzd_distances(const struct bzd_origin *origin, const struct bzd_front *front,
-                   double distances_out[BZD_STREAMS]);
-double bzd_distance(const struct bzd_origin *origin, const void *vector);
+double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
 
 /**
  * Metres between two points, each longitude and latitude in degrees, on the sphere that GEODIST has. NaN if

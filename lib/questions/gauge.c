@@ -2,6 +2,12 @@
 
 #include <math.h>
 
+enum {
+    LEAD_BYTES = 8192, /* by which loading is ahead of summing */
+    LEAD_MAX = 16,     /* the same in vectors */
+    ANCHOR_END = 32,   /* in the entry of a hash with a usual key */
+};
+
 /** Returns what is wrong, or NULL. */
 static const char *aim(struct bzd_gauge *gauge, blitzdb_bytes from) {
     const blitzdb_field *field = &gauge->field->is;
@@ -33,76 +39,72 @@ const struct bzd_gauge *bzd_gauge_create(struct bzd_asking *asking, const struct
 double bzd_gauge_distance(const struct bzd_gauge *gauge, struct bzd_slice bytes) {
     double point[2];
     if (gauge->field->is.kind == BLITZDB_FIELD_VECTOR)
-        return bzd_distance(&gauge->origin, bytes.data);
+        return bzd_distance(&gauge->origin, bytes.data, bytes.data);
     return bzd_field_point(gauge->field, bytes, point) ? bzd_distance_m(gauge->point, point) : (double)NAN;
 }
 
-/** A key whose vector has not been touched yet: each such look would wait for memory by itself. */
-struct prospect {
-    struct bzd_slice block; /**< in which the vector probably is: the entry of a struct, the item of a hash */
-    unsigned key;
-};
-
-static unsigned foresee(const struct bzd_field *field, struct bzd_bunch *bunch, uint64_t keys,
-                        struct prospect prospects_out[]) {
-    const bool is_hash = field->source.data != NULL;
-    unsigned count = 0;
-    if (is_hash)
-        bzd_bunch_load(bunch, keys, true);
-    for (; keys != 0; count++) {
-        unsigned i = bzd_bunch_next(&keys);
-        prospects_out[count] = (struct prospect){{bunch->pairs[i].entry, 0}, i};
-        if (!is_hash)
-            continue;
-        prospects_out[count].block = bzd_type_hash_guess(field->heap, bunch->roots[i], field->hash);
-        bzd_bunch_load_ahead(bunch, i + BZD_BUNCH_MAX, sizeof(bzd_ref));
-    }
-    return count;
+/** Where the vector of a key probably is: the entry of a struct, the item of a hash. It is not touched. */
+static struct bzd_slice block_of(const struct bzd_field *field, const uint8_t *entry) {
+    if (field->source.data == NULL)
+        return bzd_slice_of(entry, 0);
+    return bzd_type_hash_guess(field->heap, bzd_type_hash_load(field->heap, entry), field->hash);
 }
 
 /** NULL: it has none. */
-static const uint8_t *vector_of(const struct bzd_field *field, const struct bzd_bunch *bunch,
-                                const struct prospect *prospect) {
-    const struct bzd_slice block = prospect->block;
+static const uint8_t *vector_of(const struct bzd_field *field, const uint8_t *entry, struct bzd_slice block,
+                                int64_t now_ms) {
     if (field->source.data == NULL)
-        return bzd_field_member(field, block.data).data;
+        return bzd_field_member(field, entry).data;
     if (block.size == 1 + field->source.size + field->is.size && bzd_type_hash_is_plain(block, field->source))
         return bzd_type_hash_plain_value(block, field->source).data;
-    return bzd_field_bytes(field, bunch->pairs[prospect->key].entry, bunch->asking->view.now_ms).data;
+    return bzd_field_bytes(field, entry, now_ms).data;
 }
 
-/** Where vectors follow each other, a small lead leaves the rest to the processor, which is better at it. */
-static const uint8_t *load_ahead(const uint8_t *vector, size_t size, const uint8_t *next) {
-    enum { LEAD = 256 };
-    if (next == NULL || (uintptr_t)next - (uintptr_t)vector < size + LEAD)
-        return vector + LEAD;
-    __builtin_prefetch(next);
-    return next;
+/** Lists some keys, and behind a whole bunch the next one, which will probably be asked for too. */
+static unsigned list_entries(const struct bzd_bunch *bunch, uint64_t keys, const uint8_t *entries_out[]) {
+    const unsigned end = keys == UINT64_MAX ? bunch->filled : 0;
+    unsigned count = 0;
+    while (keys != 0)
+        entries_out[count++] = bunch->pairs[bzd_bunch_next(&keys)].entry;
+    for (; count < end; count++)
+        entries_out[count] = bunch->pairs[count].entry;
+    return count;
 }
 
-/** Measures the first few of the prospects that are `left`. */
-static void measure_front(const struct bzd_gauge *gauge, const struct bzd_bunch *bunch,
-                          const struct prospect prospects[], unsigned left, double distances_out[]) {
-    struct bzd_front front;
-    const uint8_t *vectors[BZD_STREAMS];
-    double distances[BZD_STREAMS];
-    for (unsigned i = 0; i < BZD_STREAMS; i++) {
-        const uint8_t *next = i + BZD_STREAMS < left ? prospects[i + BZD_STREAMS].block.data : NULL;
-        vectors[i] = i < left ? vector_of(gauge->field, bunch, &prospects[i]) : NULL;
-        front.vectors[i] = vectors[i] != NULL ? vectors[i] : gauge->origin.vector;
-        front.ahead[i] = load_ahead(front.vectors[i], gauge->origin.size, next);
+/** A hash is reached in two steps, so these begin a bunch and half a bunch ahead of the key `at`. */
+static inline __attribute__((always_inline)) void
+load_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
+    if (at + BZD_BUNCH_MAX < count) {
+        __builtin_prefetch(entries[at + BZD_BUNCH_MAX]);
+        __builtin_prefetch(entries[at + BZD_BUNCH_MAX] + ANCHOR_END);
     }
-    bzd_distances(&gauge->origin, &front, distances);
-    for (unsigned i = 0; i < BZD_STREAMS && i < left; i++)
-        distances_out[prospects[i].key] = vectors[i] != NULL ? distances[i] : (double)NAN;
+    if (at + BZD_BUNCH_MAX / 2 < count)
+        (void)bzd_type_hash_load(heap, entries[at + BZD_BUNCH_MAX / 2]);
 }
 
+/** While one vector is summed a later one is loaded, so far ahead that memory is never idle. */
 static void measure_vectors(const struct bzd_gauge *gauge, struct bzd_bunch *bunch, uint64_t keys,
                             double distances_out[]) {
-    struct prospect prospects[BZD_BUNCH_MAX];
-    const unsigned count = foresee(gauge->field, bunch, keys, prospects);
-    for (unsigned first = 0; first < count; first += BZD_STREAMS)
-        measure_front(gauge, bunch, prospects + first, count - first, distances_out);
+    const struct bzd_field field = *gauge->field; /* which no store can change */
+    const unsigned lead = field.is.size > LEAD_BYTES / LEAD_MAX ? 1 + LEAD_BYTES / field.is.size : LEAD_MAX;
+    const uint8_t *entries[2 * BZD_BUNCH_MAX];
+    struct bzd_slice blocks[BZD_BUNCH_MAX + LEAD_MAX];
+    const unsigned count = list_entries(bunch, keys, entries);
+    if (field.source.data != NULL && bunch->started != keys)
+        bzd_bunch_load(bunch, keys, true);
+    bunch->started = field.source.data != NULL && count > BZD_BUNCH_MAX ? keys : 0;
+    for (unsigned i = 0, found = 0; keys != 0; i++) {
+        for (; found <= i + lead && found < count; found++)
+            blocks[found] = block_of(&field, entries[found]);
+        if (field.source.data != NULL)
+            load_hashes(field.heap, entries, i, count);
+        const uint8_t *vector = vector_of(gauge->field, entries[i], blocks[i], bunch->asking->view.now_ms);
+        const uint8_t *later = blocks[found - 1].data != NULL
+                                   ? (const uint8_t *)blocks[found - 1].data + field.is.offset
+                                   : vector;
+        distances_out[bzd_bunch_next(&keys)] =
+            vector != NULL ? bzd_distance(&gauge->origin, vector, later) : (double)NAN;
+    }
 }
 
 uint64_t bzd_gauge_distances(const struct bzd_gauge *gauge, struct bzd_bunch *bunch, uint64_t keys,

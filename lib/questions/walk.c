@@ -29,28 +29,6 @@ static void fill(struct span *span, bool falls, struct bzd_pair *to, unsigned co
     }
 }
 
-/** A span as several, which give a pair in turn. */
-struct braid {
-    struct span strands[BZD_STREAMS];
-    unsigned turn;
-};
-
-static void make_braid(struct braid *braid, struct span rest) {
-    braid->turn = 0;
-    for (unsigned i = 0; i < BZD_STREAMS; i++) {
-        braid->strands[i] = rest;
-        braid->strands[i].count = (rest.count + BZD_STREAMS - 1 - i) / BZD_STREAMS;
-        rest.rank += braid->strands[i].count;
-    }
-}
-
-static void fill_braided(struct braid *braid, struct bzd_pair *to, unsigned count) {
-    for (unsigned i = 0; i < count; i++) {
-        struct span *strand = &braid->strands[braid->turn++ % BZD_STREAMS];
-        to[i] = *go_to(strand, strand->rank++);
-    }
-}
-
 static uint64_t select_live(struct bzd_bunch *bunch, uint64_t keys) {
     uint64_t live = 0;
     bzd_bunch_load(bunch, keys, true);
@@ -91,9 +69,6 @@ static bool walk_span(struct bzd_walk *walk, struct span *span) {
                       ? span->field
                       : NULL;
     bunch.filled = 0;
-    struct braid braid;
-    if (walk->is_braided)
-        make_braid(&braid, *span);
     for (uint64_t left = span->count; left > 0;) {
         const unsigned count = next_count(walk, left);
         if (count == 0)
@@ -103,10 +78,7 @@ static bool walk_span(struct bzd_walk *walk, struct span *span) {
         left -= count;
         const unsigned filled = count + (walk->is_short ? 0 : next_count(walk, left));
         walk->is_short = false;
-        if (walk->is_braided)
-            fill_braided(&braid, bunch.pairs + bunch.filled, filled - bunch.filled);
-        else
-            fill(span, walk->falls, bunch.pairs + bunch.filled, filled - bunch.filled);
+        fill(span, walk->falls, bunch.pairs + bunch.filled, filled - bunch.filled);
         bunch.filled = filled;
         bunch.loaded = 0;
         const uint64_t keys = select_keys(walk, span, &bunch, bzd_bunch_first(count));

@@ -18,7 +18,6 @@ struct bzd_walk {
     const struct bzd_field *order;
     struct bzd_slots *seen;
     bool falls;
-    bool is_braided;   /**< it goes on at several places at once, which reads large values fastest */
     bool is_short;     /**< it will probably end after a few keys */
     bool is_at_absent; /**< the keys that have the field of the order are through */
 };

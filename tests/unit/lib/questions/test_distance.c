@@ -7,18 +7,14 @@
 
 /* The same file once more, in its portable form. */
 bool portable_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
-void portable_distances(const struct bzd_origin *origin, const struct bzd_front *front,
-                        double distances_out[BZD_STREAMS]);
-double portable_distance(const struct bzd_origin *origin, const void *vector);
+double portable_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
 double portable_distance_m(const double from[2], const double to[2]);
 #define BZD_DISTANCE_PORTABLE
 #define bzd_origin_init portable_init
-#define bzd_distances portable_distances
 #define bzd_distance portable_distance
 #define bzd_distance_m portable_distance_m
 #include "questions/distance.c"
 #undef bzd_origin_init
-#undef bzd_distances
 #undef bzd_distance
 #undef bzd_distance_m
 
@@ -47,7 +43,8 @@ static void expect(uint32_t metric, const float *a, const float *b, size_t count
     cr_assert(bzd_origin_init(&origin, metric, first + 1, size));
     cr_assert(portable_init(&portable, metric, first + 1, size));
     const void *vector = second + 3;
-    const double got[] = {bzd_distance(&origin, vector), portable_distance(&portable, vector)};
+    const double got[] = {bzd_distance(&origin, vector, vector),
+                          portable_distance(&portable, vector, vector)};
     for (size_t i = 0; i < 2; i++) {
         cr_assert(isnan(wanted) ? isnan(got[i]) : fabs(got[i] - wanted) <= error,
                   "metric %u, %zu numbers, form %zu: %.17g, not %.17g", metric, count, i, got[i], wanted);
@@ -79,26 +76,6 @@ static void expect_as_defined(size_t count, double scale_a, double scale_b) {
 Test(distance, is_as_defined) {
     for (size_t count = 1; count <= COUNT_MAX; count += count < 96 ? 1 : 96)
         expect_as_defined(count, 1, 1);
-}
-
-/* Each of a front gets the distance that it has alone. */
-Test(distance, is_the_same_in_company) {
-    float numbers[COUNT + BZD_STREAMS];
-    struct bzd_front front;
-    struct bzd_origin origin;
-    double together[2][BZD_STREAMS];
-    fill(numbers, COUNT + BZD_STREAMS, 1, 1);
-    for (size_t i = 0; i < BZD_STREAMS; i++)
-        front.vectors[i] = front.ahead[i] = (const uint8_t *)(numbers + i + 1);
-    cr_assert(bzd_origin_init(&origin, BLITZDB_METRIC_COSINE, numbers, COUNT * sizeof(float)));
-
-    bzd_distances(&origin, &front, together[0]);
-    portable_distances(&origin, &front, together[1]);
-
-    for (size_t i = 0; i < BZD_STREAMS; i++) {
-        cr_assert(together[0][i] == bzd_distance(&origin, front.vectors[i]));
-        cr_assert(together[1][i] == portable_distance(&origin, front.vectors[i]));
-    }
 }
 
 /* Zero vectors, and numbers whose squares or products no float holds. */
