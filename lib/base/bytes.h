@@ -106,4 +106,10 @@ blitzdb_status bzd_buffer_append(struct bzd_buffer *buffer, const void *data, si
 /** Empties and, above `keep` bytes of capacity, gives the memory back. */
 void bzd_buffer_clear(struct bzd_buffer *buffer, size_t keep);
 
+/** Starts loading one of many lines, into the outer caches: the innermost can wait for few at once. Always
+ * inline, or the compiler finds that it has no effect. */
+static inline __attribute__((always_inline)) void bzd_prefetch_outer(const void *address) {
+    __builtin_prefetch(address, 0, 1);
+}
+
 #endif

@@ -2,6 +2,7 @@
 #include "index/pairs.h"
 
 #include "base/alloc.h"
+#include "base/bytes.h"
 
 enum {
     WIDTH = 63,
@@ -54,7 +55,7 @@ static unsigned slot_on_way(const struct bzd_pairs *node, const struct bzd_pair_
 static inline __attribute__((always_inline)) void load_pairs(const struct bzd_pairs *node) {
 #pragma GCC unroll 16
     for (unsigned i = 2; i < WIDTH; i += 4)
-        __builtin_prefetch(&node->pairs[i]);
+        bzd_prefetch_outer(&node->pairs[i]);
 }
 
 static uint64_t count_before(const struct bzd_pairs *node, unsigned slot) {

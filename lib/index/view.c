@@ -5,14 +5,14 @@
 #include "index/build.h"
 #include "write/section.h"
 
-static void freeze(struct bzd_view *view, struct bzd_index *index, int64_t now_ms) {
+static void freeze(struct bzd_view *view, struct bzd_index *index, const blitzdb *db) {
     struct bzd_indexes *all = index->all;
     const unsigned rest = index->field_count;
     view->declared = &index->declaration->index;
     view->fields = index->fields;
     view->heap = index->fields->heap;
-    view->now_ms = now_ms;
-    view->has_expired = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)now_ms + 1) > 0;
+    view->now_ms = index->trees[rest + 1] != NULL ? bzd_clock_ms(db) : 0;
+    view->has_expired = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)view->now_ms + 1) > 0;
     for (unsigned i = 0; i <= rest; i++) {
         view->trees[i] = bzd_pairs_retain(index->trees[i]);
         view->mixed[i] = index->mixed[i];
@@ -44,7 +44,7 @@ blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const cha
     if (index == NULL)
         status = BLITZDB_NOT_FOUND;
     else if (bzd_index_is_built(index))
-        freeze(view, index, bzd_clock_ms(db));
+        freeze(view, index, db);
     else
         status = bzd_build_piece(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY
                                                                                  : BLITZDB_NO_MEMORY;

@@ -17,7 +17,7 @@ struct bzd_view {
     const blitzdb_index *declared;
     const struct bzd_field *fields;
     struct bzd_heap *heap;
-    int64_t now_ms;
+    int64_t now_ms;                  /**< 0 if nothing has a deadline */
     bool has_expired;                /**< false: no key and no field has by then, so every pair counts */
     const struct bzd_pairs *keys[2]; /**< every key is once in one of them */
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< by field: a pair for each code that an entry has */

@@ -42,8 +42,8 @@ static inline __attribute__((always_inline)) void bzd_bunch_load_ahead(const str
                                                                        unsigned index, size_t bytes) {
     enum { NAME_BYTES = 22 };
     if (index < bunch->filled) {
-        __builtin_prefetch(bunch->pairs[index].entry);
-        __builtin_prefetch(bunch->pairs[index].entry + NAME_BYTES + bytes);
+        bzd_prefetch_outer(bunch->pairs[index].entry);
+        bzd_prefetch_outer(bunch->pairs[index].entry + NAME_BYTES + bytes);
     }
 }
 

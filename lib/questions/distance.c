@@ -3,6 +3,8 @@
 #include <math.h> /* its macros only: the library is not linked with libm */
 #include <string.h>
 
+#include "base/bytes.h"
+
 /* A test compiles this file once more with BZD_DISTANCE_PORTABLE. */
 #if !defined(BZD_DISTANCE_PORTABLE) && defined(__x86_64__)
 #include <immintrin.h>
@@ -35,11 +37,6 @@ static inline double total_of(quad lanes) {
     return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
 }
 
-/** Into the outer caches: the innermost has room for too few lines under way. */
-static inline __attribute__((always_inline)) void load_later(const uint8_t *line) {
-    __builtin_prefetch(line, 0, 1);
-}
-
 #ifdef ON_X86
 #define WITH_AVX2 __attribute__((target("avx2,fma")))
 
@@ -48,7 +45,7 @@ sum_lines(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t 
     __m256 squares[2] = {{0}}, products[2] = {{0}};
 #pragma GCC unroll 2
     for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += STEP_SIZE) {
-        load_later(ahead + at);
+        bzd_prefetch_outer(ahead + at);
 #pragma GCC unroll 2
         for (size_t i = 0; i < 2; i++) {
             const size_t half = at + i * sizeof *squares;
@@ -82,7 +79,7 @@ static struct sums sum_floats(const struct bzd_origin *origin, const uint8_t *ve
     const float weight = weight_of(origin);
     quad squares[2] = {{0}}, products[2] = {{0}}, o, v;
     for (size_t at = 0; at < origin->size - origin->size % STEP_SIZE; at += STEP_SIZE) {
-        load_later(ahead + at);
+        bzd_prefetch_outer(ahead + at);
 #pragma GCC unroll 4
         for (size_t i = 0; i < 4; i++) {
             memcpy(&o, (const uint8_t *)origin->vector + at + i * sizeof o, sizeof o);
@@ -147,7 +144,7 @@ static double distance_of(const struct bzd_origin *origin, struct sums sums) {
 }
 
 double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead) {
-    load_later((const uint8_t *)ahead + origin->size);
+    bzd_prefetch_outer((const uint8_t *)ahead + origin->size);
     return distance_of(origin, complete(origin, vector, sum_floats(origin, vector, ahead)));
 }
 
