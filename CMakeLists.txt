@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.21...3.25)
 
 project(
     blitzdb
-    VERSION 0.1.0
+    VERSION 0.1.1
     DESCRIPTION "An in-memory key-value database with a log"
     LANGUAGES C)
 

@@ -116,7 +116,7 @@ class Check:
 
     def version(self, language, found):
         whole = self.headers.ffi.string(self.headers.library.blitzdb_version()).decode()
-        self.equal(f"{language} version", found, whole if found.count(".") == 2 else whole.rpartition(".")[0])
+        self.equal(f"{language} version", found, whole)
 
 
 def kind_of_ctypes(kind):
@@ -153,7 +153,7 @@ def check_python(check):
     }
     tables = vars(blitzdb.collection) | vars(blitzdb.stream) | vars(blitzdb.queries)
     check.numbers("Python", tables | {table: kind.__members__ for table, kind in kinds.items()})
-    check.version("Python", "%d.%d" % blitzdb.library.VERSION)
+    check.version("Python", "%d.%d.%d" % blitzdb.library.VERSION)
 
 
 KINDS_OF_KOFFI = {"int": "i32", "unsigned int": "u32", "uint32_t": "u32", "int64_t": "i64", "uint64_t": "u64"}

@@ -13,6 +13,7 @@ build=$3
 cmake=$4
 cc=$5
 cxx=${6:-}
+version=$(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$build/CMakeCache.txt")
 consumer=$source/tests/package/consumer
 warnings="-Wall -Wextra -Wpedantic -Werror"
 library_only="-DBLITZDB_BUILD_SERVER=OFF -DBLITZDB_BUILD_TESTS=OFF -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF"
@@ -83,7 +84,7 @@ check_pkgconfig() {
     quietly "$cmake" --install "$build" --prefix "$prefix"
     libdir=$(dirname "$(dirname "$(find "$prefix" -name blitzdb.pc)")")
     export PKG_CONFIG_LIBDIR="$libdir/pkgconfig"
-    pkg-config --exact-version=0.1.0 blitzdb
+    pkg-config --exact-version="$version" blitzdb
     use_pkgconfig "$libdir"
     [ ! -e "$build/lib/libblitzdb-serve.so" ] || use_serve "$libdir"
 
@@ -112,8 +113,8 @@ check_cmake() {
         echo "version 0.2 is taken to be there"
         exit 1
     fi
-    grep -q 'version: 0.1.0' "$scratch/log"
-    sed -i 's/"0.1.0"/"2.3.4"/' "$(find "$scratch/elsewhere" -name blitzdb-config-version.cmake)"
+    grep -q "version: $version" "$scratch/log"
+    sed -i "s/\"$version\"/\"2.3.4\"/" "$(find "$scratch/elsewhere" -name blitzdb-config-version.cmake)"
     quietly "$cmake" "$scratch/build" -DBLITZDB_WANTED=0.1
 }
 

@@ -47,18 +47,26 @@ done
 for source in "$released"/programs/*.c; do
     "$cc" -std=c11 "$@" "$source" -o "$work/$(basename "$source" .c)" "$linked" -pthread
 done
-"$cxx" -std=c++17 "$@" "$released/programs/test_blitzdb.cc" -o "$work/test_blitzdb" "$linked" -pthread
+[ ! -f "$released/programs/test_blitzdb.cc" ] ||
+    "$cxx" -std=c++17 "$@" "$released/programs/test_blitzdb.cc" -o "$work/test_blitzdb" "$linked" -pthread
 
 LD_LIBRARY_PATH=$(dirname "$library")
 export LD_LIBRARY_PATH
 cd "$work"
 mkdir data
-{
+case ${released##*/} in
+0.1.0)
     for program in hello tour batch many_readers expiry; do
         "./$program"
     done
     ./counter counter.db && ./counter counter.db
     echo one | ./notes notes.db && echo two | ./notes notes.db
     ./test_blitzdb data
-} >printed
+    ;;
+*)
+    for source in "$released"/programs/*.c; do
+        "./$(basename "$source" .c)"
+    done
+    ;;
+esac >printed
 diff "$released/printed.txt" printed

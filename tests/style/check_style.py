@@ -49,7 +49,7 @@ FORBIDDEN_CALLS = re.compile(
 )
 
 # Folders of files that are not ours to change: packages, and what was released.
-OTHERS = {"node_modules", "0.1.0"}
+OTHERS = {"node_modules", "0.1.0", "0.1.1"}
 
 LINE_MAX = 110
 FUNCTION_MAX = 70

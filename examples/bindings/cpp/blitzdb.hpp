@@ -731,9 +731,9 @@ inline result<section> keyspace::begin_section(std::initializer_list<std::string
 class database : public keyspace {
   public:
     /** A directory, or memory only if `path` is NULL. `error` receives details of a failure. The library must
-     * not be of an earlier minor version than the headers. */
+     * not be of an earlier version than the headers. */
     static result<database> open(const char *path, options how = options(), blitzdb_error *error = nullptr) {
-        if (blitzdb_version_number() / 1000 < BLITZDB_VERSION_NUMBER / 1000)
+        if (blitzdb_version_number() < BLITZDB_VERSION_NUMBER)
             return blitzdbpp::status(BLITZDB_VERSION);
         if (error != nullptr)
             how.error = error;

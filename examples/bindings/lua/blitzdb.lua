@@ -28,7 +28,7 @@ local SMALL, LARGE, SCAN_BYTES = 4096, 1048576, 65536
 
 local NAME = "libblitzdb.so.0.1" -- of every version
 
-local blitzdb = { VERSION = "0.1" } -- of the library that this is made for; later ones have all of it, too
+local blitzdb = { VERSION = "0.1.1" } -- of the library that this is made for; later ones have all of it, too
 
 -- Numbers for names.
 local CONDITIONS = { any = 0, absent = 1, present = 2, equal = 3 }
@@ -53,8 +53,8 @@ local RTLD_LAZY = 1
 local function check_version(lib, path)
   local has, number = pcall(function() return lib.blitzdb_version_number() end)
   if not has then refuse(path .. " is not the BlitzDB library") end
-  local major, minor = blitzdb.VERSION:match("(%d+)%.(%d+)")
-  if number < major * 1000000 + minor * 1000 then
+  local major, minor, patch = blitzdb.VERSION:match("(%d+)%.(%d+)%.?(%d*)")
+  if number < major * 1000000 + minor * 1000 + (tonumber(patch) or 0) then
     refuse(("%s is version %s of BlitzDB, and this binding is made for %s or later; install that, or take the binding "
       .. "that came with the library"):format(path, ffi.string(lib.blitzdb_version()), blitzdb.VERSION))
   end

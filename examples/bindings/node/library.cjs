@@ -3,7 +3,7 @@
 
 const koffi = require('koffi');
 
-const VERSION = '0.1'; // of the library that this is made for; later ones have all of it, too
+const VERSION = '0.1.1'; // of the library that this is made for; later ones have all of it, too
 const NAME = 'libblitzdb.so.0.1'; // of every version
 
 const INVALID = -4;
@@ -311,11 +311,11 @@ class Library {
     } catch {
       throw new BlitzError('LIBRARY', 0, `${this.path} is not the BlitzDB library`);
     }
-    const [major, minor] = Library.VERSION.split('.').map(Number);
-    if (number < major * 1000000 + minor * 1000)
+    const [major, minor, patch = 0] = Library.VERSION.split('.').map(Number);
+    if (number < major * 1000000 + minor * 1000 + patch)
       throw new BlitzError('LIBRARY', 0, `${this.path} is version ${Math.floor(number / 1000000)}.` +
-        `${Math.floor(number / 1000) % 1000} of BlitzDB, and this binding is made for ${Library.VERSION} or later; ` +
-        'install that, or take the binding that came with the library');
+        `${Math.floor(number / 1000) % 1000}.${number % 1000} of BlitzDB, and this binding is made for ${Library.VERSION} ` +
+        'or later; install that, or take the binding that came with the library');
   }
 
   /** The error for a status, with what a blitzdb_error says. */

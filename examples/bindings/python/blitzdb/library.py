@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from .errors import BY_STATUS, INVALID, INVALID_TEXT, Error, LibraryError
 
-__version__ = "0.1.0"  # of the BlitzDB this binding came with
-VERSION = (0, 1)  #: major and minor version this binding is made for; later ones have all of it, too
+__version__ = "0.1.1"  # of the BlitzDB this binding came with
+VERSION = (0, 1, 1)  #: the version this binding is made for; later ones have all of it, too
 NAME = "libblitzdb.so.0.1"  #: of every version
 
 
@@ -514,12 +514,12 @@ class Library:
             number = dll.blitzdb_version_number()
         except AttributeError:
             raise LibraryError(f"{self.path} is not the BlitzDB library") from None
-        if (number // 1000000, number // 1000 % 1000) < VERSION:
+        if (number // 1000000, number // 1000 % 1000, number % 1000) < VERSION:
             dll.blitzdb_version.restype = c_char_p
             found = dll.blitzdb_version().decode()
             raise LibraryError(
-                f"{self.path} is version {found} of BlitzDB, and this binding is made for %d.%d or later; install "
-                "that, or take the binding that came with the library" % VERSION
+                f"{self.path} is version {found} of BlitzDB, and this binding is made for {'.'.join(map(str, VERSION))} "
+                "or later; install that, or take the binding that came with the library"
             )
 
     def error(self, status: int, detail: ErrorDetail | None = None) -> Error:

@@ -1,0 +1,92 @@
+/**
+ * @file
+ * @brief Structs as values, an index over them, and two questions: for some keys, and for sums by group.
+ */
+#include <inttypes.h>
+
+#include <blitzdb/filters.h>
+
+#include "check.h"
+
+//! [fields]
+struct order {
+    char region[8];
+    int64_t day;
+    int64_t cents;
+};
+
+static const blitzdb_field fields[] = {
+    {BLITZDB_MEMBER(struct order, region), .kind = BLITZDB_FIELD_WORD},
+    {BLITZDB_MEMBER(struct order, day), .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_SIGNED},
+    {BLITZDB_MEMBER(struct order, cents), .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_SIGNED,
+     .flags = BLITZDB_FIELD_UNSORTED},
+};
+//! [fields]
+
+//! [show]
+static int show(void *out, const blitzdb_row *row) {
+    const blitzdb_bytes name = row->key.size > 0 ? row->key : row->columns[1].bytes;
+    fprintf(out, "%.*s %" PRId64 "\n", (int)name.size, (const char *)name.data, row->columns[0].integer);
+    return 0;
+}
+//! [show]
+
+static void declare(blitzdb *db) {
+    //! [declare]
+    const blitzdb_bytes prefix = {"order:", 6};
+    blitzdb_index index = BLITZDB_INDEX_INIT;
+    index.name = "orders";
+    index.type = BLITZDB_TYPE_STRING;
+    index.prefixes = &prefix;
+    index.prefix_count = 1;
+    index.fields = fields;
+    index.field_count = 3;
+    check(blitzdb_index_create(db, &index, NULL), "declaring the index");
+    //! [declare]
+}
+
+static void show_largest(blitzdb *db) {
+    //! [keys]
+    const blitzdb_filter parts[] = {
+        blitzdb_filter_equal("region", blitzdb_datum_text("north")),
+        blitzdb_filter_range("day", blitzdb_datum_integer(2), blitzdb_datum_none()),
+    };
+    const blitzdb_filter both = blitzdb_filter_of(BLITZDB_TEST_AND, parts, 2);
+    const blitzdb_column falling = {"cents", BLITZDB_COLUMN_FIELD, -1};
+    blitzdb_question question = BLITZDB_QUESTION_INIT;
+    question.index = "orders";
+    question.filter = &both;
+    question.columns = &falling;
+    question.column_count = 1;
+    question.limit = 10;
+    check(blitzdb_ask(db, &question, show, stdout), "asking for the largest orders");
+    //! [keys]
+}
+
+static void show_regions(blitzdb *db) {
+    //! [groups]
+    const blitzdb_column columns[] = {{"cents", BLITZDB_COLUMN_SUM, -1}, {"region", BLITZDB_COLUMN_GROUP, 0}};
+    blitzdb_question question = BLITZDB_QUESTION_INIT;
+    question.index = "orders";
+    question.columns = columns;
+    question.column_count = 2;
+    check(blitzdb_ask(db, &question, show, stdout), "asking for the sums");
+    //! [groups]
+}
+
+int main(void) {
+    const struct order orders[] = {
+        {"north", 1, 900}, {"south", 2, 400}, {"north", 2, 150}, {"north", 3, 700}};
+    blitzdb *db;
+    check(blitzdb_open(NULL, NULL, &db), "opening");
+    declare(db);
+    for (unsigned i = 0; i < 4; i++) {
+        char key[20];
+        snprintf(key, sizeof key, "order:%u", i);
+        check(blitzdb_set(db, key, strlen(key), &orders[i], sizeof orders[i]), "storing an order");
+    }
+    show_largest(db);
+    show_regions(db);
+    check(blitzdb_close(db), "closing");
+    return 0;
+}
