@@ -2,8 +2,8 @@
  *
  *     bench_handshakes THREADS CERTIFICATE KEY [AUTHORITY CLIENT_CERTIFICATE CLIENT_KEY]
  *
- * Prints for each library the processor time of a handshake in microseconds, and the bytes of the heap that
- * an idle connection holds. bench_tls.py makes the certificates and the table. */
+ * Prints for each library the microseconds of a handshake and of sealing a record of 64 bytes, and the bytes
+ * of the heap that an idle connection holds. bench_tls.py makes the certificates and the table. */
 #include <malloc.h>
 #include <pthread.h>
 #include <stdbool.h>
@@ -16,11 +16,12 @@
 #include <gnutls/gnutls.h>
 #include <openssl/ssl.h>
 
-enum { HANDSHAKES = 200, THREADS_MAX = 2, STEPS_MAX = 10 };
+enum { HANDSHAKES = 200, THREADS_MAX = 2, STEPS_MAX = 10, RECORDS = 100000, RECORD_SIZE = 64 };
 
 struct library {
     void *(*begin)(int fd);
     bool (*step)(void *session); /* true: the handshake is complete */
+    void (*seal)(void *session); /* RECORDS that go nowhere */
     void (*end)(void *session);
 };
 
@@ -36,6 +37,7 @@ static SSL_CTX *client_context, *server_context;
 static gnutls_certificate_credentials_t credentials;
 static gnutls_priority_t priority;
 static bool checks_clients;
+static const char record[RECORD_SIZE];
 
 static void require(bool fact, const char *what) {
     if (fact)
@@ -60,6 +62,12 @@ static bool step_openssl(void *session) {
     return SSL_accept(session) == 1;
 }
 
+static void seal_openssl(void *session) {
+    SSL_set0_wbio(session, BIO_new(BIO_s_null()));
+    for (size_t i = 0; i < RECORDS; i++)
+        require(SSL_write(session, record, RECORD_SIZE) == RECORD_SIZE, "SSL_write");
+}
+
 static void end_openssl(void *session) {
     SSL_free(session);
 }
@@ -80,6 +88,18 @@ static void *begin_gnutls(int fd) {
 
 static bool step_gnutls(void *session) {
     return gnutls_handshake(session) == 0;
+}
+
+static ssize_t discard(gnutls_transport_ptr_t transport, const void *bytes, size_t size) {
+    (void)transport;
+    (void)bytes;
+    return (ssize_t)size;
+}
+
+static void seal_gnutls(void *session) {
+    gnutls_transport_set_push_function(session, discard);
+    for (size_t i = 0; i < RECORDS; i++)
+        require(gnutls_record_send(session, record, RECORD_SIZE) == RECORD_SIZE, "gnutls_record_send");
 }
 
 static void end_gnutls(void *session) {
@@ -126,10 +146,13 @@ static void measure(const struct library *library, size_t threads) {
         pthread_join(runs[i].thread, NULL);
         server_us += runs[i].server_us;
     }
+    const double begin_us = thread_us();
+    library->seal(runs[0].sessions[0]);
+    const double record_us = (thread_us() - begin_us) / RECORDS;
     const size_t held = mallinfo2().uordblks, count = threads * HANDSHAKES;
     for (size_t i = 0; i < count; i++)
         library->end(runs[i / HANDSHAKES].sessions[i % HANDSHAKES]);
-    printf("%.1f %zu\n", server_us / (double)count, (held - mallinfo2().uordblks) / count);
+    printf("%.1f %.3f %zu\n", server_us / (double)count, record_us, (held - mallinfo2().uordblks) / count);
 }
 
 static void load_identity(SSL_CTX *context, char *const files[2]) {
@@ -167,7 +190,7 @@ int main(int argc, char *argv[]) {
     require(threads >= 1 && threads <= THREADS_MAX, "reading the arguments");
     checks_clients = argc == 7;
     prepare(argv + 2);
-    measure(&(struct library){begin_openssl, step_openssl, end_openssl}, threads);
-    measure(&(struct library){begin_gnutls, step_gnutls, end_gnutls}, threads);
+    measure(&(struct library){begin_openssl, step_openssl, seal_openssl, end_openssl}, threads);
+    measure(&(struct library){begin_gnutls, step_gnutls, seal_gnutls, end_gnutls}, threads);
     return 0;
 }

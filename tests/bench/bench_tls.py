@@ -130,19 +130,19 @@ def connections(options):
 
 
 def handshakes(options, threads, files):
-    """Microseconds and bytes of OpenSSL, then those of GnuTLS."""
+    """The three figures of OpenSSL, then those of GnuTLS."""
     command = [options.bin / "bench_handshakes", str(threads), *files]
     rounds = [map(float, subprocess.check_output(command).split()) for _ in range(ROUNDS)]
     return [statistics.median(figures) for figures in zip(*rounds)]
 
 
 def libraries(options):
-    print("\n| us a handshake with 1 and 2 threads; kB when idle | OpenSSL | GnuTLS |\n|---|---|---|")
+    print("\n| us a handshake with 1 and 2 threads; us a record; kB when idle | OpenSSL | GnuTLS |\n|---|---|---|")
     for name, kind in (("P-256", CURVE), ("RSA 2048", RSA)):
         with Certificates(kind) as certificates:
             for more, whose in (((), ""), ((certificates.ca, *certificates.client), ", client certificate")):
                 one, two = (handshakes(options, threads, certificates.server + more) for threads in (1, 2))
-                cells = [f"{one[at]:.0f}, {two[at]:.0f}; {one[at + 1] / 1000:.0f}" for at in (0, 2)]
+                cells = [f"{one[at]:.0f}, {two[at]:.0f}; {one[at + 1]:.2f}; {one[at + 2] / 1000:.0f}" for at in (0, 3)]
                 print(f"| {name}{whose} | {cells[0]} | {cells[1]} |", flush=True)
 
 
