@@ -209,7 +209,7 @@ BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entr
  * one at a time for one `user`.
  * @par Complexity
  * linear in the bytes, amortised.
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 
@@ -226,7 +226,7 @@ BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *e
  * one at a time for one `user`.
  * @par Complexity
  * linear in the bytes, amortised.
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
 
@@ -243,7 +243,7 @@ BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
  * one at a time for one `user`.
  * @par Complexity
  * linear in the bytes, amortised.
- * @since 0.2.0
+ * @since 0.1.1
  */
 BLITZDB_API void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 

@@ -76,7 +76,7 @@ typedef void (*blitzdb_watch_fn)(void *user);
  * @par Threads
  * any that is in no section. The function is called by the thread that writes.
  * @constant_time
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_notify(blitzdb_watch *watch,
                                                                   blitzdb_watch_fn watch_fn, void *user);

@@ -63,7 +63,7 @@ typedef struct blitzdb_serve_options {
  * clients write as durably as `db` does, unless `appendfsync` says otherwise.
  * @par Complexity
  * does not depend on the data.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_serve(blitzdb *db, const char *settings,
                                                            const blitzdb_serve_options *options,
@@ -76,7 +76,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_serve(blitzdb *db, const ch
  * @return the port without TLS; 0 if there is none.
  * @any_thread
  * @constant_time
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API int blitzdb_serve_port(const blitzdb_server *server);
 
@@ -90,7 +90,7 @@ BLITZDB_API int blitzdb_serve_port(const blitzdb_server *server);
  * any that is in no section, transaction or callback; once.
  * @par Complexity
  * waits for commands that run, and up to 5 seconds for clients that do not read their answers.
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API void blitzdb_serve_stop(blitzdb_server *server);
 

@@ -91,7 +91,7 @@ typedef struct blitzdb_settings_info {
  * @common_call
  * @any_thread
  * @constant_time
- * @since 0.1.0
+ * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_settings(blitzdb *db, blitzdb_settings_info *settings);
 
