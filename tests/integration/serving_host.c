@@ -114,7 +114,7 @@ static void test_read_only(void) {
     static const char *const changes[] = {
         "SET k v",        "FLUSHALL",        "BLPOP k 0",       "FUNCTION FLUSH", "CONFIG SET timeout 1",
         "CLIENT PAUSE 1", "ACL SETUSER new", "ACL DELUSER new", "ACL LOAD",       "ACL LOG RESET",
-        "SLOWLOG RESET",  "LATENCY RESET",   "SCRIPT FLUSH",    "SCRIPT KILL",    "FUNCTION KILL"};
+        "SLOWLOG RESET",  "LATENCY RESET",   "SCRIPT FLUSH"};
     uint64_t position = blitzdb_log_position(db);
     begin("port 0", BLITZDB_SERVE_READ_ONLY);
     ask("GET of-host", "seen");

@@ -211,7 +211,6 @@ static const struct bzs_command function_commands[] = {
      .handler = run_kill,
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
-     .traits = BZS_ADMINISTERS,
      .since = "7.0.0",
      .summary = "Stops a running function.",
      .tips = "request_policy:all_shards response_policy:one_succeeded"},

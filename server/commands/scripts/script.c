@@ -125,7 +125,6 @@ static const struct bzs_command script_commands[] = {
      .handler = run_kill,
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
-     .traits = BZS_ADMINISTERS,
      .since = "2.6.0",
      .summary = "Stops the running scripts that have not written.",
      .tips = "request_policy:all_shards response_policy:one_succeeded"},
