@@ -73,7 +73,8 @@ def feed(pipe, data):
 def check_wrong_keys(cli_program):
     """SCAN answers with keys that are no texts."""
     step = b"*2\r\n$1\r\n0\r\n*1\r\n:1\r\n"
-    for mode, answers in {"--scan": [step], "--bigkeys": [b":1\r\n", step], "--memkeys": [b":1\r\n", step]}.items():
+    survey = [UNKNOWN, b":1\r\n", step]
+    for mode, answers in {"--scan": [step], "--bigkeys": survey, "--memkeys": survey}.items():
         cli = Cli(cli_program, "-p", str(Scripted(UNKNOWN, *answers).port))
         cli.run(mode, status=FAILED)
         expect("answers SCAN with something else" in cli.error, "%s: %s" % (mode, cli.error))

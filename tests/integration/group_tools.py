@@ -72,8 +72,8 @@ def check_surveys(tools, group):
     tools.run(*at, "--indexes", says="(kind TAG)")
     for mode in ("--bigkeys", "--memkeys"):
         tools.run(*at, mode, says='"pet"')
-    group.followers()[0].ask("ACL", "SETUSER", "blind", "on", "nopass", "+scan")
-    tools.run(*at, "--user", "blind", "-a", "any", "--bigkeys", status=1, says="NOPERM")
+    group.followers()[0].ask("ACL", "SETUSER", "plain", "on", "nopass", "~*", "+@read")
+    tools.run(*at, "--user", "plain", "-a", "any", "--bigkeys", status=1, says="MOVED")
     leader.ask("FT.DROPINDEX", "pets", "DD")
 
 

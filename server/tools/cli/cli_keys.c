@@ -51,10 +51,11 @@ static const char *unit_of(const struct survey *survey, const struct kind *kind)
     return survey->by_memory ? "bytes" : kind->unit;
 }
 
-/** NULL, with an error, also if it is a refusal. WRONGTYPE is none: the key has been replaced meanwhile. */
+/** NULL, with an error, also after a refusal that is not about one key. */
 static struct bzt_reply *next_reply(struct survey *survey) {
     struct bzt_reply *reply = bzt_client_read(survey->session->client, &survey->error);
-    if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE"))
+    if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE") ||
+        bzt_reply_is_error(reply, "NOPERM"))
         return reply;
     bzt_error_set(&survey->error, "%s answers with %s", bzt_client_name(survey->session->client),
                   reply->text);
@@ -163,7 +164,9 @@ static void print(const struct survey *survey, bool is_whole, FILE *out) {
         if (survey->kinds[i].key != NULL)
             print_kind(survey, &survey->kinds[i], out);
     if (survey->unknown > 0)
-        fprintf(out, "  %" PRIu64 " keys were gone when they were measured, or are of a type of their own\n",
+        fprintf(out,
+                "  %" PRIu64
+                " keys were gone when they were measured, may not be read, or are of a type of their own\n",
                 survey->unknown);
     fflush(out);
 }

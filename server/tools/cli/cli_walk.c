@@ -5,11 +5,15 @@
 
 #include "bzt_interrupt.h"
 
-/** A server that is in no group refuses READONLY, and needs none. */
 bool cli_walk_connect(struct cli_session *session, struct bzt_error *error) {
-    struct bzt_reply *reply = cli_session_connect(session, error)
-                                  ? bzt_client_call(session->client, error, "READONLY", NULL)
-                                  : NULL;
+    if (!cli_session_connect(session, error))
+        return false;
+    struct bzt_reply *reply = bzt_client_call(session->client, error, "HELLO", NULL);
+    const struct bzt_reply *mode = reply != NULL ? bzt_reply_find(reply, "mode") : NULL;
+    if (mode != NULL && bzt_type_has_text(mode->type) && strcmp(mode->text, "cluster") == 0) {
+        bzt_reply_destroy(reply);
+        reply = bzt_client_call(session->client, error, "READONLY", NULL); /* a leader needs no right to it */
+    }
     bool has_reply = reply != NULL;
     bzt_reply_destroy(reply);
     return has_reply;
