@@ -46,7 +46,8 @@ install_missing() {
     need pkg-config pkg-config
     pkg-config --exists libsodium 2>/dev/null || missing="$missing libsodium-dev"
     pkg-config --exists luajit libmd 2>/dev/null || missing="$missing libluajit-5.1-dev libmd-dev"
-    pkg-config --exists gnutls libmicrohttpd 2>/dev/null || missing="$missing libgnutls28-dev libmicrohttpd-dev"
+    pkg-config --exists gnutls libcrypto 2>/dev/null || missing="$missing libgnutls28-dev libssl-dev"
+    pkg-config --exists libmicrohttpd 2>/dev/null || missing="$missing libmicrohttpd-dev"
     need redis-cli redis-tools
     if [ -z "$missing" ]; then
         echo "Nothing to install: cmake, make, a C compiler, pkg-config, the libraries and redis-cli are there."
