@@ -21,8 +21,11 @@ struct draft {
 static bool read_factor(struct bzs_asking *asking, const char *lacking) {
     struct bzs_slice text;
     double factor;
-    return bzs_asking_text(asking, &text) && ((bzs_parse_double(text, &factor) && factor == 1) ||
-                                              bzs_asking_lacks(asking, bzs_slice_of(lacking)));
+    if (!bzs_asking_text(asking, &text))
+        return false;
+    if (!bzs_parse_double(text, &factor))
+        return bzs_asking_refuse(asking, "Expected a number");
+    return factor == 1 || bzs_asking_lacks(asking, bzs_slice_of(lacking));
 }
 
 /** Takes the name of a number from 1 to `last`; 0 if none comes. */

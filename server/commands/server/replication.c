@@ -31,7 +31,7 @@ static void run_readwrite(struct bzs_call *call) {
 static void refuse_replication(struct bzs_call *call) {
     bzs_reply_error(call->reply, "ERR '%s' is not available: %s.", call->command->name,
                     is_member(call) ? "only members of its group follow this server"
-                                    : "servers replicate as a 'group', a setting for their start");
+                                    : "for replication start the servers with the setting 'group'");
 }
 
 /** Takes only what `redis-cli --functions-rdb` says before its SYNC. */
