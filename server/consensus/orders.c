@@ -91,7 +91,7 @@ static void hand_over(struct bzs_member *member) {
         answer(member, "no member has this address");
     else if (wanted != NULL && wanted->id == member->raft.id)
         answer(member, NULL);
-    else if (bzs_state_voters(member) == 1 ||
+    else if (bzs_state_voters(&member->raft.configuration) == 1 ||
              !bzs_state_is_within(member, member->task.since_ms, BZS_TIMEOUT_BEATS))
         answer(member, "no such member votes, answers and is up to date");
     else if (heir != 0)

@@ -69,16 +69,22 @@ bool bzs_roster_take_as_empty(struct bzs_member *member, const struct bzs_letter
 
 /* ---- The leader ---- */
 
+/** Members may have gone since, so every list is looked at. Before the first write the journal has them all.
+ */
+static bool has_had_voters(struct bzs_member *member, unsigned count) {
+    for (uint64_t index = bzs_journal_last(member->journal); index > 0; index--)
+        if (bzs_state_entry(member, index).kind == BZS_ENTRY_MEMBERS &&
+            bzs_steps_voters_at(member, index) >= count)
+            return true;
+    return false;
+}
+
 bool bzs_roster_is_founded(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
-    uint64_t last = bzs_journal_last(member->journal);
-    unsigned changes = 0;
-    if (bzs_state_entry(member, last).position > 0 ||
+    if (bzs_state_entry(member, bzs_journal_last(member->journal)).position > 0 ||
         contact_at(setup, setup->address) == setup->contact_count)
         return true;
-    for (uint64_t index = 1; index <= last; index++)
-        changes += bzs_state_entry(member, index).kind == BZS_ENTRY_MEMBERS;
-    bool is_founded = changes >= 2 * setup->contact_count - 1;
+    bool is_founded = has_had_voters(member, setup->contact_count);
     for (unsigned i = 0; i < setup->contact_count && !is_founded; i++)
         if (bzs_roster_find(member, setup->contacts[i]) == NULL)
             miss(member, setup->contacts[i]);
@@ -177,10 +183,16 @@ static bool has_caught_up(struct bzs_member *member, uint64_t id) {
            match >= member->raft.configuration_committed_index && match + CAUGHT_UP_ENTRIES >= member->commit;
 }
 
+/** Others come after the founders: they do not know whom the group is waiting for, and might be elected. */
+static bool is_in_turn(struct bzs_member *member, const char *address) {
+    return contact_at(&member->setup, address) < member->setup.contact_count || bzs_roster_is_founded(member);
+}
+
 void bzs_roster_promote(struct bzs_member *member) {
     for (unsigned i = 0; i < member->raft.configuration.n && bzs_roster_may_change(member); i++) {
         struct raft_server server = member->raft.configuration.servers[i];
-        if (server.role == RAFT_VOTER || !has_caught_up(member, server.id))
+        if (server.role == RAFT_VOTER || !has_caught_up(member, server.id) ||
+            !is_in_turn(member, server.address))
             continue;
         bzs_state_say(member, false, "%s has caught up, and votes", server.address);
         change(member, (struct raft_server){server.id, server.address, RAFT_VOTER});

@@ -19,7 +19,7 @@ static int64_t lease_end_ms(struct bzs_member *member) {
             promises[at] = promises[at - 1];
         promises[at] = promise;
     }
-    return promises[bzs_state_voters(member) / 2];
+    return promises[bzs_state_voters(members) / 2];
 }
 
 static int64_t fresh_until_ms(struct bzs_member *member) {

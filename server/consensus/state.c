@@ -86,10 +86,10 @@ struct raft_server *bzs_state_find(const struct raft_configuration *members, uin
     return NULL;
 }
 
-unsigned bzs_state_voters(const struct bzs_member *member) {
+unsigned bzs_state_voters(const struct raft_configuration *members) {
     unsigned count = 0;
-    for (unsigned i = 0; i < member->raft.configuration.n; i++)
-        count += member->raft.configuration.servers[i].role == RAFT_VOTER;
+    for (unsigned i = 0; i < members->n; i++)
+        count += members->servers[i].role == RAFT_VOTER;
     return count;
 }
 

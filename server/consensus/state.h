@@ -161,8 +161,8 @@ bool bzs_state_flush(struct bzs_member *member);
 
 /** The member with an id in a list, or NULL. */
 struct raft_server *bzs_state_find(const struct raft_configuration *members, uint64_t id);
-/** How many members vote. */
-unsigned bzs_state_voters(const struct bzs_member *member);
+/** How many of a list vote. */
+unsigned bzs_state_voters(const struct raft_configuration *members);
 /** What the leader has heard of a member that is listed. */
 struct bzs_contact *bzs_state_follower(struct bzs_member *member, uint64_t id);
 /** The last entry that it knows a member to have on disk. */

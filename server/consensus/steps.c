@@ -62,7 +62,7 @@ static void carry_out(struct bzs_member *member, const struct raft_update *updat
         keep_ballot(member);
     /* A lone voter elects itself in the same term again, so it must not forget what it has sent. */
     if (entry != NULL && bzs_state_is_elected(member) &&
-        (bzs_state_voters(member) == 1 || entry->kind == BZS_ENTRY_MEMBERS))
+        (bzs_state_voters(&member->raft.configuration) == 1 || entry->kind == BZS_ENTRY_MEMBERS))
         (void)bzs_state_flush(member);
     if (raft_commit_index(&member->raft) > member->commit && !member->has_failed)
         member->commit = raft_commit_index(&member->raft);
@@ -111,13 +111,26 @@ static bool decode_members(struct bzs_member *member, struct raft_buffer bytes,
            check(member, is_sound ? raft_configuration_decode(&bytes, members_out) : RAFT_MALFORMED);
 }
 
+static bool read_members(struct bzs_member *member, uint64_t index, struct raft_configuration *members_out) {
+    return bzs_state_read(member, index, member->body) &&
+           decode_members(member, (struct raft_buffer){member->body, bzs_state_entry(member, index).size},
+                          members_out);
+}
+
 void bzs_steps_confirm_members(struct bzs_member *member, uint64_t index) {
     uint64_t open = member->raft.configuration_uncommitted_index;
     struct raft_event event = {.type = RAFT_CONFIGURATION, .configuration.index = open};
-    if (open != 0 && open <= index && bzs_state_read(member, open, member->body) &&
-        decode_members(member, (struct raft_buffer){member->body, bzs_state_entry(member, open).size},
-                       &event.configuration.conf))
+    if (open != 0 && open <= index && read_members(member, open, &event.configuration.conf))
         (void)bzs_steps_take(member, &event, NULL);
+}
+
+unsigned bzs_steps_voters_at(struct bzs_member *member, uint64_t index) {
+    struct raft_configuration members;
+    if (!read_members(member, index, &members))
+        return 0;
+    unsigned count = bzs_state_voters(&members);
+    raft_configuration_close(&members);
+    return count;
 }
 
 bool bzs_steps_describe_image(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out) {

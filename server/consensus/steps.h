@@ -21,6 +21,8 @@ void bzs_steps_persist(struct bzs_member *member);
 void bzs_steps_enter_term(struct bzs_member *member, uint64_t term);
 /** Tells libraft that a change of the members is agreed on, if it is not behind this entry. */
 void bzs_steps_confirm_members(struct bzs_member *member, uint64_t index);
+/** How many vote in the list of members that an entry is; 0: the member has failed. */
+unsigned bzs_steps_voters_at(struct bzs_member *member, uint64_t index);
 /** Describes the image to libraft, which takes the result over. */
 bool bzs_steps_describe_image(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out);
 

@@ -51,6 +51,42 @@ static void founders_wait_for_all(void) {
     expect(view_of(await_leader())->count == FOUNDERS, "all are members");
 }
 
+static bool is_listed(const struct machine *machine) {
+    const struct bzs_group_view *view = view_of(&machines[0]);
+    for (unsigned i = 0; i < view->count; i++)
+        if (view->fellows[i].id == view_of(machine)->id)
+            return true;
+    return false;
+}
+
+/** Returns when the first founder has listed the second, and the third is away for ten timeouts. */
+static void begin_founding_without_the_third(void) {
+    while (view_of(&machines[0])->group_id == 0)
+        world_pass(MS);
+    machine_stop(&machines[2], ENDING_KILL, 10 * TIMEOUT);
+    while (!is_listed(&machines[1]))
+        world_pass(MS);
+}
+
+static void expect_founding_with_the_third(void) {
+    world_pass(8 * TIMEOUT);
+    expect(machines_leader() == NULL, "nothing is acknowledged before all founders vote");
+    clients_await_write();
+}
+
+static void a_newcomer_stands_for_no_founder(void) {
+    spare->setup.contact_count = 1;
+    wake(&spare->turn, world.now);
+    begin_founding_without_the_third();
+    expect_founding_with_the_third();
+}
+
+static void a_founder_that_comes_twice_counts_once(void) {
+    begin_founding_without_the_third();
+    machine_stop(&machines[1], ENDING_WIPE, 0);
+    expect_founding_with_the_third();
+}
+
 static void orders_are_refused(void) {
     struct machine *leader = await_leader(), *follower = beside(leader), *absent = beside(follower);
     order(follower, BZS_ORDER_ADD, spare->setup.address, "does not lead");
@@ -140,6 +176,8 @@ static void play(void (*scenario)(void), const char *name) {
 int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;
     PLAY(founders_wait_for_all);
+    PLAY(a_founder_that_comes_twice_counts_once);
+    PLAY(a_newcomer_stands_for_no_founder);
     PLAY(a_wiped_lone_founder_founds_nothing);
     PLAY(a_removed_member_names_the_leader);
     PLAY(orders_are_refused);
