@@ -13,10 +13,17 @@ jobs=$(nproc)
 share=$(((${3:-1000000} + jobs - 1) / jobs))
 seed=${4:-$(date +%s)000000}
 
+# A failure goes past awk, which may keep it until all have ended.
+simulate() {
+    said=$("$1" --seconds "$2" --runs "$share" --seed "$3") && echo "$said" && return
+    echo "failed: exit status $?"
+    echo "$said" >&2
+}
+
 for job in $(seq 0 $((jobs - 1))); do
-    { "$1" --seconds "$2" --runs "$share" --seed $((seed + job * share)) || echo "failed: exit status $?"; } &
+    simulate "$1" "$2" $((seed + job * share)) &
 done | awk '
-    NF != 2 { print; fflush(); failed += /failed/; next }
+    NF != 2 { print; failed += /failed/; next }
     !($1 in sums) { names[++count] = $1 }
     { sums[$1] += $2 }
     END { for (i = 1; i <= count; i++) printf "%s %.0f\n", names[i], sums[names[i]]
