@@ -5,7 +5,7 @@ layers      lib/ and server/ include only downwards, pieces do not know each oth
 circles     the objects made of a folder with a list of layers need nothing of a higher layer, and no files need each
             other in a circle
 headers     only *_posix.c reach for the operating system; server and examples see public headers only
-registered  every test file is named in tests/CMakeLists.txt
+registered  every test file is named in the CMakeLists.txt of its folder
 words       no sleeping, no unfinished business, no path of somebody's machine, no host but those for examples
 sizes       lines, functions and files stay readable
 format      clang-format would change nothing
@@ -245,23 +245,24 @@ def check_headers(check):
 
 
 def check_registered(check):
-    text = (check.root / "tests/CMakeLists.txt").read_text(encoding="utf-8")
     for folder in ("unit", "stress", "crash", "queries", "integration", "fuzz"):
+        listing = f"tests/{folder}/CMakeLists.txt"
+        text = (check.root / listing).read_text(encoding="utf-8")
         scripts = list(check.files(".py", ".sh", ".js", ".mjs", folders=(f"tests/{folder}",)))
         for path in check.files(".c", folders=(f"tests/{folder}",)):
-            name = rf"\b{folder}/{path.stem}\b"
+            name = rf"\b{path.stem}\b"
             if path.stem.startswith(("test_", "fuzz_")):
                 function = "unit_test" if folder == "unit" else "fuzz_target"
                 module = path.with_name(path.stem[5:]).relative_to(check.root / "tests" / folder)
                 name = rf"blitzdb_add_{function}\({module}\b"
             if not re.search(rf"(?m)^[^#\n]*{name}", text):
-                check.report(path, 1, "is not registered in tests/CMakeLists.txt")
+                check.report(path, 1, f"is not registered in {listing}")
         for path in scripts:
             # A script may be the helper of another one; clients.py puts the names of its clients' together.
             name = path.stem.removeprefix("client_")
             used = any(name in other.read_text(encoding="utf-8") for other in scripts if other != path)
             if path.name not in text and not used:
-                check.report(path, 1, "is not registered in tests/CMakeLists.txt")
+                check.report(path, 1, f"is not registered in {listing}")
 
 
 def check_words(check):

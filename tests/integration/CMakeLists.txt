@@ -1,0 +1,254 @@
+# The integration tests run the library in a host process, and the server and the tools as users run them.
+blitzdb_add_program(integration 300 env_fork)
+blitzdb_add_program(integration 300 embedding)
+target_sources(embedding PRIVATE embedding_calls.c)
+# Flushing holds the locks of all 128 shards, and ThreadSanitizer's search for deadlocks follows 64 at most.
+set_tests_properties(integration/embedding PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+blitzdb_add_program(integration 300 embedding_threads)
+target_sources(embedding_threads PRIVATE embedding_calls.c)
+set_tests_properties(integration/embedding_threads PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+blitzdb_add_program(integration 300 embedding_host $<TARGET_FILE:blitzdb>)
+target_sources(embedding_host PRIVATE embedding_calls.c)
+target_link_libraries(embedding_host PRIVATE ${CMAKE_DL_LIBS})
+add_dependencies(embedding_host blitzdb)
+set_tests_properties(integration/embedding_host PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+# The same where the system does not wipe memory on a fork: mapped, in use, and unloaded with the library.
+set(embedding_host_arguments unload $<TARGET_FILE:blitzdb>)
+foreach(name IN ITEMS env_fork embedding embedding_host)
+    target_sources(${name} PRIVATE ${tests}/support/old_kernel.c)
+    set_target_properties(${name} PROPERTIES ENABLE_EXPORTS ON)
+    blitzdb_add_test(integration 300 ${name}_old_kernel ${name} ${${name}_arguments})
+    set_tests_properties(
+        integration/${name}_old_kernel PROPERTIES ENVIRONMENT "OLD_KERNEL=1;TSAN_OPTIONS=detect_deadlocks=0")
+endforeach()
+
+# A program that serves its database.
+if(TARGET blitzdb::serve AND hiredis_FOUND)
+    blitzdb_add_program(integration 300 serving_host)
+    target_compile_definitions(serving_host PRIVATE HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
+    set_property(TARGET serving_host PROPERTY LINK_LIBRARIES ${serving_libraries})
+endif()
+
+# A program and the server, whose system calls fail. The leak detector traces its own process, and a process has one
+# tracer at most.
+if(TARGET blitzdb-server AND BLITZDB_PYTHON AND NOT CMAKE_CROSSCOMPILING AND thread_sanitizer_at EQUAL -1)
+    add_executable(faults_program faults_program.c)
+    target_link_libraries(faults_program PRIVATE blitzdb_static blitzdb_warnings Threads::Threads)
+    set(faulty --program $<TARGET_FILE:faults_program> --server $<TARGET_FILE:blitzdb-server>)
+    set(scripts ${CMAKE_CURRENT_SOURCE_DIR})
+    blitzdb_add_script(integration 600 faults_strace ${BLITZDB_PYTHON} ${scripts}/faults_strace.py ${faulty})
+    blitzdb_add_script(integration 600 faults_disk ${BLITZDB_PYTHON} ${scripts}/faults_disk.py ${faulty})
+    blitzdb_add_script(integration 300 bad_files ${BLITZDB_PYTHON} ${scripts}/bad_files.py ${faulty})
+    set_tests_properties(
+        integration/faults_strace integration/faults_disk PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_leaks=0)
+endif()
+
+# The server through its sockets, with the programs of others where they are installed. A client's test ends with
+# the exit status of the server, so that a sanitizer's report there fails it.
+if(TARGET blitzdb-server AND BLITZDB_PYTHON)
+    set(scripts ${CMAKE_CURRENT_SOURCE_DIR})
+    set(server --server $<TARGET_FILE:blitzdb-server>)
+    set(client ${BLITZDB_PYTHON} ${scripts}/clients.py)
+
+    # ThreadSanitizer sees everything that has more than one connection, and less of what takes long. What the C
+    # library gives back to the system is no matter where a sanitizer keeps memory of its own.
+    set(commands 70000)
+    set(cases "")
+    set(memory "")
+    set(batches 60)
+    if(NOT sanitizer_at EQUAL -1)
+        set(memory --without-memory)
+    endif()
+    if(NOT thread_sanitizer_at EQUAL -1)
+        set(commands 20000)
+        set(cases --without loading_canceled --without huge_value)
+        set(batches 200)
+    endif()
+
+    blitzdb_add_script(integration 600 redis-benchmark ${client} redis-benchmark ${server})
+    blitzdb_add_script(integration 600 http ${BLITZDB_PYTHON} ${scripts}/monitoring.py http ${server})
+    if(TARGET blitzdb::serve AND sanitizer_at EQUAL -1 AND NOT CMAKE_CROSSCOMPILING) # Python loads the library
+        blitzdb_add_script(
+            integration 300 serving_doors ${BLITZDB_PYTHON} ${scripts}/serving_doors.py $<TARGET_FILE:blitzdb> users indexes
+            $<$<BOOL:${BLITZDB_MICROHTTPD}>:http> $<$<BOOL:${BLITZDB_HAS_TLS}>:tls> $<$<BOOL:${BLITZDB_HAS_LUA}>:scripts>)
+    endif()
+    foreach(run requests stranger)
+        blitzdb_add_script(integration 600 console_${run} ${BLITZDB_PYTHON} ${scripts}/console_http.py ${run} ${server})
+    endforeach()
+    if(sanitizer_at EQUAL -1 AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+        blitzdb_add_script(integration 600 console_browser ${BLITZDB_PYTHON} ${scripts}/console_browser.py ${server}
+                           --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    endif()
+    blitzdb_add_script(
+        integration 600 benchmark_tool ${BLITZDB_PYTHON} ${scripts}/benchmark_tool.py ${server}
+        --benchmark $<TARGET_FILE:blitzdb-benchmark>)
+    # With --dir the program has the server's threads in it.
+    if(TARGET blitzdb-cli)
+        set(cli ${server} --cli $<TARGET_FILE:blitzdb-cli>)
+        if(BLITZDB_HAS_GROUP)
+            set(tool_cases usage ask directory group slots)
+            if(BLITZDB_MICROHTTPD)
+                list(APPEND tool_cases metrics)
+            endif()
+            if(BLITZDB_HAS_TLS)
+                list(APPEND tool_cases tls)
+            endif()
+            blitzdb_add_script(integration 300 group_tools ${BLITZDB_PYTHON} ${scripts}/group_tools.py ${server} ${tool_cases})
+        endif()
+        blitzdb_add_script(integration 300 aggregates ${BLITZDB_PYTHON} ${scripts}/aggregates.py ${cli})
+        blitzdb_add_script(integration 300 cli_tool ${BLITZDB_PYTHON} ${scripts}/cli_tool.py ${cli})
+        blitzdb_add_script(integration 300 cli_ends ${BLITZDB_PYTHON} ${scripts}/cli_ends.py ${cli})
+    endif()
+    # Loaded into the server before the C library, it lets a test decide when a sync ends, and how.
+    add_library(sync_gate MODULE sync_gate.c)
+    target_compile_definitions(sync_gate PRIVATE _GNU_SOURCE)
+    target_compile_options(sync_gate PRIVATE -fno-sanitize=all)
+    target_link_options(sync_gate PRIVATE -fno-sanitize=all)
+    target_link_libraries(sync_gate PRIVATE blitzdb_warnings)
+    set(gate --gate $<TARGET_FILE:sync_gate>)
+    blitzdb_add_script(
+        integration 900 end_to_end ${BLITZDB_PYTHON} ${scripts}/end_to_end.py ${server} ${gate} ${cases})
+    blitzdb_add_script(integration 600 introspection ${BLITZDB_PYTHON} ${scripts}/introspection.py ${server})
+    blitzdb_add_script(
+        integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server}
+        --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
+    blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
+    blitzdb_add_script(integration 600 ordered_scan ${BLITZDB_PYTHON} ${scripts}/ordered_scan.py ${server})
+    blitzdb_add_script(
+        integration 600 search ${BLITZDB_PYTHON} ${scripts}/search.py ${server}
+        --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
+    if(BLITZDB_HAS_GROUP)
+        blitzdb_add_script(
+            integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+        # A sanitizer sees each kind of fault once.
+        blitzdb_add_script(
+            integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}
+            --modules ${PROJECT_BINARY_DIR}/tests/clients --redis-py ${PROJECT_SOURCE_DIR}/build/redis-py
+            --failovers $<IF:$<EQUAL:${sanitizer_at},-1>,20,5>)
+    endif()
+    if(BLITZDB_HAS_LUA)
+        blitzdb_add_script(integration 600 attempts ${BLITZDB_PYTHON} ${scripts}/attempts.py ${server} ${gate})
+    endif()
+    blitzdb_add_script(
+        integration 600 hashes_and_sets ${BLITZDB_PYTHON} ${scripts}/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
+    blitzdb_add_script(
+        integration 900 differential ${BLITZDB_PYTHON} ${scripts}/differential.py ${server} --commands ${commands})
+    if(BLITZDB_HAS_LUA)
+        set(scripting ${BLITZDB_PYTHON} ${scripts}/scripts.py $<TARGET_FILE:blitzdb-server>)
+        blitzdb_add_script(integration 600 scripts ${scripting})
+        blitzdb_add_script(integration 600 scripts_8 ${scripting} ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
+        blitzdb_add_script(integration 600 script_guards ${BLITZDB_PYTHON} ${scripts}/script_guards.py ${server})
+        blitzdb_add_script(
+            integration 600 script_differential ${BLITZDB_PYTHON} ${scripts}/script_differential.py ${server}
+            --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server --count 1000)
+        blitzdb_add_script(integration 600 access_property ${BLITZDB_PYTHON} ${scripts}/access_property.py ${server})
+        blitzdb_add_script(
+            integration 600 access_differential ${BLITZDB_PYTHON} ${scripts}/access_differential.py ${server}
+            --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
+    endif()
+    blitzdb_add_script(integration 600 access_cases ${BLITZDB_PYTHON} ${scripts}/access_cases.py ${server})
+    if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
+        blitzdb_add_script(
+            integration 600 functions ${BLITZDB_PYTHON} ${scripts}/functions.py $<TARGET_FILE:blitzdb-server>
+            $<TARGET_FILE:blitzdb-cli> redis-server)
+    endif()
+    blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
+    if(BLITZDB_HAS_GROUP)
+        blitzdb_add_script(integration 600 sharding ${BLITZDB_PYTHON} ${scripts}/sharding.py $<TARGET_FILE:blitzdb-server>)
+        if(sanitizer_at EQUAL -1)
+            blitzdb_add_script(integration 600 sharding_partitions ${BLITZDB_PYTHON} ${scripts}/sharding_partitions.py
+                               $<TARGET_FILE:blitzdb-server> --tls=$<BOOL:${BLITZDB_HAS_TLS}>)
+        endif()
+        blitzdb_add_script(integration 300 group_links ${BLITZDB_PYTHON} ${scripts}/group_links.py $<TARGET_FILE:blitzdb-server>
+                           $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
+    endif()
+    blitzdb_add_script(integration 600 attacks ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory})
+    if(BLITZDB_HAS_TLS)
+        blitzdb_add_script(integration 600 tls ${BLITZDB_PYTHON} ${scripts}/tls.py ${server})
+        blitzdb_add_script(
+            integration 600 attacks_tls ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory} --tls slowloris
+            unfinished_values never_reading reset_in_a_reply unread_farewell terminated_under_attack)
+    endif()
+    blitzdb_add_script(
+        integration 600 crossfire ${BLITZDB_PYTHON} ${scripts}/crossfire.py ${server} --batches ${batches})
+    # A script for hours, for a moment.
+    blitzdb_add_script(
+        integration 600 soak ${BLITZDB_PYTHON} ${scripts}/soak.py ${server} --seconds 2 --interval 1)
+
+    # systemd_unit.sh is not here: it is run by hand, because it needs root and a systemd of its own.
+
+    # Where there is one connection, or one thread, it has nothing to see.
+    if(thread_sanitizer_at EQUAL -1)
+        # What Redis 7.0 lacks is compared with the Redis 8 that tests/run.sh installs.
+        set(newer ${server} --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
+        blitzdb_add_script(
+            integration 900 differential_8 ${BLITZDB_PYTHON} ${scripts}/differential.py ${newer} --commands 30000)
+        blitzdb_add_script(integration 600 introspection_8 ${BLITZDB_PYTHON} ${scripts}/introspection.py ${newer})
+        blitzdb_add_script(integration 600 newer_strings ${BLITZDB_PYTHON} ${scripts}/newer_strings.py ${newer})
+        if(BLITZDB_HAS_LUA)
+            set(page ${BLITZDB_PYTHON} ${scripts}/compatibility.py)
+            blitzdb_add_script(integration 600 compatibility ${page} ${server})
+            blitzdb_add_script(integration 600 compatibility_8 ${page} ${newer})
+        endif()
+        blitzdb_add_script(integration 600 redis-cli ${client} redis-cli ${server})
+        blitzdb_add_script(integration 600 python3-redis ${client} python3-redis ${server})
+        foreach(language php ruby perl lua)
+            blitzdb_add_script(integration 600 ${language} ${client} ${language} ${server})
+        endforeach()
+        set(modules --modules ${PROJECT_BINARY_DIR}/tests/clients)
+        blitzdb_add_script(integration 600 ioredis ${client} ioredis ${server} ${modules})
+        blitzdb_add_script(integration 600 node-redis ${client} node-redis ${server} ${modules})
+        if(BLITZDB_HAS_TLS)
+            foreach(name redis-cli redis-benchmark python3-redis php ioredis node-redis redigo)
+                blitzdb_add_script(integration 600 ${name}_tls ${client} ${name} ${server} ${modules} --tls)
+            endforeach()
+        endif()
+        if(BLITZDB_HAS_TLS AND TARGET blitzdb-cli AND TARGET blitzdb-top)
+            set(tools ${PROJECT_SOURCE_DIR}/server/tools)
+            add_executable(benchmark_without_tls ${tools}/benchmark/benchmark.c ${tools}/common/bzt_tls_none.c)
+            target_link_libraries(benchmark_without_tls PRIVATE blitzdb_benchmark_core blitzdb_warnings)
+            blitzdb_add_script(
+                integration 600 tools_tls ${BLITZDB_PYTHON} ${scripts}/tools_tls.py ${server}
+                --without-tls $<TARGET_FILE:benchmark_without_tls>)
+        endif()
+        if(hiredis_FOUND)
+            add_executable(client_hiredis client_hiredis.c)
+            target_link_libraries(client_hiredis PRIVATE PkgConfig::hiredis blitzdb_warnings)
+            set(program --program $<TARGET_FILE:client_hiredis>)
+            blitzdb_add_script(integration 600 hiredis ${client} hiredis ${server} ${program})
+            # That of Debian 12 has no TLS; redis-cli and redis-benchmark speak it through the one that is built into them.
+            pkg_check_modules(hiredis_ssl QUIET IMPORTED_TARGET hiredis_ssl)
+            target_compile_definitions(client_hiredis PRIVATE HAS_SSL=$<BOOL:${hiredis_ssl_FOUND}>)
+            if(hiredis_ssl_FOUND)
+                target_link_libraries(client_hiredis PRIVATE PkgConfig::hiredis_ssl)
+            endif()
+            if(hiredis_ssl_FOUND AND BLITZDB_HAS_TLS)
+                blitzdb_add_script(integration 600 hiredis_tls ${client} hiredis ${server} ${program} --tls)
+            endif()
+        endif()
+        if(TARGET blitzdb-cli)
+            blitzdb_add_script(integration 300 cli_terminal ${BLITZDB_PYTHON} ${scripts}/cli_terminal.py ${cli})
+            blitzdb_add_script(integration 600 transfer ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli})
+            blitzdb_add_script(
+                integration 600 transfer_8 ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli}
+                --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
+        endif()
+        blitzdb_add_script(
+            integration 600 check_tool ${BLITZDB_PYTHON} ${scripts}/check_tool.py ${server}
+            --check $<TARGET_FILE:blitzdb-check>)
+        if(TARGET blitzdb-top)
+            blitzdb_add_script(
+                integration 600 top_tool ${BLITZDB_PYTHON} ${scripts}/top_tool.py ${server}
+                --top $<TARGET_FILE:blitzdb-top>)
+        endif()
+        set(pages)
+        if(TARGET manual_pages)
+            set(pages --library-pages ${PROJECT_BINARY_DIR}/docs/man3)
+        endif()
+        blitzdb_add_script(integration 300 manuals ${BLITZDB_PYTHON} ${scripts}/manuals.py ${server} ${pages})
+        blitzdb_add_script(integration 600 promtool ${BLITZDB_PYTHON} ${scripts}/monitoring.py promtool ${server})
+        blitzdb_add_script(integration 600 redis_exporter ${BLITZDB_PYTHON} ${scripts}/monitoring.py exporter ${server})
+    endif()
+endif()

@@ -1,0 +1,25 @@
+# Small projects use the installed library in every supported way.
+foreach(way IN ITEMS pkgconfig cmake subdirectory fetch meson single cplusplus release)
+    blitzdb_add_script(
+        package 600 ${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/check_package.sh ${way}
+        ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${BLITZDB_CXX})
+endforeach()
+if(BLITZDB_BUILD_SERVER AND NOT CMAKE_CROSSCOMPILING)
+    blitzdb_add_script(package 600 musl sh ${CMAKE_CURRENT_SOURCE_DIR}/check_musl.sh ${PROJECT_SOURCE_DIR}
+                       ${CMAKE_COMMAND})
+endif()
+# What abidiff compares is in the debug information, and of this processor.
+if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    foreach(way IN ITEMS check notices)
+        blitzdb_add_script(
+            package 300 abi_${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/abi.sh ${way} ${PROJECT_BINARY_DIR})
+    endforeach()
+endif()
+if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
+    blitzdb_add_script(debian 900 packages sh ${PROJECT_SOURCE_DIR}/server/packaging/check_debian.sh)
+endif()
+blitzdb_add_script(package 600 headers sh ${CMAKE_CURRENT_SOURCE_DIR}/check_headers.sh
+                   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
+blitzdb_add_script(
+    package 600 ffi ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_ffi.py $<TARGET_FILE:blitzdb>
+    ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR}/include ${PROJECT_BINARY_DIR}/include)

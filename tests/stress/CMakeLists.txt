@@ -1,0 +1,38 @@
+# The stress tests run many threads and check invariants, not times. ThreadSanitizer also sees a race that does no harm,
+# so it needs fewer rounds; crash/whole_sweeps.sh gives it all of them.
+set(operations "")
+set(histories 100000)
+set(walks "")
+set(copies "")
+if(NOT thread_sanitizer_at EQUAL -1)
+    set(operations 1500)
+    set(histories 50000)
+    set(walks 30)
+    set(copies 3)
+endif()
+blitzdb_add_program(stress 600 lock_stress)
+blitzdb_add_program(stress 600 database_stress)
+blitzdb_add_program(stress 600 commit_stress)
+blitzdb_add_program(stress 600 history_stress ${operations})
+blitzdb_add_program(stress 600 vanish_stress)
+blitzdb_add_program(stress 600 linearizability ${histories})
+blitzdb_add_program(stress 600 scan_stress ${walks})
+blitzdb_add_program(stress 600 section_stress)
+blitzdb_add_program(stress 600 order_stress)
+blitzdb_add_program(stress 600 collection_stress)
+blitzdb_add_program(stress 600 tentative_stress)
+blitzdb_add_program(stress 600 index_stress)
+blitzdb_add_program(stress 600 eviction_stress)
+blitzdb_add_program(stress 600 backup_stress ${copies})
+# It holds the locks of all 128 shards at once, and ThreadSanitizer's search for deadlocks follows 64 at most.
+set_tests_properties(stress/backup_stress PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+blitzdb_add_program(stress 600 recovery_stress)
+blitzdb_add_program(stress 600 changes_stress)
+blitzdb_add_program(stress 600 agreed_stress)
+
+# A program that serves its database. The shared libraries come first, so that it contains only one BlitzDB.
+if(TARGET blitzdb::serve AND hiredis_FOUND)
+    blitzdb_add_program(stress 600 serve_stress)
+    add_executable(bench_serve ${tests}/bench/bench_serve.c) # the project in bench/ has no shared libraries
+    set_property(TARGET serve_stress bench_serve PROPERTY LINK_LIBRARIES ${serving_libraries})
+endif()
