@@ -133,7 +133,7 @@ static void take_receipt(struct bzs_member *member, const struct bzs_letter *let
 /** The leader's lease rests on this. One that has just started may have given its word before. */
 static bool is_bound(struct bzs_member *member, const struct bzs_letter *canvass) {
     return (canvass->flags & BZS_LETTER_HANDED) == 0 &&
-           (bzs_state_is_elected(member) ||
+           (bzs_state_is_elected(member) || member->now_ms < member->old_promise_end_ms ||
             member->now_ms - member->leader.heard_ms < member->setup.election_ms);
 }
 

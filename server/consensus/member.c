@@ -51,6 +51,19 @@ static bool has_its_address(struct bzs_member *member) {
                           listed->address);
 }
 
+/**
+ * A follower promises its leader not to vote for one election timeout, and the leader's lease rests on that
+ * (Ongaro's thesis, sections 4.2.3 and 6.4.1). The timeout may have been longer before the restart, so its
+ * length is kept on disk. A longer timeout is recorded here, before the first promise that uses it. A shorter
+ * one is recorded by beat() after the old promise has ended, because the member may restart again before.
+ */
+static void resume_promise(struct bzs_member *member) {
+    uint32_t promise_ms = bzs_journal_promise_ms(member->journal);
+    member->old_promise_end_ms = member->now_ms + promise_ms;
+    if (member->setup.election_ms > promise_ms)
+        bzs_journal_set_promise_ms(member->journal, member->setup.election_ms);
+}
+
 static bool start(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     bzs_state_read_clock(member);
@@ -61,6 +74,7 @@ static bool start(struct bzs_member *member) {
                          bzs_image_open(&member->image, setup->env, setup->dir)) ||
         !fit_journal_to_image(member) || !name_if_empty(member))
         return false;
+    resume_promise(member);
     (void)bzs_state_flush(member);
     return setup->recovers ? bzs_start_alone(member)
                            : bzs_start_from_files(member) && has_its_address(member);
@@ -125,6 +139,8 @@ static void send_heartbeats(struct bzs_member *member) {
 
 static void beat(struct bzs_member *member) {
     bzs_journal_trim(member->journal, member->raft.trail.offset + 1);
+    if (member->now_ms >= member->old_promise_end_ms)
+        bzs_journal_set_promise_ms(member->journal, member->setup.election_ms);
     if (bzs_journal_ballot(member->journal).group_id == 0)
         bzs_roster_greet(member);
     else if (member->handed_ms != 0 && !bzs_state_is_within(member, member->handed_ms, BZS_TIMEOUT_BEATS))
@@ -136,7 +152,9 @@ static void beat(struct bzs_member *member) {
 /** When it asks for votes. One that is loading leaves that to the others. */
 static int64_t election_due_ms(struct bzs_member *member) {
     bool stands = bzs_state_is_well(member) && !bzs_state_is_elected(member) && !member->replica.is_loading;
-    return stands ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
+    int64_t due_ms = stands ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
+    /* A candidate votes for itself, which an old promise forbids too. */
+    return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
 /** One frame is under way at a time: what is written meanwhile shares the next syncs. */

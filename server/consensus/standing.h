@@ -18,8 +18,12 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <time.h>
 
 #include <blitzdb/changes.h>
+
+/** The clock of leases. Unlike CLOCK_MONOTONIC, it counts the time for which the machine was suspended. */
+#define BZS_LEASE_CLOCK CLOCK_BOOTTIME
 
 /** An address is "host:port@port": for clients, then for members. */
 enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
@@ -56,7 +60,8 @@ struct bzs_group_view {
     struct bzs_fellow fellows[BZS_MEMBERS_MAX];
 };
 
-/** Written by the member's thread. Times are milliseconds of the environment's monotonic clock. */
+/** Written by the member's thread. Times are milliseconds of the environment's monotonic clock, which in a
+ * server is ::BZS_LEASE_CLOCK. */
 struct bzs_standing {
     _Atomic uint64_t reign;
     _Atomic int duty;               /**< ::bzs_duty */

@@ -87,6 +87,8 @@ struct bzs_member {
     struct bzs_group_view view; /**< as it will be shown */
 
     int64_t now_ms, opened_ms, next_beat_ms, next_warning_ms, next_image_ms;
+    /** Until then a leader's lease may rest on a promise that this member gave before its restart. */
+    int64_t old_promise_end_ms;
     uint64_t origin_ms; /**< of its stamps: a clock may begin anew with the machine */
     unsigned beats;
     bool wants_image;

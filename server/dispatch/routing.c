@@ -73,8 +73,9 @@ static bool is_on_duty(const struct bzs_worker *worker, enum bzs_duty duty) {
     const struct bzs_group_settings *group = &worker->server->config->group;
     int64_t margin_ms =
         (group->election_ms < group->lag_max_ms ? group->election_ms : group->lag_max_ms) / 10;
+    int64_t now_ms = worker->tick_ms + worker->lease_offset_ms;
     return standing->duty == (int)duty &&
-           bzs_standing_holds(standing, worker->reign.number, worker->tick_ms + margin_ms);
+           bzs_standing_holds(standing, worker->reign.number, now_ms + margin_ms);
 }
 
 static bool has_room(const struct bzs_worker *worker) {

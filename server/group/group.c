@@ -45,6 +45,7 @@ struct bzs_group_thread {
     /* Constant; member and links are used by `thread` */
     struct bzs_group_place place;
     blitzdb *db;
+    blitzdb_env env; /**< the default one, but with the clock of leases */
     char dir[PATH_MAX];
     struct bzs_member *member;
     struct bzs_links *links;
@@ -265,6 +266,11 @@ static bool succeeds(int failure, const char *needed, blitzdb_error *error) {
     return false;
 }
 
+static uint64_t read_lease_clock_ns(void *user) {
+    (void)user;
+    return (uint64_t)bzs_clock_ns(BZS_LEASE_CLOCK);
+}
+
 static struct bzs_group_thread *create(const struct bzs_group_place *place, blitzdb *db,
                                        blitzdb_error *error) {
     struct bzs_group_thread *group = malloc(sizeof(*group));
@@ -272,7 +278,8 @@ static struct bzs_group_thread *create(const struct bzs_group_place *place, blit
         succeeds(ENOMEM, "memory", error);
         return NULL;
     }
-    *group = (struct bzs_group_thread){.place = *place, .db = db};
+    *group = (struct bzs_group_thread){.place = *place, .db = db, .env = *blitzdb_env_default()};
+    group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
     return group;
@@ -295,7 +302,7 @@ static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
 static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
     const struct bzs_group_settings *settings = &group->place.config->group;
     struct bzs_member_setup setup = {
-        .env = blitzdb_env_default(),
+        .env = &group->env,
         .dir = group->dir,
         .db = group->db,
         .standing = group->place.standing,

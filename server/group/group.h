@@ -2,7 +2,7 @@
  * @file
  * @brief The server as one of a group: the thread that hosts its member (consensus/member.h) and its links.
  *
- * Between start and stop any thread may call. The clock of the standing is CLOCK_MONOTONIC.
+ * Between start and stop any thread may call. The clock of the standing is ::BZS_LEASE_CLOCK.
  */
 #ifndef BLITZDB_SERVER_GROUP_H
 #define BLITZDB_SERVER_GROUP_H

@@ -3,11 +3,21 @@
 #include <errno.h>
 
 #include "base/codec.h"
+#include "base/crc32c.h"
 #include "journal/files.h"
 
-enum { COPY_SIZE = 80, COPY_DISTANCE = 4096 };
+enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096 };
 
 static const char MAGIC[] = "BLITZBAL", DRAFT_NAME[] = BZS_BALLOT_NAME ".draft";
+
+/** A trailer that is missing or damaged reads as a promise of 0. */
+static int read_trailer(struct bzs_ballot_file *root, const blitzdb_env *env, uint64_t offset) {
+    uint8_t trailer[TRAILER_SIZE];
+    int failure = bzs_file_read(env, root->file, trailer, sizeof trailer, offset);
+    bool is_valid = failure == 0 && bzd_load_u32(trailer + 4) == bzd_crc32c(0, trailer, 4);
+    root->promise_ms = is_valid ? bzd_load_u32(trailer) : 0;
+    return failure == EBADMSG ? 0 : failure;
+}
 
 static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsigned number) {
     uint8_t copy[COPY_SIZE];
@@ -25,7 +35,9 @@ static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsig
     root->first = bzd_load_u64(copy + 56);
     root->begin = bzd_load_u64(copy + 64);
     root->limit = bzd_load_u64(copy + 72);
-    return root->first > 0 && root->begin <= root->limit ? 0 : EBADMSG;
+    if (root->first == 0 || root->begin > root->limit)
+        return EBADMSG;
+    return read_trailer(root, env, (uint64_t)number * COPY_DISTANCE + COPY_SIZE);
 }
 
 int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir, int mode) {
@@ -34,7 +46,16 @@ int bzs_ballot_open(struct bzs_ballot_file *root, const blitzdb_env *env, const 
         return failure;
     /* Two whole copies differ only by a change that nobody was told of: either is right. */
     failure = read_copy(root, env, 0);
-    return failure == EBADMSG ? read_copy(root, env, 1) : failure;
+    if (failure == EBADMSG)
+        return read_copy(root, env, 1);
+    if (failure != 0 || root->promise_ms != 0)
+        return failure;
+    /* The first copy has no valid trailer, so the second one is used if it has one. */
+    struct bzs_ballot_file second = *root;
+    failure = read_copy(&second, env, 1);
+    if (failure == 0 && second.promise_ms != 0)
+        *root = second;
+    return failure == EBADMSG ? 0 : failure;
 }
 
 int bzs_ballot_create(struct bzs_ballot_file *root, const blitzdb_env *env, const char *dir) {
@@ -48,8 +69,8 @@ int bzs_ballot_create(struct bzs_ballot_file *root, const blitzdb_env *env, cons
 }
 
 static int write_copy(struct bzs_ballot_file *root, const blitzdb_env *env, const uint8_t *copy) {
-    int failure =
-        bzs_file_write(env, root->file, copy, COPY_SIZE, (uint64_t)root->weaker_copy * COPY_DISTANCE);
+    size_t size = root->promise_ms != 0 ? COPY_SIZE + TRAILER_SIZE : COPY_SIZE;
+    int failure = bzs_file_write(env, root->file, copy, size, (uint64_t)root->weaker_copy * COPY_DISTANCE);
     if (failure != 0)
         return failure;
     root->weaker_copy = 1 - root->weaker_copy;
@@ -61,10 +82,12 @@ int bzs_ballot_store(struct bzs_ballot_file *root, const blitzdb_env *env) {
     const uint64_t fields[] = {ballot->id, ballot->group_id, ballot->term, ballot->vote,
                                root->salt, root->first,      root->begin,  root->limit};
     _Static_assert(BZS_STAMP_SIZE + sizeof fields == COPY_SIZE, "the fields fill a copy");
-    uint8_t copy[COPY_SIZE];
+    uint8_t copy[COPY_SIZE + TRAILER_SIZE], *trailer = copy + COPY_SIZE;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         bzd_put_u64(copy + BZS_STAMP_SIZE + 8 * i, fields[i]);
-    bzs_file_stamp(copy, sizeof copy, MAGIC);
+    bzs_file_stamp(copy, COPY_SIZE, MAGIC);
+    bzd_put_u32(trailer, root->promise_ms);
+    bzd_put_u32(trailer + 4, bzd_crc32c(0, trailer, 4));
     int failure = write_copy(root, env, copy);
     return failure != 0 ? failure : write_copy(root, env, copy);
 }

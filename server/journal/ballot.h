@@ -28,6 +28,8 @@ struct bzs_ballot_file {
     uint64_t first; /**< index of the first entry */
     uint64_t begin,
         limit; /**< place of the oldest segment, and one more than that of the newest; equal: none */
+    /** See bzs_journal_promise_ms(). It follows each copy as a trailer, which version 0.1.1 does not read. */
+    uint32_t promise_ms;
 };
 
 /** Reads it; ENOENT if there is none. The caller closes `file`, also after a failure. */

@@ -41,6 +41,16 @@ void bzs_journal_set_ballot(struct bzs_journal *journal, struct bzs_ballot ballo
     journal->root.ballot = ballot;
 }
 
+uint32_t bzs_journal_promise_ms(const struct bzs_journal *journal) {
+    return journal->root.promise_ms;
+}
+
+void bzs_journal_set_promise_ms(struct bzs_journal *journal, uint32_t promise_ms) {
+    assert(promise_ms > 0);
+    journal->has_new_root |= promise_ms != journal->root.promise_ms;
+    journal->root.promise_ms = promise_ms;
+}
+
 uint64_t bzs_journal_first(const struct bzs_journal *journal) {
     return journal->root.first;
 }

@@ -31,6 +31,12 @@ struct bzs_ballot bzs_journal_ballot(const struct bzs_journal *journal);
 /** Replaces it. */
 void bzs_journal_set_ballot(struct bzs_journal *journal, struct bzs_ballot ballot);
 
+/** Returns for how long after a restart the member may still owe a leader not to vote, in milliseconds. It is
+ * 0 if nothing was recorded, as in a directory of version 0.1.1. */
+uint32_t bzs_journal_promise_ms(const struct bzs_journal *journal);
+/** Replaces that time with one above 0. It becomes durable together with the ballot. */
+void bzs_journal_set_promise_ms(struct bzs_journal *journal, uint32_t promise_ms);
+
 /** Index of the first entry; 1 in a new directory. */
 uint64_t bzs_journal_first(const struct bzs_journal *journal);
 /** Index of the last one; one less than the first if there is none. */

@@ -38,7 +38,7 @@ static const char *find_trouble(struct bzs_server *server) {
         return "stopping\n";
     if (atomic_load(&server->loading))
         return "loading the database\n";
-    if (server->standing != NULL && bzs_clock_ms(CLOCK_MONOTONIC) >= server->standing->fresh_until_ms)
+    if (server->standing != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->standing->fresh_until_ms)
         return "not up to date with its group\n";
     if (bzs_membership_stats(server, server->db, &stats) != BLITZDB_OK || stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";

@@ -30,7 +30,7 @@ static void hold(struct bzs_loop *loop, struct bzs_connection *connection, uint6
 }
 
 static bool is_fresh(const struct bzs_worker *worker) {
-    return bzs_standing_holds(worker->server->standing, worker->reign.number, bzs_clock_ms(CLOCK_MONOTONIC));
+    return bzs_standing_holds(worker->server->standing, worker->reign.number, bzs_clock_ms(BZS_LEASE_CLOCK));
 }
 
 /** The second step of consensus/standing.h. A leader whose lease is late takes it again when that is renewed.

@@ -99,12 +99,14 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(integration 300 cli_tool ${BLITZDB_PYTHON} ${scripts}/cli_tool.py ${cli})
         blitzdb_add_script(integration 300 cli_ends ${BLITZDB_PYTHON} ${scripts}/cli_ends.py ${cli})
     endif()
-    # Loaded into the server before the C library, it lets a test decide when a sync ends, and how.
-    add_library(sync_gate MODULE sync_gate.c)
-    target_compile_definitions(sync_gate PRIVATE _GNU_SOURCE)
-    target_compile_options(sync_gate PRIVATE -fno-sanitize=all)
-    target_link_options(sync_gate PRIVATE -fno-sanitize=all)
-    target_link_libraries(sync_gate PRIVATE blitzdb_warnings)
+    # These modules are loaded into the server before the C library. With the first a test decides when a sync ends, and
+    # how. With the second it simulates a suspend of the machine.
+    foreach(name IN ITEMS sync_gate suspend_clock)
+        add_library(${name} MODULE ${name}.c)
+        target_compile_options(${name} PRIVATE -fno-sanitize=all)
+        target_link_options(${name} PRIVATE -fno-sanitize=all)
+        target_link_libraries(${name} PRIVATE blitzdb_warnings)
+    endforeach()
     set(gate --gate $<TARGET_FILE:sync_gate>)
     blitzdb_add_script(
         integration 900 end_to_end ${BLITZDB_PYTHON} ${scripts}/end_to_end.py ${server} ${gate} ${cases})
@@ -122,6 +124,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+        blitzdb_add_script(
+            integration 300 group_leases ${BLITZDB_PYTHON} ${scripts}/group_leases.py ${server}
+            --suspend $<TARGET_FILE:suspend_clock>)
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
             integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}

@@ -94,6 +94,20 @@ static void set_wall_clock(struct machine *machine) {
     trace("m%u has a wall clock that is off by %" PRId64 " ms", machine->number, machine->wall_offset / MS);
 }
 
+/** Gives all members another election timeout, and restarts some of the others so that they use it. */
+static void change_timeout(struct machine *machine) {
+    unsigned election_ms = (unsigned)(TIMEOUT / MS / (one_in(2) ? 1 : 5));
+    counts.timeout_changes++;
+    trace("the election timeout becomes %u ms", election_ms);
+    for (struct machine *other = machines; other < machines + machine_count; other++) {
+        other->setup.election_ms = election_ms;
+        if (other != machine && machine_is_up(other) && !one_in(4))
+            machine_stop(other, ENDING_KILL, up_to(TIMEOUT / 5));
+    }
+    if (one_in(2))
+        pause_member(machine);
+}
+
 static void save(struct machine *machine) {
     if (machine_is_up(machine) && !machine->turn.is_acting) {
         bzs_member_save(machine->process.member);
@@ -137,7 +151,7 @@ static void (*const blows[])(struct machine *machine) = {
     partition,          partition,         cut_link,       pause_member, crash_at_file_call,
     crash_at_file_call, crash_behind_turn, black_out,      slow_disk,    fill_disk,
     fail_sync,          refuse_memory,     set_wall_clock, save,         hand_over,
-    hand_over,          add_member,        remove_member,  wipe};
+    hand_over,          add_member,        remove_member,  wipe,         change_timeout};
 
 enum { BLOWS = sizeof(blows) / sizeof(*blows) };
 

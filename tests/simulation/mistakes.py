@@ -24,6 +24,7 @@ MISTAKES = {
     "read_without_lease": ("consensus/showing.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
     "lease_outlasts_promise": ("consensus/outbox.c", "* PROMISE_PERCENT / 100", "* 4"),
     "vote_despite_promise": ("consensus/inbox.c", "is_canvass && is_bound(member, letter)", "false"),
+    "forget_promise_at_restart": ("consensus/member.c", "member->now_ms + promise_ms;", "0;"),
     "lead_before_barrier": ("consensus/member.c", "member->replica.applied == last", "true"),
     "follower_lags_without_bound": ("consensus/showing.c", "+ member->setup.lag_max_ms", "+ INT32_MAX"),
     "keep_unproposed_changes": ("consensus/replica.c", "blitzdb_log_position(db) != member->replica.proposed", "false"),

@@ -159,6 +159,47 @@ static void a_removed_member_names_the_leader(void) {
     expect(view_of(beside(leader))->leader_id == view_of(leader)->id, "its clients are sent on");
 }
 
+enum { LONG_TIMEOUT_MS = 6 * TIMEOUT / MS, SHORT_TIMEOUT_MS = TIMEOUT / 2 / MS };
+
+static void restart_with_timeout(struct machine *machine, unsigned election_ms) {
+    machine->setup.election_ms = election_ms;
+    machine_stop(machine, ENDING_POWER, 0);
+    world_pass(TIMEOUT / 10);
+}
+
+/** The lease of the paused leader is checked after every turn of the others; see pledges.h. */
+static void a_promise_outlasts_restarts_with_a_lower_timeout(void) {
+    for (unsigned i = 0; i < FOUNDERS; i++)
+        machines[i].setup.election_ms = LONG_TIMEOUT_MS;
+    struct machine *leader = await_leader(), *first = beside(leader), *second = beside(first);
+    leader->faults.paused_until = world.now + 20 * TIMEOUT;
+    for (int round = 0; round < 2; round++) {
+        restart_with_timeout(first, SHORT_TIMEOUT_MS);
+        restart_with_timeout(second, SHORT_TIMEOUT_MS);
+    }
+    expect(await_leader() != leader, "another member leads after the promises have ended");
+
+    leader->setup.election_ms = SHORT_TIMEOUT_MS;
+    machine_stop(leader, ENDING_KILL, FOR_GOOD);
+    restart_with_timeout(first, SHORT_TIMEOUT_MS);
+    restart_with_timeout(second, SHORT_TIMEOUT_MS);
+    world_pass(4 * TIMEOUT);
+    expect(machines_leader() != NULL, "the long timeout delays no later restart");
+    machine_stop(leader, ENDING_KILL, 0);
+}
+
+/** One member has restarted with a lower timeout, and the other one has given no promise. */
+static void a_member_with_an_old_promise_does_not_vote(void) {
+    for (unsigned i = 0; i < FOUNDERS; i++)
+        machines[i].setup.election_ms = LONG_TIMEOUT_MS;
+    struct machine *leader = await_leader(), *bound = beside(leader), *unbound = beside(bound);
+    restart_with_timeout(unbound, SHORT_TIMEOUT_MS);
+    world_pass(7 * TIMEOUT);
+    leader->faults.paused_until = world.now + 12 * TIMEOUT;
+    restart_with_timeout(bound, SHORT_TIMEOUT_MS);
+    expect(await_leader() != leader, "another member leads after the promise has ended");
+}
+
 static void play(void (*scenario)(void), const char *name) {
     puts(name);
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
@@ -184,5 +225,7 @@ int main(int argc, char **argv) {
     PLAY(a_new_member_takes_over);
     PLAY(a_member_that_returns_deposes_nobody);
     PLAY(one_recovers_from_a_lost_majority);
+    PLAY(a_promise_outlasts_restarts_with_a_lower_timeout);
+    PLAY(a_member_with_an_old_promise_does_not_vote);
     return 0;
 }

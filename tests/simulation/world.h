@@ -28,6 +28,7 @@
     X(late_letters, 15000)                                                                                   \
     X(cuts, 1500)                                                                                            \
     X(pauses, 500)                                                                                           \
+    X(timeout_changes, 300)                                                                                  \
     X(clock_jumps, 500)                                                                                      \
     X(kills, 1500)                                                                                           \
     X(power_failures, 1500)                                                                                  \

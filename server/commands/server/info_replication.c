@@ -22,7 +22,7 @@ static void put_followers(const struct bzs_group_view *view, struct bzs_reply *t
 
 /** -1 if it has never been up to date. */
 static int64_t lag_ms(const struct bzs_group_view *view) {
-    return view->current_ms != 0 ? bzs_clock_ms(CLOCK_MONOTONIC) - view->current_ms : -1;
+    return view->current_ms != 0 ? bzs_clock_ms(BZS_LEASE_CLOCK) - view->current_ms : -1;
 }
 
 static void put_leader(const struct bzs_group_view *view, bool follows, struct bzs_reply *text) {

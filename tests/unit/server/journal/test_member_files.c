@@ -189,6 +189,21 @@ Test(member_files, damaged_ballot) {
     assert_refused();
 }
 
+/* A directory of 0.1.1 has no promise. One that is recorded survives damage to either copy of the ballot. */
+Test(member_files, promise) {
+    store_example();
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_journal_promise_ms(journal), 0);
+    bzs_journal_set_promise_ms(journal, 3000);
+    cr_assert_eq(bzs_journal_flush(journal), 0);
+
+    for (size_t i = 0; i < 176; i++) {
+        flip(BALLOT, i % 2 * 4096 + i / 2, 4);
+        cr_assert(reopen(SEGMENT_BYTES));
+        cr_assert(bzs_journal_promise_ms(journal) == 3000 && bzs_journal_ballot(journal).vote == 9);
+    }
+}
+
 /* An audit finds damage in the image, and that it is missing where the journal needs it. */
 Test(member_files, damaged_image) {
     store_example();
