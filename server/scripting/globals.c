@@ -15,17 +15,16 @@ struct part {
     const char *kept;
 };
 
-static const struct part base = {
-    "_G", bzs_lua_base,
-    "_VERSION assert error gcinfo getmetatable ipairs next rawequal select tonumber type"};
+static const struct part base = {"_G", bzs_lua_base,
+                                 "_VERSION assert gcinfo getmetatable ipairs next rawequal type"};
 
 static const struct part parts[] = {
     {"coroutine", bzs_lua_coroutine, "resume running status yield"},
-    {"table", bzs_lua_table, "concat foreach foreachi getn maxn remove"},
-    {"string", bzs_lua_string, "byte char len lower reverse sub upper"},
+    {"table", bzs_lua_table, "foreach foreachi getn maxn"},
+    {"string", bzs_lua_string, "len lower reverse upper"},
     {"math", bzs_lua_math,
-     "abs acos asin atan atan2 ceil cos cosh deg exp floor fmod frexp huge ldexp log10 max min modf pi pow "
-     "rad sin sinh sqrt tan tanh"},
+     "abs acos asin atan atan2 ceil cos cosh exp floor fmod frexp huge log10 modf pi pow sin sinh sqrt tan "
+     "tanh"},
 };
 
 static const luaL_Reg libraries[] = {

@@ -44,4 +44,26 @@ static inline int64_t bzs_lua_truncate(lua_Number number) {
     return number >= -0x1p63 && number < 0x1p63 ? (int64_t)number : INT64_MIN;
 }
 
+/*
+ * These functions read an integer argument as Redis does on x86-64: the number is truncated to 64 bits, and
+ * an int is the low 32 bits of that. What luaL_checkinteger() returns for a large number depends on the
+ * processor and on the version of LuaJIT. The `opt` functions return `absent` for nil or a missing argument.
+ */
+
+static inline int64_t bzs_lua_check_int64(lua_State *lua, int index) {
+    return bzs_lua_truncate(luaL_checknumber(lua, index));
+}
+
+static inline int64_t bzs_lua_opt_int64(lua_State *lua, int index, int64_t absent) {
+    return lua_isnoneornil(lua, index) ? absent : bzs_lua_check_int64(lua, index);
+}
+
+static inline int bzs_lua_check_int(lua_State *lua, int index) {
+    return (int)bzs_lua_check_int64(lua, index);
+}
+
+static inline int bzs_lua_opt_int(lua_State *lua, int index, int absent) {
+    return (int)bzs_lua_opt_int64(lua, index, absent);
+}
+
 #endif

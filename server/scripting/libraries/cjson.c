@@ -48,12 +48,12 @@ static int check_value(lua_State *lua, int index, const struct setting *setting)
     if (setting->words != NULL)
         return lua_isboolean(lua, index) ? lua_toboolean(lua, index)
                                          : luaL_checkoption(lua, index, NULL, setting->words);
-    lua_Integer value = luaL_checkinteger(lua, index);
+    int value = bzs_lua_check_int(lua, index);
     if (value < setting->least || value > setting->most) /* Redis blames the first argument for all */
         luaL_argerror(
             lua, 1,
             lua_pushfstring(lua, "expected integer between %d and %d", setting->least, setting->most));
-    return (int)value;
+    return value;
 }
 
 static void push_value(lua_State *lua, int value, const struct setting *setting) {

@@ -199,14 +199,14 @@ static void push_value(struct reader *reader) {
 }
 
 /** Returns where the rest begins, or -1, and up to `limit` values; if both are 0, all values and no more. */
-static int unpack_from(lua_State *lua, int offset, int limit) {
+static int unpack_from(lua_State *lua, int64_t offset, int64_t limit) {
     size_t size = 0;
     const char *data = luaL_checklstring(lua, 1, &size);
     if (offset < 0 || limit < 0) /* Redis names the size as the limit */
-        return luaL_error(lua, "Invalid request to unpack with offset of %d and limit of %d.", offset,
+        return luaL_error(lua, "Invalid request to unpack with offset of %d and limit of %d.", (int)offset,
                           (int)size);
     if ((size_t)offset > size)
-        return luaL_error(lua, "Start offset %d greater than input length %d.", offset, (int)size);
+        return luaL_error(lua, "Start offset %d greater than input length %d.", (int)offset, (int)size);
     struct reader reader = {.lua = lua, .at = data + offset, .left = size - (size_t)offset};
     bool wants_all = offset == 0 && limit == 0;
     int count = 0;
@@ -226,12 +226,12 @@ static int unpack(lua_State *lua) {
 }
 
 static int unpack_one(lua_State *lua) {
-    return unpack_from(lua, luaL_optint(lua, 2, 0), 1);
+    return unpack_from(lua, bzs_lua_opt_int64(lua, 2, 0), 1);
 }
 
 static int unpack_limit(lua_State *lua) {
-    int limit = luaL_checkint(lua, 2);
-    return unpack_from(lua, luaL_optint(lua, 3, 0), limit);
+    int64_t limit = bzs_lua_check_int64(lua, 2);
+    return unpack_from(lua, bzs_lua_opt_int64(lua, 3, 0), limit);
 }
 
 int bzs_lua_open_cmsgpack(lua_State *lua) {

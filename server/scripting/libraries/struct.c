@@ -168,7 +168,7 @@ static int unpack(lua_State *lua) {
     struct format format = format_of(lua);
     size_t size = 0;
     const char *data = luaL_checklstring(lua, 2, &size);
-    size_t first = (size_t)luaL_optinteger(lua, 3, 1);
+    size_t first = (size_t)bzs_lua_opt_int64(lua, 3, 1);
     luaL_argcheck(lua, first != 0, 3, "offset must be 1 or greater");
     lua_settop(lua, UNPACK_ARGUMENTS);
     size_t offset = first - 1;

@@ -1,4 +1,7 @@
 /** The basic functions, and those of `coroutine` and `os`. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "base/clock.h"
 #include "scripting/interpreter.h"
 #include "scripting/sandbox.h"
@@ -88,9 +91,58 @@ static int base_tostring(lua_State *lua) {
     return 1;
 }
 
+/** In a base other than 10, Lua 5.1 reads an unsigned integer of 64 bits, so a negative one wraps around. */
+static bool read_in_base(lua_State *lua, int base, lua_Number *number_out) {
+    const char *text = luaL_checkstring(lua, 1);
+    char *end = NULL;
+    luaL_argcheck(lua, base >= 2 && base <= 36, 2, "base out of range");
+    *number_out = (lua_Number)strtoull(text, &end, base);
+    return end != text && end[strspn(end, " \f\n\r\t\v")] == '\0';
+}
+
+static int base_tonumber(lua_State *lua) {
+    int base = bzs_lua_opt_int(lua, 2, 10);
+    lua_Number number = 0;
+    int is_number = 0;
+    if (base == 10) {
+        luaL_checkany(lua, 1);
+        number = lua_tonumberx(lua, 1, &is_number);
+    } else {
+        is_number = read_in_base(lua, base, &number);
+    }
+    if (is_number)
+        lua_pushnumber(lua, number);
+    else
+        lua_pushnil(lua);
+    return 1;
+}
+
+static int base_select(lua_State *lua) {
+    int count = lua_gettop(lua) - 1;
+    if (lua_type(lua, 1) == LUA_TSTRING && lua_tostring(lua, 1)[0] == '#') {
+        lua_pushinteger(lua, count);
+        return 1;
+    }
+    int first = bzs_lua_check_int(lua, 1);
+    first += first < 0 ? count + 1 : 0;
+    luaL_argcheck(lua, first >= 1, 1, "index out of range");
+    return first <= count ? count - first + 1 : 0;
+}
+
+static int base_error(lua_State *lua) {
+    int level = bzs_lua_opt_int(lua, 2, 1);
+    lua_settop(lua, 1);
+    if (level > 0 && lua_isstring(lua, 1)) {
+        luaL_where(lua, level);
+        lua_insert(lua, 1);
+        lua_concat(lua, 2);
+    }
+    return lua_error(lua);
+}
+
 static int base_unpack(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
-    int first = luaL_optint(lua, 2, 1), last = luaL_optint(lua, 3, (int)lua_objlen(lua, 1));
+    int first = bzs_lua_opt_int(lua, 2, 1), last = bzs_lua_opt_int(lua, 3, (int)lua_objlen(lua, 1));
     int64_t count = first <= last ? (int64_t)last - first + 1 : 0;
     if (count > BZS_LUA_VALUES_MAX || !lua_checkstack(lua, (int)count))
         return luaL_error(lua, "too many results to unpack");
@@ -165,6 +217,9 @@ const luaL_Reg bzs_lua_base[] = {
     {"loadstring", base_loadstring},
     {"load", base_load},
     {"tostring", base_tostring},
+    {"tonumber", base_tonumber},
+    {"select", base_select},
+    {"error", base_error},
     {"unpack", base_unpack},
     {"pairs", base_pairs},
     {"rawget", base_rawget},

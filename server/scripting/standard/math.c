@@ -26,7 +26,7 @@ static int math_random(lua_State *lua) {
     if (count > 2)
         return luaL_error(lua, "wrong number of arguments");
     if (count > 0) {
-        lua_Number least = count == 2 ? luaL_checkint(lua, 1) : 1, most = luaL_checkint(lua, count);
+        lua_Number least = count == 2 ? bzs_lua_check_int(lua, 1) : 1, most = bzs_lua_check_int(lua, count);
         luaL_argcheck(lua, least <= most, count, "interval is empty");
         number = floor(number * (most - least + 1)) + least;
     }
@@ -52,8 +52,46 @@ static int math_mod(lua_State *lua) {
     return 1;
 }
 
-const luaL_Reg bzs_lua_math[] = {{"random", math_random},
-                                 {"randomseed", math_randomseed},
-                                 {"log", math_log},
-                                 {"mod", math_mod},
-                                 {NULL, NULL}};
+static int math_ldexp(lua_State *lua) {
+    lua_Number fraction = luaL_checknumber(lua, 1);
+    lua_pushnumber(lua, ldexp(fraction, bzs_lua_check_int(lua, 2)));
+    return 1;
+}
+
+static int math_deg(lua_State *lua) {
+    lua_pushnumber(lua, luaL_checknumber(lua, 1) / (M_PI / 180));
+    return 1;
+}
+
+static int math_rad(lua_State *lua) {
+    lua_pushnumber(lua, luaL_checknumber(lua, 1) * (M_PI / 180));
+    return 1;
+}
+
+/** Of two arguments that are equal or unordered (NaN), Lua 5.1 keeps the first and LuaJIT the second. */
+static int push_extreme(lua_State *lua, bool is_maximum) {
+    lua_Number extreme = luaL_checknumber(lua, 1);
+    for (int i = 2, count = lua_gettop(lua); i <= count; i++) {
+        lua_Number number = luaL_checknumber(lua, i);
+        if (is_maximum ? number > extreme : number < extreme)
+            extreme = number;
+    }
+    lua_pushnumber(lua, extreme);
+    return 1;
+}
+
+static int math_min(lua_State *lua) {
+    return push_extreme(lua, false);
+}
+
+static int math_max(lua_State *lua) {
+    return push_extreme(lua, true);
+}
+
+const luaL_Reg bzs_lua_math[] = {
+    {"random", math_random}, {"randomseed", math_randomseed},
+    {"log", math_log},       {"mod", math_mod},
+    {"ldexp", math_ldexp},   {"deg", math_deg},
+    {"rad", math_rad},       {"min", math_min},
+    {"max", math_max},       {NULL, NULL},
+};

@@ -171,7 +171,7 @@ static int redis_log(lua_State *lua) {
         return raise_error(lua, "ERR redis.log() requires two arguments or more.");
     if (!lua_isnumber(lua, 1))
         return raise_error(lua, "ERR First argument must be a number (log level).");
-    lua_Integer level = lua_tointeger(lua, 1);
+    lua_Integer level = bzs_lua_truncate(lua_tonumber(lua, 1));
     if (level < BZS_DEBUG || level > BZS_WARNING)
         return raise_error(lua, "ERR Invalid debug level.");
     char line[1024];
@@ -194,7 +194,7 @@ static int redis_setresp(lua_State *lua) {
     struct bzs_lua_run *run = check_run(lua);
     if (lua_gettop(lua) != 1)
         return raise_error(lua, "ERR redis.setresp() requires one argument.");
-    lua_Integer protocol = lua_tointeger(lua, 1);
+    lua_Integer protocol = bzs_lua_truncate(lua_tonumber(lua, 1));
     if (protocol != 2 && protocol != 3)
         return raise_error(lua, "ERR RESP version must be 2 or 3.");
     run->speaks_resp3 = protocol == 3;
@@ -206,7 +206,7 @@ static int redis_setresp(lua_State *lua) {
 static int redis_set_repl(lua_State *lua) {
     if (lua_gettop(lua) != 1)
         return raise_error(lua, "ERR redis.set_repl() requires one argument.");
-    if ((lua_tointeger(lua, 1) & ~REPL_ALL) != 0)
+    if ((bzs_lua_truncate(lua_tonumber(lua, 1)) & ~REPL_ALL) != 0)
         return raise_error(
             lua, "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
     return 0;

@@ -1,4 +1,6 @@
 /** Functions of `string`. */
+#include <limits.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -7,12 +9,55 @@
 #include "scripting/standard/standard.h"
 #include "scripting/values.h"
 
+/** Returns the bytes from position `first` to position `last`. A negative position counts from the end. */
+static struct bzs_slice substring(struct bzs_slice text, int64_t first, int64_t last) {
+    int64_t size = (int64_t)text.size;
+    first += first < 0 ? size + 1 : 0;
+    last += last < 0 ? size + 1 : 0;
+    first = first < 1 ? 1 : first;
+    last = last > size ? size : last;
+    if (first > last)
+        return (struct bzs_slice){"", 0};
+    return (struct bzs_slice){text.data + first - 1, (size_t)(last - first + 1)};
+}
+
+static int string_sub(lua_State *lua) {
+    struct bzs_slice text = bzs_lua_check_text(lua, 1);
+    int64_t first = bzs_lua_check_int64(lua, 2);
+    struct bzs_slice part = substring(text, first, bzs_lua_opt_int64(lua, 3, -1));
+    lua_pushlstring(lua, part.data, part.size);
+    return 1;
+}
+
+static int string_byte(lua_State *lua) {
+    struct bzs_slice text = bzs_lua_check_text(lua, 1);
+    int64_t first = bzs_lua_opt_int64(lua, 2, 1);
+    struct bzs_slice part = substring(text, first, bzs_lua_opt_int64(lua, 3, first));
+    luaL_checkstack(lua, part.size < INT_MAX ? (int)part.size : INT_MAX, "string slice too long");
+    for (size_t i = 0; i < part.size; i++)
+        lua_pushinteger(lua, (unsigned char)part.data[i]);
+    return (int)part.size;
+}
+
+static int string_char(lua_State *lua) {
+    int count = lua_gettop(lua);
+    luaL_Buffer result;
+    luaL_buffinit(lua, &result);
+    for (int i = 1; i <= count; i++) {
+        int code = bzs_lua_check_int(lua, i);
+        luaL_argcheck(lua, code >= 0 && code <= UCHAR_MAX, i, "invalid value");
+        luaL_addchar(&result, code);
+    }
+    luaL_pushresult(&result);
+    return 1;
+}
+
 /** Reads text, pattern and start of find() and match(); returns the start as an offset. */
 static size_t begin_search(lua_State *lua, struct bzs_pattern *pattern) {
     struct bzs_slice text = bzs_lua_check_text(lua, 1);
     bzs_pattern_init(pattern, lua, text, luaL_checkstring(lua, 2), true);
-    lua_Integer start = luaL_optinteger(lua, 3, 1);
-    start += start < 0 ? (lua_Integer)text.size : -1;
+    int64_t start = bzs_lua_opt_int64(lua, 3, 1);
+    start += start < 0 ? (int64_t)text.size : -1;
     return start < 0 ? 0 : (size_t)start > text.size ? text.size : (size_t)start;
 }
 
@@ -120,7 +165,7 @@ static int string_gsub(lua_State *lua) {
     struct bzs_pattern pattern;
     struct bzs_slice text = bzs_lua_check_text(lua, 1);
     bzs_pattern_init(&pattern, lua, text, luaL_checkstring(lua, 2), true);
-    int count = 0, most = luaL_optint(lua, 4, INT32_MAX);
+    int count = 0, most = bzs_lua_opt_int(lua, 4, INT32_MAX);
     bool is_template = lua_isstring(lua, 3);
     luaL_argcheck(lua, is_template || lua_istable(lua, 3) || lua_isfunction(lua, 3), 3,
                   "string/function/table expected");
@@ -144,7 +189,7 @@ static int string_gsub(lua_State *lua) {
 /** A third argument is no separator, and nothing is not repeated two billion times. */
 static int string_rep(lua_State *lua) {
     size_t size = bzs_lua_check_text(lua, 1).size;
-    int count = luaL_checkint(lua, 2);
+    int count = bzs_lua_check_int(lua, 2);
     count = size > 0 && count > 0 ? count : 0;
     bzs_lua_spend(lua, size * (size_t)count / 4);
     lua_pushinteger(lua, count);
@@ -218,6 +263,11 @@ static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
         add_printed(result, options, "s", text.data);
 }
 
+/** Redis converts the argument of `%c` straight to an int, so a number beyond 32 bits gives a zero byte. */
+static int character_of(lua_Number number) {
+    return fabs(number) < 0x1p31 ? (int)number : 0;
+}
+
 static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int index) {
     lua_State *lua = result->L;
     const char letter[] = {options.data[options.size], '\0'};
@@ -229,7 +279,7 @@ static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int ind
     else if (strspn(letter, "eEfgG") > 0)
         add_printed(result, options, letter, luaL_checknumber(lua, index));
     else if (letter[0] == 'c')
-        add_printed(result, options, letter, luaL_checkint(lua, index));
+        add_printed(result, options, letter, character_of(luaL_checknumber(lua, index)));
     else if (letter[0] == 'q')
         add_quoted(result, bzs_lua_check_text(lua, index));
     else
@@ -265,7 +315,7 @@ static int string_pass(lua_State *lua) {
 }
 
 const luaL_Reg bzs_lua_string[] = {
-    {"find", string_find},     {"match", string_match}, {"gmatch", string_gmatch},
-    {"gfind", string_gmatch},  {"gsub", string_gsub},   {"rep", string_rep},
-    {"format", string_format}, {"_pass", string_pass},  {NULL, NULL},
+    {"find", string_find}, {"match", string_match}, {"gmatch", string_gmatch}, {"gfind", string_gmatch},
+    {"gsub", string_gsub}, {"rep", string_rep},     {"format", string_format}, {"sub", string_sub},
+    {"byte", string_byte}, {"char", string_char},   {"_pass", string_pass},    {NULL, NULL},
 };

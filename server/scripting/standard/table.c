@@ -11,7 +11,7 @@ static int table_insert(lua_State *lua) {
     if (count != 2 && count != 3)
         return luaL_error(lua, "wrong number of arguments to 'insert'");
     luaL_argcheck(lua, length < INT_MAX, 1, "table overflow");
-    int place = count == 3 ? luaL_checkint(lua, 2) : (int)length + 1;
+    int place = count == 3 ? bzs_lua_check_int(lua, 2) : (int)length + 1;
     for (int i = (int)length + 1; i > place; i--) {
         if (i % 64 == 0)
             bzs_lua_spend(lua, 256);
@@ -20,6 +20,43 @@ static int table_insert(lua_State *lua) {
     }
     lua_rawseti(lua, 1, place);
     return 0;
+}
+
+static int table_remove(lua_State *lua) {
+    luaL_checktype(lua, 1, LUA_TTABLE);
+    int length = (int)lua_objlen(lua, 1), place = bzs_lua_opt_int(lua, 2, length);
+    if (place < 1 || place > length)
+        return 0;
+    lua_rawgeti(lua, 1, place);
+    for (int i = place; i < length; i++) {
+        if (i % 64 == 0)
+            bzs_lua_spend(lua, 256);
+        lua_rawgeti(lua, 1, i + 1);
+        lua_rawseti(lua, 1, i);
+    }
+    lua_pushnil(lua);
+    lua_rawseti(lua, 1, length);
+    return 1;
+}
+
+/** Checks the arguments and the elements here, and lets LuaJIT join them, which needs less memory. */
+static int table_concat(lua_State *lua) {
+    (void)luaL_optstring(lua, 2, "");
+    luaL_checktype(lua, 1, LUA_TTABLE);
+    int first = bzs_lua_opt_int(lua, 3, 1), last = bzs_lua_opt_int(lua, 4, (int)lua_objlen(lua, 1));
+    lua_settop(lua, 2);
+    for (int64_t i = first; i <= last; i++) {
+        if (i % 64 == 0)
+            bzs_lua_spend(lua, 256);
+        lua_rawgeti(lua, 1, (int)i);
+        if (!lua_isstring(lua, -1))
+            return luaL_error(lua, "invalid value (%s) at index %d in table for 'concat'",
+                              luaL_typename(lua, -1), (int)i);
+        lua_pop(lua, 1);
+    }
+    lua_pushinteger(lua, first);
+    lua_pushinteger(lua, last);
+    return bzs_lua_forward(lua, 4);
 }
 
 /** Compares by its upvalue, or by `<` if that is nil. */
@@ -50,5 +87,6 @@ static int table_setn(lua_State *lua) {
     return luaL_error(lua, "'setn' is obsolete");
 }
 
-const luaL_Reg bzs_lua_table[] = {
-    {"insert", table_insert}, {"sort", table_sort}, {"setn", table_setn}, {NULL, NULL}};
+const luaL_Reg bzs_lua_table[] = {{"insert", table_insert}, {"remove", table_remove},
+                                  {"concat", table_concat}, {"sort", table_sort},
+                                  {"setn", table_setn},     {NULL, NULL}};
