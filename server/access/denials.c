@@ -102,7 +102,7 @@ void bzs_denials_trim(struct bzs_denials *denials, size_t entries_max) {
 }
 
 const char *bzs_denied_name(enum bzs_denied denied) {
-    static const char *const names[BZS_DENIED_KINDS] = {"", "command", "key", "channel", "auth"};
+    static const char *const names[BZS_DENIED_KINDS] = {"", "command", "key", "channel", "auth", "tls-cert"};
     return names[denied];
 }
 

@@ -92,10 +92,12 @@ static void tick(void *user, const blitzdb_stats_info *stats) {
     bzs_rates_sample(server, stats);
     follow_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
-    if (!server->is_guest)
+    if (!server->is_guest && server->config->tls.reload_interval_s == 0)
         return;
     pthread_mutex_lock(&server->change_mutex);
-    bzs_config_guest_follow(server->config);
+    bzs_tls_reload_if_changed(&server->tls, &server->config->tls);
+    if (server->is_guest)
+        bzs_config_guest_follow(server->config);
     pthread_mutex_unlock(&server->change_mutex);
 }
 

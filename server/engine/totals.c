@@ -66,6 +66,7 @@ void bzs_totals_reset(struct bzs_server *server) {
     server->tls.handshakes = 0;
     server->tls.resumed = 0;
     server->tls.failures = 0;
+    server->tls.reload_failures = 0;
 }
 
 /** Memory of the process that is in RAM, 0 if the system does not tell. */

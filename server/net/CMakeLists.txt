@@ -9,6 +9,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE network.c
             admission.c
+            certificate_login.c
             reign.c
             settle.c
             delivery.c

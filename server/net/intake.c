@@ -5,6 +5,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "engine/shared.h"
+#include "net/certificate_login.h"
 #include "net/settle.h"
 #include "session/errand.h"
 
@@ -36,6 +37,8 @@ static struct bzs_connection *connection_of(const struct bzs_transfer *transfer)
 static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *transfer) {
     struct bzs_session *session = &connection_of(transfer)->session;
     ssize_t size = transfer->result;
+    if (transfer->stream->needs_login)
+        bzs_certificate_login(connection_of(transfer));
     if (size > 0) {
         bzs_counter_add(&worker->counters.input_bytes, (uint64_t)size);
         bzs_counter_add(&worker->counters.reads, 1);

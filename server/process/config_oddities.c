@@ -35,6 +35,10 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
     if (used > 0)
         bzs_say(messages, BZS_NOTICE, "settings of Redis without effect in this server: %s", names);
     say_foreign_data(config, messages);
+    if (config->tls.user_field != BZS_USER_FIELD_OFF && config->tls.auth_clients == BZS_AUTH_CLIENTS_NO)
+        bzs_say(messages, BZS_WARNING,
+                "'tls-auth-clients-user' logs nobody in, because no client is asked for a certificate: set "
+                "'tls-auth-clients' to yes or optional");
     if (config->password_is_exposed)
         bzs_say(messages, BZS_WARNING,
                 "every user of this machine can read the password, or its hash, in the configuration file: "

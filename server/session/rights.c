@@ -52,6 +52,11 @@ void bzs_rights_note_login(const struct bzs_session *session, struct bzs_slice n
     note(session, BZS_DENIED_LOGIN, texts);
 }
 
+void bzs_rights_note_certificate(const struct bzs_session *session, struct bzs_slice name) {
+    struct bzs_slice texts[BZS_DENIAL_TEXTS] = {context_of(session, BZS_FROM_CLIENT), bzs_slice_of(""), name};
+    note(session, BZS_DENIED_CERTIFICATE, texts);
+}
+
 static void explain(enum bzs_denied denied, const struct bzs_slice texts[], enum bzs_origin origin,
                     char error_out[BZS_DENIAL_SIZE]) {
     static const char *const deeds[BZS_DENIED_KINDS] = {

@@ -45,4 +45,7 @@ bool bzs_rights_refuse_index(const struct bzs_call *call, const blitzdb_index *i
 /** Notes for ACL LOG that a login under this name has failed. */
 void bzs_rights_note_login(const struct bzs_session *session, struct bzs_slice name);
 
+/** Notes for ACL LOG that the client's certificate has this name, which no enabled user has. */
+void bzs_rights_note_certificate(const struct bzs_session *session, struct bzs_slice name);
+
 #endif

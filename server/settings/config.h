@@ -56,7 +56,7 @@
 #define BZS_CONFIG_INERT_MAX 256
 
 /** Room for the settings of the table. */
-#define BZS_CONFIG_OWN_MAX 96
+#define BZS_CONFIG_OWN_MAX 128
 
 /** When a write is answered; values of `appendfsync`. */
 enum bzs_appendfsync { BZS_APPENDFSYNC_ALWAYS = 0, BZS_APPENDFSYNC_EVERYSEC = 1, BZS_APPENDFSYNC_NO = 2 };
@@ -92,10 +92,15 @@ struct bzs_packed_limit {
 /** Whether clients have to show a certificate; values of `tls-auth-clients`. */
 enum bzs_auth_clients { BZS_AUTH_CLIENTS_NO = 0, BZS_AUTH_CLIENTS_YES = 1, BZS_AUTH_CLIENTS_OPTIONAL = 2 };
 
+/** The field of a client's certificate that names its user; values of `tls-auth-clients-user`. */
+enum bzs_user_field { BZS_USER_FIELD_OFF = 0, BZS_USER_FIELD_CN = 1, BZS_USER_FIELD_URI = 2 };
+
 /** The settings `tls-*`. Who reads the texts holds `mutex`, or keeps CONFIG SET out. */
 struct bzs_tls_settings {
     _Atomic int64_t port; /**< 0: no TLS */
     _Atomic int64_t auth_clients, prefers_own_ciphers, caches_sessions, cache_size, cache_timeout_s;
+    _Atomic int64_t user_field;        /**< ::bzs_user_field */
+    _Atomic int64_t reload_interval_s; /**< 0: the files are not checked for changes */
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
     bool owns_process; /**< no setting: this is blitzdb-server, see tls/signer.h */
 };

@@ -5,6 +5,7 @@
 static const char *const yes_no[] = {"no", "yes", NULL};
 static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
 static const char *const auth_names[] = {"no", "yes", "optional", NULL};
+static const char *const user_field_names[] = {"off", "CN", "URI", NULL};
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const reads_names[] = {"lease", "local", NULL};
@@ -40,6 +41,10 @@ const struct bzs_setting bzs_settings[] = {
      "folder of such files", BZS_RELOADS},
     {"tls-auth-clients", BZS_CHOICE, AT(tls.auth_clients), 0, 0, auth_names, "yes", NULL, "yes|no|optional",
      "whether clients have to show a certificate", BZS_CHANGES},
+    {"tls-auth-clients-user", BZS_CHOICE, AT(tls.user_field), 0, 0, user_field_names, "off", NULL,
+     "off|CN|URI", "the field of a client's certificate that names its user", BZS_CHANGES},
+    {"tls-auto-reload-interval", BZS_NUMBER, AT(tls.reload_interval_s), 0, INT32_MAX, NULL, "0", NULL,
+     "SECONDS", "how often to check the certificate and key files for changes; 0: never", BZS_CHANGES},
     {"tls-protocols", BZS_WORDS, AT(tls.protocols), 0, 0, NULL, NULL, NULL, "VERSION...",
      "TLSv1.2, TLSv1.3 or both, which is the default", BZS_CHANGES},
     {"tls-ciphers", BZS_TEXT, AT(tls.ciphers), 0, 0, NULL, NULL, NULL, "LIST",

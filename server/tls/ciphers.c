@@ -80,6 +80,9 @@ static void follow(struct choice *choice, struct bzs_slice rule, bool has_rsa_ke
     char sign = rule.data[0];
     size_t skipped = sign == '!' || sign == '-';
     unsigned set = ALL;
+    const char *level = memmem(rule.data, rule.size, "@SECLEVEL=", strlen("@SECLEVEL="));
+    if (level != NULL && level > rule.data) /* OpenSSL needs no separator in DEFAULT@SECLEVEL=2 */
+        rule.size = (size_t)(level - rule.data);
     for (struct bzs_slice word, rest = {rule.data + skipped, rule.size - skipped}; take(&rest, "+", &word);)
         set &= named_by(word, has_rsa_key);
     if (is_among(rule, "@STRENGTH")) {
@@ -119,6 +122,16 @@ static const char *at_place(const struct choice *choice, size_t place) {
     return (choice->chosen >> cipher & 1) != 0 ? ciphers[cipher].priority : "";
 }
 
+/** Returns the GnuTLS profile that demands as much of a peer's certificates as `@SECLEVEL` does in OpenSSL.
+ */
+static const char *profile_of(const char *list) {
+    static const char keyword[] = "@SECLEVEL=";
+    char level = '2';
+    for (const char *found = list; found != NULL && (found = strstr(found, keyword)) != NULL; found++)
+        level = found[strlen(keyword)];
+    return level == '3' ? "HIGH" : level == '4' ? "ULTRA" : level == '5' ? "FUTURE" : "MEDIUM";
+}
+
 /** Both strings name all versions: by them a client of 1.2 is told that it could have had 1.3 (RFC
  * 8446, 4.1.3). */
 const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_rsa_key,
@@ -134,11 +147,11 @@ const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_r
                    ? "'tls-ciphers' leaves no suite for this key of those with ECDHE and AES-GCM or CHACHA20"
                    : "'tls-ciphersuites' names no suite with AES-GCM or CHACHA20";
     snprintf(text_out, BZS_TLS_PRIORITY_SIZE,
-             "NORMAL:%%PROFILE_MEDIUM:-SIGN-RSA-SHA1:-SIGN-ECDSA-SHA1:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:"
+             "NORMAL:%%PROFILE_%s:-SIGN-RSA-SHA1:-SIGN-ECDSA-SHA1:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:"
              "-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1:+GROUP-SECP521R1:"
              "-VERS-ALL%s%s:-CIPHER-ALL%s%s%s%s",
-             speaks[BZS_TLS_1_3] ? ":+VERS-TLS1.3" : "", speaks[BZS_TLS_1_2] ? ":+VERS-TLS1.2" : "",
-             at_place(&choice, 0), at_place(&choice, 1), at_place(&choice, 2),
-             settings->prefers_own_ciphers ? ":%SERVER_PRECEDENCE" : "");
+             profile_of(settings->ciphers), speaks[BZS_TLS_1_3] ? ":+VERS-TLS1.3" : "",
+             speaks[BZS_TLS_1_2] ? ":+VERS-TLS1.2" : "", at_place(&choice, 0), at_place(&choice, 1),
+             at_place(&choice, 2), settings->prefers_own_ciphers ? ":%SERVER_PRECEDENCE" : "");
     return NULL;
 }

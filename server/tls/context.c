@@ -4,6 +4,7 @@
 
 #include "tls/ciphers.h"
 #include "tls/credentials.h"
+#include "tls/fingerprint.h"
 #include "tls/resumption.h"
 #include "tls/trust.h"
 
@@ -14,6 +15,8 @@ struct bzs_tls_context {
     gnutls_priority_t priorities[BZS_TLS_VERSIONS];
     gnutls_certificate_request_t request; /**< of a client's certificate */
     struct bzs_resumption *resumption;    /**< NULL: every handshake is a full one */
+    enum bzs_user_field user_field;
+    uint64_t fingerprint;
 };
 
 static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_settings *settings,
@@ -54,6 +57,9 @@ static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settin
     context->request = settings->auth_clients == BZS_AUTH_CLIENTS_NO         ? GNUTLS_CERT_IGNORE
                        : settings->auth_clients == BZS_AUTH_CLIENTS_OPTIONAL ? GNUTLS_CERT_REQUEST
                                                                              : GNUTLS_CERT_REQUIRE;
+    context->user_field = (enum bzs_user_field)settings->user_field;
+    /* This comes first, so that a file that changes while it is being read is read again later. */
+    context->fingerprint = bzs_tls_fingerprint(settings);
     if (settings->caches_sessions && settings->cache_timeout_s > 0) {
         context->resumption = bzs_resumption_create(settings);
         if (context->resumption == NULL)
@@ -103,6 +109,10 @@ int64_t bzs_tls_context_expires_s(const struct bzs_tls_context *context) {
     return context->credentials.expires_s;
 }
 
+uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
+    return context->fingerprint;
+}
+
 /** GnuTLS has one list of ciphers for all versions, the settings have two. */
 static int follow_version(gnutls_session_t session) {
     const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
@@ -148,6 +158,7 @@ static int follow_context(gnutls_session_t session, const struct bzs_tls_peer *p
 
 int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context) {
     peer->context = context;
+    peer->user_field = context->user_field;
     gnutls_session_t session;
     unsigned side = peer->is_called ? GNUTLS_CLIENT : GNUTLS_SERVER;
     int code = bzs_gnutls.init(&session, side | GNUTLS_NONBLOCK);

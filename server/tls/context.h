@@ -22,13 +22,17 @@ struct bzs_tls_context *bzs_tls_context_acquire(struct bzs_tls_context *context)
 /** Unix time at which its certificate expires. */
 int64_t bzs_tls_context_expires_s(const struct bzs_tls_context *context);
 
+/** Returns what bzs_tls_fingerprint() returned when the context was created. */
+uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context);
+
 /** The TLS of one connection, without its input and output. Zeroed is initialized; it must not move. */
 struct bzs_tls_peer {
     struct gnutls_session_int *session; /**< NULL: not begun */
     struct bzs_tls_context *context;
     const char *doubt; /**< why its certificate was refused */
-    bool is_member;    /**< of a group: it shows a certificate, and resumes nothing */
-    bool is_called;    /**< this side is the client of TLS */
+    enum bzs_user_field user_field;
+    bool is_member; /**< of a group: it shows a certificate, and resumes nothing */
+    bool is_called; /**< this side is the client of TLS */
 };
 
 /** Prepares a handshake; a code of GnuTLS. Whatever that is, it has to be ended, which

@@ -21,3 +21,8 @@ int64_t bzs_tls_context_expires_s(const struct bzs_tls_context *context) {
     (void)context;
     return 0;
 }
+
+uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
+    (void)context;
+    return 0;
+}

@@ -75,8 +75,11 @@
     X(x509_crt_get_expiration_time)                                                                          \
     X(x509_crt_get_key_usage)                                                                                \
     X(x509_crt_get_pk_algorithm)                                                                             \
+    X(x509_crt_get_subject)                                                                                  \
+    X(x509_crt_get_subject_alt_name)                                                                         \
     X(x509_crt_import)                                                                                       \
     X(x509_crt_init)                                                                                         \
+    X(x509_dn_get_rdn_ava)                                                                                   \
     X(x509_privkey_deinit)                                                                                   \
     X(x509_privkey_export2_pkcs8)                                                                            \
     X(x509_privkey_get_pk_algorithm2)

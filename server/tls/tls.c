@@ -1,6 +1,7 @@
 #include "tls/tls.h"
 
 #include "base/clock.h"
+#include "tls/fingerprint.h"
 
 enum { WARNING_MS = 1000, BURST_MS = 20 * WARNING_MS }; /* twenty at once, then one a second */
 
@@ -38,6 +39,34 @@ bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings) 
     else
         bzs_say(tls->messages, BZS_WARNING, "%s", error.text);
     return context != NULL;
+}
+
+/** A failed reload is repeated, because a certificate that is not valid yet becomes valid without a change.
+ */
+static void reload(struct bzs_tls *tls, const struct bzs_tls_settings *settings, uint64_t fingerprint) {
+    struct bzs_config_error error = {.all_to = NULL};
+    struct bzs_tls_context *context = bzs_tls_context_create(settings, &error);
+    if (context != NULL) {
+        bzs_tls_adopt(tls, context);
+        bzs_say(tls->messages, BZS_NOTICE,
+                "the TLS files have changed, and the certificates were read again");
+        return;
+    }
+    atomic_fetch_add(&tls->reload_failures, 1);
+    bzs_say(tls->messages, fingerprint != tls->checked_fingerprint ? BZS_WARNING : BZS_VERBOSE,
+            "the TLS files have changed, but the previous certificates stay in use: %s", error.text);
+}
+
+void bzs_tls_reload_if_changed(struct bzs_tls *tls, const struct bzs_tls_settings *settings) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (tls->context == NULL || settings->reload_interval_s == 0 ||
+        now_ms - tls->checked_ms < settings->reload_interval_s * 1000)
+        return;
+    uint64_t fingerprint = bzs_tls_fingerprint(settings);
+    if (fingerprint != bzs_tls_context_fingerprint(tls->context))
+        reload(tls, settings, fingerprint);
+    tls->checked_ms = now_ms;
+    tls->checked_fingerprint = fingerprint;
 }
 
 void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *why) {

@@ -17,9 +17,13 @@ struct bzs_tls {
     pthread_mutex_t mutex;           /**< a leaf */
     struct bzs_tls_context *context; /**< guarded by it; NULL: no TLS is spoken */
 
+    /* Used only by bzs_tls_reload_if_changed() */
+    int64_t checked_ms;
+    uint64_t checked_fingerprint;
+
     /* Atomic */
     _Atomic unsigned greeting; /**< connections that are not through their handshake */
-    _Atomic uint64_t handshakes, resumed, failures;
+    _Atomic uint64_t handshakes, resumed, failures, reload_failures;
     _Atomic int64_t expires_s; /**< Unix time at which the certificate does */
     _Atomic int64_t quiet_ms;  /**< from when on the warnings so far count no more */
 };
@@ -32,6 +36,13 @@ void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context);
 
 /** Creates and adopts one; if that fails, the log says why and the one before stays. */
 bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
+
+/**
+ * Loads the files again if `tls-auto-reload-interval` has passed and they have changed. If they cannot be
+ * used, the previous context stays and the log gets one warning for each state of the files. The caller must
+ * ensure that no other thread changes the settings or adopts a context meanwhile.
+ */
+void bzs_tls_reload_if_changed(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
 
 /** The context for a new connection, which has to release it. */
 struct bzs_tls_context *bzs_tls_acquire(struct bzs_tls *tls);

@@ -14,6 +14,8 @@
 #include <sys/types.h>
 #include <sys/uio.h>
 
+#include "tls/peer_names.h"
+
 struct bzs_tls;
 struct bzs_transport;
 
@@ -30,6 +32,7 @@ struct bzs_stream {
     bool is_greeting : 1;  /**< the handshake is not over */
     bool has_fragment : 1; /**< the way keeps input that it cannot decode yet */
     bool has_unsent : 1;   /**< the way has bytes of its own: send, be it nothing */
+    bool needs_login : 1;  /**< the handshake has just ended, and `tls-auth-clients-user` is on */
 };
 
 /** One way. */
@@ -65,6 +68,9 @@ bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls);
 
 /** The same between members, of which both show certificates. The caller's side has something to send. */
 bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller);
+
+/** Calls bzs_peer_names_visit() for a stream that has `needs_login` set. */
+bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user);
 
 /** bzs_tls_note_failure() for the peer of a stream. */
 void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tls, const char *why);

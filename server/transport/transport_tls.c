@@ -48,6 +48,7 @@ struct channel {
     int fd;            /**< its own, also if the stream has given it away */
     bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
     bool is_over;      /**< it has failed or said farewell: nothing more is sealed or opened */
+    bool is_canceled;  /**< the peer has sent user_canceled and reads no more, so output is discarded */
     char address[ADDRESS_SIZE]; /**< a socket that was reset no longer tells it */
 };
 
@@ -94,6 +95,15 @@ static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t 
     fail(stream, why);
 }
 
+/**
+ * Java closes a TLS 1.3 connection with the alert user_canceled and then close_notify. RFC 8446, 6.1 makes
+ * both closure alerts, but GnuTLS 3.7 reports the first as fatal and seals no more data after it.
+ */
+static bool is_user_canceled(const struct channel *channel, ssize_t result) {
+    return (result == GNUTLS_E_FATAL_ALERT_RECEIVED || result == GNUTLS_E_WARNING_ALERT_RECEIVED) &&
+           bzs_gnutls.alert_get(channel->peer.session) == GNUTLS_A_USER_CANCELED;
+}
+
 static void fail_by_code(struct bzs_stream *stream, int code) {
     const struct bzs_tls_peer *peer = &channel_of(stream)->peer;
     if (code == GNUTLS_E_FATAL_ALERT_RECEIVED) {
@@ -121,6 +131,7 @@ static int shake_hands(struct bzs_stream *stream) {
     if (code < 0)
         return code;
     stream->is_greeting = false;
+    stream->needs_login = peer->user_field != BZS_USER_FIELD_OFF;
     atomic_fetch_sub(&channel->tls->greeting, 1);
     atomic_fetch_add(&channel->tls->handshakes, 1);
     atomic_fetch_add(&channel->tls->resumed, bzs_gnutls.session_is_resumed(peer->session) != 0);
@@ -134,9 +145,10 @@ static size_t open_record(struct bzs_stream *stream, struct iovec record, char *
     ssize_t result = stream->is_greeting
                          ? shake_hands(stream)
                          : bzs_gnutls.record_recv(channel->peer.session, content_out, record.iov_len);
+    channel->is_canceled = is_user_canceled(channel, result);
     if (channel->lacks_memory)
         fail_by_code(stream, GNUTLS_E_MEMORY_ERROR);
-    else if (result == 0)
+    else if (result == 0 || channel->is_canceled)
         stream->has_ended = true;
     else if (result < 0 && result != GNUTLS_E_AGAIN)
         fail_by_code(stream, (int)result);
@@ -198,8 +210,10 @@ static ssize_t receive_tls(struct bzs_stream *stream, void *room, size_t size) {
 static void seal_part(struct bzs_stream *stream, const struct iovec *part) {
     struct channel *channel = channel_of(stream);
     for (size_t done = 0; done < part->iov_len && channel->sealed < SEALED_MAX && !channel->is_over;) {
-        ssize_t size = bzs_gnutls.record_send(channel->peer.session, (char *)part->iov_base + done,
-                                              part->iov_len - done);
+        size_t rest = part->iov_len - done;
+        ssize_t size = channel->is_canceled ? (ssize_t)rest
+                                            : bzs_gnutls.record_send(channel->peer.session,
+                                                                     (char *)part->iov_base + done, rest);
         if (size < 0) {
             fail_by_code(stream, (int)size);
             return;
@@ -288,6 +302,11 @@ bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is
     return !is_caller || shake_hands(stream) == GNUTLS_E_AGAIN;
 }
 
+bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user) {
+    const struct bzs_tls_peer *peer = &channel_of(stream)->peer;
+    return bzs_peer_names_visit(peer->session, peer->user_field, visit, user);
+}
+
 #else
 
 bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller) {
@@ -298,6 +317,13 @@ bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is
 bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
     (void)stream;
     (void)tls;
+    return false;
+}
+
+bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user) {
+    (void)stream;
+    (void)visit;
+    (void)user;
     return false;
 }
 

@@ -179,6 +179,94 @@ def case_client_certificates(server):
         server.visit(server.context(NEW, other.issue("later")))
 
 
+def with_subject(own, subject, *more):
+    """Returns a certificate with this subject, and its key."""
+    path = own.paths("subject")[0]
+    openssl("req", "-utf8", "-multivalue-rdn", "-key", own.client[1], "-subj", subject, *more, "-CA", own.ca,
+            "-CAkey", own.ca_key, "-out", path)
+    return path, own.client[1]
+
+
+def with_zero_byte(own):
+    """Returns a certificate for reader, a zero byte and x. The program openssl cannot write one, but signs it again."""
+    path, key = with_subject(own, "/CN=reader#x")
+    changed = openssl("x509", "-in", path, "-outform", "DER").replace(b"reader#x", b"reader\0x")
+    request = openssl("x509", "-inform", "DER", "-x509toreq", "-key", key, given=changed)
+    openssl("x509", "-req", "-CA", own.ca, "-CAkey", own.ca_key, "-out", path, given=request)
+    return path, key
+
+
+def client_with(server, identity, version=NEW):
+    connection = server.context(version, identity).wrap_socket(connect(server), server_hostname="localhost")
+    return Client(server, connection=connection)
+
+
+def case_user_names(server):
+    """The expected users and log entries are those of Redis 8.8 and Valkey 9.1."""
+    own = server.certificates
+    for name in ("reader", "Doe,\u00e9+1", "spiffe://test/app"):
+        server.admin.ask("ACL", "SETUSER", name.encode(), "on", ">secret", "+@all")
+    server.admin.ask("ACL", "SETUSER", "disabled", "off", "+@all")
+    uris = ("-addext", "subjectAltName=DNS:reader,URI:spiffe://test/other,URI:spiffe://test/app")
+    for field, subject, user, refused in (
+        ("off", ("/CN=reader",), "default", None),
+        ("CN", ("/O=disabled/CN=reader",), "reader", None),
+        ("CN", ("/O=x+CN=reader",), "reader", None),
+        ("CN", ("/CN=reader/CN=disabled",), "reader", None),
+        ("CN", ("/CN=Doe,\u00e9\\+1",), "Doe,\u00e9+1", None),
+        ("CN", ("/O=reader",), "default", None),
+        ("CN", ("/CN=unknown/CN=reader",), "default", b"unknown"),
+        ("CN", ("/CN=READER",), "default", b"READER"),
+        ("CN", ("/CN=disabled",), "default", b"disabled"),
+        ("CN", None, "default", b"reader\0x"),
+        ("URI", ("/CN=reader", *uris), "spiffe://test/app", None),
+        ("URI", ("/CN=reader",), "default", None),
+        ("URI", ("/CN=reader", "-addext", "subjectAltName=URI:spiffe://test/no"), "default", b"spiffe://test/no"),
+    ):
+        server.set("tls-auth-clients", "optional", "tls-auth-clients-user", field)
+        server.admin.ask("ACL", "LOG", "RESET")
+        server.admin.ask("CONFIG", "RESETSTAT")
+        found = client_with(server, with_subject(own, *subject) if subject else with_zero_byte(own)).ask("ACL", "WHOAMI")
+        expect(found == user.encode(), "%r is %r" % (subject, found))
+        entries = [(entry[3], entry[9]) for entry in server.admin.ask("ACL", "LOG")]
+        expect(entries == ([(b"tls-cert", refused)] if refused else []), "%r: %r" % (subject, entries))
+        expect(server.admin.info("stats")["acl_access_denied_tls_cert"] == str(len(entries)), "INFO counts the entry")
+    expect(client_with(server, None).ask("ACL", "WHOAMI") == b"default", "a client without a certificate")
+
+
+def case_user_sessions(server):
+    """The user of a certificate is subject to its rules, to RESET and to later changes, in every kind of handshake."""
+    own = server.certificates
+    server.restart("--tls-auth-clients", "yes", "--tls-auth-clients-user", "cn")
+    server.admin.ask("ACL", "SETUSER", "client", "on", "~*", "+@read", "+ping")
+    server.set("requirepass", "secret")
+    for version, option in ((NEW, 0), (OLD, 0), (OLD, ssl.OP_NO_TICKET)):
+        context = server.context(version, own.client)
+        context.options |= option
+        first = server.visit(context)
+        resumed = server.visit(context, first.session)
+        expect(resumed.session_reused, "the session is resumed")
+        for client in (Client(server, connection=first), Client(server, connection=resumed)):
+            expect(client.ask("GET", "k") is None and "NOPERM" in client.ask("SET", "k", 1), "it can only read")
+            expect(client.ask("RESET") == b"RESET" and "NOAUTH" in client.ask("GET", "k"), "RESET logs it out")
+    expect("NOAUTH" in client_with(server, own.server).ask("GET", "k"), "an unknown user needs the password")
+    silent = server.context(NEW, own.client).wrap_socket(connect(server), server_hostname="localhost")
+    wait_until(lambda: b"cmd=NULL user=client" in server.admin.ask("CLIENT", "LIST"), "the login needs no command")
+    server.admin.ask("ACL", "DELUSER", "client")
+    expect(receive_rest(silent) == b"", "deleting the user closes its connection")
+
+
+def case_security_level(server):
+    own = server.certificates
+    rsa = own.issue("rsa", kind=RSA)
+    server.set("tls-auth-clients", "yes", "tls-ciphers", "DEFAULT@SECLEVEL=2")
+    server.visit(server.context(NEW, rsa))
+    server.set("tls-ciphers", "DEFAULT:@SECLEVEL=3")
+    for version in (OLD, NEW):
+        server.visit(server.context(version, own.client))
+        server.turns_away(server.context(version, rsa), "weak key")
+
+
 def case_expiring(server):
     """A certificate that was let in is turned away once its only second is over."""
     def is_let_in(identity):
@@ -298,6 +386,40 @@ def case_reloading(server):
     for visitor in visitors:
         ask(visitor, "PING", answer=b"+PONG\r\n")
     own.issue("server")
+
+
+def case_auto_reload(server):
+    """Each file is replaced in one step, so that the server sees exactly the states that are listed here."""
+    def replace(path, content):
+        Path(server.folder, "new").write_bytes(content)
+        os.replace(Path(server.folder, "new"), path)
+
+    def failures():
+        return int(server.admin.info("stats")["tls_reload_failures"])
+
+    own = server.certificates
+    certificate, key = (Path(path).read_bytes() for path in own.issue("renewed"))
+    os.mkdir(server.data)
+    shutil.copy(own.ca, server.data)
+    server.restart("--tls-ca-cert-dir", server.data, "--tls-auth-clients", "optional")
+    server.set("tls-auto-reload-interval", 1)
+    first = server.visit()
+    for content, why in ((certificate[:300], "stay in use"), (certificate, "do not match")):
+        with server.saying(why):
+            replace(own.server[0], content)
+        expect(server.visit().getpeercert() == first.getpeercert(), "the old certificate stays")
+    before = failures()
+    wait_until(lambda: failures() > before, "the server tries again")
+    with server.saying("were read again"):
+        replace(own.server[1], key)
+    expect(server.output.count("stay in use") == 2, "one warning for each state: " + server.output)
+    expect("renewed" in str(server.visit().getpeercert()["subject"]), "new connections get the new certificate")
+    ask(first, "PING", answer=b"+PONG\r\n")
+    with Certificates() as other:
+        with server.saying("were read again"):
+            replace(Path(server.data, "other.crt"), Path(other.ca).read_bytes())
+        server.visit(server.context(NEW, other.client))
+    expect(server.output.count("were read again") == 2, "unchanged files are not loaded: " + server.output)
 
 
 def compare_ciphers(server, key):

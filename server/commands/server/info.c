@@ -57,6 +57,7 @@ static void put_denials(struct report *report) {
     put_number(report, "acl_access_denied_cmd", totals[BZS_DENIED_COMMAND]);
     put_number(report, "acl_access_denied_key", totals[BZS_DENIED_KEY]);
     put_number(report, "acl_access_denied_channel", totals[BZS_DENIED_CHANNEL]);
+    put_number(report, "acl_access_denied_tls_cert", totals[BZS_DENIED_CERTIFICATE]);
 }
 
 static void put_hub_stats(struct report *report) {
@@ -180,6 +181,7 @@ static void put_tls(struct report *report) {
     put_number(report, "tls_handshakes_resumed", tls->resumed);
     put_number(report, "tls_handshakes_pending", tls->greeting);
     put_number(report, "tls_failures", tls->failures);
+    put_number(report, "tls_reload_failures", tls->reload_failures);
 }
 
 static void put_stats(struct report *report) {

@@ -265,7 +265,11 @@ ssize_t bzt_tls_send(struct bzt_tls *tls, const void *data, size_t size) {
 }
 
 ssize_t bzt_tls_receive(struct bzt_tls *tls, void *data, size_t size) {
-    return as_socket(tls, gnutls_record_recv(tls->session, data, size));
+    ssize_t result = gnutls_record_recv(tls->session, data, size);
+    if (result != GNUTLS_E_FATAL_ALERT_RECEIVED || gnutls_alert_get(tls->session) != GNUTLS_A_USER_CANCELED)
+        return as_socket(tls, result);
+    tls->is_open = false; /* this is how a server in Java closes a TLS 1.3 connection */
+    return 0;
 }
 
 void bzt_tls_end_sending(struct bzt_tls *tls) {

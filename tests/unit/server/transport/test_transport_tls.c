@@ -1,4 +1,5 @@
-/* TLS while memory runs out; what clients see otherwise is in integration/tls.py. */
+/* TLS while memory runs out, and alerts that Python cannot send; what clients see otherwise is in
+ * integration/tls.py. */
 #include <criterion/criterion.h>
 #include <gnutls/x509.h>
 #include <string.h>
@@ -48,18 +49,24 @@ static void echo(struct bzs_stream *stream) {
     stream->transport->send(stream, &part, 1);
 }
 
-/** True if a client hears its word again; else the stream has ended. */
-static bool is_echoed(struct bzs_stream *stream, int fd, const char *priority) {
+static gnutls_session_t connect_client(struct bzs_stream *stream, int fd, const char *priority,
+                                       gnutls_certificate_credentials_t credentials) {
     gnutls_session_t client;
-    gnutls_certificate_credentials_t credentials;
-    char heard[5] = "";
     gnutls_init(&client, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS);
-    gnutls_certificate_allocate_credentials(&credentials);
     gnutls_credentials_set(client, GNUTLS_CRD_CERTIFICATE, credentials);
     gnutls_priority_set_direct(client, priority, NULL);
     gnutls_transport_set_int(client, fd);
     while (!stream->has_ended && gnutls_handshake(client) == GNUTLS_E_AGAIN)
         echo(stream);
+    return client;
+}
+
+/** True if a client hears its word again; else the stream has ended. */
+static bool is_echoed(struct bzs_stream *stream, int fd, const char *priority) {
+    gnutls_certificate_credentials_t credentials;
+    char heard[5] = "";
+    gnutls_certificate_allocate_credentials(&credentials);
+    gnutls_session_t client = connect_client(stream, fd, priority, credentials);
     if (!stream->has_ended && gnutls_protocol_get_version(client) == GNUTLS_TLS1_3)
         cr_assert_eq(gnutls_session_key_update(client, GNUTLS_KU_PEER), 0);
     if (!stream->has_ended)
@@ -72,8 +79,9 @@ static bool is_echoed(struct bzs_stream *stream, int fd, const char *priority) {
     return !stream->has_ended;
 }
 
+static struct bzs_messages silence = {.level = BZS_ALWAYS};
+
 static bool serves(const struct bzs_tls_settings *settings, const char *priority) {
-    static struct bzs_messages silence = {.level = BZS_ALWAYS};
     struct bzs_tls tls;
     int fds[2];
     cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
@@ -108,4 +116,48 @@ Test(transport_tls, ends_without_memory) {
     }
     allocations_left = -1;
     fclose(file);
+}
+
+/** A client sends a word, this alert and close_notify. Returns the number of failures that the server counts.
+ */
+static uint64_t failures_after(gnutls_alert_description_t alert, const char *priority) {
+    char path[32], room[BZS_STREAM_ROOM_MIN];
+    struct bzs_tls tls;
+    int fds[2];
+    gnutls_certificate_credentials_t credentials;
+    FILE *file = tmpfile();
+    write_identity(file);
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
+    cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
+    struct bzs_stream stream = {.transport = &bzs_transport_plain, .fd = fds[0]};
+    bzs_tls_init(&tls, &silence);
+    cr_assert(bzs_tls_load(&tls, &(struct bzs_tls_settings){.cert_file = path, .key_file = path}));
+    cr_assert(bzs_stream_accept_tls(&stream, &tls));
+    gnutls_certificate_allocate_credentials(&credentials);
+    gnutls_session_t client = connect_client(&stream, fds[1], priority, credentials);
+
+    gnutls_record_send(client, "word", 4);
+    gnutls_alert_send(client, GNUTLS_AL_WARNING, alert);
+    gnutls_bye(client, GNUTLS_SHUT_WR);
+
+    cr_assert_eq(stream.transport->receive(&stream, room, sizeof(room)), 4);
+    cr_assert(stream.has_ended);
+    if (alert ==
+        GNUTLS_A_USER_CANCELED) /* a reply that failed would drop the commands that have not run yet */
+        cr_assert_eq(stream.transport->send(&stream, &(struct iovec){room, 4}, 1), 4);
+    stream.transport->close(&stream);
+    uint64_t failures = tls.failures;
+    gnutls_deinit(client);
+    gnutls_certificate_free_credentials(credentials);
+    bzs_tls_deinit(&tls);
+    close(fds[1]);
+    fclose(file);
+    return failures;
+}
+
+/* Java closes a connection with user_canceled and close_notify. Other alerts remain failures. */
+Test(transport_tls, user_canceled_is_an_orderly_close) {
+    cr_assert_eq(failures_after(GNUTLS_A_USER_CANCELED, "NORMAL"), 0);
+    cr_assert_eq(failures_after(GNUTLS_A_USER_CANCELED, "NORMAL:-VERS-TLS1.3"), 0);
+    cr_assert_eq(failures_after(GNUTLS_A_INTERNAL_ERROR, "NORMAL"), 1);
 }
