@@ -188,6 +188,8 @@ struct bzs_command {
     /** True if this call would keep other clients waiting: it runs in a side thread then, see
      * commands/long.h. NULL: never. A call that may wait is not long. */
     bool (*is_long)(const struct bzs_call *call);
+    /** Returns true if the script or function of this call has the flag `no-writes`. NULL: it never has. */
+    bool (*declares_no_writes)(const struct bzs_call *call);
     int arity;           /**< number of arguments with the name; negative: at least that many */
     unsigned flags;      /**< ::bzs_command_flags */
     unsigned traits;     /**< ::bzs_command_traits */

@@ -36,20 +36,36 @@ static bool refuses_mode(struct bzs_call *call) {
     return false;
 }
 
-/** Whether others see what a command does, or what the queue does that it runs. */
-static bool is_seen(const struct bzs_session *session, const struct bzs_command *command) {
-    bool runs_queue = (command->traits & BZS_RUNS_QUEUE) != 0 && session->multi != NULL;
-    bool writes = runs_queue ? session->multi->may_write : bzs_command_may_write(command);
-    unsigned traits = command->traits | (runs_queue ? session->multi->traits : 0);
-    return writes || (traits & BZS_PUBLISHES) != 0;
+/** Returns true if the command may write or publish, so that CLIENT PAUSE WRITE postpones it. */
+static bool has_effects(const struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    if (command->declares_no_writes != NULL && command->declares_no_writes(call))
+        return false;
+    return bzs_command_may_write(command) || (command->traits & BZS_PUBLISHES) != 0;
+}
+
+/** Returns true if the command has no effects. EXEC is judged by the commands of its transaction. */
+static bool is_read_only(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    if ((call->command->traits & BZS_RUNS_QUEUE) == 0 || multi == NULL)
+        return !has_effects(call);
+    struct bzs_call queued = *call;
+    for (size_t i = 0; i < multi->command_count; i++) {
+        queued.command = multi->commands[i]->command;
+        queued.argc = multi->commands[i]->argc;
+        queued.argv = multi->commands[i]->argv;
+        if (has_effects(&queued))
+            return false;
+    }
+    return true;
 }
 
 /** When the pause ends that concerns the command; 0: none does. */
-static int64_t paused_until(const struct bzs_session *session, const struct bzs_command *command) {
+static int64_t paused_until(const struct bzs_session *session, bool reads_only) {
     const struct bzs_server *server = session->worker->server;
     int64_t tick_ms = session->worker->tick_ms;
     int64_t until_ms = atomic_load(&server->hub.pause_until_ms);
-    bool concerned = atomic_load(&server->hub.pause_all) || is_seen(session, command);
+    bool concerned = atomic_load(&server->hub.pause_all) || !reads_only;
     return concerned && until_ms > tick_ms ? until_ms : 0;
 }
 
@@ -62,10 +78,13 @@ static bool postpones(struct bzs_call *call) {
         return false;
     if (atomic_load(&hub->pause_until_ms) <= session->worker->tick_ms)
         bzs_hub_end_old_pause(hub, session->worker->tick_ms);
-    int64_t until_ms = paused_until(session, call->command);
-    if (until_ms != 0)
-        bzs_session_put_off(call->session, call, until_ms);
-    return until_ms != 0;
+    bool reads_only = is_read_only(call);
+    int64_t until_ms = paused_until(session, reads_only);
+    if (until_ms == 0)
+        return false;
+    bzs_session_put_off(session, call, until_ms);
+    session->wait.is_read_only = reads_only;
+    return true;
 }
 
 static struct bzs_obstacle obstacle_of(const struct bzs_call *call) {
@@ -188,7 +207,7 @@ bool bzs_modes_is_unblocked(const struct bzs_session *session) {
     if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
         return session->wait.releases != session->worker->server->long_scripts.releases;
     return atomic_load(&session->blocked) > BZS_BLOCKED ||
-           (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->postponed->command) == 0);
+           (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->wait.is_read_only) == 0);
 }
 
 static void answer_wait(const struct bzs_wait *wait, const struct bzs_wait_state *state,

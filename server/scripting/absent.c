@@ -29,3 +29,14 @@ void bzs_functions_call(struct bzs_call *call) {
 void bzs_functions_compile(struct bzs_call *call) {
     bzs_scripts_are_on(call);
 }
+
+bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest) {
+    (void)call;
+    (void)is_digest;
+    return false;
+}
+
+bool bzs_functions_declares_no_writes(const struct bzs_call *call) {
+    (void)call;
+    return false;
+}

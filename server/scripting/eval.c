@@ -155,6 +155,12 @@ void bzs_script_run(struct bzs_call *call, bool is_digest) {
     bzs_lua_invoke(call, is_digest ? find_by_digest : find_by_text, false);
 }
 
+bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest) {
+    if (is_digest)
+        return bzs_lua_declares_no_writes(call, find_by_digest);
+    return begins_with(call->argv[1], "#!") && bzs_lua_declares_no_writes(call, find_by_text);
+}
+
 static bool load(lua_State *lua, struct bzs_call *call, void *context) {
     (void)context;
     if (!compile_sent(lua, call, call->argv[2], true))

@@ -385,3 +385,7 @@ static bool find(lua_State *lua, struct bzs_call *call, void *context) {
 void bzs_functions_call(struct bzs_call *call) {
     bzs_lua_invoke(call, find, true);
 }
+
+bool bzs_functions_declares_no_writes(const struct bzs_call *call) {
+    return bzs_lua_declares_no_writes(call, find);
+}

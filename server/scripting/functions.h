@@ -27,6 +27,9 @@ void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool wi
 /** Answers FCALL and FCALL_RO. */
 void bzs_functions_call(struct bzs_call *call);
 
+/** Returns true if the function of this FCALL exists and has the flag `no-writes`. */
+bool bzs_functions_declares_no_writes(const struct bzs_call *call);
+
 /** Has the stored libraries compiled, and so counted. Writes no reply but an error. */
 void bzs_functions_compile(struct bzs_call *call);
 

@@ -170,3 +170,14 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function) {
     bzs_lua_borrow(call, invoke, &(struct invocation){find, is_function});
 }
+
+bool bzs_lua_declares_no_writes(const struct bzs_call *call, bzs_lua_work find) {
+    struct bzs_lua_target target = {.flags = 0};
+    struct bzs_reply ignored;
+    bzs_reply_init(&ignored);
+    struct bzs_call probe = *call;
+    probe.reply = &ignored;
+    (void)bzs_lua_borrow(&probe, find, &target); /* the command reports an error itself when it runs */
+    bzs_reply_deinit(&ignored);
+    return (target.flags & BZS_SCRIPT_NO_WRITES) != 0;
+}

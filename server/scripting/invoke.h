@@ -32,4 +32,7 @@ struct bzs_lua_target {
  */
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function);
 
+/** Returns true if `find` finds a script or function with the flag `no-writes`. It writes no reply. */
+bool bzs_lua_declares_no_writes(const struct bzs_call *call, bzs_lua_work find);
+
 #endif

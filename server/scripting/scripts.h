@@ -59,6 +59,9 @@ struct bzs_script_numbers bzs_scripts_numbers(const struct bzs_server *server);
 /** Runs and answers EVAL or EVALSHA, whose `numkeys` was checked. */
 void bzs_script_run(struct bzs_call *call, bool is_digest);
 
+/** Returns true if the script of this EVAL or EVALSHA exists and has the flag `no-writes`. */
+bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest);
+
 /** Does and answers SCRIPT LOAD. */
 void bzs_script_load(struct bzs_call *call);
 

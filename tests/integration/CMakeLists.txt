@@ -148,6 +148,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 script_differential ${BLITZDB_PYTHON} ${scripts}/script_differential.py ${server}
             --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server --count 1000)
+        blitzdb_add_script(
+            integration 120 script_pause ${BLITZDB_PYTHON} ${scripts}/script_pause.py ${server}
+            --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64") # Redis converts large numbers differently on other processors
             blitzdb_add_script(
                 integration 120 script_numbers ${BLITZDB_PYTHON} ${scripts}/script_numbers.py ${server}

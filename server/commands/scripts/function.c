@@ -257,6 +257,7 @@ static const struct bzs_command function_commands[] = {
 const struct bzs_command bzs_commands_function[] = {
     {.name = "fcall",
      .handler = bzs_functions_call,
+     .declares_no_writes = bzs_functions_declares_no_writes,
      .arity = -3,
      .flags = RUNS,
      .traits = BZS_RUNS_SCRIPT,

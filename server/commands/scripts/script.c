@@ -28,6 +28,14 @@ static void run_evalsha(struct bzs_call *call) {
         bzs_script_run(call, true);
 }
 
+static bool text_declares_no_writes(const struct bzs_call *call) {
+    return bzs_script_declares_no_writes(call, false);
+}
+
+static bool digest_declares_no_writes(const struct bzs_call *call) {
+    return bzs_script_declares_no_writes(call, true);
+}
+
 static bool is_long_text(const struct bzs_call *call) {
     enum { SHORT_BYTES_MAX = 64 * 1024 };
     return call->argv[2].size > SHORT_BYTES_MAX;
@@ -143,6 +151,7 @@ static const struct bzs_command script_commands[] = {
 const struct bzs_command bzs_commands_script[] = {
     {.name = "eval",
      .handler = run_eval,
+     .declares_no_writes = text_declares_no_writes,
      .arity = -3,
      .flags = RUNS,
      .traits = BZS_RUNS_SCRIPT,
@@ -165,6 +174,7 @@ const struct bzs_command bzs_commands_script[] = {
      .arguments = "script numkeys:integer ?*key:key ?*arg"},
     {.name = "evalsha",
      .handler = run_evalsha,
+     .declares_no_writes = digest_declares_no_writes,
      .arity = -3,
      .flags = RUNS,
      .traits = BZS_RUNS_SCRIPT,
