@@ -2,6 +2,7 @@
 
 #include "engine/bulletins.h"
 #include "engine/shared.h"
+#include "push/broadcast.h"
 
 struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
     struct bzs_session *session = call->session;
@@ -58,7 +59,9 @@ void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
     atomic_init(&session.last_ms, worker.tick_ms);
     errand->log_begin = bzs_server_log_position(worker.server);
     uint64_t reign = bzs_bulletins_enter(errand->led_reign);
+    bzs_broadcast_begin();
     handler(&call);
+    bzs_broadcast_end(&worker.server->hub);
     bzs_bulletins_stamp(worker.server);
     bzs_bulletins_enter(reign);
     errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;

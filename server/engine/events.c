@@ -77,7 +77,8 @@ void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct
 }
 
 void bzs_events_flushed(struct bzs_server *server) {
-    if (tracks(server))
+    /* The table keeps the keys of clients that have gone, even if no client tracks any more. */
+    if (tracks(server) || atomic_load(&server->hub.cached_keys.topic_count) > 0)
         bzs_effects_cause(server, &(struct bzs_effect){.happen = invalidate});
 }
 

@@ -14,10 +14,13 @@
 #include "net/loop.h"
 #include "net/settle.h"
 #include "net/sweep.h"
+#include "push/broadcast.h"
+#include "push/tracking.h"
 
 enum {
-    EVENTS_MAX = 256, /* ready sockets handled in one turn */
-    STOP_MS = 5000,   /* what a stopping loop grants clients that do not read */
+    EVENTS_MAX = 256,              /* ready sockets handled in one turn */
+    STOP_MS = 5000,                /* what a stopping loop grants clients that do not read */
+    TRACKING_EVICTIONS_MAX = 1000, /* keys forgotten in one turn after the tracking limit was lowered */
 };
 
 static struct bzs_connection *first_of(const struct bzs_link *turn_list) {
@@ -59,7 +62,8 @@ static int wait_ms(const struct bzs_loop *loop) {
     int64_t wait = INT_MAX;
     bool gathers = loop->must_sync && !atomic_load(&worker->server->syncer.busy);
     bool is_called = atomic_load(&worker->calls) != 0; /* by itself too, which wakes nobody */
-    if (gathers || is_called || !bzs_link_is_alone(&loop->leftovers))
+    bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
+    if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->leftovers))
         return 0;
     if (loop->listen_again_ms != 0)
         wait = sooner(loop, wait, loop->listen_again_ms);
@@ -103,6 +107,7 @@ static void finish(struct bzs_loop *loop, bool is_drained) {
     bzs_settle_write_out(loop);
     bzs_worker_wake_others(&loop->worker);
     bzs_settle(loop, is_drained);
+    bzs_broadcast_end(&loop->worker.server->hub);
     bzs_delivery_answer_calls(loop); /* what this turn's own commands had to tell */
     bzs_delivery_finish_too(loop);
     bzs_exchange_finish(loop);
@@ -120,8 +125,10 @@ static void turn(struct bzs_loop *loop) {
     bzs_admission_end_rest(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
         follow_server(loop);
+    bzs_broadcast_begin(); /* finish() ends the batch before it sends the replies */
     bzs_delivery_answer_calls(loop);
     run_ready(loop, events, count);
+    bzs_tracking_evict(&server->hub, TRACKING_EVICTIONS_MAX);
     bzs_sweep(loop);
     if (loop->stop_by_ms == 0 && atomic_load(&server->stopping))
         begin_stop(loop);

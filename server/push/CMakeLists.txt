@@ -7,4 +7,5 @@ target_sources(
             output_limit.c
             peer.c
             pubsub.c
+            broadcast.c
             tracking.c)

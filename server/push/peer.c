@@ -93,6 +93,17 @@ void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_messa
         bzs_peer_drop(peer);
 }
 
+void bzs_peer_invalidate(struct bzs_peer *peer, struct bzs_message *message) {
+    struct bzs_peer *redirect = bzs_peer_redirection(peer);
+    if (message == NULL)
+        bzs_peer_drop(peer);
+    else if (redirect != NULL)
+        bzs_peer_post(redirect, peer, message);
+    else
+        bzs_peer_post(peer, NULL, message);
+    bzs_peer_release(redirect);
+}
+
 void bzs_peer_redirect(struct bzs_peer *peer, struct bzs_peer *to) {
     if (to != NULL)
         bzs_peer_hold(to);

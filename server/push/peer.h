@@ -101,6 +101,12 @@ void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_messa
 /** Closes a client that cannot be told what it has to know. From any thread. */
 void bzs_peer_drop(struct bzs_peer *peer);
 
+/**
+ * Sends an invalidation to a client, or to the client that it redirects to. NULL means that there was no
+ * memory for the message: the client is closed, because it must not keep a stale value. From any thread.
+ */
+void bzs_peer_invalidate(struct bzs_peer *peer, struct bzs_message *message);
+
 /** Chooses who takes the invalidations of a client; NULL: itself. */
 void bzs_peer_redirect(struct bzs_peer *peer, struct bzs_peer *to);
 /** Who takes them, held for the caller; NULL: itself. */

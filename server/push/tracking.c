@@ -1,7 +1,6 @@
 #include "push/tracking.h"
 
-#include <string.h>
-
+#include "push/broadcast.h"
 #include "push/hub.h"
 #include "push/mailbox.h"
 
@@ -11,57 +10,29 @@ static const struct bzs_slice everybody = {"", 0};
 struct invalidation {
     struct bzs_slice key;
     uint64_t writer;
-    unsigned mode; /* BZS_TRACKING_BCAST or 0: whom the visited table is about */
     struct bzs_message *message;
 };
-
-/** Tells a client, or whom it redirects to. */
-static void tell(struct bzs_peer *peer, struct bzs_message *message) {
-    struct bzs_peer *redirect = bzs_peer_redirection(peer);
-    if (redirect != NULL)
-        bzs_peer_post(redirect, peer, message);
-    else
-        bzs_peer_post(peer, NULL, message);
-    bzs_peer_release(redirect);
-}
 
 static void tell_about(void *user, struct bzs_peer *peer) {
     struct invalidation *invalidation = user;
     unsigned flags = atomic_load(&peer->tracking);
     bool is_own = (flags & BZS_TRACKING_NOLOOP) != 0 && peer->id == invalidation->writer;
-    if ((flags & BZS_TRACKING_ON) == 0 || (flags & BZS_TRACKING_BCAST) != invalidation->mode || is_own)
+    if ((flags & BZS_TRACKING_ON) == 0 || (flags & BZS_TRACKING_BCAST) != 0 || is_own)
         return;
     if (invalidation->message == NULL)
         invalidation->message = bzs_message_of_bulks(BZS_MESSAGE_INVALIDATE, &invalidation->key, 1);
-    if (invalidation->message != NULL)
-        tell(peer, invalidation->message);
-    else
-        bzs_peer_drop(peer); /* it must not go on with a value that has changed */
-}
-
-static void tell_if_prefix(void *user, const struct bzs_topic *topic) {
-    const struct invalidation *invalidation = user;
-    struct bzs_slice prefix = bzs_topic_name(topic);
-    bool fits = prefix.size <= invalidation->key.size &&
-                (prefix.size == 0 || memcmp(prefix.data, invalidation->key.data, prefix.size) == 0);
-    if (fits)
-        bzs_topic_members(topic, tell_about, user);
+    bzs_peer_invalidate(peer, invalidation->message);
 }
 
 void bzs_tracking_invalidate(struct bzs_hub *hub, struct bzs_slice key, uint64_t writer) {
     struct invalidation invalidation = {.key = key, .writer = writer};
     bzs_topics_take(&hub->cached_keys, key, tell_about, &invalidation);
-    invalidation.mode = BZS_TRACKING_BCAST;
-    if (atomic_load(&hub->prefixes.topic_count) > 0)
-        bzs_topics_walk(&hub->prefixes, tell_if_prefix, &invalidation);
     bzs_message_release(invalidation.message);
+    bzs_broadcast_add(hub, key, writer);
 }
 
 static void tell_nothing_is_valid(void *user, struct bzs_peer *peer) {
-    if (user != NULL)
-        tell(peer, user);
-    else
-        bzs_peer_drop(peer);
+    bzs_peer_invalidate(peer, user);
 }
 
 void bzs_tracking_invalidate_all(struct bzs_hub *hub) {
@@ -76,12 +47,17 @@ static void name_victim(void *user, struct bzs_slice name) {
     invalidation->key = name;
 }
 
-/** Forgets keys until the table is within its bound. */
-static void bound_table(struct bzs_hub *hub) {
-    struct bzs_topics *table = &hub->cached_keys;
+bool bzs_tracking_is_over_limit(const struct bzs_hub *hub) {
     uint64_t most = (uint64_t)atomic_load_explicit(&hub->config->tracking_keys_max, memory_order_relaxed);
+    return most > 0 && atomic_load_explicit(&hub->cached_keys.topic_count, memory_order_relaxed) > most;
+}
+
+void bzs_tracking_evict(struct bzs_hub *hub, size_t keys_max) {
+    struct bzs_topics *table = &hub->cached_keys;
+    if (!bzs_tracking_is_over_limit(hub))
+        return;
     uint64_t random = atomic_load_explicit(&hub->random, memory_order_relaxed);
-    while (most > 0 && atomic_load_explicit(&table->topic_count, memory_order_relaxed) > most) {
+    for (size_t i = 0; i < keys_max && bzs_tracking_is_over_limit(hub); i++) {
         struct invalidation invalidation = {.writer = 0};
         random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         bool found = bzs_topics_take_any(table, random >> 32, name_victim, tell_about, &invalidation);
@@ -97,7 +73,7 @@ void bzs_tracking_remember(struct bzs_hub *hub, struct bzs_peer *peer, struct bz
     if (joined == BZS_JOIN_NO_MEMORY)
         bzs_peer_drop(peer);
     else if (joined == BZS_JOINED)
-        bound_table(hub);
+        bzs_tracking_evict(hub, 1);
 }
 
 bool bzs_tracking_start(struct bzs_hub *hub, struct bzs_peer *peer, unsigned flags,

@@ -3,8 +3,8 @@
  * @brief CLIENT TRACKING: tells clients which keys in their own caches are not valid any more.
  *
  * In the default mode the table remembers who has read which key, until the key changes once; with BCAST
- * everything that begins with a prefix is told. Keys are remembered by name only, whatever the keyspace, as
- * in Redis.
+ * everything that begins with a prefix is told (broadcast.h). Keys are remembered by name only, whatever the
+ * keyspace, as in Redis.
  *
  * Why no change is missed, whatever the threads do: a key is remembered before it is read, and a write looks
  * into the table after it has taken effect. So a read that saw the old value is found by the write, and its
@@ -41,6 +41,13 @@ void bzs_tracking_remember(struct bzs_hub *hub, struct bzs_peer *peer, struct bz
 
 /** A key has changed; `writer` is the number of the client that did it, 0: nobody. */
 void bzs_tracking_invalidate(struct bzs_hub *hub, struct bzs_slice key, uint64_t writer);
+
+/** Returns true if the table holds more keys than `tracking-table-max-keys` allows. */
+bool bzs_tracking_is_over_limit(const struct bzs_hub *hub);
+
+/** Forgets up to `keys_max` keys while the table is over its limit, and invalidates them for their readers.
+ */
+void bzs_tracking_evict(struct bzs_hub *hub, size_t keys_max);
 
 /** All keys may have changed. */
 void bzs_tracking_invalidate_all(struct bzs_hub *hub);

@@ -142,6 +142,9 @@ SCENARIOS = {
         u SUBSCRIBE __redis__:invalidate|a CLIENT TRACKING ON REDIRECT #u|a CLIENT GETREDIR|a GET k1|b SET k1 1|a GET k1
         b FLUSHALL|a CLIENT TRACKINGINFO|a CLIENT TRACKING OFF|a GET k1|b SET k1 1|b CLIENT TRACKING ON REDIRECT #u|b GET k1
         a EXPIRE k1 100|u RESET|b GET k1|a SET k1 nobody_listens|b RESET|b CLIENT TRACKINGINFO""",
+    "broadcast": """
+        b CLIENT TRACKING ON BCAST PREFIX x PREFIX y|t CLIENT TRACKING ON BCAST NOLOOP|a MSET x3 1 x1 1 z 1 x2 1 x1 2 x 1
+        a DEL x1 x2 absent|t MSET x1 1 x2 2|a MULTI + SET y2 1 + INCR y1 + INCR y1 + EXEC|a RENAME y2 y0""",
     "caching": """
         b CLIENT TRACKING ON OPTIN|b CLIENT CACHING YES + GET k1|a SET k1 1|b CLIENT CACHING YES + CLIENT ID + GET k1
         a SET k1 2|b CLIENT CACHING YES + PING + GET k1|a SET k1 3|b CLIENT CACHING YES + GET + GET k1|a SET k1 4
@@ -188,15 +191,6 @@ def normal(thing, people):
     return thing
 
 
-def split_invalidations(got):
-    """Redis gathers the keys of BCAST in one push, we push each: the keys in their order are what counts."""
-    for each in got:
-        if isinstance(each, Push) and each[0] == b"invalidate" and each[1]:
-            yield from (Push((b"invalidate", [key])) for key in each[1])
-        else:
-            yield each
-
-
 def play(server, steps, unix):
     """What everybody gets in each step."""
     people = {name: Connection(server, protocol, unix) for name, protocol in PEOPLE.items()}
@@ -221,7 +215,7 @@ def play(server, steps, unix):
         if who in people:  # Redis broadcasts at the end of a turn, which may be behind the first answer
             heard[who] += people[who].drain()
         for name in heard:
-            heard[name] = list(split_invalidations(normal(heard[name], people)))
+            heard[name] = normal(heard[name], people)
         story.append((step.strip(), heard))
     for connection in people.values():
         connection.close()
@@ -387,9 +381,56 @@ def small_table(server):
     connection = Connection(server)
     connection.ask("CONFIG", "SET", "tracking-table-max-keys", "3")
     caches_stay_true(server, rounds=20)
-    expect(int(re.search(rb"tracking_total_keys:(\d+)", connection.ask("INFO", "stats")[0]).group(1)) <= 3, "the bound")
+    expect(tracked_keys(connection) <= 3, "the bound")
     connection.ask("CONFIG", "SET", "tracking-table-max-keys", "1000000")
     connection.close()
+
+
+def tracked_keys(connection):
+    return int(re.search(rb"tracking_total_keys:(\d+)", connection.ask("INFO", "stats")[0]).group(1))
+
+
+def long_broadcast(server):
+    """A command that runs in a background thread also sends all its keys in one push."""
+    listener, writer = Connection(server, 3), Connection(server)
+    keys = sorted(b"many:%d" % i for i in range(20000))
+    listener.ask("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "many:")
+    for words in (("MSET", *(word for key in keys for word in (key, 1))), ("DEL", *keys)):
+        writer.ask(*words)
+        pushes = listener.drain()
+        expect(pushes == [(b"invalidate", keys)], "%s is announced in %d pushes" % (words[0], len(pushes)))
+    listener.close()
+    writer.close()
+
+
+def lowered_table_limit(server):
+    """A lowered limit takes effect without another read, and the reader is told each key that is forgotten."""
+    reader, admin = Connection(server, 3), Connection(server)
+    admin.ask("FLUSHALL")
+    reader.ask("CLIENT", "TRACKING", "ON")
+    for begin in range(0, 5000, 40):
+        reader.ask("MGET", *range(begin, begin + 40))
+    admin.ask("CONFIG", "SET", "tracking-table-max-keys", 10)
+    forgotten = set()
+    while len(forgotten) < 4990:
+        forgotten.update(reader.read()[1])
+    expect(0 < tracked_keys(admin) <= 10, "the table keeps as many keys as it may")
+    admin.ask("CONFIG", "SET", "tracking-table-max-keys", 1000000)
+    reader.close()
+    admin.close()
+
+
+def flush_empties_table(server):
+    """A flush also forgets the keys of clients that no longer track."""
+    reader = Connection(server, 3)
+    for flush in ("FLUSHALL", "FLUSHDB"):
+        reader.ask("CLIENT", "TRACKING", "ON")
+        reader.ask("MGET", "a", "b")
+        reader.ask("CLIENT", "TRACKING", "OFF")
+        expect(tracked_keys(reader) >= 2, "the keys are remembered")
+        reader.ask(flush)
+        expect(tracked_keys(reader) == 0, flush + " forgets them")
+    reader.close()
 
 
 def never_reading_subscriber(server):
@@ -562,6 +603,9 @@ CASES = [
     caches_stay_true,
     broadcast_caches_stay_true,
     small_table,
+    long_broadcast,
+    lowered_table_limit,
+    flush_empties_table,
     never_reading_subscriber,
     soft_limit,
     many_subscriptions,

@@ -2,6 +2,8 @@
 #include "push/tracking.h"
 
 #include "peer_fixture.h"
+#include "push/broadcast.h"
+#include "refuse_allocations.h"
 
 TestSuite(tracking, .init = peers_open, .fini = peers_close);
 
@@ -51,6 +53,46 @@ Test(tracking, broadcasts_prefixes) {
     cr_assert_str_eq(after_change_of("user:1", 0), "3:*1..$6..user:1.. ");
     cr_assert_str_eq(after_change_of("user", 0), "");
     cr_assert_str_eq(after_change_of("a user:", 0), "");
+}
+
+static void start_broadcast(unsigned index, unsigned flags, const char *prefix) {
+    start(index, BZS_TRACKING_BCAST | flags, NULL);
+    cr_assert(bzs_tracking_add_prefix(&fixture_hub, peers[index], slice_of(prefix)));
+}
+
+/* A batch is sent when the outermost one ends: sorted, without duplicates, and with NOLOOP without the keys
+ * that only the client itself changed. */
+Test(tracking, broadcasts_a_batch) {
+    start_broadcast(0, 0, "k");
+    start_broadcast(1, BZS_TRACKING_NOLOOP, "k");
+
+    bzs_broadcast_begin();
+    bzs_broadcast_begin();
+    cr_assert_str_eq(after_change_of("k2", 0), "");
+    cr_assert_str_eq(after_change_of("k2", peers[1]->id), "");
+    bzs_broadcast_end(&fixture_hub);
+    cr_assert_str_eq(after_change_of("k1", peers[1]->id), "");
+    bzs_broadcast_end(&fixture_hub);
+
+    cr_assert_str_eq(peers_mail(), "1:*2..$2..k1..$2..k2.. 2:*1..$2..k2.. ");
+}
+
+/* Whichever allocation fails, the client either learns every key or is closed. */
+Test(tracking, broadcasts_without_memory) {
+    start_broadcast(0, 0, "k");
+    for (int allowed = 0; allowed < 8; allowed++) {
+        peers[0]->dropped = false;
+        allocations_left = allowed;
+        bzs_broadcast_begin();
+        bzs_tracking_invalidate(&fixture_hub, slice_of("k1"), 0);
+        bzs_tracking_invalidate(&fixture_hub, slice_of("k2"), 0);
+        bzs_broadcast_end(&fixture_hub);
+        allocations_left = -1;
+
+        bool is_closed = peers[0]->dropped || fixture_box.has_lost;
+        const char *mail = peers_mail();
+        cr_assert(is_closed || (strstr(mail, "k1") != NULL && strstr(mail, "k2") != NULL), "%s", mail);
+    }
 }
 
 /* Another client may take the invalidations. */
