@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.21...3.25)
 
 project(
     blitzdb
-    VERSION 0.1.1
+    VERSION 0.1.2
     DESCRIPTION "An in-memory key-value database with a log"
     LANGUAGES C)
 
@@ -87,6 +87,7 @@ endfunction()
 # All that `cmake --install` takes, without tests and examples: each folder adds what it installs.
 add_custom_target(blitzdb-installed)
 
+include(lib/features.cmake)
 add_subdirectory(lib)
 foreach(part IN ITEMS SERVER DOCS EXAMPLES TESTS)
     string(TOLOWER ${part} folder)
@@ -94,6 +95,7 @@ foreach(part IN ITEMS SERVER DOCS EXAMPLES TESTS)
         add_subdirectory(${folder})
     endif()
 endforeach()
+blitzdb_report_features()
 
 if(NOT BLITZDB_INSTALL)
     return()

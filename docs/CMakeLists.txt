@@ -3,8 +3,12 @@
 # of the public API does not build.
 find_package(Doxygen QUIET)
 find_package(Python3 COMPONENTS Interpreter QUIET)
+set(has_tools FALSE)
+if(DOXYGEN_FOUND AND Python3_FOUND)
+    set(has_tools TRUE)
+endif()
+blitzdb_add_feature(reference "manual pages of the library" FOUND ${has_tools} PACKAGES "doxygen and python3")
 if(NOT DOXYGEN_FOUND)
-    message(STATUS "BlitzDB: doxygen not found, there is no target docs and no manual page of the library")
     return()
 endif()
 
@@ -23,7 +27,6 @@ add_custom_target(
     VERBATIM)
 
 if(NOT Python3_FOUND)
-    message(STATUS "BlitzDB: python3 not found, there is no manual page of the library")
     return()
 endif()
 

@@ -3,11 +3,15 @@
 #
 #     sh examples/quickstart.sh
 #
-# For Debian 12, as root or with sudo (needed only if a package is missing). What is there already is not
-# installed or built again. Everything but the build is done in a temporary directory that is removed at the
-# end. The exit status is 0 only if every answer was the expected one.
+# It is written for Debian 12 and later. It says which packages are missing and installs them, as root or with sudo,
+# without changing the sources of apt. Without root it builds what it can, and says what is missing. Everything but
+# the build is done in a temporary directory that is removed at the end. The exit status is 0 only if every reply
+# was the expected one.
 set -eu
 cd "$(dirname "$0")/.."
+
+# shellcheck source=tests/common.sh
+. tests/common.sh
 
 bin=build/release/bin
 work=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-quickstart.XXXXXX")
@@ -33,52 +37,63 @@ fail() {
 
 # ---- What is needed ----
 
-# need PROGRAM PACKAGES: notes the packages if the program is missing.
-need() {
-    command -v "$1" >/dev/null || missing="$missing $2"
+needed="$(build_packages)
+redis-tools command -v redis-cli"
+
+# Prints the names of all packages that are missing.
+all_missing() {
+    missing_packages "$needed
+libraft-dev $has_libraft"
 }
 
-install_missing() {
-    missing=
-    need cmake cmake
-    need make make
-    need cc "gcc libc6-dev"
-    need pkg-config pkg-config
-    pkg-config --exists libsodium 2>/dev/null || missing="$missing libsodium-dev"
-    pkg-config --exists luajit libmd 2>/dev/null || missing="$missing libluajit-5.1-dev libmd-dev"
-    pkg-config --exists gnutls libcrypto 2>/dev/null || missing="$missing libgnutls28-dev libssl-dev"
-    pkg-config --exists libmicrohttpd 2>/dev/null || missing="$missing libmicrohttpd-dev"
-    need redis-cli redis-tools
+install_needed() {
+    missing=$(all_missing)
     if [ -z "$missing" ]; then
-        echo "Nothing to install: cmake, make, a C compiler, pkg-config, the libraries and redis-cli are there."
+        echo "Every package is installed already."
         return
     fi
-    if [ "$(id -u)" -eq 0 ]; then
-        as_root=
-    elif sudo -n true 2>/dev/null || { [ -t 0 ] && command -v sudo >/dev/null; }; then
-        as_root=sudo
-    else
-        fail "missing packages, and neither root nor sudo to install them:$missing"
+    if ! can_be_root; then
+        echo "This user is not root and has no sudo, so these packages stay missing: $missing"
+        return
     fi
-    echo "Installing:$missing"
-    log=$work/install.log
-    # shellcheck disable=SC2086 # the list is meant to be split
-    if ! { $as_root apt-get update && $as_root env DEBIAN_FRONTEND=noninteractive \
-        apt-get install -y --no-install-recommends $missing; } >"$log" 2>&1 </dev/null; then
-        tail -n 20 "$log"
-        fail "the installation failed; these packages are needed:$missing"
-    fi
+    echo "These packages and their dependencies will be installed with apt-get: $missing"
+    $has_libraft 2>/dev/null ||
+        echo "On Debian 12 libraft-dev comes from the backports. The sources of apt are not changed for that."
+    install_missing "$needed" || fail "the installation failed; these packages are needed: $missing"
+    install_libraft || echo "libraft-dev 0.22.1 could not be installed, so the server will not form Raft groups."
+    missing=$(all_missing)
 }
 
 # ---- Build ----
 
+# With every package installed, a missing feature is an error. Otherwise CMake builds the features that it can.
 build() {
-    if ! cmake --preset release >"$work/build.log" 2>&1 ||
+    for package in $missing; do
+        case $package in
+        gcc | libc6-dev | make | cmake) fail "nothing can be built without $package. As root, install: $missing" ;;
+        esac
+    done
+    pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF
+    [ -z "$missing" ] && is_complete=ON || is_complete=OFF
+    echo "This takes a few minutes the first time."
+    if ! cmake --preset release -DBLITZDB_BUILD_SERVER="$has_server" -DBLITZDB_REQUIRE_FEATURES="$is_complete" \
+        >"$work/build.log" 2>&1 ||
         ! cmake --build --preset release --target blitzdb-installed packages -j "$(nproc)" >>"$work/build.log" 2>&1; then
         tail -n 40 "$work/build.log"
         fail "the build failed"
     fi
-    "$bin/blitzdb-server" --version
+    [ "$has_server" = OFF ] || "$bin/blitzdb-server" --version
+}
+
+list_results() {
+    echo "Programs and libraries:"
+    for file in "$bin"/blitzdb-* build/release/lib/libblitzdb*.so build/release/lib/libblitzdb.a; do
+        [ ! -e "$file" ] || echo "  $file"
+    done
+    echo
+    cat build/release/features.txt
+    [ "$has_server" = ON ] || printf '\nThe server and its tools were not built: they need libsodium-dev and pkg-config.\n'
+    [ -z "$missing" ] || printf '\nThe build is incomplete. Run this script as root to install: %s\n' "$missing"
 }
 
 # ---- The input ----
@@ -231,9 +246,7 @@ stop_server() {
 # ---- The run ----
 
 heading "1. What is needed"
-install_missing
-# shellcheck source=tests/common.sh
-(. tests/common.sh && install_libraft) || echo "Without libraft the server will form no groups."
+install_needed
 
 heading "2. Build (cmake --preset release)"
 build
@@ -243,16 +256,21 @@ heading "3. The library: load every Debian package, close, reopen, verify, snaps
 read_index
 "$bin/packages" "$work/db" "$work/index"
 
-heading "4. The server on the same database, with stock redis-cli"
-start_server
-talk_to_server
+if [ "$has_server" = ON ] && command -v redis-cli >/dev/null; then
+    heading "4. The server on the same database, with stock redis-cli"
+    start_server
+    talk_to_server
 
-heading "5. SIGKILL, start again, and everything acknowledged is there"
-kill_server
-start_server
-check_after_kill
+    heading "5. SIGKILL, start again, and everything acknowledged is there"
+    kill_server
+    start_server
+    check_after_kill
 
-heading "6. A clean end"
-stop_server
+    heading "6. A clean end"
+    stop_server
+else
+    heading "The steps with the server are left out: they need blitzdb-server and redis-cli"
+fi
 
 heading "Done in $(($(date +%s) - began)) seconds after the build: every answer was as expected"
+list_results

@@ -117,9 +117,8 @@ if(stands_alone)
             set(with_all ALL)
         endif()
         add_custom_target(amalgamation ${with_all} DEPENDS ${single}/blitzdb.c ${single}/blitzdb.h)
-    else()
-        message(STATUS "BlitzDB: python3 not found, there is no target amalgamation")
     endif()
+    blitzdb_add_feature(amalgamation "the library as a single file" FOUND ${Python3_Interpreter_FOUND} PACKAGES python3)
 endif()
 
 # A project that takes BlitzDB in with add_subdirectory() installs it only if it wants to, but for the shared library,

@@ -12,6 +12,9 @@
 #include "process/pidfile.h"
 #include "process/supervisor.h"
 
+/** The optional features, each with + if this build has it and with - if it does not. */
+static const char FEATURES[] = "features:" BZS_FEATURES;
+
 /* Exit codes beside 0, for scripts and service managers. */
 enum { EXIT_CONFIG = 1, EXIT_BIND = 2, EXIT_DATA = 3 };
 
@@ -74,6 +77,7 @@ static int run(struct bzs_config *config) {
                 strerror(errno));
         return EXIT_CONFIG;
     }
+    bzs_say(&messages, BZS_NOTICE, "BlitzDB %s is starting, %s", blitzdb_version(), FEATURES);
     messages.to_terminal = background.fd >= 0;
     int code = EXIT_CONFIG;
     int signal_fd = bzs_supervisor_catch_signals();
@@ -126,7 +130,7 @@ int main(int argc, char *argv[]) {
         result = BZS_CONFIG_FAILED;
     if (result == BZS_CONFIG_HELP || result == BZS_CONFIG_VERSION) {
         result == BZS_CONFIG_HELP ? bzs_config_print_usage(stdout)
-                                  : (void)printf("blitzdb-server %s\n", blitzdb_version());
+                                  : (void)printf("blitzdb-server %s %s\n", blitzdb_version(), FEATURES);
         code = 0;
     } else if (result == BZS_CONFIG_FAILED) {
         if (error.count == 0) /* else everything has been said */

@@ -1,5 +1,38 @@
 # shellcheck shell=sh
-# What the scripts of this folder share; sourced, not run.
+# What the scripts of this folder and examples/quickstart.sh share; sourced, not run.
+
+# Debian has two LuaJITs, and installing one removes the other together with what depends on it, such as nginx's Lua
+# module. This prints the name of the one that the machine has already, or of the original one.
+luajit_package() {
+    if dpkg-query -W -f '${Status}' libluajit2-5.1-2 2>/dev/null | grep -q 'ok installed'; then
+        echo luajit2
+    else
+        echo luajit
+    fi
+}
+
+# What a build with every feature needs beside libraft, as a list for missing_packages.
+build_packages() {
+    cat <<END
+gcc command -v cc
+libc6-dev echo '#include <stdio.h>' | cc -E -
+make command -v make
+cmake cmake --version
+pkg-config command -v pkg-config
+libsodium-dev pkg-config --exists libsodium
+lib$(luajit_package)-5.1-dev pkg-config --exists luajit
+libmd-dev pkg-config --exists libmd
+libgnutls28-dev pkg-config --exists gnutls
+libssl-dev pkg-config --exists libcrypto
+libmicrohttpd-dev pkg-config --exists libmicrohttpd
+libxxhash-dev pkg-config --exists libxxhash
+liburing-dev pkg-config --exists liburing
+libedit-dev pkg-config --exists libedit
+libncurses-dev pkg-config --exists ncursesw
+python3 test -x /usr/bin/python3
+doxygen command -v doxygen
+END
+}
 
 # missing_packages LIST: prints the Debian packages that are not there. A line of the list is a package and a
 # command that succeeds when its contents are on the machine.
@@ -9,27 +42,28 @@ missing_packages() {
     done
 }
 
+can_be_root() {
+    [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || { [ -t 0 ] && command -v sudo >/dev/null; }
+}
+
 # as_root COMMAND...: runs it as root or with sudo, and shows what it has said only if it fails.
 as_root() {
-    if [ "$(id -u)" = 0 ]; then
-        sudo=
-    elif sudo -n true 2>/dev/null || { [ -t 0 ] && command -v sudo >/dev/null; }; then
-        sudo=sudo
-    else
-        echo "Neither root nor sudo for: $*" >&2
-        return 1
-    fi
+    can_be_root || { echo "Neither root nor sudo for: $*" >&2 && return 1; }
+    [ "$(id -u)" = 0 ] && sudo= || sudo=sudo
     said=$($sudo env DEBIAN_FRONTEND=noninteractive "$@" 2>&1 </dev/null) || { echo "$said" && return 1; }
 }
 
-# install_missing LIST: installs what missing_packages prints.
+# install_missing LIST [APT_OPTION...]: installs what missing_packages prints. It never removes a package.
 install_missing() {
-    packages=$(missing_packages "$1")
+    list=$1
+    shift
+    packages=$(missing_packages "$list")
     [ -n "$packages" ] || return 0
     echo "== installing $packages"
+    as_root apt-get "$@" update -q || return 1
     # shellcheck disable=SC2086 # words are wanted
-    as_root apt-get update -q && as_root apt-get install -y -q --no-install-recommends $packages || return 1
-    packages=$(missing_packages "$1")
+    as_root apt-get "$@" install -y -q --no-install-recommends --no-remove $packages || return 1
+    packages=$(missing_packages "$list")
     [ -z "$packages" ] || { echo "Still missing after the installation: $packages" >&2 && return 1; }
 }
 
@@ -42,10 +76,12 @@ sources_of_machine() {
         awk -v name="$codename" '$3 == "main" && ($2 == name || index($2, name "-") == 1) { print $1, $2 }' | sort -u
 }
 
-# Installs a libraft that is new enough: from the backports, at the address of the machine's release, if that has none.
-install_libraft() {
-    has_libraft="pkg-config --atleast-version=0.22.1 raft"
-    ! $has_libraft || return 0
+has_libraft="pkg-config --atleast-version=0.22.1 raft"
+
+# Installs a libraft that is new enough. If the machine's release has none, it comes from the backports at the same
+# address. apt learns of that suite from a temporary folder only, so the machine's sources and lists stay as they are.
+install_libraft() (
+    ! $has_libraft 2>/dev/null || return 0
     as_root apt-get update -q || return 1
     offered=$(LC_ALL=C apt-cache policy libraft-dev | sed -n 's/^ *Candidate: \([0-9]\)/\1/p')
     if dpkg --compare-versions "$offered" ge 0.22.1; then
@@ -54,15 +90,20 @@ install_libraft() {
     fi
     release=$(sources_of_machine | awk '$2 !~ /-/' | head -n 1)
     [ -n "$release" ] || { echo "apt has no package source of the machine's own release" >&2 && return 1; }
-    if ! sources_of_machine | grep -q -e '-backports$'; then
-        list=/etc/apt/sources.list.d/blitzdb-backports.list
-        echo "== adding $list, for libraft"
-        # shellcheck disable=SC2016 # the inner shell fills them in
-        as_root sh -c 'echo "$1" >"$2"' sh "deb $release-backports main" "$list" || return 1
-        as_root apt-get update -q || { as_root rm "$list"; return 1; }
+    backport="libraft-dev/${release#* }-backports $has_libraft"
+    if sources_of_machine | grep -q -e '-backports$'; then
+        install_missing "$backport"
+        return
     fi
-    install_missing "libraft-dev/${release#* }-backports $has_libraft"
-}
+    apt=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-apt-XXXXXX") || return 1
+    trap 'as_root rm -rf "$apt"' EXIT
+    trap 'exit 1' HUP INT TERM
+    chmod 755 "$apt"
+    mkdir -p "$apt/lists/partial"
+    { cat /etc/apt/sources.list 2>/dev/null || true; printf '\ndeb %s-backports main\n' "$release"; } >"$apt/sources.list"
+    install_missing "$backport" -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::State::Lists=$apt/lists" \
+        -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
+)
 
 # attribute NAME FILE: a number from the first line of a JUnit report that has it.
 attribute() {

@@ -13,35 +13,20 @@ cd "$(dirname "$0")/.." || exit 1
 
 # What is asked for on the machine, and the Debian package that has it.
 needed="
-gcc command -v cc
+$(build_packages)
 g++ command -v c++
 musl-tools command -v musl-gcc
-libc6-dev echo '#include <stdio.h>' | cc -E -
-make command -v make
-cmake cmake --version
 meson command -v meson
 git command -v git
-pkg-config command -v pkg-config
 libcriterion-dev pkg-config --exists criterion
-libsodium-dev pkg-config --exists libsodium
-libluajit-5.1-dev pkg-config --exists luajit
-libmd-dev pkg-config --exists libmd
-libmicrohttpd-dev pkg-config --exists libmicrohttpd
-libgnutls28-dev pkg-config --exists gnutls
-libssl-dev pkg-config --exists libcrypto
 openssl command -v openssl
-liburing-dev pkg-config --exists liburing
-libxxhash-dev pkg-config --exists libxxhash
-libedit-dev pkg-config --exists libedit
 prometheus command -v promtool
 prometheus-redis-exporter command -v prometheus-redis-exporter
 libhiredis-dev pkg-config --exists hiredis
 binutils command -v nm
-python3 test -x /usr/bin/python3
 python3-redis /usr/bin/python3 -c 'import redis'
 python3-rq /usr/bin/python3 -c 'import rq'
 python3-pip /usr/bin/python3 -m pip --version
-git git --version
 python3-cffi /usr/bin/python3 -c 'import cffi, pycparser'
 php-redis command -v php && php -r 'new Redis;'
 php-cli command -v php
@@ -58,7 +43,6 @@ systemd command -v systemd-analyze
 strace command -v strace
 valgrind command -v valgrind
 tmux command -v tmux
-libncurses-dev pkg-config --exists ncursesw
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
 clang command -v clang
@@ -72,9 +56,8 @@ node-typescript test -x /usr/bin/tsc
 chromium command -v chromium
 chromium-driver command -v chromedriver
 python3-selenium /usr/bin/python3 -c 'import selenium'
-doxygen command -v doxygen
 doxygen-awesome-css test -f /usr/share/doxygen-awesome-css/doxygen-awesome.css
-luajit command -v luajit
+$(luajit_package) command -v luajit
 luarocks command -v luarocks
 nodejs command -v node
 npm command -v npm

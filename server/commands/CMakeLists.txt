@@ -96,10 +96,7 @@ target_sources(
             server/lightning.c)
 
 # xxHash makes the digests of DIGEST, IFDEQ and IFDNE. Without it the server refuses these, and says why.
-pkg_check_modules(xxhash QUIET IMPORTED_TARGET GLOBAL libxxhash>=0.8)
 target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_XXHASH=$<BOOL:${xxhash_FOUND}>)
 if(xxhash_FOUND)
     target_link_libraries(blitzdb_server_core PRIVATE PkgConfig::xxhash)
-else()
-    message(STATUS "BlitzDB: xxHash (libxxhash-dev) not found, digests of blitzdb-server are off")
 endif()

@@ -6,10 +6,7 @@ target_sources(
             connection_input.c)
 
 # With liburing, many sockets are served by one system call.
-pkg_check_modules(uring QUIET IMPORTED_TARGET GLOBAL liburing>=2.2)
 if(uring_FOUND)
     target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_URING)
     target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::uring)
-else()
-    message(STATUS "BlitzDB: liburing (liburing-dev) not found, blitzdb-server makes a system call for each socket")
 endif()

@@ -74,11 +74,9 @@ if(LMDB_INCLUDE AND LMDB_LIBRARY AND SQLITE_INCLUDE AND SQLITE_LIBRARY)
     add_peer_to(bench_queries SQLITE queries_sqlite.cc)
 endif()
 
-# The floor of the network path, if somebody has one beside the project.
-set(BENCH_NETWORK_FLOOR "" CACHE FILEPATH "Source of a responder that only counts commands")
-if(BENCH_NETWORK_FLOOR)
-    add_executable(network_floor ${BENCH_NETWORK_FLOOR})
-endif()
+# A responder without a database, which shows what the network alone costs.
+add_executable(network_floor network_floor.c)
+target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)
 
 # The same responder on io_uring instead of epoll, where liburing is there.
 find_library(BENCH_URING uring)

@@ -75,18 +75,13 @@ redis=$peers/redis/bin/redis-server
 valkey=$peers/valkey/bin/valkey-server
 [ -x "$redis" ] || redis=$(command -v redis-server)
 
-# A responder that shows what the network alone costs may lie beside the project.
-floor=../shared/bench/network_floor.c
-set -- -DCMAKE_BUILD_TYPE=Release
-[ ! -f "$floor" ] || set -- "$@" "-DBENCH_NETWORK_FLOOR=$(realpath "$floor")"
-
 build=build/bench
 echo "== building"
 mkdir -p "$build" "$results"
 build_all() {
-    cmake -S tests/bench -B "$build" "$@" && cmake --build "$build" --parallel "$(nproc)"
+    cmake -S tests/bench -B "$build" -DCMAKE_BUILD_TYPE=Release && cmake --build "$build" --parallel "$(nproc)"
 }
-if ! build_all "$@" >"$build/output.txt" 2>&1; then
+if ! build_all >"$build/output.txt" 2>&1; then
     tail -n 60 "$build/output.txt"
     exit 1
 fi
@@ -105,9 +100,8 @@ measure() {
 
 measure_servers() {
     set -- --server "$build/bin/blitzdb-server" --benchmark "$build/bin/blitzdb-benchmark" --dir "$build" \
-        --redis "$redis" "$@"
+        --redis "$redis" --floor "$build/bin/network_floor" "$@"
     [ ! -x "$valkey" ] || set -- "$@" --valkey "$valkey"
-    [ ! -x "$build/bin/network_floor" ] || set -- "$@" --floor "$build/bin/network_floor"
     measure server /usr/bin/python3 tests/bench/bench_server.py "$@"
 }
 

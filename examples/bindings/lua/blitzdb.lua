@@ -28,7 +28,7 @@ local SMALL, LARGE, SCAN_BYTES = 4096, 1048576, 65536
 
 local NAME = "libblitzdb.so.0.1" -- of every version
 
-local blitzdb = { VERSION = "0.1.1" } -- of the library that this is made for; later ones have all of it, too
+local blitzdb = { VERSION = "0.1.2" } -- of the library that this is made for; later ones have all of it, too
 
 -- Numbers for names.
 local CONDITIONS = { any = 0, absent = 1, present = 2, equal = 3 }

@@ -3,7 +3,7 @@
 
 const koffi = require('koffi');
 
-const VERSION = '0.1.1'; // of the library that this is made for; later ones have all of it, too
+const VERSION = '0.1.2'; // of the library that this is made for; later ones have all of it, too
 const NAME = 'libblitzdb.so.0.1'; // of every version
 
 const INVALID = -4;

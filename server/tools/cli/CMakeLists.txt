@@ -1,8 +1,6 @@
 # Talks to a server, or runs one in its own process to open a directory. Line editing is libedit's; without it the
 # program is not built.
-pkg_check_modules(edit QUIET IMPORTED_TARGET libedit)
 if(NOT edit_FOUND)
-    message(STATUS "BlitzDB: libedit (libedit-dev) not found, blitzdb-cli is off")
     return()
 endif()
 

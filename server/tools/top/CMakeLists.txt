@@ -1,7 +1,5 @@
 # Shows what a server of the Redis protocol is doing. All but the screen is a library for the tests.
-pkg_check_modules(ncursesw QUIET IMPORTED_TARGET ncursesw)
 if(NOT ncursesw_FOUND)
-    message(STATUS "BlitzDB: ncurses (libncurses-dev) not found, blitzdb-top is off")
     return()
 endif()
 

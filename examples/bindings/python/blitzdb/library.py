@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from .errors import BY_STATUS, INVALID, INVALID_TEXT, Error, LibraryError
 
-__version__ = "0.1.1"  # of the BlitzDB this binding came with
-VERSION = (0, 1, 1)  #: the version this binding is made for; later ones have all of it, too
+__version__ = "0.1.2"  # of the BlitzDB this binding came with
+VERSION = (0, 1, 2)  #: the version this binding is made for; later ones have all of it, too
 NAME = "libblitzdb.so.0.1"  #: of every version
 
 
