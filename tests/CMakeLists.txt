@@ -30,10 +30,13 @@ find_program(BLITZDB_CXX NAMES c++ g++ clang++ DOC "C++ compiler for the tests o
 # What a test links if it serves its own database.
 set(serving_libraries blitzdb::serve blitzdb::blitzdb blitzdb_test_support PkgConfig::hiredis blitzdb_warnings)
 
+configure_file(seed.cmake.in seed.cmake @ONLY)
+set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/seed.cmake)
+
 # The long tests, longest first. They start before the others, so that no processor waits for one of them at the end
 # (CTest knows the durations only from its second run on). They have the label "long", which `run.sh quick` leaves out.
 set(long_tests
-    integration/end_to_end debian/packages stress/recovery_stress integration/soak integration/crossfire crash/kill
+    integration/end_to_end debian/packages stress/recovery_stress integration/soak_descriptors integration/crossfire crash/kill
     integration/failover integration/faults_strace package/subdirectory crash/power_loss
     model/spin crash/sync_mutants crash/fault_sweep integration/bad_inputs integration/pushes crash/corruption_sweep
     style/lint stress/commit_stress stress/linearizability stress/database_stress crash/call_sweep crash/command_sweep

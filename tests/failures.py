@@ -22,15 +22,16 @@ def repeating(preset: str, name: str, output: str, prefix: list[str]) -> str:
 
 
 def main(preset: str, *prefix: str) -> None:
-    """Prints one part for each failed test."""
+    """Prints one part for each test that failed or was skipped."""
     for test in ElementTree.parse(f"build/{preset}/junit.xml").iter("testcase"):
-        if test.get("status") != "fail":
+        if test.get("status") == "run":
             continue
         name = test.get("name", "")
         output = (test.findtext("system-out") or "").rstrip()
         command = repeating(preset, name, output, list(prefix))
         seconds = float(test.get("time", 0))
-        print(f"== {preset}: {name} failed after {seconds:.0f} s\n{output}\n== repeat it: {command}")
+        outcome = f"failed after {seconds:.0f} s" if test.get("status") == "fail" else "was skipped"
+        print(f"== {preset}: {name} {outcome}\n{output}\n== repeat it: {command}")
 
 
 if __name__ == "__main__":

@@ -5,6 +5,9 @@
 # tested while the next ones are built. A second run installs and builds nothing twice. Behind the tests of a preset
 # stands what each failed one printed, with the command that repeats it alone. The last lines say for each preset how
 # many tests passed.
+#
+# `sh tests/run.sh quick` is for the inner loop: it builds preset dev and leaves out the tests with the label "long".
+# Where the variable CI is set, a skipped test counts as a failure.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 
@@ -99,7 +102,10 @@ note() {
 build() {
     case $1 in
     docs) cmake --preset dev -B build/docs && cmake --build build/docs --target docs ;;
-    *) cmake --preset "$1" -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld && cmake --build --preset "$1" --parallel "$jobs" ;;
+    *)
+        cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld &&
+            cmake --build --preset "$1" --parallel "$jobs"
+        ;;
     esac
 }
 
@@ -120,8 +126,8 @@ run_tests() {
     if [ "$1" = tsan ] && setarch "$(uname -m)" -R true 2>/dev/null; then
         fixed_addresses="setarch $(uname -m) -R"
     fi
-    # shellcheck disable=SC2086 # a command of words, or none
-    $fixed_addresses ctest --test-dir "build/$1" --parallel $((jobs + 1)) --output-junit junit.xml </dev/null
+    # shellcheck disable=SC2086 # both are lists of words, or empty
+    $fixed_addresses ctest --test-dir "build/$1" --parallel $((jobs + 1)) $selection --output-junit junit.xml </dev/null
     status=$?
     if [ ! -f "$report" ]; then
         note "$1" 0 1 " (ctest made no report)"
@@ -130,6 +136,10 @@ run_tests() {
     all=$(attribute tests "$report")
     bad=$(attribute failures "$report")
     left_out=$(($(attribute skipped "$report") + $(attribute disabled "$report")))
+    if [ -n "${CI:-}" ]; then
+        bad=$((bad + left_out))
+        left_out=0
+    fi
     [ "$status" = 0 ] || [ "$bad" != 0 ] || bad=1
     [ "$left_out" = 0 ] && text= || text=", $left_out skipped"
     note "$1" $((all - bad - left_out)) "$bad" "$text"
@@ -154,12 +164,17 @@ finish() {
     esac
 }
 
+selection=
+if [ "$*" = quick ]; then
+    selection="--label-exclude long"
+    set -- dev
+fi
 [ $# -gt 0 ] || set -- dev
 for name; do
     case $name in
     dev | asan | tsan | release | clang | docs) ;;
     *)
-        echo "usage: sh tests/run.sh [dev|asan|tsan|release|clang|docs]..." >&2
+        echo "usage: sh tests/run.sh [dev|asan|tsan|release|clang|docs]... or sh tests/run.sh quick" >&2
         exit 2
         ;;
     esac

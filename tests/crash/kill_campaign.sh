@@ -38,7 +38,7 @@ longest=0
 runs=0
 while [ "$left" -gt 0 ]; do
     [ "$step" -le "$left" ] || step=$left
-    "$program" "$limit" "$step" >"$output" || {
+    "$program" "$limit" "$step" ${TEST_SEED:+--seed $((TEST_SEED + runs))} >"$output" || {
         status=$?
         cat "$output"
         exit $status

@@ -12,7 +12,7 @@ set -u
 }
 program=$1
 seconds=$2
-seed=${3:-$(date +%s)}
+seed=${3:-${TEST_SEED:-$(date +%s)}}
 jobs=$(nproc 2>/dev/null || echo 1)
 folder=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-power-XXXXXX") || exit 2
 trap 'rm -rf "$folder"' EXIT

@@ -11,8 +11,8 @@ Reads the mutants (see sync_mutants.c), gives the addresses of their sites names
   - tries every mutant, in as many processes as there are processors, but those that are known to change nothing
     that could ever be seen: EQUIVALENT, below, with the reason for each.
 
-With --share N only every N-th mutant is tried, beginning with one that the seed chooses; the default seed is the
-time, so that all of them have their turn.
+With --share N only every N-th mutant is tried, beginning with one that the seed chooses; the default seed is
+TEST_SEED or else the time, so that all of them have their turn.
 
 The last line is `sync mutants killed K/K`. Exit status 1 if one survives or a call is not reached, 77 if addr2line
 is missing or the library has no names.
@@ -234,7 +234,7 @@ def main():
     parser.add_argument("--program", required=True)
     parser.add_argument("--library", required=True)
     parser.add_argument("--source", required=True, type=Path)
-    parser.add_argument("--seed", default=str(int(time.time())))
+    parser.add_argument("--seed", default=os.environ.get("TEST_SEED") or str(int(time.time())))
     parser.add_argument("--share", type=int, default=1)
     parser.add_argument("--length", default="3")
     parser.add_argument("--verbose", action="store_true")

@@ -186,9 +186,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     endif()
     blitzdb_add_script(
         integration 600 crossfire ${BLITZDB_PYTHON} ${scripts}/crossfire.py ${server} --batches ${batches})
-    # A script for hours, for a moment.
+    # Two seconds of the soak test show leaked descriptors. Memory and latency need a run of an hour.
     blitzdb_add_script(
-        integration 600 soak ${BLITZDB_PYTHON} ${scripts}/soak.py ${server} --seconds 2 --interval 1)
+        integration 600 soak_descriptors ${BLITZDB_PYTHON} ${scripts}/soak.py ${server} --seconds 2 --interval 1
+        --descriptors-only)
 
     # systemd_unit.sh is not here: it is run by hand, because it needs root and a systemd of its own.
 

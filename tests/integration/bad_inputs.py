@@ -23,6 +23,7 @@ import tempfile
 sys.dont_write_bytecode = True
 import side_by_side  # noqa: E402
 from command_stream import Generator, encode, encode_inline  # noqa: E402
+from seed import default_seed  # noqa: E402
 
 MAX, MIN = "9223372036854775807", "-9223372036854775808"
 
@@ -226,7 +227,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--server", required=True)
     parser.add_argument("--redis", default="redis-server", help="the reference, Redis 7.0")
-    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
+    parser.add_argument("--seed", type=int, default=default_seed())
     parser.add_argument("--commands", type=int, default=20_000, help="of the stream that is cut")
     options = parser.parse_args()
     directory = tempfile.mkdtemp(prefix="blitzdb-bad-inputs-")

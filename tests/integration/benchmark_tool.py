@@ -18,6 +18,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import threading
 
 from redis_process import RedisProcess
@@ -302,7 +303,7 @@ def check_redis(tool):
     """Redis understands it as well."""
     if shutil.which("redis-server") is None:
         print("redis-server is not installed")
-        return
+        sys.exit(77)
     with stopped_at_end(RedisProcess("--bind", "127.0.0.1", port=free_port())) as server:
         check_counts(tool, server)
         check_rate(tool, server)
@@ -314,7 +315,7 @@ def check_redis(tool):
 def check_memcached(tool):
     if shutil.which("memcached") is None:
         print("memcached is not installed")
-        return
+        sys.exit(77)
     with stopped_at_end(Memcached()) as server:
         where = ["-p", server.port, "-r", KEYS, "--protocol", "memcached"]
         done = tool.measure(0, *where, "--fill", "-n", 4000, "--verify", "-P", 8, "-d", "1-500", "--idle", 5)

@@ -22,6 +22,7 @@ sys.dont_write_bytecode = True
 from attack_tools import Attackers, storm_once  # noqa: E402
 from collection_stream import CollectionGenerator  # noqa: E402
 from command_stream import Generator  # noqa: E402
+from seed import default_seed  # noqa: E402
 from server_process import ServerProcess, free_port  # noqa: E402
 from wire import ask, connect, encode, expect  # noqa: E402
 
@@ -116,7 +117,7 @@ def main():
     parser.add_argument("--server", required=True)
     parser.add_argument("--batches", type=int, default=60, help="of each client")
     parser.add_argument("--clients", type=int, default=6)
-    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
+    parser.add_argument("--seed", type=int, default=default_seed())
     options = parser.parse_args()
     print("seed %d" % options.seed, flush=True)
     http_port = free_port()

@@ -17,7 +17,6 @@ DELIBERATE, which is checked too. The first difference is printed with the seed,
 """
 
 import argparse
-import random
 import re
 import shutil
 import sys
@@ -28,6 +27,7 @@ from collection_run import CollectionRun  # noqa: E402
 from collection_stream import CollectionGenerator  # noqa: E402
 from command_stream import Generator, encode, fixed_commands  # noqa: E402
 from redis_process import need_redis, redis_release  # noqa: E402
+from seed import default_seed  # noqa: E402
 from side_by_side import Difference, Run, start_servers  # noqa: E402
 from stream_run import StreamGenerator, StreamRun  # noqa: E402
 
@@ -259,7 +259,7 @@ def main():
     parser.add_argument("--server", required=True, help="path of blitzdb-server")
     parser.add_argument("--redis", default="redis-server", type=need_redis, help="the reference, Redis 7.0 or 8.8")
     parser.add_argument("--commands", type=int, default=100_000)
-    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
+    parser.add_argument("--seed", type=int, default=default_seed())
     parser.add_argument("--only", choices=("StringRun", "CollectionRun", "StreamRun"))
     options = parser.parse_args()
 

@@ -2,14 +2,14 @@
 """A server under mixed load for hours: does it grow, lose descriptors, or get slower?
 
     soak.py --server build/release/bin/blitzdb-server [--seconds 28800] [--interval 60] [--growth PERCENT]
-        [--rest SECONDS]
+        [--rest SECONDS] [--descriptors-only]
 
 Two processes work on a set of keys that stays the same size on average (SET, GET, DEL, EXPIRE, INCR, APPEND, MULTI,
 values up to 100 KiB), one on collections (the stream of differential.py, fields that expire, pops that wait), one
 subscribes and publishes, one opens and closes connections, some in the middle of a command, one asks for snapshots and
 INFO, and one measures the latency of GET. Every interval prints a line. At the end there must be as many descriptors as
-before. A run of an hour or more is judged by its second half: memory must not have grown by more than --growth percent
-an hour, and the median latency must not have doubled.
+before. In the second half of the run, memory must not have grown by more than --growth percent an hour, and the median
+latency must not have doubled. That takes at least an hour to tell, so a shorter run needs --descriptors-only.
 """
 
 import argparse
@@ -114,17 +114,13 @@ def slope_per_hour(samples):
 
 def judge(samples, options):
     half = samples[len(samples) // 2 :]
-    if len(samples) < 4:
-        print("too short to tell anything of memory and latency: four intervals at least")
-        return
     slope = 100 * slope_per_hour([(seconds, used) for seconds, used, _, _ in half])
     medians = [median for _, _, _, median in samples]
     first, last = sorted(medians[: len(medians) // 2]), sorted(medians[len(medians) // 2 :])
     drift = percentile(last, 0.5) / percentile(first or last, 0.5)
     print("memory %+.2f %% an hour in the second half, latency x %.2f" % (slope, drift))
-    if options.seconds >= JUDGED_S:
-        expect(drift <= 2, "the latency has doubled")
-        expect(slope <= options.growth, "the memory grows")
+    expect(drift <= 2, "the latency has doubled")
+    expect(slope <= options.growth, "the memory grows")
 
 
 def watch(server, options):
@@ -150,7 +146,8 @@ def watch(server, options):
     while int(client.info("clients")["connected_clients"]) > 1:
         a_moment()
     wait_until(lambda: descriptors(server) <= open_before, "the descriptors are back")
-    judge(samples, options)
+    if not options.descriptors_only:
+        judge(samples, options)
     client.close()
     server.stop()
 
@@ -162,7 +159,10 @@ def main():
     parser.add_argument("--interval", type=float, default=60)
     parser.add_argument("--growth", type=float, default=1.0, help="percent of memory an hour")
     parser.add_argument("--rest", type=float, default=0, help="seconds of rest between rounds of the load")
+    parser.add_argument("--descriptors-only", action="store_true", help="judge neither memory nor latency")
     options = parser.parse_args()
+    if not options.descriptors_only and options.seconds < max(JUDGED_S, 4 * options.interval):
+        parser.error("judging memory and latency takes an hour and four intervals; run longer or add --descriptors-only")
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     server = ServerProcess(options.server, "--dir", "DATA", "--appendonly", "yes", "--save", "")
     try:

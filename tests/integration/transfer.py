@@ -24,6 +24,7 @@ import time
 
 sys.dont_write_bytecode = True  # nothing of a run stays in the source tree
 from redis_process import RedisProcess, redis_release  # noqa: E402
+from seed import default_seed  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
@@ -728,7 +729,7 @@ def main():
     parser.add_argument("--keys", type=int, default=20000)
     parser.add_argument("--collections", type=float, default=0.05, help="their share of the keys")
     parser.add_argument("--large-mib", type=int, default=2, help="size of the largest hash")
-    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(2**32))
+    parser.add_argument("--seed", type=int, default=default_seed())
     parser.add_argument("cases", nargs="*", help="names of cases; all without")
     options = parser.parse_args()
     options.server, options.cli = os.path.abspath(options.server), os.path.abspath(options.cli)

@@ -2,12 +2,12 @@
 # Checks the models of this folder with spin: run.sh [CC [SHARE]]
 #
 # For each model all states are visited: no assertion fails, and nobody waits for ever. Then every mutant, an
-# error put into the model, must be found; with SHARE every SHARE-th one, beginning with one that the time chooses.
+# error put into the model, must be found; with SHARE every SHARE-th one, beginning with one that TEST_SEED or the time chooses.
 # The last line sums up; the exit status is 77 without spin.
 set -eu
 cc=${1:-cc}
 share=${2:-1}
-turn=$(date +%s)
+turn=${TEST_SEED:-$(date +%s)}
 folder=$(cd "$(dirname "$0")" && pwd)
 command -v spin >/dev/null || exit 77
 

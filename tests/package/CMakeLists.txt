@@ -23,3 +23,7 @@ blitzdb_add_script(package 600 headers sh ${CMAKE_CURRENT_SOURCE_DIR}/check_head
 blitzdb_add_script(
     package 600 ffi ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_ffi.py $<TARGET_FILE:blitzdb>
     ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR}/include ${PROJECT_BINARY_DIR}/include)
+if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
+    blitzdb_add_script(package 300 features sh ${CMAKE_CURRENT_SOURCE_DIR}/check_features.sh ${PROJECT_SOURCE_DIR}
+                       ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
+endif()

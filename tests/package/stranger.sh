@@ -4,7 +4,9 @@
 # debootstrap makes the Debian in FOLDER/root, from the package source of this machine; a root that is there already is
 # used again. It is never changed: the commands run in an overlay of it, with a copy of this tree, as root, in
 # namespaces that end with them. docs/contributing.md says which blocks of the README are run. Without FOLDER
-# everything is in a temporary folder. It needs root, debootstrap and the network, and takes minutes.
+# everything is in a temporary folder. Afterwards every program and feature must be there, and the sources of apt must
+# be unchanged. With LUAJIT=luajit2 the root has nginx's Lua module, and with it the other LuaJIT, from the start.
+# It needs root, debootstrap and the network, and takes minutes.
 set -eu
 
 source=$(cd "$(dirname "$0")/../.." && pwd)
@@ -35,16 +37,36 @@ make_root() {
 configure_apt() {
     mark=
     trusts_all && mark="[trusted=yes] "
-    sources_of_machine | while read -r uri suite; do
+    sources_of_machine | grep -v -e '-backports$' | while read -r uri suite; do
         echo "deb $mark$uri $suite main"
     done >"$1/etc/apt/sources.list"
     apt-config dump | grep -iE '^Acquire::(https?|ftp)::.*Proxy' >"$1/etc/apt/apt.conf.d/90machine" || true
 }
 
-# What is run: the text of all sh blocks, each command shown.
+# Prints the text of all sh blocks.
 commands_of() {
-    printf 'set -eux\nexport DEBIAN_FRONTEND=noninteractive\ncd /srv/blitzdb\n'
     awk '/^```sh$/ { on = 1; next } /^```/ { on = 0; next } on' "$1"
+}
+
+# The script that runs in the root: the commands of the README, and what must hold after them.
+script_of() {
+    printf 'set -eux\nexport DEBIAN_FRONTEND=noninteractive\ncd /srv/blitzdb\ncp -a /etc/apt /srv/apt\n'
+    [ "${LUAJIT:-}" != luajit2 ] ||
+        echo 'apt-get update -qq && apt-get install -y -qq --no-install-recommends libnginx-mod-http-lua >/dev/null'
+    commands_of "$1"
+    cat <<'END'
+diff -r -x apt.conf.d /srv/apt /etc/apt
+test -z "$(find /var/lib/apt/lists -name '*backports*')" || grep -rq backports /srv/apt
+for program in server cli top check benchmark crashtest; do
+    blitzdb-$program --version
+done
+for feature in scripts tls libcrypto groups http digest io_uring; do
+    blitzdb-server --version | grep -qw -e "+$feature"
+done
+test "$(blitzdb-cli --dir /srv/scripts EVAL "return redis.call('DIGEST', 'absent') or 'ran'" 0)" = ran
+test -f /usr/local/share/man/man3/libblitzdb.3
+END
+    [ "${LUAJIT:-}" != luajit2 ] || echo "dpkg -s libnginx-mod-http-lua | grep -q 'ok installed'"
 }
 
 enter() {
@@ -59,7 +81,7 @@ enter() {
     mkdir "$root/srv/blitzdb"
     copy_tree "$source" "$root/srv/blitzdb"
     cp /etc/resolv.conf /etc/hosts "$root/etc"
-    commands_of "$source/README.md" >"$root/srv/path.sh"
+    script_of "$source/README.md" >"$root/srv/path.sh"
     chroot "$root" env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
         sh /srv/path.sh </dev/null
 }
@@ -68,7 +90,7 @@ if [ "${1:-}" = --enter ]; then
     enter "$2"
     exit
 fi
-count=$(commands_of "$source/README.md" | tail -n +4 | grep -c .) || { echo "README.md has no sh block" && exit 1; }
+count=$(commands_of "$source/README.md" | grep -c .) || { echo "README.md has no sh block" && exit 1; }
 if [ $# -gt 0 ]; then
     mkdir -p "$1"
     folder=$(cd "$1" && pwd)

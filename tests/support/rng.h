@@ -32,10 +32,10 @@ static inline uint64_t rng_below(struct rng *rng, uint64_t bound) {
     return rng_next(rng) % bound;
 }
 
-/** The seed of a run: the text given (an argument, may be NULL), else BLITZDB_TEST_SEED, else the clock. */
+/** The seed of a run: the text given (an argument, may be NULL), else TEST_SEED, else the clock. */
 static inline uint64_t rng_seed(const char *text) {
     if (text == NULL)
-        text = getenv("BLITZDB_TEST_SEED");
+        text = getenv("TEST_SEED");
     if (text != NULL && *text != '\0')
         return strtoull(text, NULL, 0);
     struct timespec now;

@@ -31,7 +31,7 @@ static void is_status(blitzdb_status status, blitzdb_status expected, int line) 
 }
 
 static void begin(void) {
-    if (getenv("BLITZDB_TEST_SEED") != NULL)
+    if (getenv("TEST_SEED") != NULL)
         rng.state = rng_seed(NULL);
     mem_env_keep_mappings();
     for (unsigned i = 0; i < MEMBERS; i++) {

@@ -35,7 +35,7 @@ static blitzdb_status reopen(blitzdb **handle, struct mem_env *env, const char *
 }
 
 static void begin(void) {
-    if (getenv("BLITZDB_TEST_SEED") != NULL)
+    if (getenv("TEST_SEED") != NULL)
         rng.state = rng_seed(NULL);
     mem_env_keep_mappings();
     disk = mem_env_create(1);

@@ -93,7 +93,7 @@ static void remove_key(blitzdb *handle, struct expected *key) {
 static const struct expected *use_at_random(void) {
     static struct expected keys[KEYS_MAX];
     uint64_t seed = rng_seed(NULL);
-    fprintf(stderr, "db_string: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
+    fprintf(stderr, "db_string: TEST_SEED=%llu\n", (unsigned long long)seed);
     struct rng rng = {seed};
     invent_keys(&rng, keys);
     for (unsigned step = 0; step < 20000; step++) {

@@ -174,7 +174,7 @@ static void check_reads_back(double number) {
 /* Random bit patterns and random short decimals read back as the same double. */
 Test(format_double, reads_back) {
     struct rng rng = {rng_seed(NULL)};
-    fprintf(stderr, "BLITZDB_TEST_SEED=%llu\n", (unsigned long long)rng.state);
+    fprintf(stderr, "TEST_SEED=%llu\n", (unsigned long long)rng.state);
     for (int i = 0; i < 50000; i++) {
         const uint64_t bits = rng_next(&rng);
         double number;

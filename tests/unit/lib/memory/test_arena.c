@@ -268,7 +268,7 @@ Test(arena, reset) {
 Test(arena, random_use) {
     static struct block blocks[3000];
     uint64_t seed = rng_seed(NULL);
-    fprintf(stderr, "arena random_use: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
+    fprintf(stderr, "arena random_use: TEST_SEED=%llu\n", (unsigned long long)seed);
     struct rng rng = {seed};
     for (int step = 0; step < 60000; step++) {
         struct block *block = &blocks[rng_below(&rng, COUNT_OF(blocks))];

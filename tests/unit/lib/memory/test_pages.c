@@ -50,7 +50,7 @@ static void use_at_random(size_t page_size) {
     kernel_set_page_size(page_size);
     open_arena();
     uint64_t seed = rng_seed(NULL);
-    fprintf(stderr, "pages: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
+    fprintf(stderr, "pages: TEST_SEED=%llu\n", (unsigned long long)seed);
     struct rng rng = {seed};
     for (unsigned step = 0; step < 20000; step++) {
         unsigned i = (unsigned)rng_below(&rng, step < 15000 ? BLOCKS : BLOCKS / 10);

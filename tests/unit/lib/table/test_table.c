@@ -234,7 +234,7 @@ static void random_step(struct rng *rng, uint32_t keys, unsigned insert_percent)
 /* Random changes against the model, in tables that grow, stay and shrink. */
 Test(table, random_use) {
     uint64_t seed = rng_seed(NULL);
-    fprintf(stderr, "table random_use: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
+    fprintf(stderr, "table random_use: TEST_SEED=%llu\n", (unsigned long long)seed);
     struct rng rng = {seed};
     for (int phase = 0; phase < 12; phase++) {
         uint32_t keys = 1 + (uint32_t)rng_below(&rng, phase % 3 == 0 ? 60 : 6000);

@@ -105,7 +105,7 @@ Test(table_scan, misses_nothing_while_shrinking) {
 /* Growth and shrinking take turns at random, across several powers of two. */
 Test(table_scan, misses_nothing_while_anything_happens) {
     uint64_t seed = rng_seed(NULL);
-    fprintf(stderr, "scan: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)seed);
+    fprintf(stderr, "scan: TEST_SEED=%llu\n", (unsigned long long)seed);
     struct range range = {300, 300, 0, {seed}};
     fill(0, 300);
     for (int round = 0; round < 30; round++)
@@ -180,7 +180,7 @@ static void run_history(uint64_t seed) {
  * step of the scans. */
 Test(table_scan, misses_nothing_in_any_history) {
     uint64_t first = rng_seed(NULL);
-    fprintf(stderr, "scan histories: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)first);
+    fprintf(stderr, "scan histories: TEST_SEED=%llu\n", (unsigned long long)first);
     for (uint64_t i = 0; i < HISTORIES; i++)
         run_history(first + i);
     cr_assert(bzd_table_is_valid(&table));

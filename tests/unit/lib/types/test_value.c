@@ -56,7 +56,7 @@ static void invent_names(void) {
 
 static void begin(void) {
     rng = (struct rng){rng_seed(NULL)};
-    fprintf(stderr, "value: BLITZDB_TEST_SEED=%llu\n", (unsigned long long)rng.state);
+    fprintf(stderr, "value: TEST_SEED=%llu\n", (unsigned long long)rng.state);
     env = mem_env_create(1);
     cr_assert_eq(bzd_store_init(&store, mem_env_table(env), 1), BLITZDB_OK);
     invent_names();
