@@ -5,6 +5,7 @@
 
 #include "access/user_text.h"
 #include "base/grow.h"
+#include "base/line_reader.h"
 #include "base/words.h"
 #include "settings/config_place.h"
 #include "settings/config_rewrite.h"
@@ -63,14 +64,27 @@ static bool add_user(struct reading *reading) {
 /** As in Redis, the `aclfile` knows no quotes. */
 static bool read_file_line(struct reading *reading, struct bzs_slice line) {
     struct bzs_slice word;
-    if (!bzs_slice_next_word(&line, &word) || word.data[0] == '#')
-        return true;
-    if (!bzs_slice_is(word, "user"))
+    if (!bzs_slice_next_word(&line, &word) || !bzs_slice_is(word, "user"))
         return refuse(reading, "should start with user keyword followed by the username");
     while (bzs_slice_next_word(&line, &word))
         if (!add_word(reading, word))
             return false;
     return add_user(reading);
+}
+
+static bool read_lines(struct reading *reading, char *text, size_t size) {
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_ACL, text, size);
+    for (enum bzs_line_result result; (result = bzs_line_reader_next(&reader, &line)) != BZS_LINE_END;) {
+        reading->place.line = reader.number;
+        if (result != BZS_LINE_OK)
+            return refuse(reading, reader.reason);
+        if (!bzs_line_is_blank(bzs_line_text(&line), BZS_SYNTAX_ACL) &&
+            !read_file_line(reading, bzs_line_text(&line)))
+            return false;
+    }
+    return true;
 }
 
 static bool read_file(struct reading *reading) {
@@ -79,11 +93,7 @@ static bool read_file(struct reading *reading) {
     reading->place.source = reading->config->aclfile;
     if (text == NULL)
         return refuse(reading, strerror(errno));
-    bool is_read = true;
-    for (struct bzs_slice rest = {text, size}; is_read && rest.size > 0;) {
-        reading->place.line++;
-        is_read = read_file_line(reading, bzs_slice_next_line(&rest));
-    }
+    bool is_read = read_lines(reading, text, size);
     explicit_bzero(text, size);
     free(text);
     return is_read;

@@ -8,6 +8,8 @@ add_library(
     decimal.c
     floating.c
     words.c
+    line_check.c
+    line_reader.c
     keyed_hash.c
     map.c
     shared_library.c

@@ -33,12 +33,6 @@ bool bzs_config_read_file(struct bzs_config *config, const char *path, const str
 /** Reads a whole stream, with one byte to spare behind it; NULL: errno says why, EFBIG above 16 MiB. */
 char *bzs_config_read_stream(FILE *stream, size_t *size_out);
 
-/** Refuses a text that is not in UTF-8 or an older encoding with ASCII in it. */
-bool bzs_config_check_encoding(const struct bzs_config_place *place, const char *text, size_t size);
-
-/** The end of a zero-terminated line: the newline, the carriage return if none follows, or the zero. */
-char *bzs_config_line_end(char *line);
-
 /** Splits a text into words, which are zero-terminated where they stand; all behind `user` is one. False:
  * refused. */
 bool bzs_config_split(const struct bzs_config_place *place, char *text, char *end,

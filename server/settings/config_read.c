@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "base/line_reader.h"
 #include "settings/config_place.h"
 
 /* A file that includes itself, or a pattern that fits half the disk, ends here. */
@@ -128,17 +129,16 @@ static bool parse_line(struct bzs_config *config, const struct bzs_config_place 
 }
 
 static bool parse(struct bzs_config *config, struct bzs_config_place *place, char *text, size_t size) {
-    char *end = text + size;
-    *end = '\0'; /* that is the byte to spare */
-    if (!bzs_config_check_encoding(place, text, size))
-        return false;
-    for (char *line = text; line < end;) {
-        char *line_end = bzs_config_line_end(line);
-        place->line++;
-        *line_end = '\0';
-        if (!parse_line(config, place, line, line_end) && !bzs_config_goes_on(place))
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_CONFIG, text, size);
+    for (enum bzs_line_result result; (result = bzs_line_reader_next(&reader, &line)) != BZS_LINE_END;) {
+        place->line = reader.number;
+        line.text[line.size] = '\0'; /* this is the line ending, or the spare byte after the text */
+        bool is_applied = result == BZS_LINE_OK ? parse_line(config, place, line.text, line.text + line.size)
+                                                : bzs_config_refuse(place, "%s", reader.reason);
+        if (!is_applied && !bzs_config_goes_on(place))
             return false;
-        line = line_end + 1;
     }
     return true;
 }

@@ -3,9 +3,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#include "base/utf8.h"
+#include "base/line_reader.h"
 #include "settings/config_place.h"
 #include "settings/whole_file.h"
 
@@ -13,11 +12,11 @@
 struct rewriting {
     struct bzs_config *config;
     struct bzs_config file; /**< what the file says as it is */
-    char *text;             /**< the file; every line ends with a zero */
+    char *text;             /**< the contents of the file */
     size_t size;
     size_t *last_lines; /**< of each setting, the number of its last line; 0: none */
     char *users;
-    bool lacks_memory;
+    bool lacks_memory, has_marker;
     FILE *out;
     const struct bzs_config_place *place; /**< for errors */
 };
@@ -87,66 +86,68 @@ static bool differs(struct rewriting *rewriting, const struct bzs_setting *setti
 
 /** The setting of a line, NULL: a comment, or one that is none of the table. The hash counts as the password.
  */
-static const struct bzs_setting *setting_of(const struct rewriting *rewriting, const char *line) {
+static const struct bzs_setting *setting_of(struct rewriting *rewriting, const struct bzs_line *line) {
     const struct bzs_setting *setting = NULL;
     struct bzs_config_line words;
-    size_t size = strlen(line);
-    char *copy = strdup(line);
-    if (copy != NULL && bzs_config_split(rewriting->place, copy, copy + size, &words) && words.count > 0)
+    char *copy = strndup(line->text, line->size);
+    rewriting->lacks_memory |= copy == NULL;
+    if (copy != NULL && bzs_config_split(rewriting->place, copy, copy + line->size, &words) &&
+        words.count > 0)
         setting = bzs_setting_find(words.words[0]);
     if (copy != NULL)
-        explicit_bzero(copy, size); /* it has zeros between its words now */
+        explicit_bzero(copy, line->size); /* it has zeros between its words now */
     free(copy);
     return setting != NULL && setting->kind == BZS_SECRET_HASH ? bzs_setting_find("requirepass") : setting;
 }
 
-static bool begins_with(const char *line, const char *word) {
-    line += bzs_utf8_mark(line, strlen(line));
-    line += strspn(line, " \t\r");
-    return strncasecmp(line, word, strlen(word)) == 0 &&
-           (line[strlen(word)] == ' ' || line[strlen(word)] == '\t');
+static bool begins_with(const struct bzs_line *line, const char *word) {
+    struct bzs_slice rest = bzs_line_text(line), first;
+    return bzs_slice_next_word(&rest, &first) && bzs_slice_is(first, word);
 }
 
-/** Cuts the text into lines and notes which setting was set last where. */
-static void find_lines(struct rewriting *rewriting) {
-    size_t number = 0;
-    for (char *line = rewriting->text; line < rewriting->text + rewriting->size;) {
-        *bzs_config_line_end(line) = '\0';
-        number++;
-        const struct bzs_setting *setting = setting_of(rewriting, line);
+/** Notes the last line of each setting. Returns false if a line is refused. */
+static bool find_lines(struct rewriting *rewriting) {
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    enum bzs_line_result result;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_CONFIG, rewriting->text, rewriting->size);
+    while ((result = bzs_line_reader_next(&reader, &line)) == BZS_LINE_OK) {
+        const struct bzs_setting *setting = setting_of(rewriting, &line);
         if (setting != NULL)
-            rewriting->last_lines[setting - bzs_settings] = number;
-        if (begins_with(line,
-                        "include")) /* what stands above may not be the last word: new values go to the end */
+            rewriting->last_lines[setting - bzs_settings] = reader.number;
+        /* An included file may override the lines above it, so new values go to the end. */
+        if (begins_with(&line, "include"))
             memset(rewriting->last_lines, 0, bzs_setting_count * sizeof(*rewriting->last_lines));
-        line += strlen(line) + 1;
+        rewriting->has_marker |= bzs_slice_equals(bzs_line_text(&line), bzs_slice_of(BZS_REWRITE_MARKER));
     }
+    return result == BZS_LINE_END || bzs_config_refuse(rewriting->place, "%s:%zu: %s",
+                                                       rewriting->config->file, reader.number, reader.reason);
+}
+
+/** Copies a line with its byte order mark. CRLF is kept, and any other line ending becomes LF. */
+static void copy_line(FILE *out, const struct bzs_line *line) {
+    size_t size = (size_t)(line->text - line->raw.data) + line->size;
+    fwrite(line->raw.data, 1, size, out);
+    fputs(line->raw.size - size == 2 ? "\r\n" : "\n", out);
 }
 
 static void put_lines(struct rewriting *rewriting) {
-    size_t number = 0;
-    for (char *line = rewriting->text; line < rewriting->text + rewriting->size; line += strlen(line) + 1) {
-        number++;
-        const struct bzs_setting *setting = setting_of(rewriting, line);
-        if (rewriting->users != NULL && begins_with(line, "user"))
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_CONFIG, rewriting->text, rewriting->size);
+    while (bzs_line_reader_next(&reader, &line) == BZS_LINE_OK) {
+        const struct bzs_setting *setting = setting_of(rewriting, &line);
+        if (rewriting->users != NULL && begins_with(&line, "user"))
             continue;
         if (setting == NULL || !differs(rewriting, setting))
-            fprintf(rewriting->out, "%s\n", line);
-        else if (rewriting->last_lines[setting - bzs_settings] == number)
+            copy_line(rewriting->out, &line);
+        else if (rewriting->last_lines[setting - bzs_settings] == reader.number)
             put_setting(rewriting, setting);
     }
 }
 
-static bool has_marker(const struct rewriting *rewriting) {
-    for (const char *line = rewriting->text; line < rewriting->text + rewriting->size;
-         line += strlen(line) + 1)
-        if (strcmp(line, BZS_REWRITE_MARKER) == 0)
-            return true;
-    return false;
-}
-
 static void put_new_settings(struct rewriting *rewriting) {
-    bool marked = has_marker(rewriting);
+    bool marked = rewriting->has_marker;
     for (size_t i = 0; i < bzs_setting_count; i++) {
         if (rewriting->last_lines[i] != 0 || !differs(rewriting, &bzs_settings[i]))
             continue;
@@ -188,10 +189,7 @@ static bool replace(struct rewriting *rewriting, const char *name) {
 
 static bool read_text(struct rewriting *rewriting, const char *path) {
     rewriting->text = bzs_whole_file_read(path, &rewriting->size);
-    if (rewriting->text == NULL)
-        return bzs_config_refuse(rewriting->place, "%s", strerror(errno));
-    return memchr(rewriting->text, '\0', rewriting->size) == NULL ||
-           bzs_config_refuse(rewriting->place, "there is a zero byte in the file");
+    return rewriting->text != NULL || bzs_config_refuse(rewriting->place, "%s", strerror(errno));
 }
 
 bool bzs_config_rewrite(struct bzs_config *config, char *users, struct bzs_config_error *error_out) {
@@ -202,11 +200,7 @@ bool bzs_config_rewrite(struct bzs_config *config, char *users, struct bzs_confi
     rewriting.last_lines = calloc(bzs_setting_count, sizeof(*rewriting.last_lines));
     bool done = rewriting.last_lines != NULL || bzs_config_refuse(&place, "out of memory");
     done = done && bzs_config_read_file(&rewriting.file, config->file, &place) &&
-           read_text(&rewriting, config->file);
-    if (done) {
-        find_lines(&rewriting);
-        done = replace(&rewriting, config->file);
-    }
+           read_text(&rewriting, config->file) && find_lines(&rewriting) && replace(&rewriting, config->file);
     if (rewriting.text != NULL)
         explicit_bzero(rewriting.text, rewriting.size);
     free(rewriting.text);

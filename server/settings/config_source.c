@@ -5,11 +5,20 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/line_check.h"
 #include "settings/config_check.h"
 #include "settings/config_place.h"
 
 /* Environment variables are called after the settings: BLITZDB_MAXMEMORY, BLITZDB_APPENDFSYNC. */
 #define PREFIX "BLITZDB_"
+
+/** Checks and splits a line that does not come from a file. */
+static bool split(const struct bzs_config_place *place, char *text, struct bzs_config_line *line_out) {
+    char reason[BZS_LINE_REASON_SIZE];
+    if (!bzs_line_check(bzs_slice_of(text), BZS_SYNTAX_CONFIG, reason))
+        return bzs_config_refuse(place, "%s", reason);
+    return bzs_config_split(place, text, text + strlen(text), line_out);
+}
 
 /** Splits `--bind "127.0.0.1 ::1"` again at the blanks, for the settings that take several words. */
 static bool apply_text(struct bzs_config *config, const struct bzs_config_place *place, const char *name,
@@ -20,7 +29,7 @@ static bool apply_text(struct bzs_config *config, const struct bzs_config_place 
         int size = snprintf(text, sizeof(text), "%s %s", name, value[0] == '\0' ? "\"\"" : value);
         if (size < 0 || (size_t)size >= sizeof(text))
             return bzs_config_refuse(place, "'%s' is too long", name);
-        if (!bzs_config_split(place, text, text + size, &line))
+        if (!split(place, text, &line))
             return false;
     }
     return bzs_config_apply(config, place, &line);

@@ -98,6 +98,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(integration 300 aggregates ${BLITZDB_PYTHON} ${scripts}/aggregates.py ${cli})
         blitzdb_add_script(integration 300 cli_tool ${BLITZDB_PYTHON} ${scripts}/cli_tool.py ${cli})
         blitzdb_add_script(integration 300 cli_ends ${BLITZDB_PYTHON} ${scripts}/cli_ends.py ${cli})
+        blitzdb_add_script(
+            integration 300 text_files ${BLITZDB_PYTHON} ${scripts}/text_files.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
     endif()
     # These modules are loaded into the server before the C library. With the first a test decides when a sync ends, and
     # how. With the second it simulates a suspend of the machine.

@@ -104,6 +104,7 @@ blitzdb_add_unit_test(lib/write/whole)
 
 if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/base/input blitzdb_server_core)
+    blitzdb_add_unit_test(server/base/line_reader blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/journal/member_files blitzdb_journal)
     if(TARGET test_member_files)
         target_compile_definitions(test_member_files PRIVATE BLITZDB_GOLDEN="${tests}/golden")

@@ -1,9 +1,12 @@
 #include "cli_batch.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/decimal.h"
+#include "base/line_reader.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
 #include "cli_docs.h"
@@ -82,13 +85,18 @@ static bool add_operands(struct cli_words *command, const struct cli_words *word
 static enum cli_result eval(struct cli_session *session, const struct cli_words *words) {
     const struct cli_settings *settings = session->settings;
     struct cli_words command = {0};
-    char count[BZS_DECIMAL_SIZE];
+    char count[BZS_DECIMAL_SIZE], reason[BZS_LINE_REASON_SIZE];
     size_t size = 0;
     enum cli_result result = CLI_FAILED;
     FILE *file = fopen(settings->script, "rb");
     char *script = file != NULL ? read_all(file, &size) : NULL;
-    if (script != NULL && cli_words_add(&command, "EVAL", 4) && cli_words_add(&command, script, size) &&
-        add_operands(&command, words, (size_t)settings->argc, count))
+    /* After a byte order mark, the server would not see the first line with the script's flags. */
+    size_t mark = script != NULL ? bzs_utf8_mark(script, size) : 0;
+    if (script != NULL && !bzs_line_check_encoding((struct bzs_slice){script, size}, reason))
+        fprintf(stderr, "Error: %s:1: %s\n", settings->script, reason);
+    else if (script != NULL && cli_words_add(&command, "EVAL", 4) &&
+             cli_words_add(&command, script + mark, size - mark) &&
+             add_operands(&command, words, (size_t)settings->argc, count))
         result = repeat(session, &command);
     else
         fprintf(stderr, "Error: %s cannot be read, or there is no memory for it\n", settings->script);
@@ -123,48 +131,54 @@ int cli_batch_arguments(struct cli_session *session) {
     return status_of(session, result);
 }
 
-/** Reads a line; at the end of the input false. So does Ctrl-C or a failure, which may be in the middle of a
- * line: half a command is not run. */
-static bool read_line(char **line, size_t *capacity, size_t *size_out) {
-    ssize_t size = getline(line, capacity, stdin);
-    *size_out = size > 0 ? (size_t)size : 0;
-    return size > 0 && !ferror(stdin) && !bzt_interrupted();
+/** Fails after Ctrl-C, which may come in the middle of a line: half a command must not run. */
+static ssize_t read_input(void *user, char *buffer, size_t size) {
+    ssize_t got;
+    (void)user;
+    do
+        got = read(STDIN_FILENO, buffer, size);
+    while (got < 0 && errno == EINTR && !bzt_interrupted());
+    return bzt_interrupted() ? -1 : got;
 }
 
-/** How reading ended. */
-static enum cli_result result_of_input(void) {
+static enum cli_result run_line(struct cli_session *session, const struct bzs_line *line, size_t number) {
+    struct cli_words words;
+    if (!cli_words_split(&words, line->text, line->size)) {
+        fprintf(session->out, "Invalid argument(s): the quotes are not balanced in line %zu\n", number);
+        return CLI_RAN_INTO_ERROR;
+    }
+    enum cli_result result = words.count > 0 ? repeat(session, &words) : CLI_RAN;
+    cli_words_deinit(&words);
+    return result;
+}
+
+/** Reports why no further line is run. */
+static enum cli_result end_input(const struct bzs_line_reader *reader, enum bzs_line_result result) {
     if (bzt_interrupted())
         return CLI_INTERRUPTED;
-    if (!ferror(stdin))
+    if (result == BZS_LINE_END)
         return CLI_RAN;
-    fputs("Error: standard input cannot be read\n", stderr);
+    if (result == BZS_LINE_REFUSED)
+        fprintf(stderr, "Error: standard input:%zu: %s\n", reader->number, reader->reason);
+    else
+        fprintf(stderr, "Error: %s\n",
+                result == BZS_LINE_NO_MEMORY ? "out of memory" : "standard input cannot be read");
     return CLI_FAILED;
 }
 
 int cli_batch_lines(struct cli_session *session) {
+    const enum cli_result stops_at = session->settings->fails_on_error ? CLI_RAN_INTO_ERROR : CLI_FAILED;
     enum cli_result worst = CLI_RAN;
-    char *line = NULL;
-    size_t size, capacity = 0;
-    while (worst < CLI_FAILED && read_line(&line, &capacity, &size)) {
-        struct cli_words words;
-        enum cli_result result = CLI_RAN;
-        size_t mark = bzs_utf8_mark(line, size);
-        if (!cli_words_split(&words, line + mark, size - mark)) {
-            fprintf(session->out, "Invalid argument(s): the quotes are not balanced\n");
-            result = CLI_RAN_INTO_ERROR;
-        } else {
-            if (words.count > 0)
-                result = repeat(session, &words);
-            cli_words_deinit(&words);
-        }
+    struct bzs_line_reader reader;
+    bzs_line_reader_init_source(&reader, BZS_SYNTAX_COMMANDS, read_input, NULL);
+    for (bool has_line = true; has_line && worst < stops_at;) {
+        struct bzs_line line;
+        enum bzs_line_result found = bzs_line_reader_next(&reader, &line);
+        has_line = found == BZS_LINE_OK && !bzt_interrupted();
+        enum cli_result result =
+            has_line ? run_line(session, &line, reader.number) : end_input(&reader, found);
         worst = result > worst ? result : worst;
-        if (result == CLI_RAN_INTO_ERROR && session->settings->fails_on_error)
-            break;
     }
-    free(line);
-    if (worst < CLI_FAILED) {
-        enum cli_result ended = result_of_input();
-        worst = ended > worst ? ended : worst;
-    }
+    bzs_line_reader_deinit(&reader);
     return status_of(session, worst);
 }

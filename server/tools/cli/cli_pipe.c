@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/line_check.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
 #include "cli_modes.h"
@@ -122,6 +123,9 @@ static bool send_all(struct transfer *transfer, struct bzt_error *error) {
         ssize_t size = read_input(piece, transfer->sent == 0 ? 3 : 1, error); /* no command is shorter */
         if (size <= 0)
             return size == 0;
+        char reason[BZS_LINE_REASON_SIZE];
+        if (transfer->sent == 0 && !bzs_line_check_encoding((struct bzs_slice){piece, (size_t)size}, reason))
+            return bzt_error_set(error, "standard input:1: %s", reason);
         size_t mark = transfer->sent == 0 ? bzs_utf8_mark(piece, (size_t)size) : 0;
         if (!bzt_client_append_raw(client, piece + mark, (size_t)size - mark))
             return bzt_error_set(error, "out of memory");

@@ -26,8 +26,8 @@ struct bzx_aof_files {
 /** Finds the files that a path stands for: a file, a manifest, or a folder with just one manifest. */
 bool bzx_aof_files_find(struct bzx_aof_files *files, const char *path, struct bzx_failure *failure);
 
-/** Reads the text of a manifest, which is changed; the files lie in `folder`. */
-bool bzx_aof_files_parse(struct bzx_aof_files *files, const char *folder, char *manifest,
+/** Parses the text of the manifest at `path`. The text is changed. */
+bool bzx_aof_files_parse(struct bzx_aof_files *files, const char *path, char *manifest, size_t size,
                          struct bzx_failure *failure);
 
 void bzx_aof_files_deinit(struct bzx_aof_files *files);

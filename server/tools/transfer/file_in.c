@@ -73,6 +73,13 @@ void bzx_file_in_pass(struct bzx_file_in *file, size_t size) {
     file->offset += size;
 }
 
+size_t bzx_file_in_copy(struct bzx_file_in *file, void *bytes_out, size_t size) {
+    size = size < file->window_size ? size : file->window_size;
+    memcpy(bytes_out, file->window, size);
+    bzx_file_in_pass(file, size);
+    return size;
+}
+
 /* Moves bytes from the window to the buffer. */
 static bool take(struct bzx_file_in *file, size_t size, struct bzx_byte_buffer *buffer,
                  struct bzx_failure *failure) {

@@ -51,6 +51,9 @@ bool bzx_file_in_whole(struct bzx_file_in *file, struct bzx_failure *failure);
 /** Passes over bytes of the window. */
 void bzx_file_in_pass(struct bzx_file_in *file, size_t size);
 
+/** Copies up to `size` bytes of the window, passes over them and returns their number. */
+size_t bzx_file_in_copy(struct bzx_file_in *file, void *bytes_out, size_t size);
+
 /** Looks at the next byte without passing over it; -1: the file ends here. */
 bool bzx_file_in_peek(struct bzx_file_in *file, int *byte_out, struct bzx_failure *failure);
 

@@ -7,6 +7,7 @@
 
 #include "base/crc32c.h"
 #include "base/floating.h"
+#include "base/line_reader.h"
 #include "base/utf8.h"
 #include "bzt_interrupt.h"
 #include "file_in.h"
@@ -402,7 +403,9 @@ bool bzx_json_entry_decode(uint8_t *line, size_t size, struct bzx_packing *eleme
 struct json_source {
     struct bzx_source source;
     struct bzx_file_in in;
-    struct bzx_byte_buffer line;
+    struct bzs_line_reader lines;
+    struct bzs_line line;
+    struct bzx_failure *failure; /* of the call that is reading */
     struct bzx_packing elements;
     uint64_t number;       /* of the line that was read last */
     uint32_t before, read; /* checksum of all bytes before that line, and of it, too */
@@ -411,21 +414,36 @@ struct json_source {
 /* Of a line that does not begin as `export` begins one; a collection has no limit. */
 static const size_t line_max = (size_t)4 << 30;
 
+static ssize_t read_input(void *user, char *buffer, size_t size) {
+    struct json_source *self = user;
+    int first = 0;
+    if (self->lines.unread_size > line_max && self->lines.unread[0] != '{')
+        (void)bzx_fail(self->failure, BZX_EXIT_DAMAGED, "%s:%" PRIu64 ": the line is longer than %zu bytes",
+                       self->in.name, self->number + 1, line_max);
+    else if (bzx_file_in_peek(&self->in, &first, self->failure))
+        return (ssize_t)bzx_file_in_copy(&self->in, buffer, size);
+    return -1;
+}
+
 /* Reads the next line, without its end; `is_end_out`: there is none. */
 static bool read_line(struct json_source *self, bool *is_end_out, struct bzx_failure *failure) {
-    enum { KEEP_MAX = 1 << 20 };
-    struct bzx_byte_buffer *line = &self->line;
-    bzx_byte_buffer_clear(line, KEEP_MAX);
-    int first = 0;
-    if (!bzx_file_in_peek(&self->in, &first, failure) ||
-        !bzx_file_in_line(&self->in, first == '{' ? SIZE_MAX : line_max, line, failure))
+    self->failure = failure;
+    enum bzs_line_result result = bzs_line_reader_next(&self->lines, &self->line);
+    if (result == BZS_LINE_FAILED)
         return false;
+    if (result == BZS_LINE_NO_MEMORY)
+        return bzx_fail_memory(failure);
     self->number++;
     self->before = self->read;
-    self->read = bzd_crc32c(self->before, line->data, line->size);
-    *is_end_out = line->size == 0;
-    while (line->size > 0 && (line->data[line->size - 1] == '\n' || is_blank(line->data[line->size - 1])))
-        line->size--;
+    *is_end_out = result == BZS_LINE_END;
+    if (result == BZS_LINE_REFUSED)
+        return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s:%" PRIu64 ": %s", self->in.name, self->number,
+                        self->lines.reason);
+    if (*is_end_out)
+        return true;
+    self->read = bzd_crc32c(self->before, self->line.raw.data, self->line.raw.size);
+    while (self->line.size > 0 && is_blank((uint8_t)self->line.text[self->line.size - 1]))
+        self->line.size--;
     return true;
 }
 
@@ -439,8 +457,9 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
             return BZX_STEP_FAILED;
         if (is_end)
             return BZX_STEP_END;
-    } while (self->line.size == bzs_utf8_mark(self->line.data, self->line.size)); /* nothing but a mark */
-    if (bzx_json_entry_decode(self->line.data, self->line.size, &self->elements, entry_out, reason))
+    } while (self->line.size == 0);
+    if (bzx_json_entry_decode((uint8_t *)self->line.text, self->line.size, &self->elements, entry_out,
+                              reason))
         return BZX_STEP_ENTRY;
     if (self->elements.has_failed)
         (void)bzx_fail_memory(failure);
@@ -479,7 +498,7 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
 
 static void close_source(struct bzx_source *source) {
     struct json_source *self = (struct json_source *)source;
-    bzx_byte_buffer_deinit(&self->line);
+    bzs_line_reader_deinit(&self->lines);
     bzx_byte_buffer_deinit(&self->elements.bytes);
     bzx_file_in_close(&self->in);
     free(self);
@@ -494,6 +513,7 @@ struct bzx_source *bzx_json_source_open(const char *path, struct bzx_tally *tall
     }
     self->source = (struct bzx_source){
         .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
+    bzs_line_reader_init_source(&self->lines, BZS_SYNTAX_PLAIN, read_input, self);
     if (bzx_file_in_open(&self->in, path, failure))
         return &self->source;
     close_source(&self->source);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
+#include "base/line_reader.h"
 #include "file_in.h"
 #include "file_out.h"
 
@@ -42,33 +43,50 @@ bool bzx_resume_state_save(const struct bzx_resume_state *state, struct bzx_fail
     return is_saved;
 }
 
-/* Takes "NAME value" off the text; NULL: it is another line. */
-static char *take_line(char **at, const char *name) {
-    size_t name_size = strlen(name);
-    char *line = *at;
-    char *end = strchr(line, '\n');
-    if (end == NULL || strncmp(line, name, name_size) != 0 || line[name_size] != ' ')
-        return NULL;
-    *end = '\0';
-    *at = end + 1;
-    return line + name_size + 1;
+enum field { VERSION, FROM, TO, TO_RUN, MODE, POSITION, ENTRIES, LEFT_OUT, PUT, ENDED, CHECK, FIELD_COUNT };
+
+static const char *const field_names[FIELD_COUNT] = {
+    "blitzdb transfer", "from",     "to",  "to-run", "mode",  "position",
+    "entries",          "left-out", "put", "ended",  "crc32c"};
+
+/* Splits the lines "NAME value" in place. The checksum covers them as they were written, with LF. */
+static bool read_fields(const char *path, char *text, size_t size, const char *values_out[FIELD_COUNT],
+                        struct bzx_failure *failure) {
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    uint32_t checksum = 0;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_PLAIN, text, size);
+    for (size_t i = 0; i < FIELD_COUNT; i++) {
+        size_t name_size = strlen(field_names[i]);
+        enum bzs_line_result result = bzs_line_reader_next(&reader, &line);
+        if (result == BZS_LINE_REFUSED)
+            return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s:%zu: %s", path, i + 1, reader.reason);
+        if (result != BZS_LINE_OK || line.size <= name_size ||
+            memcmp(line.text, field_names[i], name_size) != 0 || line.text[name_size] != ' ')
+            return bzx_fail(failure, BZX_EXIT_DAMAGED,
+                            "%s:%zu: the line must start with \"%s\", so the file is damaged or of another "
+                            "version; remove it to begin anew",
+                            path, i + 1, field_names[i]);
+        if (i != CHECK)
+            checksum = bzd_crc32c(bzd_crc32c(checksum, line.text, line.size), "\n", 1);
+        line.text[line.size] = '\0';
+        values_out[i] = line.text + name_size + 1;
+    }
+    return strtoul(values_out[CHECK], NULL, 16) == checksum ||
+           bzx_fail(failure, BZX_EXIT_DAMAGED,
+                    "%s:%d: the checksum does not match, so the file is damaged; remove it to begin anew",
+                    path, CHECK + 1);
 }
 
-static bool parse(struct bzx_resume_state *state, char *text, struct bzx_failure *failure) {
-    char *check = strstr(text, "\ncrc32c ");
-    if (check == NULL || strtoul(check + 8, NULL, 16) != checksum_of(text, (size_t)(check + 1 - text)))
-        return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: damaged; remove it to begin anew", state->path);
-    char *version = take_line(&text, "blitzdb transfer");
-    char *from = version != NULL ? take_line(&text, "from") : NULL;
-    char *to = from != NULL ? take_line(&text, "to") : NULL;
-    char *to_run = to != NULL ? take_line(&text, "to-run") : NULL;
-    char *mode = to_run != NULL ? take_line(&text, "mode") : NULL;
-    char *position = mode != NULL ? take_line(&text, "position") : NULL;
-    char *entries = position != NULL ? take_line(&text, "entries") : NULL;
-    char *left_out = entries != NULL ? take_line(&text, "left-out") : NULL;
-    char *put = left_out != NULL ? take_line(&text, "put") : NULL;
-    char *ended = put != NULL ? take_line(&text, "ended") : NULL;
-    if (ended == NULL || strcmp(version, "3") != 0 || strlen(position) >= sizeof state->position ||
+static bool parse(struct bzx_resume_state *state, char *text, size_t size, struct bzx_failure *failure) {
+    const char *values[FIELD_COUNT];
+    for (size_t i = 0; i < FIELD_COUNT; i++)
+        values[i] = "";
+    if (!read_fields(state->path, text, size, values, failure))
+        return false;
+    const char *from = values[FROM], *to = values[TO], *to_run = values[TO_RUN], *mode = values[MODE];
+    const char *position = values[POSITION];
+    if (strcmp(values[VERSION], "3") != 0 || strlen(position) >= sizeof state->position ||
         strlen(to_run) >= sizeof state->to_run)
         return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not of this version; remove it to begin anew",
                         state->path);
@@ -85,10 +103,10 @@ static bool parse(struct bzx_resume_state *state, char *text, struct bzx_failure
                         state->path, mode);
     memcpy(state->to_run, to_run, strlen(to_run) + 1);
     memcpy(state->position, position, strlen(position) + 1);
-    state->entries = strtoull(entries, NULL, 10);
-    state->left_out = strtoull(left_out, NULL, 10);
-    state->put = strtoull(put, NULL, 10);
-    state->has_ended = strcmp(ended, "yes") == 0;
+    state->entries = strtoull(values[ENTRIES], NULL, 10);
+    state->left_out = strtoull(values[LEFT_OUT], NULL, 10);
+    state->put = strtoull(values[PUT], NULL, 10);
+    state->has_ended = strcmp(values[ENDED], "yes") == 0;
     return true;
 }
 
@@ -131,7 +149,7 @@ bool bzx_resume_state_load(struct bzx_resume_state *state, struct bzx_failure *f
     bool is_loaded = bzx_file_in_open(&in, state->path, failure) &&
                      bzx_file_in_read(&in, TEXT_SIZE, &text, &got, failure) &&
                      (bzx_byte_buffer_append(&text, "", 1) || bzx_fail_memory(failure)) &&
-                     parse(state, (char *)text.data, failure);
+                     parse(state, (char *)text.data, got, failure);
     bzx_file_in_close(&in);
     bzx_byte_buffer_deinit(&text);
     return is_loaded;

@@ -124,8 +124,8 @@ static void refused_for(const char *text, const char *character) {
 /* What a word processor or a web page made of quotes, dashes and blanks never becomes part of a value ... */
 Test(config, look_alikes) {
     refused("requirepass \u201Csecret\u201D",
-            "test.conf:1: a character (U+201C) that looks like a quote and is "
-            "none; if it is meant, put the value into \"straight quotes\"");
+            "test.conf:1: the character U+201C in column 13 looks like a quote but is not one; "
+            "retype it, or put the whole word into \"straight quotes\"");
     refused_for("requirepass \u2018my secret\u2019", "U+2018");
     refused_for("requirepass \x93secret\x94", "U+0093");
     refused_for("requirepass\u00A0secret", "U+00A0");
@@ -148,14 +148,13 @@ Test(config, characters_that_are_meant) {
 
 /* UTF-16 has a zero in nearly every character. A mark of UTF-8 may stand in the middle of joined files. */
 Test(config, encodings) {
-    static const char why[] =
-        "test.conf: this is no text in UTF-8, perhaps it is in UTF-16: save it as UTF-8";
     char with_mark[] = "\xFF\xFE#\0 \0\n\0";
     char without_mark[] = "#\0 \0\n\0";
     cr_assert_not(bzs_config_parse(&config, "test.conf", with_mark, sizeof(with_mark) - 1, &error));
-    cr_assert_str_eq(error.text, why);
+    cr_assert_str_eq(error.text, "test.conf:1: the text is in UTF-16 or UTF-32; save the file as UTF-8");
     cr_assert_not(bzs_config_parse(&config, "test.conf", without_mark, sizeof(without_mark) - 1, &error));
-    cr_assert_str_eq(error.text, why);
+    cr_assert_str_eq(error.text, "test.conf:1: the line contains a zero byte, so the text is damaged or in "
+                                 "UTF-16; save the file as UTF-8");
     cr_assert(parse("\uFEFF# one\n\uFEFFport 7\n"), "%s", error.text);
     cr_assert_eq(config.port, 7);
 }

@@ -183,9 +183,9 @@ Test(transfer, json_lines_refused) {
 Test(transfer, aof_manifest) {
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
     struct bzx_aof_files files = {NULL, 0};
-    char text[] = "# comment\nfile a.2.incr.aof seq 2 type i\nfile a.1.base.aof seq 1 type b\n"
-                  "file a.0.incr.aof seq 10 type h\nfile a.1.incr.aof seq 1 type i";
-    cr_assert(bzx_aof_files_parse(&files, "dir", text, &failure), "%s", failure.text);
+    char text[] = "# comment\nfile a.2.incr.aof seq 2 type i startoffset 0\nfile a.1.base.aof seq 1 type b\n"
+                  "file a.0.incr.aof seq 10 type h\nfile \"a.1.incr.aof\" seq 1 type i";
+    cr_assert(bzx_aof_files_parse(&files, "dir/m", text, strlen(text), &failure), "%s", failure.text);
     cr_assert_eq(files.count, 3);
     cr_assert_str_eq(files.paths[0], "dir/a.1.base.aof");
     cr_assert_str_eq(files.paths[1], "dir/a.1.incr.aof");
@@ -199,7 +199,7 @@ Test(transfer, aof_manifest_refused) {
                                         "file a seq 0 type b\n",
                                         "file a seq 1 type x\n",
                                         "file ../a seq 1 type b\n",
-                                        "file \"a b\" seq 1 type b\n",
+                                        "file \"a b seq 1 type b\n",
                                         "file a seq 1\n",
                                         "",
                                         "# nothing\n",
@@ -209,7 +209,7 @@ Test(transfer, aof_manifest_refused) {
         struct bzx_aof_files files = {NULL, 0};
         char text[64];
         memcpy(text, texts[i], strlen(texts[i]) + 1);
-        cr_assert_not(bzx_aof_files_parse(&files, "dir", text, &failure), "%s", text);
+        cr_assert_not(bzx_aof_files_parse(&files, "dir/m", text, strlen(text), &failure), "%s", text);
         cr_assert_eq(failure.exit, BZX_EXIT_DAMAGED);
         bzx_aof_files_deinit(&files);
     }
