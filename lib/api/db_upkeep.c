@@ -139,12 +139,13 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
 static void fill_snapshot_stats(struct bzd_core *core, blitzdb_stats_info *stats) {
     struct bzd_checkpoint *checkpoint = &core->checkpoint;
     struct bzd_checkpoint_progress *progress = &checkpoint->progress;
+    /* This is read first: a caller that sees no snapshot running also sees the result of the last one. */
+    stats->snapshot_running = bzd_checkpoint_is_running(checkpoint);
     stats->snapshots = atomic_load(&checkpoint->finished);
     stats->last_snapshot_ms = atomic_load(&checkpoint->finished_ms);
     stats->last_snapshot_status = atomic_load(&checkpoint->status);
     stats->last_snapshot_took_ms = atomic_load(&checkpoint->took_ms);
     stats->last_snapshot_bytes = atomic_load(&checkpoint->size_bytes);
-    stats->snapshot_running = bzd_checkpoint_is_running(checkpoint);
     if (stats->snapshot_running == 0)
         return;
     uint64_t now_ns = core->env.monotonic_ns(core->env.user);
@@ -180,9 +181,9 @@ blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats) {
     if (stats == NULL || !bzd_struct_size_is_known(stats->struct_size, sizeof filled))
         return BLITZDB_INVALID;
     struct bzd_core *core = db->core;
+    fill_snapshot_stats(core, &filled);
     fill_store_stats(&core->store, &filled);
     fill_log_stats(core, &filled);
-    fill_snapshot_stats(core, &filled);
     filled.writes = bzd_store_count_writes(&core->store);
     filled.changes_since_snapshot = bzd_checkpoint_changes_since(&core->checkpoint);
     filled.memory_bytes = filled.arena_bytes + filled.table_bytes + filled.log_buffer_bytes;

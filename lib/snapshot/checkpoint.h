@@ -112,7 +112,7 @@ void bzd_checkpoint_cancel(struct bzd_checkpoint *checkpoint);
 void bzd_checkpoint_close(struct bzd_checkpoint *checkpoint);
 
 static inline bool bzd_checkpoint_is_running(const struct bzd_checkpoint *checkpoint) {
-    return atomic_load_explicit(&checkpoint->state, memory_order_relaxed) != BZD_CHECKPOINT_IDLE;
+    return atomic_load_explicit(&checkpoint->state, memory_order_acquire) != BZD_CHECKPOINT_IDLE;
 }
 
 /** Changes by callers that the last snapshot in the own directory may not hold. */

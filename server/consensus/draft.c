@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include <blitzdb/agreed.h>
+#include <blitzdb/stats.h>
 
 #include "consensus/replica.h"
 #include "consensus/steps.h"
@@ -74,6 +75,7 @@ static void note_saved(struct bzs_member *member) {
     member->wants_image = false;
     member->view.has_failed_to_save = false;
     member->view.images++;
+    member->view.image_writes = member->draft.writes;
     member->view.image_unix_ms = env->now_ms(env->user);
 }
 
@@ -176,6 +178,9 @@ static void begin_if_due(struct bzs_member *member) {
     if (!is_due || member->now_ms < member->draft.offered_until_ms ||
         member->now_ms < member->next_image_ms || member->setup.standing->duty == BZS_DUTY_NONE)
         return;
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    if (blitzdb_stats(member->setup.db, &stats) == BLITZDB_OK)
+        member->draft.writes = stats.writes;
     while (is_amid_frame(member, index))
         index--;
     if (bzs_state_entry(member, index).position > member->image.label.position) {

@@ -245,6 +245,7 @@ int bzs_member_turn(struct bzs_member *member) {
 
 void bzs_member_save(struct bzs_member *member) {
     member->wants_image = true;
+    bzs_standing_accept_save(member->setup.standing);
 }
 
 void bzs_member_order(struct bzs_member *member, enum bzs_order order, const char *address) {

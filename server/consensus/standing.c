@@ -24,8 +24,24 @@ struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_
     return progress;
 }
 
+bool bzs_standing_request_save(struct bzs_standing *standing) {
+    pthread_mutex_lock(&standing->mutex);
+    bool is_idle = !standing->save_is_requested && !standing->view.is_saving;
+    standing->save_is_requested |= is_idle;
+    pthread_mutex_unlock(&standing->mutex);
+    return is_idle;
+}
+
+void bzs_standing_accept_save(struct bzs_standing *standing) {
+    pthread_mutex_lock(&standing->mutex);
+    standing->save_is_requested = false;
+    standing->view.is_saving = true;
+    pthread_mutex_unlock(&standing->mutex);
+}
+
 void bzs_standing_view(struct bzs_standing *standing, struct bzs_group_view *view_out) {
     pthread_mutex_lock(&standing->mutex);
     *view_out = standing->view;
+    view_out->is_saving |= standing->save_is_requested;
     pthread_mutex_unlock(&standing->mutex);
 }

@@ -53,6 +53,7 @@ struct bzs_group_view {
     uint64_t applied; /**< position of the last agreed change in the data */
     uint64_t journal_bytes, image_bytes;
     uint64_t images, reloads; /**< since the start */
+    uint64_t image_writes;    /**< the write count of the database when the last Raft snapshot began */
     int64_t image_unix_ms;    /**< when the last one was written since the start; 0: none */
     int64_t current_ms;       /**< a follower has all that the leader had acknowledged by then */
     bool is_loading, is_saving, has_failed_to_save, lacks_space;
@@ -70,6 +71,7 @@ struct bzs_standing {
     pthread_mutex_t mutex;          /**< a leaf; guards the rest */
     uint64_t led_reign, agreed;     /**< the last reign as leader, and how far it came */
     bool counts_copies;             /**< somebody was told of too few, and the host hears of the next */
+    bool save_is_requested;         /**< a client wants a Raft snapshot, and the member does not know yet */
     struct bzs_group_view view;
 };
 
@@ -93,6 +95,10 @@ void bzs_standing_init(struct bzs_standing *standing);
 void bzs_standing_deinit(struct bzs_standing *standing);
 /** Tells how far a reign has come. Who does not wait for copies asks about position 0. */
 struct bzs_progress bzs_standing_progress(struct bzs_standing *standing, uint64_t reign, uint64_t position);
+/** Shows a Raft snapshot as in progress until the member takes over. Returns false if one already is. */
+bool bzs_standing_request_save(struct bzs_standing *standing);
+/** Called by the member when it has received that request. */
+void bzs_standing_accept_save(struct bzs_standing *standing);
 /** Copies the view. */
 void bzs_standing_view(struct bzs_standing *standing, struct bzs_group_view *view_out);
 

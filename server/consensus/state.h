@@ -58,6 +58,7 @@ struct bzs_draft {
     int error;
     uint64_t begin, end;      /**< positions of the snapshot */
     uint64_t index;           /**< of the last entry that it has */
+    uint64_t writes;          /**< the write count of the database when it began */
     struct bzs_letter offer;  /**< without what it borrows */
     int64_t offered_until_ms; /**< none is written from the own data before */
     int64_t asked_ms;         /**< for the next piece */

@@ -52,23 +52,44 @@ static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_p
     return status == BLITZDB_OK ? set : status;
 }
 
-static void end_saving(struct bzs_keeper *keeper) {
-    pthread_mutex_lock(&keeper->mutex);
-    keeper->saving = false;
-    pthread_cond_broadcast(&keeper->saved);
+/** Marks a snapshot as running. The mutex is held. */
+static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    keeper->running = kinds;
+    if (blitzdb_stats(*keeper->place.db, &stats) != BLITZDB_OK)
+        return;
+    keeper->snapshots_before = stats.snapshots;
+    keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
+}
+
+/** Writes a snapshot. The caller holds the mutex, which is released meanwhile, and no other one is running. */
+static blitzdb_status save(struct bzs_keeper *keeper, unsigned kinds, unsigned share_percent) {
+    begin_saving(keeper, kinds);
     pthread_mutex_unlock(&keeper->mutex);
+    blitzdb_status status = write_snapshot(keeper, share_percent);
+    pthread_mutex_lock(&keeper->mutex);
+    bool is_rewrite = (kinds & BZS_SAVE_REWRITE) != 0;
+    if (status == BLITZDB_OK) {
+        keeper->rewrites += is_rewrite;
+        keeper->rewrite_failures = 0;
+    } else if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED) {
+        keeper->rewrite_failures += is_rewrite;
+    }
+    keeper->running = 0;
+    pthread_cond_broadcast(&keeper->saved);
+    pthread_cond_signal(&keeper->asked);
+    return status;
+}
+
+static unsigned kinds_in_progress(const struct bzs_keeper *keeper) {
+    return keeper->requested | keeper->running | keeper->forced;
 }
 
 blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper) {
     pthread_mutex_lock(&keeper->mutex);
-    bool busy = keeper->saving;
-    keeper->saving = true;
+    blitzdb_status status =
+        kinds_in_progress(keeper) != 0 ? BLITZDB_BUSY : save(keeper, BZS_SAVE_SNAPSHOT, WHOLE_SHARE);
     pthread_mutex_unlock(&keeper->mutex);
-    if (busy)
-        return BLITZDB_BUSY;
-
-    blitzdb_status status = write_snapshot(keeper, WHOLE_SHARE);
-    end_saving(keeper);
     return status;
 }
 
@@ -80,7 +101,7 @@ static void cancel_running(struct bzs_keeper *keeper) {
                 blitzdb_status_text(status));
 }
 
-/** Waits for the end of the snapshot that is being written, by the server or by the library. */
+/** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is held. */
 static void wait_for_snapshot(struct bzs_keeper *keeper) {
     struct timespec until;
     clock_gettime(CLOCK_MONOTONIC, &until);
@@ -89,21 +110,25 @@ static void wait_for_snapshot(struct bzs_keeper *keeper) {
         until.tv_nsec -= 1000000000L;
         until.tv_sec++;
     }
-    pthread_mutex_lock(&keeper->mutex);
     (void)pthread_cond_timedwait(&keeper->saved, &keeper->mutex, &until);
-    pthread_mutex_unlock(&keeper->mutex);
 }
 
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
+    blitzdb_status status;
     pthread_mutex_lock(&keeper->turn);
-    blitzdb_status status = bzs_keeper_snapshot(keeper);
-    while (status == BLITZDB_BUSY || status == BLITZDB_CANCELED) {
+    pthread_mutex_lock(&keeper->mutex);
+    /* This snapshot takes over the others, so a client that polls sees them in progress until it is done. */
+    keeper->forced = kinds_in_progress(keeper) | BZS_SAVE_SNAPSHOT;
+    keeper->requested = 0;
+    do {
+        status = keeper->running != 0 ? BLITZDB_BUSY : save(keeper, keeper->forced, WHOLE_SHARE);
         if (status == BLITZDB_BUSY) {
             cancel_running(keeper);
             wait_for_snapshot(keeper);
         }
-        status = bzs_keeper_snapshot(keeper);
-    }
+    } while (status == BLITZDB_BUSY || status == BLITZDB_CANCELED);
+    keeper->forced = 0;
+    pthread_mutex_unlock(&keeper->mutex);
     pthread_mutex_unlock(&keeper->turn);
     return status;
 }
@@ -116,15 +141,15 @@ static bool is_running(struct bzs_keeper *keeper) {
 
 static bool is_saving(struct bzs_keeper *keeper) {
     pthread_mutex_lock(&keeper->mutex);
-    bool saving = keeper->saving;
+    bool saving = keeper->running != 0;
     pthread_mutex_unlock(&keeper->mutex);
     return saving;
 }
 
 bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper) {
     pthread_mutex_lock(&keeper->mutex);
-    bool waits = keeper->snapshot_wanted;
-    keeper->snapshot_wanted = false;
+    bool waits = keeper->requested != 0;
+    keeper->requested = 0;
     pthread_mutex_unlock(&keeper->mutex);
     bool runs = is_running(keeper);
     while (!runs && is_saving(keeper)) { /* it is about to begin, or just over */
@@ -159,7 +184,11 @@ static void tick(struct bzs_keeper *keeper) {
         keeper->saved_ms = now_ms();
     keeper->snapshots_seen = stats.snapshots;
     if (keeper->place.config->group.address == NULL && save_point_is_due(keeper, &stats))
-        bzs_keeper_request_snapshot(keeper);
+        (void)bzs_keeper_request_snapshot(keeper, BZS_SAVE_SNAPSHOT, false);
+}
+
+static bool may_begin(const struct bzs_keeper *keeper) {
+    return keeper->requested != 0 && keeper->running == 0 && keeper->forced == 0 && !keeper->stopping;
 }
 
 /** Waits for a request, the next tick or the end, whichever comes first. */
@@ -168,16 +197,19 @@ static void wait_a_tick(struct bzs_keeper *keeper) {
     clock_gettime(CLOCK_MONOTONIC, &until);
     until.tv_sec += TICK_MS / 1000;
     int timed_out = 0;
-    while (!keeper->stopping && !keeper->snapshot_wanted && timed_out == 0)
+    while (!keeper->stopping && !may_begin(keeper) && timed_out == 0)
         timed_out = pthread_cond_timedwait(&keeper->asked, &keeper->mutex, &until);
 }
 
-/** Writes the snapshot that was asked for; nobody else does, because `saving` is set. */
-static void save_as_wanted(struct bzs_keeper *keeper) {
-    blitzdb_status status = write_snapshot(keeper, DEFAULT_SHARE);
-    if (status != BLITZDB_OK && status != BLITZDB_BUSY)
+/** Writes the requested snapshot. The mutex is held. */
+static void save_as_requested(struct bzs_keeper *keeper) {
+    unsigned kinds = keeper->requested;
+    keeper->requested = 0;
+    blitzdb_status status = save(keeper, kinds, DEFAULT_SHARE);
+    if (status == BLITZDB_BUSY) /* The library's own snapshot may have begun before the latest writes. */
+        keeper->requested |= kinds;
+    else if (status != BLITZDB_OK)
         keeper->failed_ms = now_ms();
-    end_saving(keeper);
 }
 
 static void *run(void *argument) {
@@ -185,12 +217,11 @@ static void *run(void *argument) {
     pthread_mutex_lock(&keeper->mutex);
     while (!keeper->stopping) {
         wait_a_tick(keeper);
-        bool begins = keeper->snapshot_wanted && !keeper->stopping && !keeper->saving;
-        keeper->saving |= begins;
-        keeper->snapshot_wanted = false; /* one that is being written is as good */
+        if (may_begin(keeper) && is_running(keeper))
+            wait_for_snapshot(keeper);
+        else if (may_begin(keeper))
+            save_as_requested(keeper);
         pthread_mutex_unlock(&keeper->mutex);
-        if (begins)
-            save_as_wanted(keeper);
         tick(keeper);
         pthread_mutex_lock(&keeper->mutex);
     }
@@ -209,11 +240,9 @@ void bzs_keeper_stop(struct bzs_keeper *keeper) {
     pthread_mutex_lock(&keeper->mutex);
     keeper->stopping = true;
     pthread_cond_signal(&keeper->asked);
-    while (keeper->saving) {
-        pthread_mutex_unlock(&keeper->mutex);
+    while (keeper->running != 0) {
         cancel_running(keeper);
         wait_for_snapshot(keeper);
-        pthread_mutex_lock(&keeper->mutex);
     }
     pthread_mutex_unlock(&keeper->mutex);
     pthread_join(keeper->thread, NULL);
@@ -228,20 +257,46 @@ void bzs_keeper_deinit(struct bzs_keeper *keeper) {
     pthread_mutex_destroy(&keeper->turn);
 }
 
-bool bzs_keeper_is_saving(struct bzs_keeper *keeper) {
+enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enum bzs_save_kind kind,
+                                                  bool may_schedule) {
     pthread_mutex_lock(&keeper->mutex);
-    bool saving = keeper->snapshot_wanted || keeper->saving;
-    pthread_mutex_unlock(&keeper->mutex);
-    return saving;
-}
-
-bool bzs_keeper_request_snapshot(struct bzs_keeper *keeper) {
-    pthread_mutex_lock(&keeper->mutex);
-    bool accepted = !keeper->snapshot_wanted && !keeper->saving;
-    if (accepted) {
-        keeper->snapshot_wanted = true;
+    unsigned kinds = kinds_in_progress(keeper);
+    enum bzs_save_verdict verdict = BZS_SAVE_STARTED;
+    if ((kinds & kind) != 0)
+        verdict = BZS_SAVE_SAME_IS_BUSY;
+    else if (kinds != 0 || is_running(keeper))
+        verdict = may_schedule ? BZS_SAVE_SCHEDULED : BZS_SAVE_OTHER_IS_BUSY;
+    if (verdict == BZS_SAVE_STARTED || verdict == BZS_SAVE_SCHEDULED) {
+        keeper->requested |= kind;
         pthread_cond_signal(&keeper->asked);
     }
     pthread_mutex_unlock(&keeper->mutex);
-    return accepted;
+    return verdict;
+}
+
+/** Adds the state of the keeper to the library's statistics. The mutex is held. */
+static void complete_status(const struct bzs_keeper *keeper, struct bzs_save_status *status) {
+    blitzdb_stats_info *stats = &status->stats;
+    unsigned kinds = kinds_in_progress(keeper);
+    if (keeper->running != 0) {
+        stats->snapshots = keeper->snapshots_before;
+        stats->last_snapshot_ms = keeper->last_snapshot_before_ms;
+    }
+    if (stats->last_snapshot_status == BLITZDB_CANCELED && keeper->has_failed)
+        stats->last_snapshot_status = BLITZDB_IO; /* Canceling does not clear an earlier failure. */
+    status->rewrite_scheduled = (keeper->requested & BZS_SAVE_REWRITE) != 0 &&
+                                (keeper->running != 0 || keeper->forced != 0 || stats->snapshot_running);
+    stats->snapshot_running |= kinds != 0;
+    status->rewrite_in_progress = (kinds & BZS_SAVE_REWRITE) != 0;
+    status->rewrites = keeper->rewrites;
+    status->consecutive_failures = keeper->rewrite_failures;
+}
+
+blitzdb_status bzs_keeper_status(struct bzs_keeper *keeper, blitzdb *db, struct bzs_save_status *status_out) {
+    *status_out = (struct bzs_save_status){.stats = BLITZDB_STATS_INFO_INIT};
+    pthread_mutex_lock(&keeper->mutex);
+    blitzdb_status status = blitzdb_stats(db, &status_out->stats);
+    complete_status(keeper, status_out);
+    pthread_mutex_unlock(&keeper->mutex);
+    return status;
 }

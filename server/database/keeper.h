@@ -28,6 +28,28 @@ struct bzs_keeper_place {
     void *user;
 };
 
+/** The purpose of a snapshot, as flags. Redis reports the two separately, and clients poll one of them. */
+enum bzs_save_kind {
+    BZS_SAVE_SNAPSHOT = 1, /**< SAVE, BGSAVE, a save point, FLUSHALL or SHUTDOWN */
+    BZS_SAVE_REWRITE = 2,  /**< BGREWRITEAOF */
+};
+
+/** The result of a request for a background snapshot. */
+enum bzs_save_verdict {
+    BZS_SAVE_STARTED,
+    BZS_SAVE_SCHEDULED,     /**< it starts after the snapshot that is in progress */
+    BZS_SAVE_SAME_IS_BUSY,  /**< refused, because a snapshot of the same kind is in progress */
+    BZS_SAVE_OTHER_IS_BUSY, /**< refused, because another one is, and scheduling was not allowed */
+};
+
+/** What clients are told about persistence. */
+struct bzs_save_status {
+    blitzdb_stats_info stats; /**< `snapshot_running` is 1 from the request until the file is complete */
+    bool rewrite_in_progress, rewrite_scheduled;
+    uint64_t rewrites;             /**< completed; with a log, every snapshot is a rewrite */
+    uint64_t consecutive_failures; /**< of rewrites */
+};
+
 /** The keeper. */
 struct bzs_keeper {
     struct bzs_keeper_place place; /**< constant after initialisation */
@@ -38,9 +60,14 @@ struct bzs_keeper {
     pthread_mutex_t mutex;
     pthread_cond_t asked;
     pthread_cond_t saved; /**< a snapshot has ended */
-    bool saving;          /**< guarded by mutex: a thread of the server writes a snapshot */
-    bool snapshot_wanted; /**< guarded by mutex: asked for and not begun */
-    bool stopping;        /**< guarded by mutex */
+
+    /* Guarded by mutex. The first three are sets of ::bzs_save_kind. */
+    unsigned requested; /**< waits for the keeper's thread */
+    unsigned running;   /**< a thread of the server is writing it */
+    unsigned forced;    /**< bzs_keeper_snapshot_next() is writing it, or is about to */
+    uint64_t snapshots_before, rewrites, rewrite_failures;
+    int64_t last_snapshot_before_ms; /**< with `snapshots_before`: the statistics when `running` was set */
+    bool stopping;
 
     /* Only for the own thread */
     uint64_t snapshots_seen;
@@ -61,11 +88,13 @@ void bzs_keeper_stop(struct bzs_keeper *keeper);
 /** Stops the keeper and releases everything. */
 void bzs_keeper_deinit(struct bzs_keeper *keeper);
 
-/** Asks for a snapshot in the background; false if one is under way. */
-bool bzs_keeper_request_snapshot(struct bzs_keeper *keeper);
+/** Requests a background snapshot. It contains every write that was made before the call. */
+enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enum bzs_save_kind kind,
+                                                  bool may_schedule);
 
-/** True from the request for a snapshot until it is written. */
-bool bzs_keeper_is_saving(struct bzs_keeper *keeper);
+/** Reads the statistics of `db` together with the state of the keeper. The count and the time of snapshots
+ * change at the same moment at which a snapshot stops being in progress. */
+blitzdb_status bzs_keeper_status(struct bzs_keeper *keeper, blitzdb *db, struct bzs_save_status *status_out);
 
 /** Writes a snapshot in the caller's thread and says in the log how it went; ::BLITZDB_BUSY if one is under
  * way.

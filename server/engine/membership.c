@@ -137,19 +137,31 @@ bool bzs_membership_leader(const struct bzs_group_view *view, struct bzs_member_
     return false;
 }
 
-blitzdb_status bzs_membership_stats(const struct bzs_server *server, blitzdb *db, blitzdb_stats_info *stats) {
-    blitzdb_status status = blitzdb_stats(db, stats);
-    if (server->standing == NULL)
-        return status;
+/** A member persists its data in the Raft log and in Raft snapshots, which the library does not know. */
+static void describe_member(struct bzs_standing *standing, blitzdb_stats_info *stats) {
     struct bzs_group_view view;
-    bzs_standing_view(server->standing, &view);
+    bzs_standing_view(standing, &view);
     stats->snapshots = view.images;
     stats->snapshot_running = view.is_saving;
+    stats->changes_since_snapshot = stats->writes > view.image_writes ? stats->writes - view.image_writes : 0;
     stats->last_snapshot_ms = view.image_unix_ms;
     stats->last_snapshot_bytes = view.image_bytes;
     stats->last_snapshot_status = view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
     stats->log_enabled = 1;
     stats->log_bytes = view.journal_bytes;
     stats->log_status = view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_OK;
+}
+
+blitzdb_status bzs_membership_stats(struct bzs_server *server, blitzdb *db, struct bzs_save_status *status_out) {
+    blitzdb_stats_info *stats = &status_out->stats;
+    blitzdb_status status = bzs_keeper_status(&server->keeper, db, status_out);
+    if (server->standing != NULL)
+        describe_member(server->standing, stats);
+    if (stats->log_enabled) { /* Every snapshot replaces the log, which is the purpose of a rewrite. */
+        status_out->rewrite_in_progress = stats->snapshot_running;
+        status_out->rewrites = stats->snapshots;
+        if (status_out->consecutive_failures == 0)
+            status_out->consecutive_failures = bzs_last_save_failed(stats);
+    }
     return status;
 }

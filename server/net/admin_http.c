@@ -33,14 +33,14 @@ static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct 
 
 /** Why commands are not served as they should be; NULL: they are. */
 static const char *find_trouble(struct bzs_server *server) {
-    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    struct bzs_save_status saves;
     if (atomic_load(&server->stopping))
         return "stopping\n";
     if (atomic_load(&server->loading))
         return "loading the database\n";
     if (server->standing != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->standing->fresh_until_ms)
         return "not up to date with its group\n";
-    if (bzs_membership_stats(server, server->db, &stats) != BLITZDB_OK || stats.log_status != BLITZDB_OK)
+    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK || saves.stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";
     if (bzs_write_stop_is_on(server))
         return "writes are refused because snapshots fail\n";

@@ -193,8 +193,9 @@ static void put_memory(struct bzs_server *server, const blitzdb_stats_info *stat
                     "Memory in RAM for each byte of the database", bzs_ratio(memory.resident, memory.used));
 }
 
-static void put_persistence(const struct bzs_server *server, const blitzdb_stats_info *stats,
+static void put_persistence(const struct bzs_server *server, const struct bzs_save_status *saves,
                             struct bzs_reply *text) {
+    const blitzdb_stats_info *stats = &saves->stats;
     bool failed = bzs_last_save_failed(stats);
     const struct {
         const char *name, *help;
@@ -210,7 +211,7 @@ static void put_persistence(const struct bzs_server *server, const blitzdb_stats
          (double)stats->last_snapshot_took_ms / 1000},
         {"redis_aof_enabled", "1 if writes are logged", stats->log_enabled},
         {"redis_aof_rewrite_in_progress", "1 while a snapshot replaces the log",
-         stats->log_enabled && stats->snapshot_running},
+         saves->rewrite_in_progress},
         {"redis_aof_last_write_status", "0 if the log refuses writes", stats->log_status == BLITZDB_OK},
         {"redis_aof_last_bgrewrite_status", "1 unless the last snapshot failed", !failed},
         {"redis_aof_current_size_bytes", "Size of the log", (double)stats->log_bytes},
@@ -296,7 +297,7 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
 }
 
 void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
-    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    struct bzs_save_status saves;
     put_process(server, text);
     put_clients(server, text);
     put_totals(server, text);
@@ -305,10 +306,10 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_slowlog(server->telemetry, text);
     if (server->standing != NULL)
         put_group(server, text);
-    if (atomic_load(&server->loading) || bzs_membership_stats(server, server->db, &stats) != BLITZDB_OK)
+    if (atomic_load(&server->loading) || bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK)
         return;
-    put_memory(server, &stats, text);
-    put_persistence(server, &stats, text);
-    put_removals(server, &stats, text);
+    put_memory(server, &saves.stats, text);
+    put_persistence(server, &saves, text);
+    put_removals(server, &saves.stats, text);
     put_keyspaces(server->db, text);
 }

@@ -18,7 +18,7 @@
 struct report {
     struct bzs_call *call;
     struct bzs_server *server;
-    blitzdb_stats_info stats;
+    struct bzs_save_status saves;
     struct bzs_totals totals;
     struct bzs_reply text;
 };
@@ -86,7 +86,7 @@ static void put_clients(struct report *report) {
 
 static void put_memory(struct report *report) {
     struct bzs_function_counts counts = bzs_function_count(report->call);
-    bzs_info_put_memory(report->server, &report->stats, &report->text);
+    bzs_info_put_memory(report->server, &report->saves.stats, &report->text);
     bzs_info_put_number(&report->text, "number_of_functions", counts.functions);
     bzs_info_put_number(&report->text, "number_of_libraries", counts.libraries);
 }
@@ -112,19 +112,20 @@ static void put_loading(struct report *report) {
 }
 
 /** A snapshot replaces the log before it, which is what Redis rewrites its append-only file for. */
-static void put_rewrites(struct report *report, bool failed) {
-    const blitzdb_stats_info *stats = &report->stats;
-    bool is_one = stats->log_enabled != 0;
+static void put_rewrites(struct report *report) {
+    const struct bzs_save_status *saves = &report->saves;
+    put_number(report, "aof_rewrite_in_progress", saves->rewrite_in_progress);
+    put_number(report, "aof_rewrite_scheduled", saves->rewrite_scheduled);
     bzs_info_put(&report->text, "aof_last_rewrite_time_sec:%lld\r\n",
-                 is_one && stats->snapshots > 0 ? (long long)(stats->last_snapshot_took_ms / 1000) : -1);
+                 saves->rewrites > 0 ? (long long)(saves->stats.last_snapshot_took_ms / 1000) : -1);
     bzs_info_put(&report->text, "aof_current_rewrite_time_sec:%lld\r\n",
-                 is_one && stats->snapshot_running ? (long long)(stats->snapshot_took_ms / 1000) : -1);
-    put_number(report, "aof_rewrites", is_one ? stats->snapshots : 0);
-    put_number(report, "aof_rewrites_consecutive_failures", is_one && failed);
+                 saves->rewrite_in_progress ? (long long)(saves->stats.snapshot_took_ms / 1000) : -1);
+    put_number(report, "aof_rewrites", saves->rewrites);
+    put_number(report, "aof_rewrites_consecutive_failures", saves->consecutive_failures);
 }
 
 static void put_persistence(struct report *report) {
-    const blitzdb_stats_info *stats = &report->stats;
+    const blitzdb_stats_info *stats = &report->saves.stats;
     bool saved = stats->snapshots > 0;
     bool failed = bzs_last_save_failed(stats);
     int64_t saved_ms = bzs_last_save_ms(stats, report->server->started_ms);
@@ -150,14 +151,13 @@ static void put_persistence(struct report *report) {
     bzs_info_put(&report->text, "rdb_last_load_keys_expired:0\r\n");
     put_number(report, "rdb_last_load_keys_loaded", stats->recovered_entries);
     put_number(report, "aof_enabled", stats->log_enabled);
-    put_number(report, "aof_rewrite_in_progress", stats->log_enabled ? stats->snapshot_running : 0);
-    bzs_info_put(&report->text, "aof_rewrite_scheduled:0\r\n");
-    put_rewrites(report, failed);
+    put_rewrites(report);
     bzs_info_put(&report->text, "aof_last_bgrewrite_status:%s\r\n", failed ? "err" : "ok");
     bzs_info_put(&report->text, "aof_last_write_status:%s\r\n",
                  stats->log_status == BLITZDB_OK ? "ok" : "err");
     put_number(report, "aof_current_size", stats->log_bytes);
     put_number(report, "aof_base_size", 0);
+    put_number(report, "aof_pending_rewrite", report->saves.rewrite_scheduled);
     put_number(report, "aof_buffer_length", unwritten);
     put_number(report, "aof_pending_bio_fsync", stats->written_position > stats->durable_position);
     put_number(report, "aof_delayed_fsync", 0);
@@ -195,8 +195,8 @@ static void put_stats(struct report *report) {
     put_rate(report, "instantaneous_output_kbps", atomic_load(&rates->output_bytes_per_second));
     put_number(report, "rejected_connections", atomic_load(&report->server->connections_rejected));
     put_tls(report);
-    put_number(report, "expired_keys", excess(report->stats.expired, report->server->baseline.expired));
-    put_number(report, "evicted_keys", excess(report->stats.evicted, report->server->baseline.evicted));
+    put_number(report, "expired_keys", excess(report->saves.stats.expired, report->server->baseline.expired));
+    put_number(report, "evicted_keys", excess(report->saves.stats.evicted, report->server->baseline.evicted));
     put_number(report, "evicted_scripts", bzs_scripts_numbers(report->server).evicted);
     put_number(report, "keyspace_hits", report->totals.hits);
     put_number(report, "keyspace_misses", report->totals.misses);
@@ -296,9 +296,8 @@ static bool is_asked_for(const struct bzs_call *call, const struct section *sect
 }
 
 static void run_info(struct bzs_call *call) {
-    struct report report = {
-        .call = call, .server = call->server, .stats = {.struct_size = sizeof(report.stats)}};
-    blitzdb_status status = bzs_membership_stats(call->server, call->db, &report.stats);
+    struct report report = {.call = call, .server = call->server};
+    blitzdb_status status = bzs_membership_stats(call->server, call->db, &report.saves);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;

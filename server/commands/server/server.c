@@ -17,59 +17,52 @@ static void run_time(struct bzs_call *call) {
 }
 
 static void run_lastsave(struct bzs_call *call) {
-    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    blitzdb_status status = bzs_membership_stats(call->server, call->db, &stats);
+    struct bzs_save_status saves;
+    blitzdb_status status = bzs_membership_stats(call->server, call->db, &saves);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;
     }
-    bzs_reply_integer(call->reply, bzs_last_save_ms(&stats, call->server->started_ms) / 1000);
+    bzs_reply_integer(call->reply, bzs_last_save_ms(&saves.stats, call->server->started_ms) / 1000);
 }
 
-/** True if a snapshot can be taken now; otherwise the reason has been answered. */
-static bool can_save(struct bzs_call *call, const char *busy) {
-    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    if (call->server->config->dir == NULL) {
+/** Returns false, after an error reply, if the server has no directory to save to. */
+static bool has_directory(struct bzs_call *call) {
+    if (call->server->config->dir == NULL)
         bzs_reply_error(call->reply, "ERR this server keeps its data in memory only; start it with "
                                      "--dir DIRECTORY to save it");
-        return false;
-    }
-    blitzdb_status status = bzs_membership_stats(call->server, call->db, &stats);
-    if (status != BLITZDB_OK) {
-        bzs_reply_status(call, status);
-        return false;
-    }
-    if (stats.snapshot_running || bzs_keeper_is_saving(&call->server->keeper)) {
-        bzs_reply_error(call->reply, "%s", busy);
-        return false;
-    }
-    return true;
+    return call->server->config->dir != NULL;
 }
 
 #define SAVE_IN_PROGRESS "ERR Background save already in progress"
-#define REWRITE_IN_PROGRESS "ERR Background append only file rewriting already in progress"
 
 static bool is_member(const struct bzs_call *call) {
     return call->server->group != NULL;
 }
 
+/** Requests a Raft snapshot. Returns false if one is already in progress. */
+static bool request_image(struct bzs_server *server) {
+    bool is_accepted = bzs_standing_request_save(server->standing);
+    if (is_accepted)
+        bzs_group_save(server->group);
+    return is_accepted;
+}
+
 /** Has an image written, and waits: the member announces no end of it. */
 static blitzdb_status save_image(struct bzs_server *server) {
-    enum { LOOK_MS = 10, LOOKS_TO_BEGIN = 100 };
+    enum { LOOK_MS = 10 };
     struct bzs_group_view view;
-    bzs_standing_view(server->standing, &view);
-    uint64_t images = view.images;
-    bzs_group_save(server->group);
-    for (int looks = 0; view.images == images && looks < LOOKS_TO_BEGIN && !server->stopping;) {
+    if (!request_image(server))
+        return BLITZDB_BUSY;
+    do {
         poll(NULL, 0, LOOK_MS);
         bzs_standing_view(server->standing, &view);
-        looks += !view.is_saving;
-    }
-    return view.images != images ? BLITZDB_OK : view.has_failed_to_save ? BLITZDB_IO : BLITZDB_CANCELED;
+    } while (view.is_saving && !server->stopping);
+    return view.is_saving ? BLITZDB_CANCELED : view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
 }
 
 static void run_save(struct bzs_call *call) {
-    if (!can_save(call, SAVE_IN_PROGRESS))
+    if (!has_directory(call))
         return;
     blitzdb_status status =
         is_member(call) ? save_image(call->server) : bzs_keeper_snapshot(&call->server->keeper);
@@ -81,15 +74,21 @@ static void run_save(struct bzs_call *call) {
         bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
 }
 
-static void save_in_background(struct bzs_call *call, const char *started, const char *busy) {
-    if (!can_save(call, busy))
+/** Requests a background snapshot, and replies with the text for its ::bzs_save_verdict. */
+static void save_in_background(struct bzs_call *call, enum bzs_save_kind kind, bool may_schedule,
+                               const char *const replies[]) {
+    if (!has_directory(call))
         return;
+    bool in_exec = call->session->in_exec;
+    enum bzs_save_verdict verdict;
     if (is_member(call))
-        bzs_group_save(call->server->group);
-    if (is_member(call) || bzs_keeper_request_snapshot(&call->server->keeper))
-        bzs_reply_simple(call->reply, started);
+        verdict = request_image(call->server) ? BZS_SAVE_STARTED : BZS_SAVE_SAME_IS_BUSY;
     else
-        bzs_reply_error(call->reply, "%s", busy);
+        verdict = bzs_keeper_request_snapshot(&call->server->keeper, kind, may_schedule || in_exec);
+    if (verdict == BZS_SAVE_STARTED || verdict == BZS_SAVE_SCHEDULED)
+        bzs_reply_simple(call->reply, replies[in_exec ? BZS_SAVE_SCHEDULED : verdict]);
+    else
+        bzs_reply_error(call->reply, "%s", replies[verdict]);
 }
 
 static void cancel_save(struct bzs_call *call) {
@@ -101,6 +100,12 @@ static void cancel_save(struct bzs_call *call) {
 
 /** BGSAVE, BGSAVE SCHEDULE as Redis has it, and BGSAVE CANCEL as Valkey has it. */
 static void run_bgsave(struct bzs_call *call) {
+    static const char *const replies[] = {
+        [BZS_SAVE_STARTED] = "Background saving started",
+        [BZS_SAVE_SCHEDULED] = "Background saving scheduled",
+        [BZS_SAVE_SAME_IS_BUSY] = SAVE_IN_PROGRESS,
+        [BZS_SAVE_OTHER_IS_BUSY] = SAVE_IN_PROGRESS ". Use BGSAVE SCHEDULE to start another one after it",
+    };
     if (call->argc == 2 && bzs_arg_is(call->argv[1], "cancel")) {
         cancel_save(call);
         return;
@@ -109,12 +114,17 @@ static void run_bgsave(struct bzs_call *call) {
         bzs_reply_syntax_error(call);
         return;
     }
-    save_in_background(call, "Background saving started", SAVE_IN_PROGRESS);
+    save_in_background(call, BZS_SAVE_SNAPSHOT, call->argc == 2, replies);
 }
 
 /** A snapshot replaces the log before it: just what rewriting the append-only file is for. */
 static void run_bgrewriteaof(struct bzs_call *call) {
-    save_in_background(call, "Background append only file rewriting started", REWRITE_IN_PROGRESS);
+    static const char *const replies[] = {
+        [BZS_SAVE_STARTED] = "Background append only file rewriting started",
+        [BZS_SAVE_SCHEDULED] = "Background append only file rewriting scheduled",
+        [BZS_SAVE_SAME_IS_BUSY] = "ERR Background append only file rewriting already in progress",
+    };
+    save_in_background(call, BZS_SAVE_REWRITE, true, replies);
 }
 
 /** The words behind SHUTDOWN. */
