@@ -76,6 +76,8 @@ static blitzdb_status commit(struct bzs_attempt *attempt) {
     bzs_counter_add(&counters->hits, attempt->worker.counters.hits);
     bzs_counter_add(&counters->misses, attempt->worker.counters.misses);
     bzs_session_note_write(attempt->call->session, attempt->run.wrote);
+    attempt->call->session->must_save |= attempt->session.must_save;
+    bzs_session_save_flush(attempt->call->session);
     if (attempt->queue != NULL)
         bzs_session_select(attempt->call->session, attempt->session.keyspace);
     return status;

@@ -262,14 +262,19 @@ static bool has_unsaved_changes(const struct bzs_server *server) {
     return blitzdb_stats(server->db, &stats) != BLITZDB_OK || stats.changes_since_snapshot > 0;
 }
 
+bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
+    struct bzs_config *config = server->config;
+    struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
+    return config->dir != NULL && !config->appendonly && bzs_config_save_points(config, points) > 0;
+}
+
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
     if (server->group != NULL) { /* its journal has everything */
         bzs_membership_yield(server);
         return true;
     }
     struct bzs_config *config = server->config;
-    struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
-    bool has_save_points = !config->appendonly && bzs_config_save_points(config, points) > 0;
+    bool has_save_points = bzs_server_relies_on_snapshots(server);
     bool saves = config->dir != NULL && !server->loading &&
                  (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
     if (saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK)

@@ -29,6 +29,9 @@ void bzs_server_note_adoption(struct bzs_server *server);
  * the settings again. From any thread. */
 void bzs_server_announce(struct bzs_server *server);
 
+/** Returns true if the server has save points and no log, so that only its snapshots keep the data. */
+bool bzs_server_relies_on_snapshots(const struct bzs_server *server);
+
 /**
  * Saves, if the database is to be saved before the server may stop. False if that failed: a server that goes
  * on loses nothing. Clients are served meanwhile. The leader of a group hands over instead.

@@ -232,6 +232,13 @@ void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own
     bzs_worker_call(session->worker, BZS_CALL_KILL);
 }
 
+void bzs_session_save_flush(struct bzs_session *session) {
+    if (!session->must_save || session->in_exec)
+        return;
+    session->must_save = false;
+    (void)bzs_keeper_snapshot_next(&session->worker->server->keeper);
+}
+
 void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how) {
     atomic_store(&session->blocked, (uint8_t)how);
     atomic_fetch_add_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);

@@ -99,6 +99,7 @@ struct bzs_session {
     bool accepts_lag : 1;         /**< READONLY: a follower answers its reads */
     bool is_on_data : 1;          /**< its last command was, on a member */
     bool syncs_functions : 1;     /**< REPLCONF has asked for an RDB of the functions alone */
+    bool must_save : 1;           /**< FLUSHALL ran in its transaction or script, which saves at its end */
     bool ends_server : 1;         /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
@@ -155,6 +156,11 @@ void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user);
 /** Takes over what has become of its user; the session ends if that is gone, or has lost a channel that it
  * listens to. */
 void bzs_session_renew_user(struct bzs_session *session);
+
+/** Makes a FLUSHALL of the session durable if `must_save` is set. Inside a transaction or script it does
+ * nothing, because a snapshot needs the locks that these hold. A failure is reported like that of any other
+ * snapshot: in the log, in INFO and by refusing writes. */
+void bzs_session_save_flush(struct bzs_session *session);
 
 /** Lets the server count the session as logged in or out; it gives no rights. */
 void bzs_session_set_authenticated(struct bzs_session *session, bool authenticated);

@@ -132,6 +132,7 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
     }
     if (has_scripts(multi))
         bzs_attempt_serve_all(call->server);
+    bzs_session_save_flush(call->session);
 }
 
 /** The commands still see themselves in a transaction: CLIENT LIST shows it, UNWATCH does nothing. */

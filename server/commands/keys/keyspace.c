@@ -3,6 +3,7 @@
  * @brief DBSIZE, FLUSHDB, FLUSHALL and SWAPDB: commands on whole keyspaces, which Redis calls databases.
  */
 #include "commands/data.h"
+#include "engine/server.h"
 #include "search/schema.h"
 #include "session/changes.h"
 
@@ -52,25 +53,36 @@ static blitzdb_status flush_all(blitzdb *db) {
 }
 
 /** FLUSHDB and FLUSHALL. ASYNC and SYNC are accepted and mean the same: the keys are gone when the reply
- * comes. */
-static void flush(struct bzs_call *call, blitzdb_status (*flush_keys)(blitzdb *db)) {
+ * comes. Returns false after an error reply. */
+static bool flush(struct bzs_call *call, blitzdb_status (*flush_keys)(blitzdb *db)) {
     bool known_option =
         call->argc == 2 && (bzs_arg_is(call->argv[1], "async") || bzs_arg_is(call->argv[1], "sync"));
 
     if (call->argc > 1 && !known_option) {
         bzs_reply_syntax_error(call);
-    } else if (bzs_data_succeeded(call, flush_keys(call->db))) {
-        bzs_call_flushed(call);
-        bzs_reply_simple(call->reply, "OK");
+        return false;
     }
+    if (!bzs_data_succeeded(call, flush_keys(call->db)))
+        return false;
+    bzs_call_flushed(call);
+    bzs_reply_simple(call->reply, "OK");
+    return true;
 }
 
 static void run_flushdb(struct bzs_call *call) {
-    flush(call, flush_keyspace);
+    (void)flush(call, flush_keyspace);
+}
+
+/** Without a log the keys would return after a crash, so FLUSHALL writes a snapshot, as in Redis. */
+static bool flushall_saves(const struct bzs_call *call) {
+    return !call->server->is_guest && bzs_server_relies_on_snapshots(call->server);
 }
 
 static void run_flushall(struct bzs_call *call) {
-    flush(call, flush_all);
+    if (!flush(call, flush_all) || !flushall_saves(call))
+        return;
+    call->session->must_save = true;
+    bzs_session_save_flush(call->session);
 }
 
 /** Reads the index of a database into an int; the name ("first") goes into the error reply. */
@@ -112,6 +124,7 @@ const struct bzs_command bzs_commands_keyspace[] = {
      .tips = "request_policy:all_shards response_policy:agg_sum"},
     {.name = "flushall",
      .handler = run_flushall,
+     .is_long = flushall_saves,
      .arity = -1,
      .flags = BZS_WRITE,
      .categories = BZS_AT_DANGEROUS | BZS_AT_KEYSPACE,
