@@ -55,6 +55,7 @@ target_sources(
             search/index_create.c
             search/index_drop.c
             search/index_info.c
+            search/index_report.c
             keys/key.c
             keys/expire.c
             keys/scan.c

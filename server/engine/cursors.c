@@ -27,14 +27,29 @@ void bzs_cursors_deinit(struct bzs_cursors *cursors) {
     pthread_mutex_destroy(&cursors->mutex);
 }
 
-static bool has_room(struct bzs_cursors *cursors, const struct bzs_cursor *cursor) {
-    size_t count = 0, own = 0, bytes = cursor->rest.size;
+/** The mutex is held. */
+static struct bzs_cursor_counts count(struct bzs_cursors *cursors, uint64_t owner) {
+    struct bzs_cursor_counts counts = {0};
     for (struct bzs_link *link = cursors->all.next; link != &cursors->all; link = link->next) {
-        count++;
-        own += kept_of(link)->cursor.owner == cursor->owner;
-        bytes += kept_of(link)->size;
+        counts.all++;
+        counts.idle += !kept_of(link)->is_acquired;
+        counts.of_owner += kept_of(link)->cursor.owner == owner;
+        counts.size_bytes += kept_of(link)->size;
     }
-    return count < BZS_CURSORS_MAX && own < BZS_CURSORS_OF_OWNER_MAX && bytes <= BZS_CURSORS_BYTES_MAX;
+    return counts;
+}
+
+struct bzs_cursor_counts bzs_cursors_count(struct bzs_cursors *cursors, uint64_t owner) {
+    pthread_mutex_lock(&cursors->mutex);
+    struct bzs_cursor_counts counts = count(cursors, owner);
+    pthread_mutex_unlock(&cursors->mutex);
+    return counts;
+}
+
+static bool has_room(struct bzs_cursors *cursors, const struct bzs_cursor *cursor) {
+    struct bzs_cursor_counts counts = count(cursors, cursor->owner);
+    return counts.all < BZS_CURSORS_MAX && counts.of_owner < BZS_CURSORS_OF_OWNER_MAX &&
+           counts.size_bytes + cursor->rest.size <= BZS_CURSORS_BYTES_MAX;
 }
 
 struct bzs_cursor *bzs_cursors_add(struct bzs_cursors *cursors, const struct bzs_cursor *cursor,

@@ -40,6 +40,12 @@ struct bzs_cursors {
     uint64_t added;
 };
 
+/** How many cursors are open. */
+struct bzs_cursor_counts {
+    size_t all, idle, of_owner;
+    size_t size_bytes; /**< of the rows of all cursors */
+};
+
 void bzs_cursors_init(struct bzs_cursors *cursors);
 void bzs_cursors_deinit(struct bzs_cursors *cursors);
 
@@ -52,6 +58,9 @@ struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id,
 
 /** One without rows is forgotten. */
 void bzs_cursors_release(struct bzs_cursors *cursors, struct bzs_cursor *cursor, int64_t tick_ms);
+
+/** Counts the cursors of the server, and those of one owner among them. */
+struct bzs_cursor_counts bzs_cursors_count(struct bzs_cursors *cursors, uint64_t owner);
 
 /** Forgets those that have been idle for too long. */
 void bzs_cursors_expire(struct bzs_cursors *cursors, int64_t tick_ms);

@@ -152,6 +152,52 @@ def replies(server, client):
                 [1, "p:3", ["n", odd, "weight", odd, "g", "home"]])
 
 
+# The fields of FT.INFO in Redis 7.4, in their order, and those of its nested maps.
+INFO_FIELDS = """index_name index_options index_definition attributes num_docs max_doc_id num_terms num_records inverted_sz_mb
+    vector_index_sz_mb total_inverted_index_blocks offset_vectors_sz_mb doc_table_size_mb sortable_values_size_mb
+    key_table_size_mb tag_overhead_sz_mb text_overhead_sz_mb total_index_memory_sz_mb geoshapes_sz_mb records_per_doc_avg
+    bytes_per_record_avg offsets_per_term_avg offset_bits_per_record_avg hash_indexing_failures total_indexing_time indexing
+    percent_indexed number_of_uses cleaning gc_stats cursor_stats dialect_stats 'Index Errors' 'field statistics'"""
+INFO_PARTS = {
+    "index_definition": "key_type prefixes default_score",
+    "gc_stats": """bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms gc_numeric_trees_missed
+        gc_blocks_denied""",
+    "cursor_stats": "global_idle global_total index_capacity index_total",
+    "dialect_stats": "dialect_1 dialect_2 dialect_3 dialect_4",
+    "Index Errors": "'indexing failures' 'last indexing error' 'last indexing error key'",
+}
+
+
+def info_has_the_fields_of_redis(server, client):
+    cursor = run(client, "FT.AGGREGATE i * LOAD 1 t WITHCURSOR COUNT 1")[1]
+    answers(client, "FT.CREATE own STOPWORDS 1 x SCHEMA t TEXT")
+    for reader in (client, Client(server, 3)):
+        info = reader.as_map(run(reader, "FT.INFO i"))
+        same(list(info), shlex.split(INFO_FIELDS))
+        for name, parts in INFO_PARTS.items():
+            same(list(reader.as_map(info[name])), shlex.split(parts))
+        same(list(reader.as_map(info["cursor_stats"]).values()), [1, 1, 128, 1])
+        same(float(info["records_per_doc_avg"]), info["num_records"] / 4)
+        same(list(reader.as_map(info["attributes"][6]))[:9],
+             "identifier attribute type algorithm data_type dim distance_metric M ef_construction".split())
+        same(len(info["field statistics"]), 7)
+        same(reader.as_map(info["field statistics"][4]),
+             {"identifier": "weight", "attribute": "n", "Index Errors": info["Index Errors"]})
+        same(list(reader.as_map(run(reader, "FT.INFO own")))[30:33], ["cursor_stats", "stopwords_list", "dialect_stats"])
+    answers(client, "FT.CURSOR DEL i %d" % cursor)
+
+
+def info_shows_the_build(server, client):
+    """From the reply on, an index is either being built or complete."""
+    ask_all(client, [("HSET", "many:%d" % i, "t", "x") for i in range(3000)])
+    for line in ("FT.CREATE many PREFIX 1 many: SCHEMA t TEXT", "FT.ALTER many SCHEMA ADD u TAG"):
+        info = client.as_map(ask_all(client, [line.split(), ["FT.INFO", "many"]])[1])
+        while info[b"indexing"]:
+            expect(float(info[b"percent_indexed"]) < 1, "an index that is being built is not complete")
+            info = client.ask_map("FT.INFO", "many")
+        same((info[b"num_docs"], float(info[b"percent_indexed"])), (3000, 1))
+
+
 def helpers_of_redis_py(server, _):
     client = redis.Redis("127.0.0.1", server.port)
     index = client.ft("py")
@@ -321,8 +367,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("--group", type=int, default=1)
     options = parser.parse_args()
-    cases = [language, replies, helpers_of_redis_py, large_questions, endless_questions, dropping_spares_strings,
-             rivals_alter, transactions, rights, restarts]
+    cases = [language, replies, info_has_the_fields_of_redis, info_shows_the_build, helpers_of_redis_py, large_questions,
+             endless_questions, dropping_spares_strings, rivals_alter, transactions, rights, restarts]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --threads 2 --search-timeout 0".split())) as server:
         for case in cases + [scripts] * options.scripts:
             print(case.__name__, flush=True)

@@ -68,6 +68,10 @@ static uint64_t owner_of(const struct bzs_asking *asking) {
     return bzs_hash(&call->server->hash_key, parts, sizeof parts);
 }
 
+struct bzs_cursor_counts bzs_cursor_count(const struct bzs_asking *asking) {
+    return bzs_cursors_count(&asking->call->server->cursors, owner_of(asking));
+}
+
 static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
     if (cursor->idle_ms == 0 || cursor->idle_ms > BZS_CURSOR_IDLE_MAX_MS)
         cursor->idle_ms = BZS_CURSOR_IDLE_MAX_MS;

@@ -20,4 +20,7 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
 /** Answers the first piece, and keeps a copy for FT.CURSOR if there is more. */
 void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows);
 
+/** Counts the open cursors. The owner is the caller's user on this index. */
+struct bzs_cursor_counts bzs_cursor_count(const struct bzs_asking *asking);
+
 #endif

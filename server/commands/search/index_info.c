@@ -6,7 +6,7 @@
 
 #include "access/check.h"
 #include "commands/data.h"
-#include "commands/search/asking.h"
+#include "commands/search/index_report.h"
 
 struct names {
     const struct bzs_call *call;
@@ -33,122 +33,8 @@ static void run_list(struct bzs_call *call) {
     bzs_reply_deinit(&names.gathered);
 }
 
-/* ---- FT.INFO ---- */
-
-static void put_text(struct bzs_reply *reply, const char *name, const char *text) {
-    bzs_reply_text(reply, name);
-    bzs_reply_text(reply, text);
-}
-
-static void put_integer(struct bzs_reply *reply, const char *name, uint64_t number) {
-    bzs_reply_text(reply, name);
-    bzs_reply_integer(reply, (int64_t)number);
-}
-
-static void put_double(struct bzs_reply *reply, const char *name, double number) {
-    bzs_reply_text(reply, name);
-    bzs_reply_double(reply, number);
-}
-
-static size_t flags_of(const blitzdb_field *field, unsigned marks, const char *flags_out[]) {
-    size_t count = 0;
-    if (field->kind == BLITZDB_FIELD_WORD && (field->flags & BLITZDB_FIELD_IGNORE_CASE) == 0)
-        flags_out[count++] = "CASESENSITIVE";
-    for (uint32_t i = 0; i < BZS_SCHEMA_NAMED_MARKS; i++)
-        if ((marks >> i & 1) != 0)
-            flags_out[count++] = bzs_schema_mark_name(i + 1);
-    if ((field->flags & BLITZDB_FIELD_UNSORTED) != 0)
-        flags_out[count++] = "NOINDEX";
-    return count;
-}
-
-static void put_properties(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks) {
-    put_text(reply, "identifier", field->source != NULL ? field->source : field->name);
-    put_text(reply, "attribute", field->name);
-    put_text(reply, "type", bzs_schema_kind_name(field->kind));
-    if (field->kind == BLITZDB_FIELD_WORD) {
-        put_text(reply, "SEPARATOR", (const char[]){(char)field->separator, '\0'});
-    } else if (field->kind == BLITZDB_FIELD_TEXT) {
-        put_double(reply, "WEIGHT", 1);
-    } else if (field->kind == BLITZDB_FIELD_VECTOR) {
-        put_text(reply, "algorithm", (marks & BZS_SCHEMA_HNSW) != 0 ? "HNSW" : "FLAT");
-        put_text(reply, "data_type", "FLOAT32");
-        put_integer(reply, "dim", field->size / sizeof(float));
-        put_text(reply, "distance_metric", bzs_schema_metric_name(field->format));
-    }
-}
-
-static void put_field(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks) {
-    static const size_t own_pairs[] = {
-        [BLITZDB_FIELD_WORD] = 1, [BLITZDB_FIELD_TEXT] = 1, [BLITZDB_FIELD_VECTOR] = 4};
-    const char *flags[BZS_SCHEMA_NAMED_MARKS + 2];
-    size_t flag_count = flags_of(field, marks, flags);
-    size_t pairs = 3 + own_pairs[field->kind];
-    if (reply->protocol == 3)
-        bzs_reply_map(reply, pairs + 1);
-    else
-        bzs_reply_array(reply, 2 * pairs + flag_count);
-    put_properties(reply, field, marks);
-    if (reply->protocol == 3) {
-        bzs_reply_text(reply, "flags");
-        bzs_reply_array(reply, flag_count);
-    }
-    for (size_t i = 0; i < flag_count; i++)
-        bzs_reply_text(reply, flags[i]);
-}
-
-static void put_definition(struct bzs_reply *reply, const blitzdb_index *index) {
-    bzs_reply_text(reply, "index_definition");
-    bzs_reply_map(reply, 3);
-    put_text(reply, "key_type", index->type == BLITZDB_TYPE_HASH ? "HASH" : "STRING");
-    bzs_reply_text(reply, "prefixes");
-    bzs_reply_array(reply, index->prefix_count > 0 ? index->prefix_count : 1);
-    if (index->prefix_count == 0)
-        bzs_reply_text(reply, "");
-    for (size_t i = 0; i < index->prefix_count; i++)
-        bzs_reply_bulk(reply, index->prefixes[i].data, index->prefixes[i].size);
-    put_double(reply, "default_score", 1);
-}
-
-static void put_stop_words(struct bzs_reply *reply, struct bzs_slice words) {
-    struct bzs_slice word;
-    size_t count = 0;
-    for (struct bzs_slice rest = words; bzs_slice_next_word(&rest, &word);)
-        count++;
-    bzs_reply_text(reply, "stopwords_list");
-    bzs_reply_array(reply, count);
-    while (bzs_slice_next_word(&words, &word))
-        bzs_reply_bulk(reply, word.data, word.size);
-}
-
-static void describe(struct bzs_asking *asking) {
-    const blitzdb_index_info *info = asking->info;
-    const blitzdb_index *index = info->index;
-    const struct bzs_schema_note *note = bzs_schema_note(index);
-    struct bzs_reply *reply = asking->call->reply;
-    bool has_stop_words = note != NULL && note->has_stop_words;
-    bzs_reply_map(reply, has_stop_words ? 12 : 11);
-    put_text(reply, "index_name", index->name);
-    bzs_reply_text(reply, "index_options");
-    bzs_reply_array(reply, 0);
-    put_definition(reply, index);
-    bzs_reply_text(reply, "attributes");
-    bzs_reply_array(reply, index->field_count);
-    for (size_t i = 0; i < index->field_count; i++)
-        put_field(reply, &index->fields[i], note != NULL ? note->marks[i] : 0);
-    put_integer(reply, "num_docs", info->keys);
-    put_integer(reply, "num_records", info->entries);
-    put_double(reply, "inverted_sz_mb", (double)info->memory_bytes / (1 << 20));
-    put_double(reply, "total_index_memory_sz_mb", (double)info->memory_bytes / (1 << 20));
-    put_integer(reply, "hash_indexing_failures", 0);
-    put_integer(reply, "indexing", info->percent < 100);
-    put_double(reply, "percent_indexed", info->percent / 100.0);
-    if (has_stop_words)
-        put_stop_words(reply, bzs_schema_stop_words(index));
-}
-
 static void run_info(struct bzs_call *call) {
-    bzs_asking_run(call, 1, describe);
+    bzs_asking_run(call, 1, bzs_index_report);
 }
 
 /* ---- FT.TAGVALS ---- */
