@@ -62,7 +62,8 @@ static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
     keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
 }
 
-/** Writes a snapshot. The caller holds the mutex, which is released meanwhile, and no other one is running. */
+/** Writes a snapshot. The caller holds the mutex, which is released meanwhile, and no other one is running.
+ */
 static blitzdb_status save(struct bzs_keeper *keeper, unsigned kinds, unsigned share_percent) {
     begin_saving(keeper, kinds);
     pthread_mutex_unlock(&keeper->mutex);
@@ -101,7 +102,8 @@ static void cancel_running(struct bzs_keeper *keeper) {
                 blitzdb_status_text(status));
 }
 
-/** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is held. */
+/** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is
+ * held. */
 static void wait_for_snapshot(struct bzs_keeper *keeper) {
     struct timespec until;
     clock_gettime(CLOCK_MONOTONIC, &until);

@@ -152,7 +152,8 @@ static void describe_member(struct bzs_standing *standing, blitzdb_stats_info *s
     stats->log_status = view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_OK;
 }
 
-blitzdb_status bzs_membership_stats(struct bzs_server *server, blitzdb *db, struct bzs_save_status *status_out) {
+blitzdb_status bzs_membership_stats(struct bzs_server *server, blitzdb *db,
+                                    struct bzs_save_status *status_out) {
     blitzdb_stats_info *stats = &status_out->stats;
     blitzdb_status status = bzs_keeper_status(&server->keeper, db, status_out);
     if (server->standing != NULL)

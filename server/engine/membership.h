@@ -28,6 +28,7 @@ void bzs_membership_view_others(const struct bzs_server *server, struct bzs_grou
 bool bzs_membership_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out);
 
 /** bzs_keeper_status(), with a member's images as snapshots and its journal as the log. */
-blitzdb_status bzs_membership_stats(struct bzs_server *server, blitzdb *db, struct bzs_save_status *status_out);
+blitzdb_status bzs_membership_stats(struct bzs_server *server, blitzdb *db,
+                                    struct bzs_save_status *status_out);
 
 #endif

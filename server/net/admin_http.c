@@ -40,7 +40,8 @@ static const char *find_trouble(struct bzs_server *server) {
         return "loading the database\n";
     if (server->standing != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->standing->fresh_until_ms)
         return "not up to date with its group\n";
-    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK || saves.stats.log_status != BLITZDB_OK)
+    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK ||
+        saves.stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";
     if (bzs_write_stop_is_on(server))
         return "writes are refused because snapshots fail\n";

@@ -1,0 +1,182 @@
+#!/usr/bin/python3
+"""What a backup script sees while a snapshot is written, and what FLUSHALL leaves on disk.
+
+save_status.py --server PROGRAM --gate LIBRARY [--scripts 0|1] [--group 0|1] [CASE ...]
+"""
+
+import argparse
+import os
+import signal
+
+from durability_cases import GatedServer
+from group_process import Group, ask_all, until
+from server_process import ServerProcess, stopped_at_end
+from wire import Client, Failure, encode, expect
+
+SAVING, REWRITING, SCHEDULED = "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"
+COMMANDS = (("BGSAVE", SAVING, "rdb_saves"), ("BGREWRITEAOF", REWRITING, "aof_rewrites"))
+SNAPSHOTS_ONLY = ("--appendonly", "no", "--save", "3600 1")
+FLUSH_SCRIPT = "redis.call('flushall') return redis.call('set', 'new', 1)"
+
+
+def same(got, wanted):
+    expect(got == wanted, "got %r, expected %r" % (got, wanted))
+
+
+def send(client, *commands):
+    client.connection.sendall(b"".join(encode(*command) for command in commands))
+
+
+def fields(client, *names):
+    info = client.info("persistence")
+    return [info[name] for name in names]
+
+
+def await_idle(client):
+    until(lambda: fields(client, SAVING, REWRITING, SCHEDULED) == ["0"] * 3, "no snapshot is in progress")
+
+
+def await_stalled_snapshot(server):
+    """Lets the first sync of a snapshot pass, during which INFO would wait, and returns at the second."""
+    server.await_sync()
+    os.write(server.pipes["verdicts"], b"y")
+    server.await_sync()
+
+
+def keys_after_crash(server):
+    server.signal(signal.SIGKILL)
+    server.start()
+    return sorted(Client(server).ask("KEYS", "*"))
+
+
+def check_polling(client):
+    """Each INFO after the reply shows either a snapshot in progress or its result, and never both."""
+    for command, flag, counter in COMMANDS * 10:
+        same(client.ask("SET", "k", 1), b"OK")
+        before = int(client.info("persistence")[counter])
+        send(client, [command], ["INFO", "persistence"])
+        expect(client.read().endswith(b"started"), command + " starts")
+        info = dict(line.split(":") for line in client.read().decode().split()[2:])
+        while info[flag] == "1":
+            same(int(info[counter]), before)
+            info = client.info("persistence")
+        same((int(info[counter]), info["rdb_changes_since_last_save"]), (before + 1, "0"))
+
+
+def polling(options):
+    for log in ("yes", "no"):
+        with stopped_at_end(ServerProcess(options.server, "--dir", "DATA", "--appendonly", log)) as server:
+            check_polling(Client(server))
+
+
+def polling_in_a_group(options):
+    with Group(options.server, "--threads", 1, size=1) as group:
+        check_polling(group.leader().client())
+
+
+def transactions(options):
+    """The snapshot waits for the locks of the transaction, so INFO inside it must show the request."""
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA", *SNAPSHOTS_ONLY)) as server:
+        for command, flag, _ in COMMANDS:
+            client = Client(server)
+            replies = ask_all(client, [["MULTI"], [command], ["INFO"], ["SET", command, 1], ["EXEC"]])[-1]
+            expect(replies[0].endswith(b"scheduled") and b"\n%s:1" % flag.encode() in replies[1], replies)
+            await_idle(client)
+            expect(command.encode() in keys_after_crash(server), "the snapshot has the whole transaction")
+
+
+def scheduling(options):
+    """A request of the other kind waits for the running snapshot, and is then carried out."""
+    for first, second in ((["BGSAVE"], ["BGREWRITEAOF"]), (["BGREWRITEAOF"], ["BGSAVE", "SCHEDULE"])):
+        with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
+            client = Client(server)
+            server.shut()
+            client.ask(*first)
+            await_stalled_snapshot(server)
+            for refused in (first, ["BGSAVE"], ["SAVE"]):
+                expect("already in progress" in client.ask(*refused), "%r is refused" % refused)
+            expect(client.ask(*second).endswith(b"scheduled"), "%r is scheduled" % second)
+            same(fields(client, SAVING, REWRITING, SCHEDULED), ["1", "1", "1" if first == ["BGSAVE"] else "0"])
+            server.open()
+            await_idle(client)
+            same(fields(client, "rdb_saves", "aof_rewrites"), ["2", "1"])
+
+
+def failures(options):
+    """The status is `err` by the time a failed snapshot is no longer in progress."""
+    with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
+        client = Client(server)
+        names = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_rewrites_consecutive_failures")
+        for count in ("1", "2"):
+            server.shut()
+            client.ask("BGREWRITEAOF")
+            server.await_sync()
+            server.open(b"e")
+            await_idle(client)
+            same(fields(client, *names), ["err", "err", count])
+        same(client.ask("SAVE"), b"OK")
+        same(fields(client, *names), ["ok", "ok", "0"])
+
+
+def flushall_saves(options):
+    in_multi = [["MULTI"], ["FLUSHALL"], ["SET", "new", 1], ["EXEC"]]
+    cases = [([["FLUSHALL"]], []), ([["FLUSHALL", "ASYNC"]], []), (in_multi, [b"new"]), ([["FLUSHDB"]], [b"old"]),
+             ([["CONFIG", "SET", "save", ""], ["FLUSHALL"]], [b"old"])]
+    if options.scripts:
+        script = ["EVAL", FLUSH_SCRIPT, 0]
+        cases += [(commands, [b"new"]) for commands in (
+            [script], [["MULTI"], script, ["EXEC"]], [["MULTI"], script, ["CONFIG", "GET", "save"], ["EXEC"]])]
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA", *SNAPSHOTS_ONLY)) as server:
+        for commands, kept in cases:
+            ask_all(Client(server), [["FLUSHDB"], ["SET", "old", 1], ["SAVE"], *commands])
+            same((commands, keys_after_crash(server)), (commands, kept))
+
+
+def flushall_during_a_snapshot(options):
+    """FLUSHALL replaces the running snapshot, and other clients of its thread are served meanwhile."""
+    with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
+        client, other = Client(server), Client(server)
+        ask_all(client, [["SET", "old", 1], ["SAVE"]])
+        server.shut()
+        client.ask("BGSAVE")
+        await_stalled_snapshot(server)
+        send(client, ["FLUSHALL"])
+        until(lambda: other.ask("DBSIZE") == 0, "the keys are gone")
+        same(fields(other, SAVING), ["1"])
+        server.open()
+        same(client.read(), b"OK")
+        same(fields(client, SAVING, "rdb_changes_since_last_save"), ["0", "0"])
+        same(keys_after_crash(server), [])
+
+
+def flushall_cannot_save(options):
+    with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
+        client = Client(server)
+        server.shut()
+        send(client, ["FLUSHALL"])
+        server.await_sync()
+        server.open(b"e")
+        same(client.read(), b"OK")
+        refusal = client.ask("SET", "k", 1)
+        expect(isinstance(refusal, Failure) and refusal.startswith("MISCONF"), "writes stop: %r" % refusal)
+        same(fields(client, "rdb_last_bgsave_status"), ["err"])
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--gate", required=True)
+    parser.add_argument("--scripts", type=int, default=1)
+    parser.add_argument("--group", type=int, default=1)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    cases = [polling, transactions, scheduling, failures, flushall_saves, flushall_during_a_snapshot,
+             flushall_cannot_save] + [polling_in_a_group] * options.group
+    for case in cases:
+        if not options.cases or case.__name__ in options.cases:
+            print(case.__name__, flush=True)
+            case(options)
+
+
+if __name__ == "__main__":
+    main()
