@@ -34,6 +34,9 @@ target_compile_definitions(
     blitzdb_test_support PUBLIC $<$<BOOL:${BLITZDB_CHECK_INVARIANTS}>:BZD_CHECK_INVARIANTS>)
 target_link_libraries(blitzdb_test_support PUBLIC blitzdb_static PRIVATE blitzdb_warnings)
 
+# The tests that need kernel.c, old_kernel.c or qemu_exec.c compile them themselves, because these files replace
+# functions of the C library.
+
 if(with_criterion)
     add_library(blitzdb_assert_values STATIC assert_values.c)
     target_compile_options(
