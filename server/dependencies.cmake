@@ -46,7 +46,8 @@ blitzdb_add_server_feature(
 if(BLITZDB_HAS_TLS)
     blitzdb_find_modules(libcrypto libcrypto>=3)
     blitzdb_add_server_feature(
-        BLITZDB_HAS_LIBCRYPTO libcrypto "faster TLS handshakes" FOUND "${libcrypto_FOUND}" PACKAGES libssl-dev)
+        BLITZDB_HAS_LIBCRYPTO libcrypto "faster TLS handshakes, more kinds of encrypted keys"
+        FOUND "${libcrypto_FOUND}" PACKAGES libssl-dev)
 endif()
 
 # libraft implements Raft; with versions before 0.22.1 the members can diverge. Only the algorithm is linked, from the

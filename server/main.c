@@ -31,7 +31,6 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
     struct bzs_instance instance;
     if (config->tls.port != 0 || bzs_group_is_guarded(&config->group))
         bzs_password_protect(); /* a private key is as secret */
-    config->tls.owns_process = true;
     enum bzs_instance_result result = bzs_instance_open(&instance, config, messages);
     if (result != BZS_INSTANCE_OK)
         return result == BZS_INSTANCE_BIND_FAILED ? EXIT_BIND : EXIT_CONFIG;
@@ -126,6 +125,7 @@ int main(int argc, char *argv[]) {
     bzs_heap_keep_nothing_large();
     enum bzs_config_result result =
         bzs_config_init(&config) ? bzs_config_read(&config, argc, argv, &error) : BZS_CONFIG_FAILED;
+    config.tls.owns_process = true;
     if (result == BZS_CONFIG_CHECKED && !bzs_user_file_check(&config, &error))
         result = BZS_CONFIG_FAILED;
     if (result == BZS_CONFIG_HELP || result == BZS_CONFIG_VERSION) {

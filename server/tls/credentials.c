@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tls/certificate_files.h"
 #include "tls/signer.h"
 
 enum { RSA_BITS_MIN = 2048 };
@@ -25,14 +26,20 @@ static bool read_identity(struct bzs_credentials *credentials, const struct bzs_
     if (!check_file("tls-cert-file", settings->cert_file, place) ||
         !check_file("tls-key-file", settings->key_file, place))
         return false;
-    int code =
-        bzs_gnutls.certificate_set_x509_key_file2(credentials->all, settings->cert_file, settings->key_file,
-                                                  GNUTLS_X509_FMT_PEM, settings->key_password, 0);
-    return code >= 0 ||
-           bzs_config_refuse(place, "'tls-cert-file' %s with 'tls-key-file' %s: %s", settings->cert_file,
-                             settings->key_file,
-                             code == GNUTLS_E_DECRYPTION_FAILED ? "'tls-key-file-pass' does not open the key"
-                                                                : bzs_gnutls.strerror(code));
+    const struct bzs_key_pair_files files = {settings->cert_file, settings->key_file, settings->key_password,
+                                             settings->owns_process};
+    const char *why;
+    switch (bzs_key_pair_load(credentials->all, &files, &why)) {
+    case BZS_KEY_PAIR_OK:
+        return true;
+    case BZS_KEY_PAIR_BAD_CERTIFICATE:
+        return bzs_config_refuse(place, "'tls-cert-file' %s: %s", settings->cert_file, why);
+    case BZS_KEY_PAIR_BAD_PASSWORD:
+        return bzs_config_refuse(place, "'tls-key-file-pass' does not open the key in %s; %s",
+                                 settings->key_file, why);
+    default:
+        return bzs_config_refuse(place, "'tls-key-file' %s: %s", settings->key_file, why);
+    }
 }
 
 /** Takes note of the own certificate; NULL, or why handshakes with it would fail. */
@@ -103,9 +110,9 @@ static bool read_authorities(struct bzs_credentials *credentials, const struct b
                                         "certificates of clients, or 'tls-auth-clients no'");
     if (file != NULL && !check_file("tls-ca-cert-file", file, place))
         return false;
-    if (file != NULL &&
-        bzs_gnutls.certificate_set_x509_trust_file(credentials->all, file, GNUTLS_X509_FMT_PEM) <= 0)
-        return bzs_config_refuse(place, "'tls-ca-cert-file' %s holds no certificate", file);
+    const char *why = file != NULL ? bzs_authorities_load(credentials->all, file) : NULL;
+    if (why != NULL)
+        return bzs_config_refuse(place, "'tls-ca-cert-file' %s: %s", file, why);
     if (folder != NULL &&
         bzs_gnutls.certificate_set_x509_trust_dir(credentials->all, folder, GNUTLS_X509_FMT_PEM) <= 0)
         return bzs_config_refuse(place, "'tls-ca-cert-dir' %s holds no certificate that can be read", folder);

@@ -24,9 +24,9 @@
     X(certificate_send_x509_rdn_sequence)                                                                    \
     X(certificate_server_set_request)                                                                        \
     X(certificate_set_retrieve_function2)                                                                    \
-    X(certificate_set_x509_key_file2)                                                                        \
+    X(certificate_set_x509_key)                                                                              \
     X(certificate_set_x509_trust_dir)                                                                        \
-    X(certificate_set_x509_trust_file)                                                                       \
+    X(certificate_set_x509_trust_mem)                                                                        \
     X(certificate_verify_peers)                                                                              \
     X(credentials_set)                                                                                       \
     X(db_set_cache_expiration)                                                                               \
@@ -41,10 +41,12 @@
     X(handshake_set_post_client_hello_function)                                                              \
     X(handshake_set_timeout)                                                                                 \
     X(init)                                                                                                  \
+    X(load_file)                                                                                             \
     X(malloc)                                                                                                \
     X(pcert_deinit)                                                                                          \
     X(pcert_import_x509)                                                                                     \
     X(pcert_import_x509_raw)                                                                                 \
+    X(pem_base64_decode2)                                                                                    \
     X(priority_deinit)                                                                                       \
     X(priority_init)                                                                                         \
     X(priority_set)                                                                                          \
@@ -75,14 +77,20 @@
     X(x509_crt_get_expiration_time)                                                                          \
     X(x509_crt_get_key_usage)                                                                                \
     X(x509_crt_get_pk_algorithm)                                                                             \
+    X(x509_crt_get_pk_ecc_raw)                                                                               \
     X(x509_crt_get_subject)                                                                                  \
     X(x509_crt_get_subject_alt_name)                                                                         \
     X(x509_crt_import)                                                                                       \
     X(x509_crt_init)                                                                                         \
+    X(x509_crt_list_import2)                                                                                 \
     X(x509_dn_get_rdn_ava)                                                                                   \
     X(x509_privkey_deinit)                                                                                   \
     X(x509_privkey_export2_pkcs8)                                                                            \
-    X(x509_privkey_get_pk_algorithm2)
+    X(x509_privkey_get_pk_algorithm2)                                                                        \
+    X(x509_privkey_import2)                                                                                  \
+    X(x509_privkey_import_ecc_raw)                                                                           \
+    X(x509_privkey_init)                                                                                     \
+    X(x509_privkey_verify_params)
 
 /** Their addresses. */
 struct bzs_gnutls {

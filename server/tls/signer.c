@@ -2,65 +2,34 @@
 
 #if BZS_HAS_LIBCRYPTO
 
-#include <openssl/evp.h>
-#include <openssl/rsa.h>
-#include <pthread.h>
 #include <string.h>
 
-#include "base/shared_library.h"
-
-#define NAMES(X)                                                                                             \
-    X(EVP_PKEY_CTX_free)                                                                                     \
-    X(EVP_PKEY_CTX_new)                                                                                      \
-    X(EVP_PKEY_CTX_set_rsa_padding)                                                                          \
-    X(EVP_PKEY_CTX_set_rsa_pss_saltlen)                                                                      \
-    X(EVP_PKEY_CTX_set_signature_md)                                                                         \
-    X(EVP_PKEY_free)                                                                                         \
-    X(EVP_PKEY_get_base_id)                                                                                  \
-    X(EVP_PKEY_get_bits)                                                                                     \
-    X(EVP_PKEY_get_size)                                                                                     \
-    X(EVP_PKEY_sign)                                                                                         \
-    X(EVP_PKEY_sign_init)                                                                                    \
-    X(EVP_get_digestbyname)                                                                                  \
-    X(OPENSSL_init_crypto)                                                                                   \
-    X(d2i_AutoPrivateKey)
-#define MEMBER(name) __typeof__(name) *(name);
-#define NAME(name) #name "\0"
-
-static struct { NAMES(MEMBER) } crypto;
-
-static bool is_loaded;
-
-/** It must not clean up at the exit, when a thread may still sign. */
-static void load(void) {
-    char trouble[BZS_LOADER_TROUBLE_SIZE];
-    is_loaded = bzs_shared_library_load("libcrypto.so.3", NAMES(NAME), &crypto, trouble) &&
-                crypto.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) == 1;
-}
+#include "tls/libcrypto.h"
 
 /** RFC 8446, 4.2.3: the salt of RSA-PSS is as long as the hash. */
 static bool choose_scheme(EVP_PKEY_CTX *signing, gnutls_sign_algorithm_t scheme) {
     if (scheme == GNUTLS_SIGN_RSA_RAW) /* what is given names its hash already */
         return true;
     const char *hash = bzs_gnutls.digest_get_name(bzs_gnutls.sign_get_hash_algorithm(scheme));
-    if (hash == NULL || crypto.EVP_PKEY_CTX_set_signature_md(signing, crypto.EVP_get_digestbyname(hash)) <= 0)
+    if (hash == NULL ||
+        bzs_libcrypto.EVP_PKEY_CTX_set_signature_md(signing, bzs_libcrypto.EVP_get_digestbyname(hash)) <= 0)
         return false;
     return bzs_gnutls.sign_get_pk_algorithm(scheme) != GNUTLS_PK_RSA_PSS ||
-           (crypto.EVP_PKEY_CTX_set_rsa_padding(signing, RSA_PKCS1_PSS_PADDING) > 0 &&
-            crypto.EVP_PKEY_CTX_set_rsa_pss_saltlen(signing, RSA_PSS_SALTLEN_DIGEST) > 0);
+           (bzs_libcrypto.EVP_PKEY_CTX_set_rsa_padding(signing, RSA_PKCS1_PSS_PADDING) > 0 &&
+            bzs_libcrypto.EVP_PKEY_CTX_set_rsa_pss_saltlen(signing, RSA_PSS_SALTLEN_DIGEST) > 0);
 }
 
 static int sign(gnutls_privkey_t signer, gnutls_sign_algorithm_t scheme, void *key, unsigned flags,
                 const gnutls_datum_t *hash, gnutls_datum_t *signature_out) {
     (void)signer;
     (void)flags;
-    size_t size = (size_t)crypto.EVP_PKEY_get_size(key);
+    size_t size = (size_t)bzs_libcrypto.EVP_PKEY_get_size(key);
     unsigned char *bytes = (*bzs_gnutls.malloc)(size);
-    EVP_PKEY_CTX *signing = crypto.EVP_PKEY_CTX_new(key, NULL);
-    bool is_signed = bytes != NULL && signing != NULL && crypto.EVP_PKEY_sign_init(signing) > 0 &&
+    EVP_PKEY_CTX *signing = bzs_libcrypto.EVP_PKEY_CTX_new(key, NULL);
+    bool is_signed = bytes != NULL && signing != NULL && bzs_libcrypto.EVP_PKEY_sign_init(signing) > 0 &&
                      choose_scheme(signing, scheme) &&
-                     crypto.EVP_PKEY_sign(signing, bytes, &size, hash->data, hash->size) > 0;
-    crypto.EVP_PKEY_CTX_free(signing);
+                     bzs_libcrypto.EVP_PKEY_sign(signing, bytes, &size, hash->data, hash->size) > 0;
+    bzs_libcrypto.EVP_PKEY_CTX_free(signing);
     if (!is_signed) {
         (*bzs_gnutls.free)(bytes);
         return GNUTLS_E_PK_SIGN_FAILED;
@@ -72,24 +41,24 @@ static int sign(gnutls_privkey_t signer, gnutls_sign_algorithm_t scheme, void *k
 static int describe(gnutls_privkey_t signer, unsigned asked, void *key) {
     (void)signer;
     gnutls_pk_algorithm_t kind =
-        crypto.EVP_PKEY_get_base_id(key) == EVP_PKEY_RSA ? GNUTLS_PK_RSA : GNUTLS_PK_ECDSA;
+        bzs_libcrypto.EVP_PKEY_get_base_id(key) == EVP_PKEY_RSA ? GNUTLS_PK_RSA : GNUTLS_PK_ECDSA;
     if ((asked & GNUTLS_PRIVKEY_INFO_HAVE_SIGN_ALGO) != 0)
         return bzs_gnutls.sign_supports_pk_algorithm(GNUTLS_FLAGS_TO_SIGN_ALGO(asked), kind) != 0;
     if (asked == GNUTLS_PRIVKEY_INFO_PK_ALGO_BITS)
-        return crypto.EVP_PKEY_get_bits(key);
+        return bzs_libcrypto.EVP_PKEY_get_bits(key);
     return asked == GNUTLS_PRIVKEY_INFO_PK_ALGO ? (int)kind : -1;
 }
 
 static void release(gnutls_privkey_t signer, void *key) {
     (void)signer;
-    crypto.EVP_PKEY_free(key);
+    bzs_libcrypto.EVP_PKEY_free(key);
 }
 
 static EVP_PKEY *translate(gnutls_x509_privkey_t key) {
     gnutls_datum_t bytes;
     if (bzs_gnutls.x509_privkey_export2_pkcs8(key, GNUTLS_X509_FMT_DER, NULL, GNUTLS_PKCS_PLAIN, &bytes) < 0)
         return NULL;
-    EVP_PKEY *copy = crypto.d2i_AutoPrivateKey(NULL, &(const unsigned char *){bytes.data}, bytes.size);
+    EVP_PKEY *copy = bzs_libcrypto.d2i_AutoPrivateKey(NULL, &(const unsigned char *){bytes.data}, bytes.size);
     explicit_bzero(bytes.data, bytes.size);
     (*bzs_gnutls.free)(bytes.data);
     return copy;
@@ -107,19 +76,17 @@ static bool can_sign(EVP_PKEY *key, bool is_rsa) {
 }
 
 static bool import_by_libcrypto(gnutls_privkey_t signer, gnutls_x509_privkey_t key) {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
     unsigned bits = 0;
     int kind = bzs_gnutls.x509_privkey_get_pk_algorithm2(key, &bits);
     if (kind != GNUTLS_PK_RSA && (kind != GNUTLS_PK_ECDSA || bits != 256))
         return false;
-    pthread_once(&once, load);
-    EVP_PKEY *copy = is_loaded ? translate(key) : NULL;
+    EVP_PKEY *copy = bzs_libcrypto_load() ? translate(key) : NULL;
     if (copy == NULL)
         return false;
     if (can_sign(copy, kind == GNUTLS_PK_RSA) &&
         bzs_gnutls.privkey_import_ext4(signer, copy, NULL, sign, NULL, release, describe, 0) >= 0)
         return true;
-    crypto.EVP_PKEY_free(copy);
+    bzs_libcrypto.EVP_PKEY_free(copy);
     return false;
 }
 

@@ -185,6 +185,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(integration 600 attacks ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory})
     if(BLITZDB_HAS_TLS)
         blitzdb_add_script(integration 600 tls ${BLITZDB_PYTHON} ${scripts}/tls.py ${server})
+        if(TARGET blitzdb-cli)
+            blitzdb_add_script(integration 600 key_files ${BLITZDB_PYTHON} ${scripts}/key_files.py ${server}
+                               --libcrypto=$<BOOL:${BLITZDB_HAS_LIBCRYPTO}>)
+        endif()
         blitzdb_add_script(
             integration 600 attacks_tls ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory} --tls slowloris
             unfinished_values never_reading reset_in_a_reply unread_farewell terminated_under_attack)

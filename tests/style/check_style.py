@@ -61,7 +61,7 @@ TOOL_FOLDERS = {
     "benchmark": ("common",),
     "check": ("common", "server/journal/audit.h"),
     "cli": ("common", "check", "transfer", "server/process/embedded.h"),
-    "common": (),
+    "common": ("server/tls/certificate_files.h",),
     "crashtest": ("common",),
     "top": ("common",),
     "transfer": ("common", "check", "server/process/playback.h", "server/rdb/payload.h", "server/rdb/rdb_file.h",

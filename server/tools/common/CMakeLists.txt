@@ -25,7 +25,7 @@ target_link_libraries(
     PRIVATE blitzdb_warnings blitzdb_hardening)
 if(BLITZDB_HAS_TLS)
     target_sources(blitzdb_tools_common PRIVATE bzt_tls.c)
-    target_link_libraries(blitzdb_tools_common PRIVATE PkgConfig::gnutls)
+    target_link_libraries(blitzdb_tools_common PRIVATE blitzdb_certificate_files PkgConfig::gnutls)
 else()
     target_sources(blitzdb_tools_common PRIVATE bzt_tls_none.c)
 endif()

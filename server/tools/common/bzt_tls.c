@@ -12,6 +12,7 @@
 #include <gnutls/x509.h>
 
 #include "bzt_hidden.h"
+#include "tls/certificate_files.h"
 
 enum { NAME_ROOM = 256, PHRASE_ROOM = 1024 };
 
@@ -46,29 +47,25 @@ static bool load_authorities(struct bzt_tls_context *context, struct bzt_error *
     /* If the system has none, the handshake asks for --cacert. */
     if (file == NULL && dir == NULL && !context->settings.is_insecure)
         (void)gnutls_certificate_set_x509_system_trust(credentials);
+    const char *why = file != NULL ? bzs_authorities_load(credentials, file) : NULL;
+    if (why != NULL)
+        return bzt_error_set(error, "%scacert needs certificates: %s: %s", prefix, file, why);
     int count =
-        file != NULL ? gnutls_certificate_set_x509_trust_file(credentials, file, GNUTLS_X509_FMT_PEM) : 1;
-    if (count <= 0)
-        return bzt_error_set(error, "%scacert needs certificates in PEM: %s: %s", prefix, file,
-                             file_reason(file, count));
-    count = dir != NULL ? gnutls_certificate_set_x509_trust_dir(credentials, dir, GNUTLS_X509_FMT_PEM) : 1;
+        dir != NULL ? gnutls_certificate_set_x509_trust_dir(credentials, dir, GNUTLS_X509_FMT_PEM) : 1;
     return count > 0 || bzt_error_set(error, "%scacertdir needs a directory of certificates in PEM: %s: %s",
                                       prefix, dir, file_reason(dir, count));
 }
 
-static int load_pair(struct bzt_tls_context *context, const char *key, const char *phrase) {
-    return gnutls_certificate_set_x509_key_file2(context->credentials, context->settings.cert_file, key,
-                                                 GNUTLS_X509_FMT_PEM, phrase, 0);
-}
-
-static int load_encrypted_pair(struct bzt_tls_context *context, const char *key) {
-    int result = GNUTLS_E_DECRYPTION_FAILED;
+static enum bzs_key_pair_result load_encrypted_pair(struct bzt_tls_context *context,
+                                                    struct bzs_key_pair_files files, const char **why_out) {
+    enum bzs_key_pair_result result = BZS_KEY_PAIR_BAD_PASSWORD;
     int terminal = open("/dev/tty", O_RDWR | O_CLOEXEC);
     if (terminal < 0)
         return result;
     char phrase[PHRASE_ROOM];
+    files.password = phrase;
     if (bzt_hidden_read(terminal, "Pass phrase of the key: ", phrase, sizeof phrase))
-        result = load_pair(context, key, phrase);
+        result = bzs_key_pair_load(context->credentials, &files, why_out);
     explicit_bzero(phrase, sizeof phrase);
     close(terminal);
     return result;
@@ -79,16 +76,17 @@ static bool load_identity(struct bzt_tls_context *context, struct bzt_error *err
     const char *key = context->settings.key_file != NULL ? context->settings.key_file : cert;
     if (cert == NULL)
         return key == NULL || bzt_error_set(error, "%skey needs %scert", prefix, prefix);
-    int result = load_pair(context, key, "");
-    if (result == GNUTLS_E_DECRYPTION_FAILED)
-        result = load_encrypted_pair(context, key);
-    if (result >= 0)
+    const struct bzs_key_pair_files files = {cert, key, .password = "", .owns_process = true};
+    const char *why;
+    enum bzs_key_pair_result result = bzs_key_pair_load(context->credentials, &files, &why);
+    if (result == BZS_KEY_PAIR_BAD_PASSWORD)
+        result = load_encrypted_pair(context, files, &why);
+    if (result == BZS_KEY_PAIR_OK)
         return true;
-    if (result == GNUTLS_E_DECRYPTION_FAILED)
+    if (result == BZS_KEY_PAIR_BAD_PASSWORD)
         return bzt_error_set(error, "the key in %s needs its pass phrase, typed on a terminal", key);
-    const char *culprit = access(key, R_OK) != 0 ? key : cert;
-    return bzt_error_set(error, "%scert and %skey need a certificate and its private key in PEM: %s: %s",
-                         prefix, prefix, culprit, file_reason(culprit, result));
+    return bzt_error_set(error, "%scert and %skey need a certificate and its private key: %s: %s", prefix,
+                         prefix, result == BZS_KEY_PAIR_BAD_KEY ? key : cert, why);
 }
 
 bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error) {
@@ -111,6 +109,11 @@ static bool is_set_up(int result, struct bzt_error *error) {
 struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
                                                struct bzt_error *error) {
     static const char versions[] = "-VERS-TLS1.0:-VERS-TLS1.1";
+    const char *trouble = bzs_gnutls_load();
+    if (trouble != NULL) {
+        bzt_error_set(error, "cannot set up TLS: %s", trouble);
+        return NULL;
+    }
     struct bzt_tls_context *context = calloc(1, sizeof *context);
     if (context == NULL) {
         bzt_error_set(error, "out of memory");
