@@ -32,8 +32,14 @@ static void make_run_id(char run_id[41]) {
         snprintf(run_id + 2 * i, 3, "%02x", bytes[i]);
 }
 
+/** Returns the number of descriptors that clients must leave to the server. */
+static unsigned reserved_descriptors(const struct bzs_config *config, unsigned worker_count) {
+    unsigned http = BZS_HTTP_DESCRIPTORS + (config->http_console ? BZS_CONSOLE_DESCRIPTORS : 0);
+    return OWN_DESCRIPTORS + 3 * worker_count + (config->http_port != 0 ? http : 0);
+}
+
 unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {
-    rlim_t own = OWN_DESCRIPTORS + 3 * worker_count;
+    rlim_t own = reserved_descriptors(server->config, worker_count);
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
         return wanted;
@@ -60,7 +66,7 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
                 allowed);
     else
         bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u",
-                allowed, allowed + OWN_DESCRIPTORS + 2 * worker_count);
+                allowed, allowed + reserved_descriptors(server->config, worker_count));
     server->config->clients_max = allowed;
 }
 

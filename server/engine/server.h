@@ -55,6 +55,9 @@ void bzs_server_end_threads(struct bzs_server *server);
 /** Closes the database and releases everything; what the close answered. There are no workers any more. */
 blitzdb_status bzs_server_destroy(struct bzs_server *server);
 
+/** Descriptors that are reserved for the HTTP port and the console, if they are on. */
+enum { BZS_HTTP_DESCRIPTORS = 40, BZS_CONSOLE_DESCRIPTORS = 64 };
+
 /** Raises the limit of open files for so many clients; returns for how many it suffices, `wanted` at most.
  * A guest leaves the limit as it is, and half of it to its host. */
 unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count);

@@ -2,21 +2,34 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/plain_locale.h"
 #include "dispatch/write_stop.h"
 #include "engine/membership.h"
+#include "engine/server.h"
 #include "net/console_http.h"
+#include "net/http_slots.h"
 #include "net/metrics.h"
 
-enum { CONNECTIONS_MAX = 16, SILENCE_S = 10, REQUEST_MEMORY = 8 * 1024 };
+enum {
+    /* The connections beyond the slots have been shut down, and the library is about to close them. */
+    CONNECTIONS_MAX = BZS_HTTP_SLOTS + 8,
+    SILENCE_S = 10,
+    /* Browsers send the cookies of all ports of a host, and the library keeps two copies of them. */
+    REQUEST_MEMORY = 512 * 1024,
+};
+
+_Static_assert((int)CONNECTIONS_MAX <= BZS_HTTP_DESCRIPTORS, "the server reserves a descriptor for each");
+_Static_assert(BZS_TUNNELS_MAX <= BZS_CONSOLE_DESCRIPTORS, "the server reserves a descriptor for each");
 
 struct bzs_admin_http {
     struct bzs_network *network;
     struct bzs_tunnels *tunnels; /* NULL: the console is off */
     struct MHD_Daemon *daemon;
+    struct bzs_http_slots slots;
 };
 
 static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct bzs_server *server) {
@@ -118,6 +131,32 @@ static struct bzs_admin_http *create(struct bzs_network *network) {
     return NULL;
 }
 
+/**
+ * Lets the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of other
+ * connections could take the slot of a health check between its connect() and its send().
+ */
+static void defer_accept(struct MHD_Daemon *daemon) {
+    const union MHD_DaemonInfo *info = bzs_mhd.get_daemon_info(daemon, MHD_DAEMON_INFO_LISTEN_FD);
+    const int seconds = 1;
+    if (info != NULL)
+        (void)setsockopt(info->listen_fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof(seconds));
+}
+
+/** Sets `daemon`, which stays NULL if the port cannot be opened. */
+static void start_daemon(struct bzs_admin_http *http, union address *address, uint16_t port) {
+    /* This selects epoll. With poll() the library would parse every unfinished request again in each round.
+     */
+    unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD |
+                     (address->any.sa_family == AF_INET6 ? (unsigned)MHD_USE_IPv6 : 0);
+    http->daemon = bzs_mhd.start_daemon(
+        flags, port, NULL, NULL, handle, http, MHD_OPTION_SOCK_ADDR, &address->any,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+        (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_MEMORY,
+        MHD_OPTION_NOTIFY_CONNECTION, bzs_http_slots_update, &http->slots, MHD_OPTION_END);
+    if (http->daemon != NULL)
+        defer_accept(http->daemon);
+}
+
 bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out) {
     struct bzs_server *server = network->server;
     union address address;
@@ -140,12 +179,7 @@ bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **h
     struct bzs_admin_http *http = create(network);
     if (http == NULL)
         return false;
-    unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD |
-                     (address.any.sa_family == AF_INET6 ? (unsigned)MHD_USE_IPv6 : 0);
-    http->daemon = bzs_mhd.start_daemon(
-        flags, port, NULL, NULL, handle, http, MHD_OPTION_SOCK_ADDR, &address.any,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
-        (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_MEMORY, MHD_OPTION_END);
+    start_daemon(http, &address, port);
     if (http->daemon == NULL) {
         bzs_say(server->messages, BZS_WARNING, "%s:%u cannot be listened on for HTTP: %s", bind, port,
                 strerror(errno));

@@ -5,8 +5,8 @@
  *
  * A library speaks HTTP, in one thread of its own; here is what the answers say. Nothing can be changed
  * through these paths, and no data is shown. They ask for no password, so the port listens on 127.0.0.1
- * unless `http-bind` says otherwise. Sixteen connections, ten seconds for each silence. With
- * `http-console` there are the requests of console_http.h as well.
+ * unless `http-bind` says otherwise. A connection ends after ten seconds of silence, or when a newer one
+ * needs its slot (http_slots.h). With `http-console` there are the requests of console_http.h as well.
  *
  *     /metrics   numbers in the text format of Prometheus, see metrics.h
  *     /healthz   200 as long as the process lives

@@ -16,6 +16,7 @@
     X(create_response_from_buffer)                                                                           \
     X(destroy_response)                                                                                      \
     X(get_connection_info)                                                                                   \
+    X(get_daemon_info)                                                                                       \
     X(lookup_connection_value)                                                                               \
     X(queue_response)                                                                                        \
     X(start_daemon)                                                                                          \

@@ -4,6 +4,10 @@
 import argparse
 import contextlib
 import http.client
+import os
+import resource
+import select
+import socket
 import subprocess
 import sys
 import time
@@ -15,6 +19,7 @@ from wire import Client, Failure, encode, expect
 
 PAGE = Path(__file__).resolve().parents[2] / "server/console/page"
 BODY_MAX = 32 * 1024
+CONNECTIONS_MAX = 40
 SESSIONS_MAX = 64
 STRANGER = "192.0.2.1"
 
@@ -87,6 +92,52 @@ def case_files(port, _):
     for path in ("/jsconfig.json", "/../index.html", "/session/open"):
         expect(port.request("GET", path)[0] == 404, path)
     expect(port.request("OPTIONS", "/session/exchange")[0] == 405, "no site is given leave")
+
+
+def case_cookies(port, _):
+    """A browser sends the cookies that programs on other ports of the same host have set."""
+    for count, size in ((1, 3500), (180, 400), (50, 4000)):
+        cookies = "; ".join("name%d=%s" % (i, "x" * size) for i in range(count))
+        for path in ("/", "/leaderz"):
+            expect(port.request("GET", path, Cookie=cookies)[0] == 200, "%s with %d bytes of cookies" % (path, len(cookies)))
+        session = Session(port)
+        expect(session.post(encode("ECHO", "e" * 30000), Cookie=cookies)[0] == 200, "a command with cookies")
+        session.ask("PING", holds=b"+PONG")
+        session.post(action="close")
+
+
+def case_health_with_slow_clients(port, client):
+    """Health checks are answered while other connections are idle or stuck in the middle of a request."""
+    descriptors = "/proc/%s/fd" % client.info("server")["process_id"]
+    before = len(os.listdir(descriptors))
+    upload = "POST /session/exchange HTTP/1.1\r\nHost: {0}\r\nOrigin: http://{0}\r\nContent-Length: 9\r\n\r\nx".format(port.host)
+    for beginning in ("GET /metrics HTTP/1.1\r\nHost:", upload, ""):
+        with contextlib.ExitStack() as stack:
+            for _ in range(320):
+                newest = stack.enter_context(socket.create_connection(("127.0.0.1", port.number), TIMEOUT_S))
+                newest.sendall(beginning.encode())
+            for path in ("/healthz", "/readyz", "/leaderz", "/metrics"):
+                expect(port.request("GET", path)[0] == 200, path)
+            if beginning:  # the kernel hands silent connections over in any order
+                expect(not select.select([newest], [], [], 0)[0], "the checks did not wait for a connection to time out")
+            expect(len(os.listdir(descriptors)) <= before + CONNECTIONS_MAX, "the descriptors are bounded")
+    until(lambda: len(os.listdir(descriptors)) <= before, "the descriptors are released")
+
+
+def case_health_at_descriptor_limit(program):
+    """Clients cannot take the descriptors that the HTTP port needs."""
+    port = Port()
+    limit = lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (256, 256))
+    with stopped_at_end(ServerProcess(program, *port.options, "--threads", "2", preexec_fn=limit)) as server:
+        with contextlib.ExitStack() as stack:
+            client = Client(server)
+            sessions = [Session(port) for _ in range(SESSIONS_MAX)]
+            for _ in range(int(client.ask("CONFIG", "GET", "maxclients")[1]) - len(sessions) - 1):
+                stack.callback(Client(server).close)
+            for _ in range(100):
+                stack.enter_context(socket.create_connection(("127.0.0.1", port.number), TIMEOUT_S)).sendall(b"GET")
+            expect(port.request("GET", "/leaderz")[0] == 200, "the health check")
+            expect(len(os.listdir("/proc/%d/fd" % server.process.pid)) < 256, "descriptors are left")
 
 
 def case_other_sites(port, client):
@@ -185,11 +236,12 @@ def run_in_own_network(program):
 
 def run_requests(program):
     case_off_by_default(program)
+    case_health_at_descriptor_limit(program)
     port = Port(source="127.0.0.2")
     with stopped_at_end(ServerProcess(program, *port.options, "--threads", "2")) as server:
         client = Client(server)
-        for case in (case_files, case_other_sites, case_refused_requests_run_nothing, case_ordinary_client,
-                     case_waiting, case_rights, case_many_sessions):
+        for case in (case_files, case_health_with_slow_clients, case_other_sites, case_refused_requests_run_nothing,
+                     case_ordinary_client, case_cookies, case_waiting, case_rights, case_many_sessions):
             case(port, client)
 
 
