@@ -13,6 +13,20 @@ static bool is_suspect(const struct bzs_session *session) {
            !bzs_login_limit_allows(&session->worker->server->login_limit, key, session->worker->tick_ms);
 }
 
+/** Returns true if a login from a throttled address may succeed at once. Any other login counts as a guess.
+ */
+static bool takes_fast_path(struct bzs_call *call, const struct bzs_user *user, struct bzs_slice name,
+                            struct bzs_slice password) {
+    struct bzs_login_limit *limit = &call->server->login_limit;
+    int64_t tick_ms = call->session->worker->tick_ms;
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(call->session->address, key);
+    if (user != NULL && bzs_user_admits(user, password, false) == BZS_MATCH_YES)
+        return bzs_login_limit_has_fast_path(limit, key, tick_ms);
+    bzs_login_limit_note_guess(limit, key, name, password, tick_ms);
+    return false;
+}
+
 static void delay(struct bzs_call *call, bool is_for_hash) {
     struct bzs_session *session = call->session;
     size_t size;
@@ -40,8 +54,8 @@ static void fail(struct bzs_call *call, struct bzs_slice name) {
     bzs_address_key(session->address, key);
     if (bzs_login_limit_failed(&call->server->login_limit, key, session->worker->tick_ms))
         bzs_say(call->server->messages, BZS_WARNING,
-                "%s gave a wrong password too often: logins from its address are answered a second later "
-                "from now on",
+                "%s gave a wrong password too often: failed logins from its address are now delayed by one "
+                "second",
                 session->address);
     bzs_rights_note_login(session, name);
     bzs_reply_error(call->reply, "WRONGPASS invalid username-password pair or user is disabled.");
@@ -100,12 +114,14 @@ static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t
 
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
     enum bzs_login_stage stage = call->session->login_stage;
-    if (stage == BZS_LOGIN_NEW && is_suspect(call->session)) {
-        delay(call, false);
-        return false;
-    }
     struct bzs_user *user = bzs_access_find(&call->server->access, name);
-    enum bzs_match match = judge(call, user, password_at, stage);
+    enum bzs_match match = BZS_MATCH_UNKNOWN;
+    if (stage != BZS_LOGIN_NEW || !is_suspect(call->session))
+        match = judge(call, user, password_at, stage);
+    else if (takes_fast_path(call, user, name, call->argv[password_at]))
+        match = BZS_MATCH_YES;
+    else
+        delay(call, false);
     if (match == BZS_MATCH_YES)
         bzs_session_set_user(call->session, bzs_user_hold(user));
     else if (match == BZS_MATCH_NO)

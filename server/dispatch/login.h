@@ -2,7 +2,7 @@
  * @file
  * @brief Where a login is checked. It may have to wait, and its handler is run again after each wait:
  *
- *     its address has failed too often   for a second, see engine/login_limit.h
+ *     its address has failed too often   for a second, unless it takes the fast path of engine/login_limit.h
  *     the password is sealed             for the thread that hashes slowly, see settings/password.h
  *     that thread has no place for it    for a moment, again and again
  *

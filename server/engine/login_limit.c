@@ -6,6 +6,7 @@ enum { SAID_MS = 60000 }; /* how often the log hears of one address */
 
 void bzs_login_limit_init(struct bzs_login_limit *limit) {
     memset(limit, 0, sizeof(*limit));
+    bzs_hash_key_init(&limit->hash_key);
     pthread_mutex_init(&limit->mutex, NULL);
 }
 
@@ -53,6 +54,43 @@ bool bzs_login_limit_allows(struct bzs_login_limit *limit, const unsigned char k
     bool allowed = address == NULL || address->free_failures > 0;
     pthread_mutex_unlock(&limit->mutex);
     return allowed;
+}
+
+static struct bzs_login_guess *oldest_guess(struct bzs_login_address *address) {
+    struct bzs_login_guess *oldest = &address->guesses[0];
+    for (size_t i = 1; i < BZS_LOGIN_GUESSES_MAX; i++)
+        if (address->guesses[i].until_ms < oldest->until_ms)
+            oldest = &address->guesses[i];
+    return oldest;
+}
+
+bool bzs_login_limit_has_fast_path(struct bzs_login_limit *limit, const unsigned char key[BZS_LOGIN_KEY_SIZE],
+                                   int64_t tick_ms) {
+    pthread_mutex_lock(&limit->mutex);
+    struct bzs_login_address *address = find(limit, key);
+    bool is_open = address == NULL || oldest_guess(address)->until_ms <= tick_ms;
+    pthread_mutex_unlock(&limit->mutex);
+    return is_open;
+}
+
+/** A repeated guess keeps its entry, because it teaches an attacker nothing new. */
+static struct bzs_login_guess *entry_for(struct bzs_login_address *address, uint64_t hash) {
+    for (size_t i = 0; i < BZS_LOGIN_GUESSES_MAX; i++)
+        if (address->guesses[i].hash == hash)
+            return &address->guesses[i];
+    return oldest_guess(address);
+}
+
+void bzs_login_limit_note_guess(struct bzs_login_limit *limit, const unsigned char key[BZS_LOGIN_KEY_SIZE],
+                                struct bzs_slice name, struct bzs_slice password, int64_t tick_ms) {
+    const uint64_t parts[] = {bzs_hash(&limit->hash_key, name.data, name.size),
+                              bzs_hash(&limit->hash_key, password.data, password.size)};
+    uint64_t hash = bzs_hash(&limit->hash_key, parts, sizeof(parts));
+    pthread_mutex_lock(&limit->mutex);
+    struct bzs_login_address *address = find(limit, key);
+    if (address != NULL)
+        *entry_for(address, hash) = (struct bzs_login_guess){hash, tick_ms + BZS_LOGIN_DELAY_MS};
+    pthread_mutex_unlock(&limit->mutex);
 }
 
 bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char key[BZS_LOGIN_KEY_SIZE],

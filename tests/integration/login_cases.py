@@ -1,5 +1,6 @@
 """Cases of end_to_end.py: the password, what is allowed before it was given, and who speaks another protocol."""
 
+import select
 import time
 
 from server_process import ServerProcess
@@ -19,9 +20,9 @@ SECRET = "correct-horse-battery-staple"
 
 def takes_a_second(server, words, answer):
     """Asks while others guess; on a busy machine the address may have earned a failure in between."""
-    guessers = [connect(server) for _ in range(3)]
-    for guesser in guessers:
-        guesser.sendall(encode("AUTH", "x"))
+    guessers = [connect(server) for _ in range(40)]
+    for number, guesser in enumerate(guessers):
+        guesser.sendall(encode("AUTH", "x%d" % number))
     late = connect(server)
     begin = time.monotonic()
     ask(late, *words, answer=answer)
@@ -57,6 +58,27 @@ def case_guessing(program):
     said = server.said()
     expect(said.count("wrong password") == 1, "it is said once: " + said)
     expect("guess" not in said and SECRET not in said, "and no password is: " + said)
+
+
+def case_old_password(program):
+    """A correct login overtakes the delayed logins of a program that keeps sending an old password."""
+    server = ServerProcess(program, "--requirepass", SECRET, "--threads", "1")
+    try:
+        def overtakes():
+            workers = [connect(server) for _ in range(40)]
+            for worker in workers:
+                ask(worker, "PING", answer=NOAUTH)
+                worker.sendall(encode("AUTH", "the-old-one"))
+            ask(connect(server), "AUTH", SECRET, answer=OK)
+            is_waiting = not select.select(workers[-1:], [], [], 0)[0]
+            for worker in workers:
+                expect(receive(worker, len(WRONGPASS)) == WRONGPASS, "the old password is refused")
+                worker.close()
+            return is_waiting
+
+        expect(any(overtakes() for _ in range(5)), "the correct login is answered first")
+    finally:
+        server.stop()
 
 
 def case_before_login(program):
@@ -171,4 +193,4 @@ def case_other_protocols(program):
     expect(said.count("was disconnected") == 1 and "spoke TLS" in said, "one line: " + said)
 
 
-ON_THEIR_OWN = [case_guessing, case_before_login, case_secret, case_other_protocols]
+ON_THEIR_OWN = [case_guessing, case_old_password, case_before_login, case_secret, case_other_protocols]

@@ -71,3 +71,25 @@ Test(login_limit, many_addresses) {
     cr_assert(bzs_login_limit_allows(&limit, one, 1002));
     cr_assert_not(bzs_login_limit_allows(&limit, key, 1002));
 }
+
+static void guess(int number, int64_t tick_ms) {
+    const struct bzs_slice password = {(const char *)&number, sizeof(number)};
+    bzs_login_limit_note_guess(&limit, one, bzs_slice_of("default"), password, tick_ms);
+}
+
+/* The fast path stays closed for as long as different guesses keep coming, and for their address only. */
+Test(login_limit, fast_path) {
+    bzs_login_limit_failed(&limit, one, 1000);
+    bzs_login_limit_failed(&limit, other, 1000);
+    for (int i = 0; i < 100; i++)
+        guess(i % (BZS_LOGIN_GUESSES_MAX - 1), 1000);
+    cr_assert(bzs_login_limit_has_fast_path(&limit, one, 1000));
+
+    for (int tick_ms = 1000; tick_ms <= 5000; tick_ms += 50) {
+        guess(tick_ms, tick_ms);
+        cr_assert_not(bzs_login_limit_has_fast_path(&limit, one, tick_ms), "%d", tick_ms);
+    }
+
+    cr_assert(bzs_login_limit_has_fast_path(&limit, other, 5000));
+    cr_assert(bzs_login_limit_has_fast_path(&limit, one, 5000 + BZS_LOGIN_DELAY_MS));
+}

@@ -25,13 +25,15 @@ Test(login, comes_first) {
     end_talk(&talk);
 }
 
-/* Who has guessed too often is answered later, right or wrong, and the name that HELLO gives comes with it.
- */
+/* After many different guesses a correct login waits too, and keeps the name that HELLO gives. */
 Test(login, waits_after_many_failures) {
     struct talk talk;
     begin_talk(&talk);
     for (int i = 0; i < BZS_LOGIN_FAILURES_MAX; i++)
         ask(&talk, "AUTH wrong");
+    for (char guess[] = "a"; guess[0] < 'a' + BZS_LOGIN_GUESSES_MAX; guess[0]++)
+        bzs_login_limit_note_guess(&server->login_limit, (unsigned char[BZS_LOGIN_KEY_SIZE]){0},
+                                   bzs_slice_of("default"), bzs_slice_of(guess), worker.tick_ms + 3600000);
 
     cr_assert_str_eq(ask(&talk, "HELLO 3 AUTH default secret SETNAME late"), "");
     cr_assert(bzs_session_is_waiting(&talk.session));
