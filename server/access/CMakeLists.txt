@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_server_core
     PRIVATE selector.c
+            quoting.c
             user.c
             user_text.c
             check.c

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "access/quoting.h"
+
 static const char sanitizes[] = "sanitize-payload", skips_sanitizing[] = "skip-sanitize-payload";
 
 static struct bzs_selector *add_selector(struct bzs_user *user, bool opens_channels) {
@@ -114,38 +116,75 @@ bool bzs_user_is_sealed(const struct bzs_user *user) {
     return false;
 }
 
+bool bzs_user_is_slow_to_show(const struct bzs_user *user) {
+    for (size_t i = 0; i < user->password_count; i++)
+        if (!user->passwords[i].has_digest && !user->passwords[i].slow.is_known)
+            return true;
+    return false;
+}
+
+static const char no_such_password[] = "The password you are trying to remove from the user does not exist";
+
+static void remove_password(struct bzs_user *user, size_t index) {
+    memmove(&user->passwords[index], &user->passwords[--user->password_count], sizeof(*user->passwords));
+}
+
+/** Remembers the digest of a password that a rule `#sha256` has named. */
+static void keep_digest(struct bzs_password *password, const struct bzs_guess *guess, char sign) {
+    if (sign != '#')
+        return;
+    password->has_digest = true;
+    memcpy(password->digest, guess->digest, BZS_HASH_SIZE);
+}
+
 /** A password may be there several times, under different salts. */
-static const char *change_password(struct bzs_user *user, const struct bzs_guess *guess, bool adds) {
+static const char *change_password(struct bzs_user *user, const struct bzs_guess *guess, char sign) {
     struct bzs_password password;
     size_t count = user->password_count;
+    bool adds = sign == '>' || sign == '#';
     for (size_t i = count; i-- > 0;) {
         enum bzs_match match = bzs_password_match(&user->passwords[i], guess, true);
         if (match == BZS_MATCH_UNKNOWN)
             return BZS_RULE_NO_MEMORY;
-        if (match == BZS_MATCH_YES && adds)
+        if (match == BZS_MATCH_YES && adds) {
+            keep_digest(&user->passwords[i], guess, sign);
             return NULL;
+        }
         if (match == BZS_MATCH_YES)
-            memmove(&user->passwords[i], &user->passwords[--user->password_count], sizeof(password));
+            remove_password(user, i);
     }
-    if (user->password_count < count)
-        return NULL;
     if (!adds)
-        return "The password you are trying to remove from the user does not exist";
+        return user->password_count < count ? NULL : no_such_password;
     bzs_password_init(&password, guess);
+    keep_digest(&password, guess, sign);
     return add_password(user, &password) ? NULL : BZS_RULE_NO_MEMORY;
+}
+
+/** Adds or removes a salted hash, as ACL LIST shows it. */
+static const char *change_salted_hash(struct bzs_user *user, const struct bzs_password *hash, bool adds) {
+    for (size_t i = 0; i < user->password_count; i++) {
+        if (!bzs_password_equals(&user->passwords[i], hash))
+            continue;
+        if (!adds)
+            remove_password(user, i);
+        return NULL;
+    }
+    if (!adds)
+        return no_such_password;
+    return add_password(user, hash) ? NULL : BZS_RULE_NO_MEMORY;
 }
 
 static const char *apply_password(struct bzs_user *user, char sign, struct bzs_slice text) {
     struct bzs_password stored;
     struct bzs_guess guess;
-    if (sign == '#' && bzs_password_read(&stored, text))
-        return add_password(user, &stored) ? NULL : BZS_RULE_NO_MEMORY;
     if (sign == '>' || sign == '<')
         bzs_guess_of_text(&guess, text);
+    else if (bzs_password_read(&stored, text))
+        return change_salted_hash(user, &stored, sign == '#');
     else if (!bzs_guess_of_digest(&guess, text))
         return "The password hash must be exactly 64 characters and contain only lowercase hexadecimal "
                "characters";
-    const char *why = change_password(user, &guess, sign == '>' || sign == '#');
+    const char *why = change_password(user, &guess, sign);
     explicit_bzero(&guess, sizeof(guess));
     return why;
 }
@@ -183,7 +222,21 @@ static bool closes(struct bzs_slice rule) {
     return rule.size > 0 && rule.data[rule.size - 1] == ')';
 }
 
-/** A rule that ends with a parenthesis of its own would end the selector when a file is read back. */
+/** Applies a rule that may be quoted: to a selector in parentheses, or to the user if `selector` is NULL. */
+static const char *apply_word(struct bzs_user *user, struct bzs_selector *selector, struct bzs_slice given,
+                              bool opens_channels) {
+    struct bzs_acl_word rule;
+    if (!bzs_acl_word_init(&rule, given))
+        return BZS_RULE_NO_MEMORY;
+    const char *why = BZS_RULE_SYNTAX;
+    if (selector == NULL)
+        why = apply_rule(user, rule.text, opens_channels);
+    else if (!closes(rule.text)) /* its own parenthesis would end the selector when a file is read back */
+        why = bzs_selector_apply(selector, rule.text);
+    bzs_acl_word_deinit(&rule);
+    return why;
+}
+
 static const char *apply_selector(struct bzs_user *user, const struct bzs_user_change *change) {
     struct bzs_selector *selector = add_selector(user, change->opens_channels);
     const char *why = selector != NULL ? NULL : BZS_RULE_NO_MEMORY;
@@ -191,7 +244,7 @@ static const char *apply_selector(struct bzs_user *user, const struct bzs_user_c
         struct bzs_slice rest = bzs_slice_from(change->rules[i], i == change->first), rule;
         rest.size -= i == change->last;
         while (why == NULL && bzs_slice_next_word(&rest, &rule))
-            why = closes(rule) ? BZS_RULE_SYNTAX : bzs_selector_apply(selector, rule);
+            why = apply_word(user, selector, rule, change->opens_channels);
     }
     return why;
 }
@@ -220,7 +273,7 @@ bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change) {
         if (opens(rule))
             change->why = apply_selector(user, change);
         else if (rule.size > 0)
-            change->why = apply_rule(user, rule, change->opens_channels);
+            change->why = apply_word(user, NULL, rule, change->opens_channels);
         if (change->why != NULL)
             return false;
     }

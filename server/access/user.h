@@ -58,6 +58,9 @@ bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *pas
  * call may be slow, has unsealed no other. */
 enum bzs_match bzs_user_admits(const struct bzs_user *user, struct bzs_slice password, bool may_be_slow);
 
+/** Returns true if showing the user has to compute a slow hash first. */
+bool bzs_user_is_slow_to_show(const struct bzs_user *user);
+
 /** True if one of its passwords is sealed. */
 bool bzs_user_is_sealed(const struct bzs_user *user);
 

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "access/quoting.h"
 #include "access/user_text.h"
 #include "base/grow.h"
 #include "base/line_reader.h"
@@ -44,9 +45,12 @@ static bool apply_words(struct reading *reading, struct bzs_user *user) {
                                                 : "Unmatched parenthesis in selector definition");
 }
 
+static struct bzs_slice first_word(const struct reading *reading) {
+    return reading->count > 0 ? reading->words[0] : bzs_slice_of("");
+}
+
 /** Makes a user of the words that were gathered. */
-static bool add_user(struct reading *reading) {
-    struct bzs_slice name = reading->count > 0 ? reading->words[0] : bzs_slice_of("");
+static bool add_user(struct reading *reading, struct bzs_slice name) {
     const char *why = bzs_user_check_name(name);
     if (why != NULL)
         return refuse(reading, why);
@@ -61,7 +65,7 @@ static bool add_user(struct reading *reading) {
     return is_added;
 }
 
-/** As in Redis, the `aclfile` knows no quotes. */
+/** As in Redis, quotes mean nothing in the `aclfile`, except for the words of quoting.h. */
 static bool read_file_line(struct reading *reading, struct bzs_slice line) {
     struct bzs_slice word;
     if (!bzs_slice_next_word(&line, &word) || !bzs_slice_is(word, "user"))
@@ -69,7 +73,12 @@ static bool read_file_line(struct reading *reading, struct bzs_slice line) {
     while (bzs_slice_next_word(&line, &word))
         if (!add_word(reading, word))
             return false;
-    return add_user(reading);
+    struct bzs_acl_word name;
+    if (!bzs_acl_word_init(&name, first_word(reading)))
+        return refuse(reading, BZS_RULE_NO_MEMORY);
+    bool is_added = add_user(reading, name.text);
+    bzs_acl_word_deinit(&name);
+    return is_added;
 }
 
 static bool read_lines(struct reading *reading, char *text, size_t size) {
@@ -99,15 +108,40 @@ static bool read_file(struct reading *reading) {
     return is_read;
 }
 
+/**
+ * Returns true if the quotes in a word of a `user` line are not those of the configuration syntax. ACL LIST
+ * shows such words: `o'hara`, `~it's:*`, and a quoted rule at the end of a selector.
+ */
+static bool is_verbatim(struct bzs_slice word, bool is_name) {
+    char first = word.data[0], last = word.data[word.size - 1];
+    bool has_quote = memchr(word.data, '"', word.size) != NULL || memchr(word.data, '\'', word.size) != NULL;
+    if (!has_quote || last == '"' || last == '\'' || first == '\'')
+        return false;
+    if (first == '"')
+        return !is_name && word.size > 2 && last == ')' && word.data[word.size - 2] == '"';
+    return is_name || (first != '>' && first != '<' && !(first == '(' && word.data[1] == '"'));
+}
+
+static enum bzs_words_result next_config_word(char **cursor, const char *end, bool is_name,
+                                              struct bzs_slice *word_out) {
+    struct bzs_slice rest = {*cursor, (size_t)(end - *cursor)};
+    if (!bzs_slice_next_word(&rest, word_out) || !is_verbatim(*word_out, is_name))
+        return bzs_words_next(cursor, end, word_out);
+    *cursor += rest.data - *cursor;
+    return BZS_WORDS_WORD;
+}
+
 static bool read_config_line(struct reading *reading, const struct bzs_user_line *line) {
     struct bzs_slice word;
     enum bzs_words_result result;
     char *cursor = line->text;
     reading->place.source = line->said_at;
-    while ((result = bzs_words_next(&cursor, line->text + line->size, &word)) == BZS_WORDS_WORD)
+    while ((result = next_config_word(&cursor, line->text + line->size, reading->count == 0, &word)) ==
+           BZS_WORDS_WORD)
         if (!add_word(reading, word))
             return false;
-    bool is_read = result == BZS_WORDS_END ? add_user(reading) : refuse(reading, "unbalanced quotes");
+    bool is_read = result == BZS_WORDS_END ? add_user(reading, first_word(reading))
+                                           : refuse(reading, "unbalanced quotes");
     explicit_bzero(line->text, line->size);
     return is_read;
 }
@@ -145,11 +179,11 @@ bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *err
 /* ---- Writing ---- */
 
 /** The lines of all users, zero-terminated, to be freed; NULL: no memory. */
-static char *write_lines(struct bzs_access *access) {
+static char *write_lines(struct bzs_access *access, bool quotes) {
     struct bzs_users users = {0};
     struct bzs_reply text = {.failed = !bzs_access_list(access, &users)};
     for (size_t i = 0; i < users.count; i++)
-        bzs_user_write_line(users.items[i], &text);
+        bzs_user_write_line(users.items[i], quotes, &text);
     char *lines = text.failed ? NULL : strndup(text.data, text.size);
     bzs_reply_deinit(&text);
     bzs_users_deinit(&users);
@@ -157,7 +191,7 @@ static char *write_lines(struct bzs_access *access) {
 }
 
 void bzs_user_file_prepare(struct bzs_access *access) {
-    free(write_lines(access));
+    free(write_lines(access, false));
 }
 
 static bool put_lines(void *lines, FILE *out) {
@@ -167,7 +201,7 @@ static bool put_lines(void *lines, FILE *out) {
 bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
                         struct bzs_config_error *error_out) {
     const struct bzs_config_place place = {.source = config->aclfile, .error = error_out};
-    char *lines = write_lines(access);
+    char *lines = write_lines(access, true);
     int error = lines != NULL ? bzs_whole_file_replace(config->aclfile, put_lines, lines) : ENOMEM;
     free(lines);
     return error == 0 || bzs_config_refuse(&place, "%s", strerror(error));
@@ -193,7 +227,7 @@ bool bzs_user_file_rewrite(struct bzs_access *access, struct bzs_config *config,
     bool writes_users = config->aclfile == NULL &&
                         (access->was_changed || (config->user_count > 0 && config->password_was_changed));
     align_requirepass(access, config, writes_users);
-    char *lines = writes_users ? write_lines(access) : NULL;
+    char *lines = writes_users ? write_lines(access, false) : NULL;
     if (writes_users && lines == NULL)
         return bzs_config_refuse(&place, "out of memory");
     bool is_done = bzs_config_rewrite(config, lines, error_out);

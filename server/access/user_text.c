@@ -2,21 +2,34 @@
 
 #include <string.h>
 
-#define HIDDEN "(hidden)"
+#include "access/quoting.h"
 
 enum { FLAGS_MAX = 3 };
 
 /** Words being written. */
 struct words {
     struct bzs_reply text;
-    bool is_for_file, needs_blank;
+    bool is_line; /**< the words will be read back as rules */
+    bool quotes, needs_blank;
 };
 
 static void put(struct words *words, const char *sign, const char *rest) {
+    struct bzs_reply word = {0};
+    bzs_reply_raw(&word, sign, strlen(sign));
+    bzs_reply_raw(&word, rest, strlen(rest));
     bzs_reply_raw(&words->text, " ", words->needs_blank);
-    bzs_reply_raw(&words->text, sign, strlen(sign));
-    bzs_reply_raw(&words->text, rest, strlen(rest));
     words->needs_blank = true;
+    if (!words->quotes || word.failed) {
+        bzs_reply_take(&words->text, &word);
+        return;
+    }
+    bzs_acl_word_write(&words->text, (struct bzs_slice){word.data, word.size});
+    bzs_reply_deinit(&word);
+}
+
+/** Writes a hash that the rule `#` accepts. Returns false if memory ran out. */
+static bool show_password(struct bzs_password *password, char hash_out[BZS_PASSWORD_TEXT_SIZE]) {
+    return bzs_password_show_digest(password, hash_out) || bzs_password_show(password, hash_out);
 }
 
 static void put_commands(struct words *words, const struct bzs_rules *rules) {
@@ -33,7 +46,7 @@ static void put_keys(struct words *words, const struct bzs_rules *rules) {
     for (size_t i = 0; i < rules->count; i++) {
         const struct bzs_rule *rule = &rules->items[i];
         /* No pattern could be read behind ~*. */
-        bool is_star = words->is_for_file && rule->rights == BZS_MAY_BOTH && bzs_slice_is(rule->text, "*");
+        bool is_star = words->is_line && rule->rights == BZS_MAY_BOTH && bzs_slice_is(rule->text, "*");
         put(words, is_star ? "%RW~" : signs[rule->rights], rule->text.data);
     }
 }
@@ -63,16 +76,27 @@ static size_t flags_of(const struct bzs_user *user, const char *flags_out[FLAGS_
     return count;
 }
 
+/** Every server starts with a default user that has `nopass ~*`, and ACL SETUSER only adds to that. */
+static void put_resets(struct words *words, const struct bzs_user *user) {
+    if (user->password_count == 0 && !user->needs_no_password)
+        put(words, "", "resetpass");
+    if (!user->selectors->keys.has_all)
+        put(words, "", "resetkeys");
+}
+
 static void put_user(struct words *words, const struct bzs_user *user) {
     const char *flags[FLAGS_MAX];
-    put(words, "user ", user->name.data);
+    put(words, "user", "");
+    put(words, "", user->name.data);
     for (size_t i = 0, count = flags_of(user, flags); i < count; i++)
         put(words, "", flags[i]);
     for (size_t i = 0; i < user->password_count; i++) {
-        char hash[BZS_PASSWORD_TEXT_SIZE] = HIDDEN;
-        words->text.failed |= words->is_for_file && !bzs_password_show(&user->passwords[i], hash);
+        char hash[BZS_PASSWORD_TEXT_SIZE] = "";
+        words->text.failed |= !show_password(&user->passwords[i], hash);
         put(words, "#", hash);
     }
+    if (bzs_slice_equals(user->name, BZS_DEFAULT_USER))
+        put_resets(words, user);
     put_selector(words, user->selectors);
     for (size_t i = 1; i < user->selector_count; i++) {
         put(words, "(", "");
@@ -82,8 +106,8 @@ static void put_user(struct words *words, const struct bzs_user *user) {
     }
 }
 
-void bzs_user_write_line(const struct bzs_user *user, struct bzs_reply *text) {
-    struct words words = {.is_for_file = true};
+void bzs_user_write_line(const struct bzs_user *user, bool quotes, struct bzs_reply *text) {
+    struct words words = {.is_line = true, .quotes = quotes};
     put_user(&words, user);
     bzs_reply_take(text, &words.text);
     bzs_reply_raw(text, "\n", 1);
@@ -96,7 +120,7 @@ static void reply_words(struct bzs_reply *reply, struct words *words) {
 }
 
 void bzs_user_reply_line(const struct bzs_user *user, struct bzs_reply *reply) {
-    struct words words = {0};
+    struct words words = {.is_line = true, .quotes = true};
     put_user(&words, user);
     reply_words(reply, &words);
 }
@@ -125,8 +149,11 @@ void bzs_user_reply_fields(const struct bzs_user *user, struct bzs_reply *reply)
         bzs_reply_text(reply, flags[i]);
     bzs_reply_text(reply, "passwords");
     bzs_reply_array(reply, user->password_count);
-    for (size_t i = 0; i < user->password_count; i++)
-        bzs_reply_text(reply, HIDDEN);
+    for (size_t i = 0; i < user->password_count; i++) {
+        char hash[BZS_PASSWORD_TEXT_SIZE] = "";
+        reply->failed |= !show_password(&user->passwords[i], hash);
+        bzs_reply_text(reply, hash);
+    }
     reply_selector(reply, user->selectors);
     bzs_reply_text(reply, "selectors");
     bzs_reply_array(reply, user->selector_count - 1);

@@ -88,7 +88,8 @@ void bzs_password_set(struct bzs_password *password, const char *text, size_t si
 
 void bzs_password_copy(struct bzs_password *to, const struct bzs_password *from) {
     unsigned char bytes[BZS_HASH_SIZE];
-    *to = (struct bzs_password){.is_direct = from->is_direct};
+    *to = (struct bzs_password){.is_direct = from->is_direct, .has_digest = from->has_digest};
+    memcpy(to->digest, from->digest, BZS_HASH_SIZE);
     memcpy(to->salt, from->salt, BZS_SALT_SIZE);
     if (load(&from->quick, bytes))
         store(&to->quick, bytes);
@@ -98,6 +99,13 @@ void bzs_password_copy(struct bzs_password *to, const struct bzs_password *from)
 
 bool bzs_password_is_copy(const struct bzs_password *one, const struct bzs_password *other) {
     return memcmp(one->salt, other->salt, BZS_SALT_SIZE) == 0;
+}
+
+bool bzs_password_equals(const struct bzs_password *one, const struct bzs_password *other) {
+    unsigned char bytes[BZS_HASH_SIZE];
+    return bzs_password_is_copy(one, other) && one->is_direct == other->is_direct &&
+           ((load(&one->slow, bytes) && compare(&other->slow, bytes) == BZS_MATCH_YES) ||
+            (load(&one->quick, bytes) && compare(&other->quick, bytes) == BZS_MATCH_YES));
 }
 
 enum bzs_match bzs_password_match(struct bzs_password *password, const struct bzs_guess *guess,
@@ -134,6 +142,12 @@ bool bzs_password_show(struct bzs_password *password, char text_out[BZS_PASSWORD
              sodium_bin2hex(salt, sizeof(salt), password->salt, BZS_SALT_SIZE),
              sodium_bin2hex(hash, sizeof(hash), slow, BZS_HASH_SIZE));
     return true;
+}
+
+bool bzs_password_show_digest(const struct bzs_password *password, char text_out[BZS_PASSWORD_TEXT_SIZE]) {
+    if (password->has_digest)
+        sodium_bin2hex(text_out, BZS_PASSWORD_TEXT_SIZE, password->digest, BZS_HASH_SIZE);
+    return password->has_digest;
 }
 
 bool bzs_password_read(struct bzs_password *password, struct bzs_slice text) {

@@ -12,6 +12,8 @@
  *     SALT:QUICK                   of the text instead of its digest; is read, never written
  *     argon2id-direct:SALT:SLOW    how that one is written
  *
+ * A password that was given as its digest keeps the digest, so that it can be shown in the same form.
+ *
  * Threads: once made, from any. Those that find out a hash at the same time store the same bytes.
  */
 #ifndef BLITZDB_SERVER_PASSWORD_H
@@ -33,7 +35,9 @@ struct bzs_password_hash {
 /** A hashed password; one of its hashes at least is known. */
 struct bzs_password {
     unsigned char salt[BZS_SALT_SIZE];
-    bool is_direct; /**< made without the digest */
+    bool is_direct;  /**< made without the digest */
+    bool has_digest; /**< it was given as its digest */
+    unsigned char digest[BZS_HASH_SIZE];
     struct bzs_password_hash quick, slow;
 };
 
@@ -59,6 +63,9 @@ void bzs_password_copy(struct bzs_password *to, const struct bzs_password *from)
 /** True if one is a copy of the other. */
 bool bzs_password_is_copy(const struct bzs_password *one, const struct bzs_password *other);
 
+/** Returns true if both have the same salt and the same slow hash, or the same quick one. */
+bool bzs_password_equals(const struct bzs_password *one, const struct bzs_password *other);
+
 /** Compares in constant time. Unknown: it is sealed and the call must be quick, or there is no memory. */
 enum bzs_match bzs_password_match(struct bzs_password *password, const struct bzs_guess *guess,
                                   bool may_be_slow);
@@ -71,6 +78,9 @@ bool bzs_password_harden(struct bzs_password *password);
 
 /** Hardens it and writes it as text; false: no memory. */
 bool bzs_password_show(struct bzs_password *password, char text_out[BZS_PASSWORD_TEXT_SIZE]);
+
+/** Writes the digest in hexadecimal. Returns false if the password has none. */
+bool bzs_password_show_digest(const struct bzs_password *password, char text_out[BZS_PASSWORD_TEXT_SIZE]);
 
 /** Reads one of the texts above; false if it is something else. */
 bool bzs_password_read(struct bzs_password *password, struct bzs_slice text);

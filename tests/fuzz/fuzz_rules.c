@@ -3,6 +3,7 @@
 
 #include "access/check.h"
 #include "access/user_text.h"
+#include "base/line_check.h"
 #include "catalog/catalog.h"
 #include "commands/families.h"
 
@@ -40,14 +41,16 @@ static void read_back(const struct bzs_user *user) {
     struct bzs_slice words[RULES_MAX];
     struct bzs_reply line = {0}, second_line = {0};
     size_t count = 0;
-    bzs_user_write_line(user, &line);
+    bzs_user_write_line(user, true, &line);
     struct bzs_slice text = {line.data, line.size}, rest = bzs_slice_next_line(&text);
+    char reason[BZS_LINE_REASON_SIZE];
     require(text.size == 0);
+    require(bzs_line_check(rest, BZS_SYNTAX_ACL, reason) && bzs_line_check(rest, BZS_SYNTAX_CONFIG, reason));
     while (bzs_slice_next_word(&rest, &words[count]))
         count++;
     struct bzs_user *second = make(words + 2, count - 2, true);
     require(second != NULL);
-    bzs_user_write_line(second, &second_line);
+    bzs_user_write_line(second, true, &second_line);
     require(line.size == second_line.size && memcmp(line.data, second_line.data, line.size) == 0);
     compare_decisions(user, second);
     bzs_user_release(second);

@@ -28,6 +28,7 @@ BAD = ("", "x", "+", "-", "+@", "+@nothing", "+nothing", "-select|0", "+get|", "
 
 # What it is, and patterns for the command and for our reply.
 KNOWN = (
+    ("the pattern * is listed so that it can be read back", "^ACL LIST", r"%RW~\* "),
     ("needs both rights to its key", r"\b(xreadgroup|xclaim|xautoclaim|pfdebug) ", "to access .* key"),
     ("not in @blocking before Redis 8", "^wait(aof)? ", "OK|to run"),
 )

@@ -77,7 +77,7 @@ class Client:
         if kind == b"+":
             return rest
         if kind == b"-":
-            return Failure(rest.decode())
+            return Failure(rest.decode(errors="replace"))
         if kind == b":":
             return int(rest)
         if kind == b",":

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "access/quoting.h"
 #include "access/user_file.h"
 #include "access/user_text.h"
 #include "catalog/catalog.h"
@@ -47,6 +48,15 @@ static void run_list(struct bzs_call *call) {
     reply_each(call, bzs_user_reply_line);
 }
 
+static bool is_list_long(const struct bzs_call *call) {
+    struct bzs_users users = {0};
+    bool is_slow = !bzs_access_list(&call->server->access, &users);
+    for (size_t i = 0; i < users.count && !is_slow; i++)
+        is_slow = bzs_user_is_slow_to_show(users.items[i]);
+    bzs_users_deinit(&users);
+    return is_slow && bzs_long_once_loaded(call);
+}
+
 static void run_getuser(struct bzs_call *call) {
     struct bzs_user *user = bzs_access_find(&call->server->access, call->argv[2]);
     if (user != NULL)
@@ -54,6 +64,13 @@ static void run_getuser(struct bzs_call *call) {
     else
         bzs_reply_null(call->reply);
     bzs_user_release(user);
+}
+
+static bool is_getuser_long(const struct bzs_call *call) {
+    struct bzs_user *user = bzs_access_find(&call->server->access, call->argv[2]);
+    bool is_slow = user != NULL && bzs_user_is_slow_to_show(user);
+    bzs_user_release(user);
+    return is_slow && bzs_long_once_loaded(call);
 }
 
 static void reply_bad_rule(struct bzs_call *call, const struct bzs_user_change *change) {
@@ -68,13 +85,13 @@ static void reply_bad_rule(struct bzs_call *call, const struct bzs_user_change *
         bzs_reply_error(call->reply, "ERR Unmatched parenthesis in acl selector starting at '%s'.", shown);
 }
 
-static void run_setuser(struct bzs_call *call) {
+static void set_user(struct bzs_call *call, struct bzs_slice name) {
     struct bzs_user_change change = {call->argv + 3, call->argc - 3,
                                      .opens_channels = call->server->config->opens_channels != 0};
-    const char *why = bzs_user_check_name(call->argv[2]);
+    const char *why = bzs_user_check_name(name);
     if (why != NULL) {
         bzs_reply_error(call->reply, "ERR %s", why);
-    } else if (bzs_access_change(&call->server->access, call->argv[2], &change)) {
+    } else if (bzs_access_change(&call->server->access, name, &change)) {
         bzs_server_announce(call->server);
         bzs_reply_simple(call->reply, "OK");
     } else if (change.why != NULL && strcmp(change.why, BZS_RULE_NO_MEMORY) == 0) {
@@ -82,6 +99,15 @@ static void run_setuser(struct bzs_call *call) {
     } else {
         reply_bad_rule(call, &change);
     }
+}
+
+static void run_setuser(struct bzs_call *call) {
+    struct bzs_acl_word name;
+    if (bzs_acl_word_init(&name, call->argv[2]))
+        set_user(call, name.text);
+    else
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    bzs_acl_word_deinit(&name);
 }
 
 static bool may_hash_slowly(const struct bzs_call *call) {
@@ -304,6 +330,7 @@ static const struct bzs_command acl_commands[] = {
      .arguments = "?bits:integer"},
     {.name = "acl|getuser",
      .handler = run_getuser,
+     .is_long = is_getuser_long,
      .arity = 3,
      .flags = RULES,
      .since = "6.0.0",
@@ -318,6 +345,7 @@ static const struct bzs_command acl_commands[] = {
      .summary = "Explains the subcommands."},
     {.name = "acl|list",
      .handler = run_list,
+     .is_long = is_list_long,
      .arity = 2,
      .flags = RULES,
      .since = "6.0.0",

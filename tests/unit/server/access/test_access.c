@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "access/user_file.h"
+#include "base/clock.h"
 #include "dispatch/login.h"
 #include "refuse_allocations.h"
 #include "session/errand.h"
@@ -127,9 +128,76 @@ Test(users, cannot_guess_from_inside) {
         says(&guest, "AUTH v y", "-WRONGPASS");
 
     says(&guest, "MULTI", "+OK");
-    says(&guest, "AUTH u x", "+QUEUED");
+    says(&guest, "AUTH u y", "+QUEUED");
     says(&guest, "EXEC", "-ERR too many wrong passwords");
-    cr_assert_str_eq(ask(&guest, "AUTH u x"), "");
+    cr_assert_str_eq(ask(&guest, "AUTH u y"), "");
+}
+
+static const unsigned char no_address[BZS_LOGIN_KEY_SIZE] = {0};
+
+/** Dates the failures an hour ahead, so that the address earns no new ones during a test. */
+static void throttle(void) {
+    for (int i = 0; i < BZS_LOGIN_FAILURES_MAX; i++)
+        bzs_login_limit_failed(&server->login_limit, no_address, bzs_clock_ms(CLOCK_MONOTONIC) + 3600000);
+}
+
+/** Tries a login on a new connection, which is closed without waiting. Returns true if it was delayed. */
+static bool is_delayed(const char *login) {
+    static struct talk stranger;
+    begin_talk(&stranger);
+    const char *answer = ask(&stranger, login);
+    cr_assert_neq(answer[0], '-', "%s: %s", login, answer);
+    bool has_no_answer = answer[0] == '\0';
+    end_talk(&stranger);
+    return has_no_answer;
+}
+
+/* Repeating one wrong password does not close the fast path. */
+Test(users, log_in_at_once_beside_an_old_password) {
+    restart("requirepass new\naclfile", "user u on >x +@all");
+    throttle();
+
+    for (int i = 0; i < 10 * BZS_LOGIN_GUESSES_MAX; i++)
+        cr_assert(is_delayed("AUTH u old"));
+
+    cr_assert_not(is_delayed("AUTH new"));
+    cr_assert_not(is_delayed("AUTH u x"));
+    cr_assert_not(is_delayed("HELLO 3 AUTH u x"));
+}
+
+/* A guess counts even if its client hangs up instead of waiting for the reply. */
+Test(users, lose_the_fast_path_to_a_guesser) {
+    restart("requirepass new\naclfile", "user u on >x +@all");
+    int64_t begin_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    throttle();
+
+    for (int i = 0; i < BZS_LOGIN_GUESSES_MAX; i++) {
+        char login[32];
+        snprintf(login, sizeof(login), i % 2 == 0 ? "AUTH u guess%d" : "HELLO 2 AUTH name%d x", i);
+        cr_assert_not(is_delayed("AUTH u x"));
+        cr_assert(is_delayed(login));
+    }
+
+    cr_assert_not(bzs_login_limit_has_fast_path(&server->login_limit, no_address, begin_ms));
+}
+
+/* The fast path asks the user as it is now, and never computes a slow hash. */
+Test(users, take_the_fast_path_with_current_passwords_only) {
+    restart("requirepass new\naclfile", "user u on >x >y +@all\nuser v on >x\nuser w on >x");
+    says(&admin, "AUTH new", "+OK");
+    throttle();
+    cr_assert_not(is_delayed("AUTH u x") || is_delayed("AUTH v x") || is_delayed("AUTH w x"));
+
+    says(&admin, "ACL SETUSER u <x", "+OK");
+    says(&admin, "ACL SETUSER v off", "+OK");
+    says(&admin, "ACL DELUSER w", ":1");
+    cr_assert(is_delayed("AUTH u x") && is_delayed("AUTH v x") && is_delayed("AUTH w x"));
+
+    says(&admin, "ACL SAVE", "+OK");
+    says(&admin, "ACL LOAD", "+OK");
+    cr_assert(is_delayed("AUTH u y"));
+    says(&admin, "AUTH u y", "+OK");
+    cr_assert_not(is_delayed("AUTH u y"));
 }
 
 /* A file of Redis 7 may name any of its commands. */
@@ -175,6 +243,7 @@ static bool has_gone(const struct bzs_session *session) {
 
 static void seal(void) {
     static const struct bzs_worker_owner owner = {.wake = wake, .has_gone = has_gone};
+    says(&admin, "ACL SETUSER u resetpass >x", "+OK");
     says(&admin, "ACL SAVE", "+OK");
     says(&admin, "ACL LOAD", "+OK");
     worker.owner = &owner;
@@ -209,7 +278,6 @@ Test(users, pay_for_the_slow_hash_once) {
 
 /* An address that has its share of the slow hashes waits outside of their queue, and others pass it. */
 Test(users, share_the_slow_hashes) {
-    const unsigned char no_address[BZS_LOGIN_KEY_SIZE] = {0};
     struct bzs_login_place *place = NULL;
     seal();
     for (int i = 0; i < BZS_LOGIN_PLACES_EACH; i++)
@@ -240,6 +308,21 @@ Test(users, may_go_during_a_login) {
     await(&guest);
 
     says(&guest, "PING", "-WRONGPASS");
+}
+
+/* Showing a password that was given as text takes a slow hash, which another thread computes once. */
+Test(users, are_shown_without_holding_up_others) {
+    seal();
+    for (int is_list = 0; is_list < 2; is_list++) {
+        const char *command = is_list ? "ACL LIST" : "ACL GETUSER v";
+        says(&admin, "ACL SETUSER v resetpass >y", "+OK");
+
+        ask(&admin, command);
+        await(&admin);
+
+        says(&admin, "PING", "argon2id:");
+        says(&admin, command, "argon2id:");
+    }
 }
 
 /* A sealed password is removed by its digest, in another thread. */
@@ -307,6 +390,7 @@ static void sweep(const char *words) {
 /* Without memory a change does not happen, and a denial stays one. */
 Test(users, change_wholly_or_not_at_all) {
     sweep("ACL SETUSER u >y ~k &d -get (+get ~z)");
+    sweep("ACL SETUSER \"w'\" \"~a'\" (\"~b'\")");
     sweep("ACL SETUSER v reset on >y +select|1");
     sweep("CONFIG SET maxclients 9 maxmemory 1gb requirepass z");
     says(&guest, "AUTH v y", "+OK");
