@@ -63,7 +63,7 @@ done
 for feature in scripts tls libcrypto groups http digest io_uring; do
     blitzdb-server --version | grep -qw -e "+$feature"
 done
-test "$(blitzdb-cli --dir /srv/scripts EVAL "return redis.call('DIGEST', 'absent') or 'ran'" 0)" = ran
+test "$(blitzdb-cli --dir build/served EVAL "return redis.call('DIGEST', 'absent') or 'ran'" 0)" = ran
 test -f /usr/local/share/man/man3/libblitzdb.3
 END
     [ "${LUAJIT:-}" != luajit2 ] || echo "dpkg -s libnginx-mod-http-lua | grep -q 'ok installed'"
