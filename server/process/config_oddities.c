@@ -34,6 +34,10 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
     }
     if (used > 0)
         bzs_say(messages, BZS_NOTICE, "settings of Redis without effect in this server: %s", names);
+    for (struct bzs_slice rest = bzs_slice_of(config->warnings); rest.size > 0;) {
+        struct bzs_slice line = bzs_slice_next_line(&rest);
+        bzs_say(messages, BZS_WARNING, "%.*s", (int)line.size, line.data);
+    }
     say_foreign_data(config, messages);
     if (config->tls.user_field != BZS_USER_FIELD_OFF && config->tls.auth_clients == BZS_AUTH_CLIENTS_NO)
         bzs_say(messages, BZS_WARNING,

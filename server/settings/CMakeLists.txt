@@ -14,6 +14,10 @@ target_sources(
             config_check.c
             member_address.c
             config_group.c
+            config_spelling.c
+            config_environment.c
+            config_options.c
+            config_paths.c
             config_source.c
             config_guest.c
             config_change.c

@@ -14,56 +14,19 @@ bool bzs_config_takes_list(const char *name) {
                                setting->kind == BZS_LIMITS || setting->kind == BZS_PERCENTILES);
 }
 
-static char lower(char c) {
-    return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
-}
-
-/** Letters that have to be changed, added or left out to make one name of another (Levenshtein's distance).
- */
-static size_t distance(const char *one, const char *other) {
-    size_t row[65];
-    size_t width = strlen(other);
-    for (size_t i = 0; i <= width; i++)
-        row[i] = i;
-    for (size_t line = 1; *one != '\0'; one++, line++) {
-        size_t diagonal = row[0];
-        row[0] = line;
-        for (size_t i = 1; i <= width; i++) {
-            size_t changed = diagonal + (lower(*one) != other[i - 1]);
-            diagonal = row[i];
-            size_t moved = (row[i] < row[i - 1] ? row[i] : row[i - 1]) + 1;
-            row[i] = changed < moved ? changed : moved;
-        }
-    }
-    return row[width];
-}
-
-/** The name somebody may have meant; NULL: none is near. */
-static const char *nearest_name(const char *word) {
-    size_t best =
-        strlen(word) / 3 < 2 ? strlen(word) / 3 + 1 : 3; /* one mistake in three letters, two at most */
-    const char *nearest = NULL;
-    for (size_t i = 0; strlen(word) <= 64 && i < bzs_config_count(); i++) {
-        const char *name = bzs_config_name(i);
-        size_t mistakes = strlen(name) <= 64 ? distance(word, name) : best;
-        if (mistakes < best) {
-            best = mistakes;
-            nearest = name;
-        }
-    }
-    return nearest;
-}
-
 /** Shows the right form to who wrote `port=1234`, and the right name to who mistyped it. */
 static bool refuse_unknown(const struct bzs_config_place *place, const char *word) {
     char name[64];
     size_t size = strcspn(word, "=");
     snprintf(name, sizeof(name), "%.*s", (int)size, word);
-    const char *nearest = nearest_name(word);
+    const char *nearest = bzs_config_nearest_name(word, strlen(word) < 6 ? strlen(word) / 3 : 2);
+    const char *secret = bzs_config_secret_at_start(word);
     if (strcasecmp(word, "loadmodule") == 0)
         return bzs_config_refuse(place, "'loadmodule' is not supported: there are no modules");
     if (word[size] != '=' && nearest != NULL)
         return bzs_config_refuse(place, "unknown setting '%s'; is '%s' meant?", word, nearest);
+    if (secret != NULL) /* the rest of the word may be a password */
+        return bzs_config_refuse(place, "'%s' must be followed by a space and its value", secret);
     if (word[size] == '\0' || bzs_setting_find(name) == NULL)
         return bzs_config_refuse(place, "unknown setting '%s'", word);
     return bzs_config_refuse(place, "unknown setting '%s'; write %s%s %s", word, place->line == 0 ? "--" : "",

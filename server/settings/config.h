@@ -7,9 +7,13 @@
  *     config_value.c    text to value and back, by kind
  *     config_list.c     the same for settings with a list of values
  *     config_inert.c    settings of Redis that mean nothing here
- *     config_text.c     finds lines and words in a text
+ *     config_text.c     splits a line into words
  *     config_read.c     reads files, and what they include
  *     config_check.c    what only the machine can tell, for --check-config
+ *     config_spelling.c finds the setting that a misspelt name stands for
+ *     config_environment.c  the BLITZDB_ variables
+ *     config_options.c  the command line
+ *     config_paths.c    relative paths, which may be inside `dir`
  *     config_source.c   file, environment and command line, in their order
  *     config_group.c    what a member of a group needs
  *     config_guest.c    the text of a program that serves its own database
@@ -197,6 +201,7 @@ struct bzs_config {
     bool includes_users;      /**< some of them stand in an included file */
     bool password_in_file;    /**< or its hash ... */
     bool password_is_exposed; /**< ... which others than its owner may read */
+    char warnings[2048];      /**< lines for the log, which is not open yet while settings are read */
 };
 
 /** What the command line asked for. */

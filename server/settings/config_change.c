@@ -89,7 +89,9 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
     struct bzs_config_line line = {2, {setting->name, value}};
     if (setting->change == BZS_RELOADS) {
         const char *path = *bzs_setting_text(change->config, setting);
-        if (strcmp(value, path != NULL ? path : "") != 0)
+        if (bzs_config_is_path_in_dir(change->config, value, path))
+            line.words[1] = path;
+        else if (strcmp(value, path != NULL ? path : "") != 0)
             return refuse(change, "a client can only name the configured path, to have it read again");
     }
     if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS) {

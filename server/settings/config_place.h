@@ -23,6 +23,43 @@ bool bzs_config_refuse(const struct bzs_config_place *place, const char *format,
 /** As bzs_config_refuse(); for the places where reading goes on if all refusals are wanted. */
 bool bzs_config_goes_on(const struct bzs_config_place *place);
 
+/** Adds a line to `config->warnings`. A line that does not fit is cut off. */
+void bzs_config_warn(struct bzs_config *config, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/** Returns the known name that the fewest typing mistakes lead to, or NULL if all need more than the limit.
+ */
+const char *bzs_config_nearest_name(const char *word, size_t mistakes_max);
+
+/** Returns the setting with a secret value whose name the word starts with, or NULL. */
+const char *bzs_config_secret_at_start(const char *word);
+
+/** Overwrites the value of such a setting or of `user`, so that the process list does not show it. */
+void bzs_config_wipe_secret(const char *name, char *value);
+
+/** Applies the BLITZDB_ variables that name a setting. */
+bool bzs_config_read_environment(struct bzs_config *config, struct bzs_config_error *error);
+
+/** Warns of the other BLITZDB_ variables, and refuses those that look like a misspelt setting. */
+bool bzs_config_check_environment(struct bzs_config *config, struct bzs_config_error *error);
+
+/** Returns true if the argument is an option that still needs its value. */
+bool bzs_config_option_needs_value(const char *argument);
+
+/** Applies the options of the command line. */
+bool bzs_config_read_options(struct bzs_config *config, int argc, char *const argv[],
+                             const struct bzs_config_place *place);
+
+/** Writes where Redis would look for a relative path. Returns false if there is no such place. */
+bool bzs_config_path_in_dir(const struct bzs_config *config, const char *name,
+                            char path_out[BZS_CONFIG_VALUE_SIZE]);
+
+/** Returns true if `path`, which may be NULL, is that place for this name. */
+bool bzs_config_is_path_in_dir(const struct bzs_config *config, const char *name, const char *path);
+
+/** Moves into `dir` each relative path that is found there and not in the working directory. */
+bool bzs_config_resolve_paths(struct bzs_config *config, const struct bzs_config_place *place);
+
 /** Where a setting was said last; `otherwise` if nobody has. For what shows only once all is read. */
 struct bzs_config_place bzs_config_place_of(const struct bzs_config *config, const char *name,
                                             const struct bzs_config_place *otherwise);
@@ -38,6 +75,10 @@ char *bzs_config_read_stream(FILE *stream, size_t *size_out);
 bool bzs_config_split(const struct bzs_config_place *place, char *text, char *end,
                       struct bzs_config_line *line_out);
 
+/** Checks the characters of a zero-terminated line that does not come from a file, and splits it. */
+bool bzs_config_split_text(const struct bzs_config_place *place, char *text,
+                           struct bzs_config_line *line_out);
+
 /** Checks what no single setting can know, and fills in the defaults that depend on others. */
 bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_place *place);
 
@@ -47,6 +88,14 @@ bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_confi
 /** Sets what a line says. */
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,
                       const struct bzs_config_line *line);
+
+/** Like bzs_config_apply(), but also handles `include` and `rename-command`. */
+bool bzs_config_apply_directive(struct bzs_config *config, const struct bzs_config_place *place,
+                                const struct bzs_config_line *line);
+
+/** Applies a value that was given as one string, which is split if the setting takes a list. */
+bool bzs_config_apply_text(struct bzs_config *config, const struct bzs_config_place *place, const char *name,
+                           const char *value);
 
 /** Sets a setting of the table. */
 bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_setting *setting,

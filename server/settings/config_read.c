@@ -29,6 +29,17 @@ bool bzs_config_refuse(const struct bzs_config_place *place, const char *format,
     return false;
 }
 
+void bzs_config_warn(struct bzs_config *config, const char *format, ...) {
+    size_t used = strlen(config->warnings);
+    if (used + 2 >= sizeof(config->warnings))
+        return;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(config->warnings + used, sizeof(config->warnings) - used - 1, format, arguments);
+    va_end(arguments);
+    memcpy(config->warnings + strlen(config->warnings), "\n", sizeof("\n"));
+}
+
 bool bzs_config_goes_on(const struct bzs_config_place *place) {
     struct bzs_config_error *error = place->error;
     if (error->all_to == NULL)
@@ -52,6 +63,25 @@ static bool resolve(const char *source, const char *pattern, bool has_wildcards,
     return (size_t)snprintf(out + used, size - used, "%s", pattern) < size - used;
 }
 
+static bool matches_a_file(const char *path, bool has_wildcards) {
+    glob_t found = {0};
+    struct stat status;
+    bool matches = has_wildcards ? glob(path, 0, NULL, &found) != GLOB_NOMATCH : stat(path, &status) == 0;
+    globfree(&found);
+    return matches;
+}
+
+/** Replaces a path that matches nothing by the same pattern inside `dir`, where Redis looks, if that matches.
+ */
+static void fall_back_to_dir(const struct bzs_config *config, const char *pattern, bool has_wildcards,
+                             char path[BZS_CONFIG_VALUE_SIZE]) {
+    char sibling[BZS_CONFIG_VALUE_SIZE], inside[BZS_CONFIG_VALUE_SIZE];
+    if (bzs_config_path_in_dir(config, ".", sibling) && !matches_a_file(path, has_wildcards) &&
+        resolve(sibling, pattern, has_wildcards, inside, sizeof(inside)) &&
+        matches_a_file(inside, has_wildcards))
+        memcpy(path, inside, strlen(inside) + 1);
+}
+
 /** Reads the files that fit a pattern, in alphabetical order. A name without wildcards has to be there. */
 static bool include(struct bzs_config *config, const struct bzs_config_place *place, const char *pattern) {
     char path[BZS_CONFIG_VALUE_SIZE];
@@ -61,6 +91,7 @@ static bool include(struct bzs_config *config, const struct bzs_config_place *pl
     bool has_wildcards = strpbrk(pattern, "*?[") != NULL;
     if (!resolve(place->source, pattern, has_wildcards, path, sizeof(path)))
         return bzs_config_refuse(place, "'include %s' is too long", pattern);
+    fall_back_to_dir(config, pattern, has_wildcards, path);
     int result = has_wildcards ? glob(path, 0, NULL, &found) : GLOB_NOMATCH;
     bool done = result == 0 || result == GLOB_NOMATCH;
     if (!done)
@@ -97,6 +128,16 @@ static bool rename_command(struct bzs_config *config, const struct bzs_config_pl
     return copied || bzs_config_refuse(place, "out of memory");
 }
 
+bool bzs_config_apply_directive(struct bzs_config *config, const struct bzs_config_place *place,
+                                const struct bzs_config_line *line) {
+    if (strcasecmp(line->words[0], "include") == 0)
+        return line->count == 2 ? include(config, place, line->words[1])
+                                : bzs_config_refuse(place, "'include' takes exactly one name");
+    if (strcasecmp(line->words[0], "rename-command") == 0)
+        return rename_command(config, place, line);
+    return bzs_config_apply(config, place, line);
+}
+
 /** Of a setting of ours, only a value that stands alone may begin with #, as a password may. */
 static bool has_comment(const struct bzs_config_line *line) {
     for (size_t i = 1; line->count > 2 && i < line->count; i++)
@@ -114,18 +155,13 @@ static bool parse_line(struct bzs_config *config, const struct bzs_config_place 
     if (line.count == 0)
         return true;
     const char *name = line.words[0];
-    if (strcasecmp(name, "include") == 0)
-        return line.count == 2 ? include(config, place, line.words[1])
-                               : bzs_config_refuse(place, "'include' takes exactly one name");
-    if (strcasecmp(name, "rename-command") == 0)
-        return rename_command(config, place, &line);
     config->password_in_file |= strcasecmp(name, "requirepass") == 0 ||
                                 strcasecmp(name, "requirepass-hash") == 0 ||
                                 strcasecmp(name, "group-secret") == 0;
     config->password_in_file |= strcasecmp(name, "user") == 0 && strpbrk(line.words[1], ">#") != NULL;
     if (bzs_setting_find(name) != NULL && has_comment(&line))
         return bzs_config_refuse(place, "'%s': a comment needs a line of its own", name);
-    return bzs_config_apply(config, place, &line);
+    return bzs_config_apply_directive(config, place, &line);
 }
 
 static bool parse(struct bzs_config *config, struct bzs_config_place *place, char *text, size_t size) {

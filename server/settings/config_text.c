@@ -1,6 +1,7 @@
 /** Splits a line of the configuration into words. */
 #include <string.h>
 
+#include "base/line_check.h"
 #include "base/words.h"
 #include "settings/config_place.h"
 
@@ -38,4 +39,12 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
         }
     }
     return result != BZS_WORDS_UNBALANCED || bzs_config_refuse(place, "unbalanced quotes");
+}
+
+bool bzs_config_split_text(const struct bzs_config_place *place, char *text,
+                           struct bzs_config_line *line_out) {
+    char reason[BZS_LINE_REASON_SIZE];
+    if (!bzs_line_check(bzs_slice_of(text), BZS_SYNTAX_CONFIG, reason))
+        return bzs_config_refuse(place, "%s", reason);
+    return bzs_config_split(place, text, text + strlen(text), line_out);
 }

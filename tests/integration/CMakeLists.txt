@@ -168,6 +168,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     endif()
     blitzdb_add_script(integration 600 access_cases ${BLITZDB_PYTHON} ${scripts}/access_cases.py ${server})
     blitzdb_add_script(integration 600 access_round_trip ${BLITZDB_PYTHON} ${scripts}/access_round_trip.py ${server})
+    blitzdb_add_script(integration 300 startup_cases ${BLITZDB_PYTHON} ${scripts}/startup_cases.py ${server})
     if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
         blitzdb_add_script(
             integration 600 functions ${BLITZDB_PYTHON} ${scripts}/functions.py $<TARGET_FILE:blitzdb-server>

@@ -175,13 +175,12 @@ Test(config_files, variables_of_linked_containers) {
     setenv("BLITZDB_OLD_NAME", "/web/blitzdb-old", 1);
     setenv("BLITZDB_OLD_ENV_LANG", "C", 1);
     cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
+    cr_assert_str_empty(config.warnings);
     setenv("BLITZDB_NEW_ENV_LANG", "C", 1);
-    cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_FAILED);
-    cr_assert_str_eq(error.text, "environment: BLITZDB_NEW_ENV_LANG stands for no setting");
-    unsetenv("BLITZDB_NEW_ENV_LANG");
     setenv("BLITZDB_LOGFILE_NAME", "/var/log/blitzdb", 1);
-    cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_FAILED);
-    cr_assert_str_eq(error.text, "environment: BLITZDB_LOGFILE_NAME stands for no setting");
+    cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
+    cr_assert_not_null(strstr(config.warnings, "BLITZDB_NEW_ENV_LANG is not a setting"));
+    cr_assert_not_null(strstr(config.warnings, "BLITZDB_LOGFILE_NAME is not a setting"));
 }
 
 /* A value may look like the variable of a service. */
@@ -200,7 +199,38 @@ Test(config_files, environment_errors) {
     setenv("BLITZDB_TIMEOUT", "1", 1);
     setenv("BLITZDB_TIEMOUT", "1", 1);
     cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_FAILED);
-    cr_assert_str_eq(error.text, "environment: BLITZDB_TIEMOUT stands for no setting");
+    cr_assert_str_eq(
+        error.text,
+        "environment: BLITZDB_TIEMOUT is not a setting; use BLITZDB_TIMEOUT, or remove the variable");
+}
+
+/* Warnings that do not fit are dropped, and the start goes on. */
+Test(config_files, many_unknown_variables) {
+    for (int i = 0; i < 100; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "BLITZDB_CUSTOM_%d", i);
+        setenv(name, "1", 1);
+    }
+    cr_assert_eq(read_main("", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
+    cr_assert_lt(strlen(config.warnings), sizeof(config.warnings));
+    cr_assert_eq(config.warnings[strlen(config.warnings) - 1], '\n');
+}
+
+/* A client may name a file inside `dir` as the configuration does, to have it read again. */
+Test(config_files, reload_inside_dir) {
+    char text[TMPDIR_PATH_MAX + 64];
+    struct bzs_config_change reload;
+    const struct bzs_slice pair[] = {bzs_slice_of("tls-cert-file"), bzs_slice_of("own.crt")};
+    write_file("own.crt", "");
+    snprintf(text, sizeof(text), "tls-cert-file own.crt\ndir %s\n", dir.path);
+    cr_assert_eq(read_main(text, NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
+
+    cr_assert_eq(bzs_config_change_begin(&reload, &config, 1, pair), BZS_CHANGE_OK, "%s", reload.error.text);
+    bzs_config_change_commit(&reload);
+    bzs_config_change_end(&reload);
+
+    tmpdir_join(&dir, "own.crt", text, sizeof(text));
+    cr_assert_str_eq(shown("tls-cert-file"), text);
 }
 
 /* What shows only when all is read is blamed on the line that said it, in whatever file. */
