@@ -1,4 +1,4 @@
-# Keeps the stripped library of a release build under 400 KiB, by compiling each file for what it is used for.
+# Keeps the stripped library of a release build under 420 KiB, by compiling each file for what it is used for.
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string|read_many)|^pages/p|^base/hash")

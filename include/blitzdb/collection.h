@@ -58,7 +58,7 @@ enum blitzdb_range_kind {
     BLITZDB_RANGE_ALL = 0,   /**< it has none */
     BLITZDB_RANGE_RANK = 1,  /**< `first` and `last`; lists and sorted sets */
     BLITZDB_RANGE_SCORE = 2, /**< `min_score` and `max_score`; sorted sets */
-    BLITZDB_RANGE_BYTES = 3, /**< `min` and `max`; sorted sets whose members all have the same score */
+    BLITZDB_RANGE_BYTES = 3, /**< `min` and `max`; sorted sets whose names ascend with their ranks */
 };
 
 /** Options of a range, combined with `|`. */
@@ -136,8 +136,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_length(blitzdb *
 /**
  * @brief Shows or counts the elements of a range, all as of one moment.
  *
- * A long range is read from a frozen view, without a lock: writers go on. Hashes and sets that never had
- * more than 128 elements or 16 KiB show them in the order in which they came, others in none.
+ * A long range is read from a frozen view, without a lock: writers go on. A hash or set is shown in insertion
+ * order if it is compact (blitzdb_set_compact_limit()) or never had more than 128 elements or 16 KiB.
  *
  * @collection_key
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
@@ -184,7 +184,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
  * @collection_key
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in,out] cursor 0 at first; 0 again when the walk is over. Valid until the database is closed.
- * @param[in] count about how many; it may be a hundred more, or none.
+ * @param[in] count about how many; it may be a hundred more, or none. A compact hash or set is shown whole.
  * @param[in] see,user called for each.
  * @retval BLITZDB_OK shown.
  * @collection_read
@@ -276,6 +276,30 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db
                                                                      const blitzdb_range *range,
                                                                      blitzdb_element_fn see, void *user,
                                                                      blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Sets the size up to which hashes or sets are compact, and so keep their insertion order.
+ *
+ * A new hash or set is compact, like a listpack in Redis. The first write that leaves it with too many
+ * elements, or that stores too large an element, converts it to a hash table. It is not converted back while
+ * the database is open. The limit is not stored: give it in ::blitzdb_options to keep the order when the
+ * database is loaded again.
+ *
+ * @param[in] db handle.
+ * @param[in] type ::BLITZDB_TYPE_HASH or ::BLITZDB_TYPE_SET.
+ * @param[in] length_max most elements; 0 selects the default, 512 for hashes and 128 for sets.
+ * @param[in] size_max most bytes of each field, value or member; 0 selects the default, 64.
+ * @retval BLITZDB_OK in force for the next write.
+ * @retval BLITZDB_INVALID the type is another one, or `db` is NULL; fix the call.
+ * @common_fork
+ * @any_thread
+ * @par Complexity
+ * constant. A search in a compact collection reads one byte of each element, and the conversion copies all.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_compact_limit(blitzdb *db, uint32_t type,
+                                                                       uint32_t length_max,
+                                                                       uint32_t size_max);
 
 /**
  * @brief Gives a handle through which calls on collections are part of a transaction.

@@ -69,6 +69,8 @@ typedef struct blitzdb_key_info {
     int64_t expire_at_ms;  /**< Unix time in milliseconds, 0: it does not expire */
     uint32_t use;          /**< 0 to 3, more for a key that is used more; see blitzdb_inspect() */
     uint32_t reserved;     /**< zero */
+    uint32_t is_compact;   /**< 1 for a compact hash or set; see blitzdb_set_compact_limit(). Since 0.1.2 */
+    uint32_t reserved2;    /**< zero */
 } blitzdb_key_info;
 
 /** Initializer for blitzdb_key_info. */

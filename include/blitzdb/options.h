@@ -131,6 +131,12 @@ typedef struct blitzdb_options {
                                        to 8. Each needs some 2 MiB meanwhile, and what a
                                        larger entry takes */
     uint32_t reserved3;           /**< leave zero */
+
+    /* The limits of blitzdb_set_compact_limit(), which then apply to the loaded data too. Since 0.1.2 */
+    uint32_t compact_hash_length; /**< most fields of a compact hash; default 512 */
+    uint32_t compact_hash_size;   /**< most bytes of each field and of each value; default 64 */
+    uint32_t compact_set_length;  /**< most members of a compact set; default 128 */
+    uint32_t compact_set_size;    /**< most bytes of each member; default 64 */
 } blitzdb_options;
 
 /** Initializer for blitzdb_options: everything at its default. */

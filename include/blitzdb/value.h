@@ -176,9 +176,11 @@ enum blitzdb_combine_kind {
 
 /** What becomes of several scores of one member. */
 enum blitzdb_aggregate {
-    BLITZDB_AGGREGATE_SUM = 0, /**< their sum; one that is NaN counts as 0 */
-    BLITZDB_AGGREGATE_MIN = 1, /**< the least */
-    BLITZDB_AGGREGATE_MAX = 2, /**< the greatest */
+    BLITZDB_AGGREGATE_SUM = 0,   /**< their sum; one that is NaN counts as 0 */
+    BLITZDB_AGGREGATE_MIN = 1,   /**< the least */
+    BLITZDB_AGGREGATE_MAX = 2,   /**< the greatest */
+    BLITZDB_AGGREGATE_COUNT = 3, /**< the number of sources with the member, or the sum of their weights.
+                                    Since 0.1.2 */
 };
 
 /** What blitzdb_combine() makes. */

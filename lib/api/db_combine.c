@@ -37,12 +37,15 @@ static double or_zero(double score) {
     return isnan(score) ? 0 : score;
 }
 
-static double score_in(const struct source *source, const blitzdb_element *element) {
-    return source->weight * (has_scores(source->value) ? element->score : 1);
+static double score_in(const struct combining *job, const struct source *source,
+                       const blitzdb_element *element) {
+    const bool counts =
+        job->options.aggregate == BLITZDB_AGGREGATE_COUNT && job->options.kind != BLITZDB_DIFFERENCE;
+    return source->weight * (has_scores(source->value) && !counts ? element->score : 1);
 }
 
 static double aggregate(const struct combining *job, double so_far, double score) {
-    if (job->options.aggregate == BLITZDB_AGGREGATE_SUM)
+    if (job->options.aggregate == BLITZDB_AGGREGATE_SUM || job->options.aggregate == BLITZDB_AGGREGATE_COUNT)
         return or_zero(so_far + score);
     return (job->options.aggregate == BLITZDB_AGGREGATE_MIN ? score < so_far : score > so_far) ? score
                                                                                                : so_far;
@@ -64,13 +67,13 @@ static blitzdb_status add(struct combining *job, struct bzd_slice name, double s
 
 static int unite(void *user, const blitzdb_element *element) {
     struct combining *job = user;
-    return add(job, bzd_element_name(element), or_zero(score_in(job->walked, element)));
+    return add(job, bzd_element_name(element), or_zero(score_in(job, job->walked, element)));
 }
 
 /** Keeps a member of the first source if all others have it or, for a difference, none has. */
 static int sift(void *user, const blitzdb_element *element) {
     struct combining *job = user;
-    double score = or_zero(score_in(job->sources, element));
+    double score = or_zero(score_in(job, job->sources, element));
     for (size_t i = job->known; i < job->count; i++) {
         struct bzd_found found;
         const blitzdb_element *other =
@@ -78,7 +81,7 @@ static int sift(void *user, const blitzdb_element *element) {
         if ((other != NULL) != (job->options.kind == BLITZDB_INTERSECTION))
             return 0;
         if (other != NULL)
-            score = aggregate(job, score, score_in(&job->sources[i], other));
+            score = aggregate(job, score, score_in(job, &job->sources[i], other));
     }
     blitzdb_status status = add(job, bzd_element_name(element), score);
     return status == BLITZDB_OK && job->length == job->options.limit ? ENOUGH : status;
@@ -117,11 +120,17 @@ static int sift_item(void *job, struct bzd_slice item) {
     return sift(job, &decoded.element);
 }
 
+/** Returns true unless a set has several pages that are in insertion order. */
+static bool has_hash_order(const struct bzd_value *set) {
+    return !bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL;
+}
+
 /** Whether reading all of the second source is cheaper than searching it for each member of the first. */
 static bool goes_by_pages(const struct combining *job) {
     enum { READS_FOR_SEARCH = 8 };
     return job->options.kind == BLITZDB_INTERSECTION && job->count > 1 && !has_scores(job->result) &&
-           bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value);
+           bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value) &&
+           has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
 static int gather(struct combining *job) {
@@ -169,7 +178,7 @@ static bool read_options(const blitzdb_combine_options *given, blitzdb_combine_o
         memcpy(options, given, given->struct_size);
     if (options->type == BLITZDB_TYPE_NONE)
         options->type = BLITZDB_TYPE_SET;
-    return options->kind <= BLITZDB_DIFFERENCE && options->aggregate <= BLITZDB_AGGREGATE_MAX &&
+    return options->kind <= BLITZDB_DIFFERENCE && options->aggregate <= BLITZDB_AGGREGATE_COUNT &&
            (options->type == BLITZDB_TYPE_SET || options->type == BLITZDB_TYPE_SORTED_SET);
 }
 

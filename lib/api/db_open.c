@@ -180,14 +180,21 @@ static void choose_role(struct bzd_core *core, uint32_t flags) {
     bzd_agreement_resign(&core->log);
 }
 
-static blitzdb_status init_store(struct bzd_core *core, uint32_t shard_count) {
+static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *options) {
     blitzdb_status status = bzd_orders_init(&core->orders, &core->store);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_store_init(&core->store, &core->env, shard_count);
-    if (status != BLITZDB_OK)
+    status = bzd_store_init(&core->store, &core->env, options->shard_count);
+    if (status != BLITZDB_OK) {
         bzd_orders_deinit(&core->orders);
-    return status;
+        return status;
+    }
+    struct bzd_heap *heap = &core->store.heap;
+    bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_HASH, options->compact_hash_length,
+                               options->compact_hash_size);
+    bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, options->compact_set_length,
+                               options->compact_set_size);
+    return BLITZDB_OK;
 }
 
 /** Makes a zeroed core work. On failure everything is given back but the core itself. */
@@ -196,7 +203,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (core->lanes == NULL)
         return bzd_error_set(options->error, BLITZDB_NO_MEMORY, 0, "mapping a page");
     init_constants(core, options);
-    blitzdb_status status = init_store(core, options->shard_count);
+    blitzdb_status status = init_store(core, options);
     if (status != BLITZDB_OK) {
         (void)bzd_error_set(options->error, status, 0, "making the tables");
         goto err_unmap;

@@ -206,6 +206,7 @@ static blitzdb_status inspect(const blitzdb *db, const struct bzd_spot *spot, st
     info_out->memory_bytes = bzd_shard_memory_of(spot->shard, ref);
     info_out->expire_at_ms = bzd_entry_expire_at(block);
     info_out->use = bzd_table_marks(&spot->shard->table, spot->hash, ref);
+    info_out->is_compact = bzd_tree_is_compact(value.trees);
     return BLITZDB_OK;
 }
 

@@ -116,6 +116,16 @@ blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes, unsig
     return BLITZDB_OK;
 }
 
+blitzdb_status blitzdb_set_compact_limit(blitzdb *db, uint32_t type, uint32_t length_max, uint32_t size_max) {
+    blitzdb_status status = bzd_enter(db);
+    if (status != BLITZDB_OK)
+        return status;
+    if (type != BLITZDB_TYPE_HASH && type != BLITZDB_TYPE_SET)
+        return BLITZDB_INVALID;
+    bzd_heap_set_compact_limit(&db->core->store.heap, type, length_max, size_max);
+    return BLITZDB_OK;
+}
+
 /** Adds up what the shards and arenas know. */
 static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *stats) {
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {

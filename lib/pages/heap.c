@@ -1,5 +1,7 @@
 #include "pages/heap.h"
 
+#include <blitzdb/types.h>
+
 enum { BLOCKS_AT_ONCE = 48 }; /* and the blobs of the last page among them */
 
 /** What one call has freed. */
@@ -12,7 +14,18 @@ struct freeing {
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
                              const struct bzd_hash_key *hash_key) {
     *heap = (struct bzd_heap){.arenas = arenas, .hash_key = hash_key};
+    bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_HASH, 0, 0);
+    bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, 0, 0);
     return bzd_mutex_init(&heap->mutex);
+}
+
+void bzd_heap_set_compact_limit(struct bzd_heap *heap, unsigned type, uint32_t length_max,
+                                uint32_t size_max) {
+    enum { HASH_LENGTH = 512, SET_LENGTH = 128, SIZE = 64 };
+    const bool is_hash = type == BLITZDB_TYPE_HASH;
+    struct bzd_compact_limit *limit = is_hash ? &heap->hash_limit : &heap->set_limit;
+    limit->length_max = length_max != 0 ? length_max : is_hash ? HASH_LENGTH : SET_LENGTH;
+    limit->size_max = size_max != 0 ? size_max : SIZE;
 }
 
 void bzd_heap_deinit(struct bzd_heap *heap) {

@@ -17,6 +17,12 @@
 
 enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40 };
 
+/** The size up to which a hashed tree stays compact (place.h). It may be changed at any time. */
+struct bzd_compact_limit {
+    _Atomic uint32_t length_max; /**< elements */
+    _Atomic uint32_t size_max;   /**< bytes of each name and of each value */
+};
+
 struct bzd_heap {
     /* constant after init */
     struct bzd_arena *arenas; /**< ::BZD_HEAP_ARENAS of them, borrowed */
@@ -24,10 +30,14 @@ struct bzd_heap {
     struct bzd_mutex mutex;
     /* changed under `mutex` */
     _Atomic bzd_ref dropped;
+    /* atomic */
+    struct bzd_compact_limit hash_limit, set_limit;
 };
 
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
                              const struct bzd_hash_key *hash_key);
+/** Sets the compact limit of hashes or of sets. Zero selects the default, which is that of Redis. */
+void bzd_heap_set_compact_limit(struct bzd_heap *heap, unsigned type, uint32_t length_max, uint32_t size_max);
 /** The blocks go with the arenas. */
 void bzd_heap_deinit(struct bzd_heap *heap);
 

@@ -26,6 +26,7 @@ enum bzd_head_flags {
     BZD_HAS_TAGS = 2,
     BZD_HAS_BLOBS = 4,     /**< may have */
     BZD_HAS_DEADLINES = 8, /**< may have */
+    BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
 };
 
 /** The deadline of what has none. */
@@ -63,6 +64,10 @@ struct bzd_node {
     uint32_t counts[BZD_NODE_CHILDREN];
     struct bzd_child children[BZD_NODE_CHILDREN];
 };
+
+static inline bool bzd_page_is_compact(const struct bzd_page *page) {
+    return (page->head.flags & BZD_IS_COMPACT) != 0;
+}
 
 static inline const uint8_t *bzd_page_sizes(const struct bzd_page *page) {
     return page->bytes + ((page->head.flags & BZD_HAS_TAGS) != 0 ? page->head.count : 0);

@@ -36,11 +36,25 @@ int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
     return (bzd_heap_head(heap, root)->flags & BZD_HAS_DEADLINES) != 0 ? 1 : BZD_NEVER;
 }
 
-struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root) {
+static inline const struct bzd_page *first_page(const struct bzd_heap *heap, bzd_ref root) {
     for (const struct bzd_node *node; (node = bzd_node_at(heap, root)) != NULL;)
         root = node->refs[0];
-    const struct bzd_page *page = bzd_heap_at(heap, root);
+    return bzd_heap_at(heap, root);
+}
+
+struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root) {
+    const struct bzd_page *page = first_page(heap, root);
     return bzd_cell_bytes(heap, bzd_page_bodies(page), bzd_page_sizes(page)[0]);
+}
+
+bool bzd_tree_is_compact(const struct bzd_tree *tree) {
+    const struct bzd_heap *heap = tree->home.heap;
+    if (tree->root == 0)
+        return false;
+    const struct bzd_node *node = bzd_node_at(heap, tree->root);
+    if (node != NULL && node->keys[node->head.count - 1] != 0) /* saves loading a page of a large tree */
+        return false;
+    return bzd_page_is_compact(first_page(heap, tree->root));
 }
 
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
@@ -144,13 +158,9 @@ bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int6
     return true;
 }
 
-/** The last child whose first item is before a bound, or the first. */
-static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
-                            const struct bzd_bound *bound) {
-    unsigned low = last_below(node, bound->key);
-    unsigned high = low;
-    while (high + 1 < node->head.count && node->keys[high + 1] == bound->key)
-        high++;
+/** Returns the last child from `low` to `high` whose first item `is_before` a bound, or else `low`. */
+static inline unsigned search_children(const struct bzd_heap *heap, const struct bzd_node *node, unsigned low,
+                                       unsigned high, const struct bzd_bound *bound) {
     while (low < high) {
         unsigned middle = (low + high + 1) / 2;
         if (bound->is_before(bound, bzd_tree_first(heap, node->refs[middle])))
@@ -159,6 +169,16 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
             high = middle - 1;
     }
     return low;
+}
+
+/** The last child whose first item is before a bound, or the first. */
+static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
+                            const struct bzd_bound *bound) {
+    unsigned low = last_below(node, bound->key);
+    unsigned high = low;
+    while (high + 1 < node->head.count && node->keys[high + 1] == bound->key)
+        high++;
+    return search_children(heap, node, low, high, bound);
 }
 
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
@@ -181,17 +201,23 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     return low < place->page->head.count || bzd_place_turn_page(place, false);
 }
 
-/* -- From a place ------------------------------------------------------------------------------------ */
-
-bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash) {
-    const struct bzd_page *page = place->page;
-    if (page == NULL)
-        return false;
-    const uint8_t *tag = memchr(page->bytes + index, (uint8_t)hash, page->head.count - index);
-    if (tag != NULL)
-        go_to(place, (unsigned)(tag - page->bytes));
-    return tag != NULL;
+uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound) {
+    struct bzd_place place;
+    for (struct bzd_node *node = enter_root(&place, tree); node != NULL;)
+        node = enter_child(&place, node, search_children(place.heap, node, 0, node->head.count - 1u, bound));
+    unsigned low = 0;
+    for (unsigned high = place.page != NULL ? place.page->head.count : 0; low < high;) {
+        go_to(&place, (low + high) / 2);
+        if (bound->is_before(bound, bzd_place_item(&place)))
+            low = place.index + 1;
+        else
+            high = place.index;
+    }
+    place.index = low;
+    return bzd_place_rank(&place);
 }
+
+/* -- From a place ------------------------------------------------------------------------------------ */
 
 /** The depth below the last node on the way that has another child on one side; 0: none has. */
 static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
@@ -222,7 +248,8 @@ bool bzd_place_is_shared(const struct bzd_place *place) {
     return bzd_head_is_shared(&place->page->head);
 }
 
-bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
+/** Goes to the beginning of the next page or of the previous one. Returns false if there is none. */
+static bool enter_neighbour(struct bzd_place *place, bool backwards) {
     unsigned depth = depth_of_fork(place, backwards);
     if (depth == 0)
         return false;
@@ -231,8 +258,27 @@ bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
     struct bzd_node *node = enter_child(place, place->nodes[depth - 1], backwards ? slot - 1 : slot + 1);
     while (node != NULL)
         node = enter_child(place, node, backwards ? node->head.count - 1u : 0);
+    return true;
+}
+
+bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
+    if (!enter_neighbour(place, backwards))
+        return false;
     bzd_page_prefetch(place->page);
     if (backwards)
         go_to(place, place->page->head.count - 1u);
     return true;
+}
+
+bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash) {
+    for (const struct bzd_page *page; (page = place->page) != NULL; index = 0) {
+        const uint8_t *tag = memchr(page->bytes + index, (uint8_t)hash, page->head.count - index);
+        if (tag != NULL) {
+            go_to(place, (unsigned)(tag - page->bytes));
+            return true;
+        }
+        if (place->depth == 0 || !bzd_page_is_compact(page) || !enter_neighbour(place, true))
+            break;
+    }
+    return false;
 }

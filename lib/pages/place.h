@@ -9,6 +9,10 @@
  *     ordered   the key of a child's first item; between equal keys the items themselves decide
  *     neither   nothing: items stand where they were put
  *
+ * A hashed tree may be *compact*: its items are in insertion order across all pages, as in a Redis listpack.
+ * All keys of its nodes are then 0, so every hash leads to the last page. New items are appended there, and a
+ * search continues through the tags of the earlier pages. bzd_tree_rehash() ends this state for good.
+ *
  * Whoever owns the root, or holds the lock of one who does, may read. A change ends all places of that tree.
  */
 #ifndef BZD_PLACE_H
@@ -20,6 +24,7 @@ enum { BZD_TREE_DEPTH_MAX = 12 };
 
 struct bzd_shape {
     bool is_hashed;
+    bool starts_compact; /**< a new tree of this hashed shape is compact */
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL: there are none */
     int64_t (*deadline)(struct bzd_slice item); /**< answers 0 for none; NULL: no item has one */
 };
@@ -54,6 +59,8 @@ int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root);
 uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool may_be_shared);
 /** Its first item; there is one. */
 struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root);
+/** Returns true if the tree is compact. An empty tree is not. */
+bool bzd_tree_is_compact(const struct bzd_tree *tree);
 /** Items whose deadline has come. Looks into the pages that are due. */
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms);
 
@@ -78,7 +85,11 @@ struct bzd_bound {
 /** Goes to the first item that is not before a bound; false: there is none, and it is the end of the tree. */
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
 
-/** Goes to the first item of the page from `index` on that has the tag of a hash; false: there is none. */
+/** Counts the items that `is_before` puts before a bound, by binary search. The keys are ignored. */
+uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound);
+
+/** Goes to the first item of the page from `index` on that has the tag of a hash; false: there is none. In a
+ * compact tree the search continues in the earlier pages. */
 bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
 /** The least hash of the next page; 0: this is the last one. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);

@@ -56,10 +56,15 @@ static blitzdb_status make_room(struct bzd_tree *tree, struct bzd_place *place, 
 }
 
 blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
-    if (tree->root == 0)
-        return bzd_page_create_with(tree->home, tree->shape->is_hashed ? BZD_HAS_TAGS : 0, item, &tree->root);
+    if (tree->root == 0) {
+        const unsigned flags = (tree->shape->is_hashed ? BZD_HAS_TAGS : 0u) |
+                               (tree->shape->starts_compact ? BZD_IS_COMPACT : 0u);
+        return bzd_page_create_with(tree->home, flags, item, &tree->root);
+    }
     if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
         return BLITZDB_TOO_LARGE;
+    if (place->depth > 0 && bzd_page_is_compact(place->page)) /* a search has left the last page */
+        bzd_place_at_hash(place, tree, item->hash);
     blitzdb_status status = make_room(tree, place, item->hash);
     if (status != BLITZDB_OK)
         return status;
@@ -85,6 +90,37 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
         status = put(tree, place, true, item);
     bzd_heap_release(tree->home.heap, held);
     return status;
+}
+
+/** Inserts a copy of an item of another tree into a hashed tree. */
+static blitzdb_status insert_copy(struct bzd_tree *tree, struct bzd_slice bytes) {
+    const struct bzd_shape *shape = tree->shape;
+    const struct bzd_item item = {.parts = {bytes},
+                                  .hash = (uint32_t)shape->key(tree->home.heap, bytes),
+                                  .deadline_ms = shape->deadline != NULL ? shape->deadline(bytes) : 0};
+    struct bzd_place place;
+    bzd_place_at_hash(&place, tree, item.hash);
+    return bzd_tree_insert(tree, &place, &item);
+}
+
+void bzd_tree_rehash(struct bzd_tree *tree) {
+    struct bzd_head *root = bzd_heap_head(tree->home.heap, tree->root);
+    if ((root->flags & BZD_IS_NODE) == 0 && !bzd_head_is_shared(root)) { /* one page is valid in both forms */
+        root->flags &= (uint8_t)~BZD_IS_COMPACT;
+        return;
+    }
+    struct bzd_shape shape = *tree->shape;
+    struct bzd_tree hashed = {tree->home, &shape, 0};
+    struct bzd_place place;
+    blitzdb_status status;
+    shape.starts_compact = false;
+    bzd_place_at_rank(&place, tree, 0);
+    do
+        status = insert_copy(&hashed, bzd_place_item(&place));
+    while (status == BLITZDB_OK && bzd_place_step(&place, false));
+    bzd_heap_release(tree->home.heap, status == BLITZDB_OK ? tree->root : hashed.root);
+    if (status == BLITZDB_OK)
+        tree->root = hashed.root;
 }
 
 /* -- Removing ---------------------------------------------------------------------------------------- */

@@ -24,11 +24,13 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);
 /** Removes items from a rank on, whole branches at once. NO_MEMORY: of more than one, some may be gone. */
 blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count);
+/** Turns a compact tree into an ordinary hashed one. If memory runs out, the tree stays compact. */
+void bzd_tree_rehash(struct bzd_tree *tree);
 /** Removes the expired items of one page that is due; returns whether another call may find more. */
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
 /** Shows the items of a hashed tree that another of its shape has too, until `see` returns something else
- * than 0, and returns that. Neither is empty; all of both is read. */
+ * than 0, and returns that. Neither is empty or has several compact pages; all of both is read. */
 int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
                          int (*see)(void *user, struct bzd_slice item), void *user);
 

@@ -113,7 +113,7 @@ struct half {
 
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place) {
     size_t full = tree->shape->key == NULL || place->depth == 0 ? ROW_PAGE_BYTES : PAGE_BYTES;
-    if (place->depth == 0 && tree->shape->is_hashed)
+    if (tree->shape->is_hashed && (place->depth == 0 || bzd_page_is_compact(place->page)))
         full = ONLY_PAGE_BYTES;
     return place->page->head.count == BZD_PAGE_ITEMS || place->page->head.size >= full;
 }
@@ -160,8 +160,10 @@ static struct half split_page(struct bzd_tree *tree, const struct bzd_place *pla
     struct half half = {0};
     unsigned flags = place->page->head.flags;
     unsigned count = bzd_page_cells(place->page, cells);
-    unsigned low = tree->shape->is_hashed ? part_by_hash(tree, place, cells, &half.key)
-                                          : split_point(tree, place, count);
+    unsigned low = count - 1; /* a compact tree grows at its end only */
+    if (!bzd_page_is_compact(place->page))
+        low = tree->shape->is_hashed ? part_by_hash(tree, place, cells, &half.key)
+                                     : split_point(tree, place, count);
     bzd_ref first = low > 0 ? bzd_page_create(tree->home, flags, cells, low) : 0;
     if (first != 0)
         half.ref = bzd_page_create(tree->home, flags, cells + low, count - low);

@@ -5,12 +5,14 @@
 struct claim {
     uint64_t key_min, key_max;
     int64_t due_ms;
+    bool is_compact;
 };
 
 static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *page, struct claim claim) {
     const struct bzd_shape *shape = tree->shape;
     const struct bzd_head *head = &page->head;
     bool is_valid = head->count > 0 && head->count <= BZD_PAGE_ITEMS &&
+                    bzd_page_is_compact(page) == claim.is_compact &&
                     bzd_page_body(page, head->count) == page->bytes + head->size &&
                     offsetof(struct bzd_page, bytes) + head->size <= page->block_size;
     for (unsigned i = 0; is_valid && shape->key != NULL && i < head->count; i++) {
@@ -32,7 +34,7 @@ static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd
                                    struct claim claim) {
     if (slot > 0)
         claim.key_min = node->keys[slot];
-    if (slot + 1 < node->head.count)
+    if (slot + 1 < node->head.count && !claim.is_compact)
         claim.key_max = node->keys[slot + 1] - tree->shape->is_hashed;
     claim.due_ms = node->due_ms > claim.due_ms ? node->due_ms : claim.due_ms;
     claim.due_ms = node->children[slot].due_ms > claim.due_ms ? node->children[slot].due_ms : claim.due_ms;
@@ -50,7 +52,7 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
         const struct bzd_child *child = &node->children[i];
         if (!is_valid(tree, node->refs[i], claim_on_child(tree, node, i, claim)) ||
             node->counts[i] != bzd_tree_count(heap, node->refs[i]) ||
-            child->bytes != bzd_tree_bytes(heap, node->refs[i]) ||
+            child->bytes != bzd_tree_bytes(heap, node->refs[i]) || (claim.is_compact && node->keys[i] != 0) ||
             (is_ordered && node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, node->refs[i]))))
             return false;
         items += node->counts[i];
@@ -60,5 +62,6 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
 }
 
 bool bzd_tree_is_valid(const struct bzd_tree *tree) {
-    return tree->root == 0 || is_valid(tree, tree->root, (struct claim){0, UINT64_MAX, 0});
+    return tree->root == 0 ||
+           is_valid(tree, tree->root, (struct claim){0, UINT64_MAX, 0, bzd_tree_is_compact(tree)});
 }

@@ -94,8 +94,20 @@ static struct bzd_edit reverse_of(const struct bzd_value *value, const struct bz
                              .element = {.data = edit->element.data, .size = edit->element.size}};
 }
 
+/** Returns true if an edit changes the order of a compact collection, which no reverse edit can restore. */
+static bool loses_order(const struct bzd_value *value, const struct bzd_edit *edit,
+                        const struct bzd_found *found) {
+    if (!value->trees->shape->starts_compact)
+        return false;
+    if (edit->kind == BZD_EDIT_REMOVE)
+        return bzd_tree_is_compact(value->trees);
+    return bzd_outgrows_compact(value->trees, value->type->number, !found->is_there, &edit->element);
+}
+
 blitzdb_status bzd_kept_edit(struct bzd_kept *kept, struct bzd_value *value, const struct bzd_edit *edit,
                              struct bzd_found *found) {
+    if (!kept->has_other && loses_order(value, edit, found) && bzd_kept_save(kept) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
     if (kept->has_other)
         return value->type->apply(value->trees, edit, found);
     struct bzd_decoded room;

@@ -67,6 +67,18 @@ static inline bool bzd_type_hides_elements(const struct bzd_type *type) {
     return type != NULL && type->length != NULL;
 }
 
+/** Returns true if the tree of a hash or set is compact, but is over its limit with this element in it and
+ * `added` more elements than it has now. */
+static inline bool bzd_outgrows_compact(const struct bzd_tree *tree, unsigned type, unsigned added,
+                                        const blitzdb_element *element) {
+    const struct bzd_heap *heap = tree->home.heap;
+    const struct bzd_compact_limit *limit = type == BLITZDB_TYPE_HASH ? &heap->hash_limit : &heap->set_limit;
+    const size_t size_max = atomic_load_explicit(&limit->size_max, memory_order_relaxed);
+    const uint64_t length_max = atomic_load_explicit(&limit->length_max, memory_order_relaxed);
+    return bzd_tree_is_compact(tree) && (element->size > size_max || element->value_size > size_max ||
+                                         bzd_tree_count(heap, tree->root) + added > length_max);
+}
+
 static inline bool bzd_type_takes(const struct bzd_type *type, enum bzd_edit_kind kind) {
     return (type->edits >> kind & 1) != 0;
 }

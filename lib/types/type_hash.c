@@ -59,13 +59,8 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
     struct bzd_place place;
     bzd_place_at_hash(&place, &(struct bzd_tree){{heap, 0}, bzd_type_hash.shapes, bzd_type_hash_root(entry)},
                       hash);
-    const struct bzd_page *page = place.page;
-    const uint8_t *body = place.body;
-    for (unsigned i = 0; page != NULL && i < page->head.count;
-         body += bzd_body_size(bzd_page_sizes(page)[i++])) {
-        if (page->bytes[i] != (uint8_t)hash)
-            continue;
-        const blitzdb_element element = element_of(bzd_cell_bytes(heap, body, bzd_page_sizes(page)[i]));
+    for (unsigned i = 0; bzd_place_match(&place, i, hash); i = place.index + 1) {
+        const blitzdb_element element = element_of(bzd_place_item(&place));
         if (bzd_slice_equal(name, bzd_element_name(&element)) && !bzd_is_past(element.expire_at_ms, now_ms))
             return bzd_slice_of(element.value, element.value_size);
     }
@@ -103,9 +98,11 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
         .room = found->room,
         .deadline_ms = element->expire_at_ms,
     };
-    if (found->is_there)
-        return bzd_tree_replace(tree, found->places, &item);
-    return bzd_tree_insert(tree, found->places, &item);
+    blitzdb_status status = found->is_there ? bzd_tree_replace(tree, found->places, &item)
+                                            : bzd_tree_insert(tree, found->places, &item);
+    if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_HASH, 0, element))
+        bzd_tree_rehash(tree);
+    return status;
 }
 
 const struct bzd_type bzd_type_hash = {
@@ -114,7 +111,8 @@ const struct bzd_type bzd_type_hash = {
     .parts = BZD_PART_VALUE | BZD_PART_EXPIRY,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE,
     .tree_count = 1,
-    .shapes = {{.is_hashed = true, .key = hash_of_item, .deadline = deadline_of_item}},
+    .shapes =
+        {{.is_hashed = true, .starts_compact = true, .key = hash_of_item, .deadline = deadline_of_item}},
     .decode = decode,
     .find = find,
     .apply = apply,

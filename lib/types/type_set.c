@@ -70,7 +70,12 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     struct member member = member_of_name(bzd_element_name(&edit->element), digits);
     const struct bzd_item item = {.parts = {{&member.mark, member.mark != 0}, member.rest},
                                   .hash = found->hash};
-    return found->is_there ? BLITZDB_OK : bzd_tree_insert(tree, found->places, &item);
+    if (found->is_there)
+        return BLITZDB_OK;
+    blitzdb_status status = bzd_tree_insert(tree, found->places, &item);
+    if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_SET, 0, &edit->element))
+        bzd_tree_rehash(tree);
+    return status;
 }
 
 const struct bzd_type bzd_type_set = {
@@ -78,7 +83,7 @@ const struct bzd_type bzd_type_set = {
     .number = BLITZDB_TYPE_SET,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE,
     .tree_count = 1,
-    .shapes = {{.is_hashed = true, .key = hash_of_item}},
+    .shapes = {{.is_hashed = true, .starts_compact = true, .key = hash_of_item}},
     .decode = decode,
     .find = find,
     .apply = apply,

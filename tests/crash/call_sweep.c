@@ -126,6 +126,7 @@ static blitzdb_status do_upkeep(struct probe *probe) {
         status = blitzdb_pump(probe->db, &next_ms);
     while (again(probe, status));
     status = status == BLITZDB_OK ? blitzdb_set_snapshot_share(probe->db, 50) : status;
+    status = status == BLITZDB_OK ? blitzdb_set_compact_limit(probe->db, BLITZDB_TYPE_SET, 0, 0) : status;
     status = status == BLITZDB_OK ? blitzdb_write_out(probe->db) : status;
     status = status == BLITZDB_OK ? blitzdb_sync(probe->db) : status;
     blitzdb_settings_info in_force = BLITZDB_SETTINGS_INFO_INIT;

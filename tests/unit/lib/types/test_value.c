@@ -94,6 +94,7 @@ static void compare(const struct pair *pair) {
     cr_assert(bzd_tree_is_valid(&value->trees[0]) && bzd_tree_is_valid(&value->trees[1]));
     cr_assert_eq(bzd_value_count(value), pair->count);
     cr_assert(value->trees[1].root == 0 || bzd_tree_count(&store.heap, value->trees[1].root) == pair->count);
+    const bool has_order = !value->trees->shape->is_hashed || bzd_tree_is_compact(value->trees);
     size_t wrong = 0;
     for (size_t i = 0; i < pair->count; i++) {
         struct bzd_found found;
@@ -104,7 +105,7 @@ static void compare(const struct pair *pair) {
             wrong += !is_row(bzd_value_find(value, bzd_element_name(&element), 0, &found), pair->rows[i]) ||
                      bzd_value_find(value, bzd_element_name(&decoded.element), 0, &found) == NULL ||
                      bzd_place_rank(found.places) != i;
-        wrong += !value->trees->shape->is_hashed && !is_row(&decoded.element, pair->rows[i]);
+        wrong += has_order && !is_row(&decoded.element, pair->rows[i]);
     }
     cr_assert_eq(wrong, 0);
 }
@@ -154,7 +155,7 @@ static void edit_by_name(struct row row, bool adds) {
         return;
     splice_rows(at, at < live.count, NULL);
     if (adds)
-        splice_rows(rank_for(row), 0, &row);
+        splice_rows(live.value.trees->shape->is_hashed ? at : rank_for(row), 0, &row);
 }
 
 static void write_by_rank(struct row row) {
@@ -227,6 +228,17 @@ Test(value, a_hash_agrees_with_an_array) {
 }
 
 Test(value, a_set_agrees_with_an_array) {
+    grow_and_shrink(&bzd_type_set);
+}
+
+/* The limit is reached halfway, so both forms and the conversion meet refused blocks. */
+Test(value, a_compact_hash_agrees_with_an_array) {
+    bzd_heap_set_compact_limit(&store.heap, BLITZDB_TYPE_HASH, NAMES / 2, TEXT_MAX);
+    grow_and_shrink(&bzd_type_hash);
+}
+
+Test(value, a_compact_set_agrees_with_an_array) {
+    bzd_heap_set_compact_limit(&store.heap, BLITZDB_TYPE_SET, NAMES, TEXT_MAX);
     grow_and_shrink(&bzd_type_set);
 }
 
