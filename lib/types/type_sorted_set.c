@@ -129,12 +129,17 @@ static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd
         decode(bzd_place_item(&out->places[MEMBERS]), &out->it);
 }
 
-/** The members before a key and a name, or up to them. */
-static uint64_t rank_at(const struct bzd_tree *trees, uint64_t key, struct bzd_slice name, bool is_behind) {
+/** Counts the members whose score has a lower key than this one. */
+static uint64_t rank_of_key(const struct bzd_tree *trees, uint64_t key) {
     struct bzd_place place;
-    (void)bzd_place_at_bound(&place, &trees[MEMBERS],
-                             &(struct bzd_bound){key, is_behind ? is_at_most : is_below, name});
+    (void)bzd_place_at_bound(&place, &trees[MEMBERS], &(struct bzd_bound){.key = key, .is_before = is_below});
     return bzd_place_rank(&place);
+}
+
+/** Counts the members before a name, or up to it. Scores are ignored, so the names must be in order. */
+static uint64_t rank_of_name(const struct bzd_tree *trees, const void *name, size_t size, bool is_included) {
+    const struct bzd_bound bound = {0, is_included ? is_at_most : is_below, bzd_slice_of(name, size)};
+    return bzd_tree_count_before(&trees[MEMBERS], &bound);
 }
 
 static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uint64_t *begin_out,
@@ -143,16 +148,13 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
     bool without_min = (range->flags & BLITZDB_RANGE_WITHOUT_MIN) != 0;
     bool with_max = (range->flags & BLITZDB_RANGE_WITHOUT_MAX) == 0;
     if (range->kind == BLITZDB_RANGE_SCORE) {
-        const struct bzd_slice least = {0};
-        *begin_out = rank_at(trees, key_of_bits(bits_of(range->min_score)) + without_min, least, false);
-        *end_out = rank_at(trees, key_of_bits(bits_of(range->max_score)) + with_max, least, false);
+        *begin_out = rank_of_key(trees, key_of_bits(bits_of(range->min_score)) + without_min);
+        *end_out = rank_of_key(trees, key_of_bits(bits_of(range->max_score)) + with_max);
         return;
     }
-    uint64_t key = key_of_member(heap, bzd_tree_first(heap, trees[MEMBERS].root));
-    *begin_out =
-        range->min == NULL ? 0 : rank_at(trees, key, bzd_slice_of(range->min, range->min_size), without_min);
+    *begin_out = range->min == NULL ? 0 : rank_of_name(trees, range->min, range->min_size, without_min);
     *end_out = range->max == NULL ? bzd_tree_count(heap, trees[MEMBERS].root)
-                                  : rank_at(trees, key, bzd_slice_of(range->max, range->max_size), with_max);
+                                  : rank_of_name(trees, range->max, range->max_size, with_max);
 }
 
 /* -- Leads ------------------------------------------------------------------------------------------- */

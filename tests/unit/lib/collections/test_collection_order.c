@@ -1,0 +1,114 @@
+/* The order of elements: insertion order of compact hashes and sets, and ranges by name in sorted sets. */
+#include "collection_fixture.h"
+
+TestSuite(order, .init = fixture_open, .fini = fixture_close, .timeout = 120);
+
+struct run {
+    unsigned next;
+    bool is_broken;
+};
+
+static int follow_run(void *user, const blitzdb_element *element) {
+    struct run *run = user;
+    char name[16];
+    sprintf(name, "%08u", run->next++);
+    run->is_broken |= memcmp(name, element->data, 8) != 0;
+    return 0;
+}
+
+/** Returns true if one step of a walk shows the names of fill() from 0 to before `end`, in this order. */
+static bool is_in_order(const char *key, unsigned end) {
+    struct run run = {0};
+    uint64_t cursor = 0;
+    OK(blitzdb_collection_walk(db, T(key), ANY, &cursor, 1, follow_run, &run));
+    return cursor == 0 && run.next == end && !run.is_broken;
+}
+
+static bool is_compact(const char *key) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    OK(blitzdb_inspect(db, T(key), &info));
+    return info.is_compact;
+}
+
+/* The write that exceeds the limit converts the hash, and a removal does not convert it back. */
+Test(order, a_hash_is_compact_up_to_its_limit) {
+    fill("h", HASH, 0, 512, 0);
+    cr_assert(is_compact("h") && is_in_order("h", 512));
+
+    fill("h", HASH, 512, 513, 0);
+    OK(blitzdb_hash_del(db, T("h"), T("00000512")));
+
+    cr_assert(!is_compact("h"));
+    cr_assert_eq(length(db, "h"), 512);
+}
+
+/* The options apply to what is loaded. 5000 members need more pages than one node has. */
+Test(order, a_raised_limit_survives_a_restart) {
+    blitzdb_options options = fixture_options();
+    options.compact_set_length = 5000;
+    cr_assert_eq(blitzdb_set_compact_limit(db, LIST, 1, 1), BLITZDB_INVALID);
+    OK(blitzdb_set_compact_limit(db, SET, 5000, 0));
+    fill("s", SET, 0, 5000, 0);
+
+    fixture_reopen(&options);
+
+    cr_assert(is_in_order("s", 5000));
+}
+
+/* The intersection page by page relies on the order of the hashes, which a compact set lacks. */
+Test(order, compact_sets_intersect_with_others) {
+    const blitzdb_key keys[] = {{T("compact"), 0}, {T("hashed"), 0}};
+    const blitzdb_combine_options options = {sizeof options, .kind = BLITZDB_INTERSECTION};
+    fill("hashed", SET, 100, 700, 0);
+    OK(blitzdb_set_compact_limit(db, SET, 500, 0));
+    fill("compact", SET, 0, 500, 0);
+
+    OK(blitzdb_combine(db, 2, keys, &options, NULL, NULL, &outcome));
+
+    cr_assert_eq(outcome.length, 400);
+}
+
+/* A rollback puts a removed field back in its place, and takes a conversion back. */
+Test(order, a_rollback_restores_the_order) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    fill("h", HASH, 0, 512, 0);
+    for (int converts = 0; converts < 2; converts++) {
+        blitzdb_section *section;
+        blitzdb *inside;
+        OK(blitzdb_section_begin_tentative(db, &options, &section));
+        OK(blitzdb_section_handle(section, 0, &inside));
+        OK(blitzdb_section_reach(section, &(blitzdb_key){T("h"), 0}, 1));
+        OK(add(inside, "h", HASH, "00000009=changed", 0));
+        OK(converts ? add(inside, "h", HASH, "new=1", 0) : blitzdb_hash_del(inside, T("h"), T("00000007")));
+
+        OK(blitzdb_section_abort(section));
+
+        cr_assert(is_compact("h") && is_in_order("h", 512));
+        cr_assert_str_eq(part(db, "h", (blitzdb_range){.offset = 9, .limit = 1}),
+                         "00000009=twenty bytes a value");
+    }
+}
+
+/* The scores differ, and the tree has several levels. */
+Test(order, names_in_order_are_found_whatever_their_scores) {
+    enum { COUNT = 20000 };
+    char min[16], max[16];
+    for (unsigned i = 0; i < COUNT; i++)
+        OK(blitzdb_sorted_set_add(db, T("z"), min, (size_t)sprintf(min, "%08u", i), i >> 2));
+    for (unsigned first = 0; first < COUNT - 200; first += 97) {
+        const unsigned flags = first % 2 * (BLITZDB_RANGE_WITHOUT_MIN | BLITZDB_RANGE_WITHOUT_MAX);
+        const blitzdb_range range = {sizeof range,
+                                     BLITZDB_RANGE_BYTES,
+                                     flags,
+                                     .min = min,
+                                     .min_size = (size_t)sprintf(min, "%08u", first),
+                                     .max = max,
+                                     .max_size = (size_t)sprintf(max, "%08u", first + 200)};
+        struct run run = {.next = first + first % 2};
+
+        OK(blitzdb_collection_range(db, T("z"), SORTED, &range, follow_run, &run, NULL));
+
+        cr_assert(!run.is_broken);
+        cr_assert_eq(run.next, first + 201 - first % 2);
+    }
+}
