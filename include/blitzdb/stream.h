@@ -120,6 +120,8 @@ typedef struct blitzdb_stream_options {
     blitzdb_stream_id min_id; /**< see the flags */
     uint64_t max_length;      /**< see the flags */
     uint64_t limit;           /**< at most so many entries are trimmed; default: any number */
+    uint64_t step_bytes;      /**< a step ends early before it reaches about so many bytes, but has at least
+                                 one entry; default: no such limit. Since 0.1.2 */
 } blitzdb_stream_options;
 
 /** Initializer for blitzdb_stream_options: the id is made of the time, nothing is trimmed. */
@@ -268,7 +270,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove(blitzdb *db, 
  * @brief Makes a group, and the stream if it is absent.
  *
  * @collection_key
- * @param[in] group its `name`, `last_id` and `entries_read`.
+ * @param[in] group its `name`, `last_id` and `entries_read`, which is capped at the entries ever added.
  * @param[in] flags ::BLITZDB_STREAM_EXISTING, ::BLITZDB_STREAM_AT_END.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
@@ -448,7 +450,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_set_ids(blitzdb *db,
  * @brief Sets where a group reads on.
  *
  * @collection_key
- * @param[in] group its `name`, `last_id` and `entries_read`.
+ * @param[in] group its `name`, `last_id` and `entries_read`, which is capped at the entries ever added.
  * @param[in] flags 0 or ::BLITZDB_STREAM_AT_END.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.

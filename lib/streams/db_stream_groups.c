@@ -3,10 +3,12 @@
 
 static blitzdb_status run_set_group(struct bzd_revision *revision) {
     const struct bzd_stream_group *given = &revision->call.order->group;
-    revision->group.last_id = bzd_revision_has(revision, BLITZDB_STREAM_AT_END)
-                                  ? bzd_rows_head(revision->now).last_id
-                                  : given->last_id;
-    revision->group.entries_read = given->entries_read;
+    const struct bzd_stream_head head = bzd_rows_head(revision->now);
+    const uint64_t added = head.gone + bzd_value_shown_count(revision->now);
+    const bool is_too_high = given->entries_read > 0 && (uint64_t)given->entries_read > added;
+    revision->group.last_id =
+        bzd_revision_has(revision, BLITZDB_STREAM_AT_END) ? head.last_id : given->last_id;
+    revision->group.entries_read = is_too_high ? (int64_t)added : given->entries_read;
     bzd_revision_put_group(revision);
     return BLITZDB_OK;
 }

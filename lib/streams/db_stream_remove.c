@@ -51,6 +51,66 @@ bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_str
            !has_both(flags, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_GIVEN_MS);
 }
 
+/* The bytes that Redis needs for a node, and for an entry beyond the size of its item, roughly. */
+enum { NODE_OVERHEAD = 20, ENTRY_OVERHEAD = 3 };
+
+/** A step of approximate trimming while it is being filled. It corresponds to a node of a Redis stream. */
+struct step {
+    const blitzdb_stream_options *options;
+    uint64_t count, bytes;
+};
+
+/** Adds entries to a step if all of them fit. Returns false otherwise. */
+static bool extend_step(struct step *step, uint64_t count, uint64_t item_bytes) {
+    const uint64_t bytes = step->bytes + item_bytes + count * ENTRY_OVERHEAD;
+    if (step->count + count > step->options->step || NODE_OVERHEAD + bytes >= step->options->step_bytes)
+        return false;
+    step->count += count;
+    step->bytes = bytes;
+    return true;
+}
+
+/** Adds up to `most` entries of a page at once, or none if they do not fit, and moves the place past them. It
+ * leaves out the last entry of the page. */
+static void extend_within_page(struct step *step, struct bzd_place *place, uint64_t most) {
+    uint64_t count = place->page->head.count - 1u - place->index;
+    count = most < count ? most : count;
+    count = step->options->step - step->count < count ? step->options->step - step->count : count;
+    if ((place->page->head.flags & BZD_HAS_BLOBS) != 0)
+        return;
+    const uint8_t *end = bzd_page_body(place->page, place->index + (unsigned)count);
+    if (extend_step(step, count, (uint64_t)(end - place->body))) {
+        place->index += (unsigned)count;
+        place->body = end;
+    }
+}
+
+/**
+ * Returns how many of the `excess` entries from rank `first` on make up complete steps. A step is complete if
+ * the next entry does not fit into it. After the last entry of the tree comes the one that is being added.
+ */
+static uint64_t count_whole_steps(const struct bzd_revision *revision, uint64_t first, uint64_t excess) {
+    enum { MEASURED_MAX = 10000, ID_SIZE = 8 };
+    struct step step = {.options = &revision->call.order->options};
+    /* Only the end of a very long range is measured, so that the cost stays bounded. */
+    uint64_t whole = excess > MEASURED_MAX ? excess - MEASURED_MAX : 0;
+    whole -= whole % step.options->step;
+    struct bzd_place place;
+    bzd_place_at_rank(&place, revision->now->trees, first + whole);
+    bool is_in_tree = first + whole < bzd_value_count(revision->now);
+    while (whole + step.count <= excess) {
+        if (is_in_tree && (step.count <= 1 || place.index == 0))
+            extend_within_page(&step, &place, excess - whole - step.count);
+        const size_t size = is_in_tree ? bzd_place_item(&place).size : ID_SIZE + revision->call.values.size;
+        if (!extend_step(&step, 1, size)) {
+            whole += step.count;
+            step = (struct step){step.options, 1, size + ENTRY_OVERHEAD};
+        }
+        is_in_tree = is_in_tree && bzd_place_step(&place, false);
+    }
+    return whole;
+}
+
 struct bzd_ranks bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming) {
     const blitzdb_stream_options *options = &revision->call.order->options;
     if (!bzd_revision_has(revision, HOW_MANY))
@@ -66,8 +126,9 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_revision *revision, const bl
     uint64_t excess = length > kept ? length - kept : 0;
     if (options->limit != 0 && excess > options->limit)
         excess = options->limit;
-    if (excess < length && options->step > 1)
-        excess -= excess % options->step;
+    if (excess > 0 && excess < length && options->step > 1)
+        excess = options->step_bytes != 0 ? count_whole_steps(revision, first, excess)
+                                          : excess - excess % options->step;
     return (struct bzd_ranks){first, first + excess};
 }
 

@@ -71,7 +71,7 @@ class range {
         made.fields_.max_score = max;
         return made;
     }
-    /** Of members that all have the same score; std::nullopt is no end. */
+    /** Of members whose names are in order; std::nullopt is no end. */
     static range bytes(std::optional<std::string_view> min, std::optional<std::string_view> max) {
         range made;
         made.fields_.kind = BLITZDB_RANGE_BYTES;

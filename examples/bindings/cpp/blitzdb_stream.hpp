@@ -40,7 +40,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
         return ask<blitzdb_stream_outcome>(blitzdb_stream_trim, &options);
     }
     result<blitzdb_stream_outcome> trim_before(id min) {
-        const blitzdb_stream_options options{sizeof options, BLITZDB_STREAM_MIN_ID, 0, {}, min, 0, 0};
+        const blitzdb_stream_options options{sizeof options, BLITZDB_STREAM_MIN_ID, 0, {}, min, 0, 0, 0};
         return ask<blitzdb_stream_outcome>(blitzdb_stream_trim, &options);
     }
     status create_group(std::string_view group, unsigned flags = 0) {

@@ -19,7 +19,7 @@ const RANGE_KINDS = { rank: 1, score: 2, bytes: 3 };
 const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
 const ENDS = { head: 0, tail: 1 };
 const COMBINATIONS = { union: 0, intersection: 1, difference: 2 };
-const AGGREGATES = { sum: 0, min: 1, max: 2 };
+const AGGREGATES = { sum: 0, min: 1, max: 2, count: 3 };
 const FIELD_RESULTS = ['absent', 'no-expiry', 'refused', 'changed', 'removed']; // from -2
 const RANGE_OPTIONS = [...Object.keys(RANGE_KINDS), ...Object.keys(RANGE_FLAGS), 'offset', 'limit'];
 

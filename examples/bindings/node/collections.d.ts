@@ -35,7 +35,7 @@ export interface RankRange {
 /** At most one of rank, score and bytes; null is no end. */
 export interface Range extends RankRange {
   score?: readonly [number | null, (number | null)?];
-  /** Of members that all have the same score. */
+  /** Of members whose names are in order. */
   bytes?: readonly [Bytes | null, (Bytes | null)?];
   withoutMin?: boolean;
   withoutMax?: boolean;
@@ -44,7 +44,7 @@ export interface Range extends RankRange {
 export interface Scoring {
   /** One for each that is combined; the scores of a set are 1. */
   weights?: readonly number[];
-  aggregate?: 'sum' | 'min' | 'max';
+  aggregate?: 'sum' | 'min' | 'max' | 'count';
 }
 
 /** A key and where it is; nothing of its contents is kept here. It may be changed while it is iterated. */

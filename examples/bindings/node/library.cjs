@@ -118,12 +118,14 @@ const STRUCTURES = {
   blitzdb_options: `struct_size:u64 flags:u32 durability:u32 sync_interval_ms:u32 eviction:u32
     memory_limit_bytes:u64 background:u32 snapshot_interval_s:u32 snapshot_min_changes:u64 snapshot_log_bytes:u64
     shard_count:u32 reserved:u32 log_segment_bytes:u64 log_buffer_bytes:u64 env:ptr log:ptr log_user:ptr
-    log_level:u32 reserved2:u32 error:ptr progress:ptr progress_user:ptr recovery_threads:u32 reserved3:u32`,
+    log_level:u32 reserved2:u32 error:ptr progress:ptr progress_user:ptr recovery_threads:u32 reserved3:u32
+    compact_hash_length:u32 compact_hash_size:u32 compact_set_length:u32 compact_set_size:u32`,
   blitzdb_set_options: `struct_size:u64 condition:u32 durability:u32 ttl_ms:i64 expire_at_ms:i64 keep_ttl:u32
     reserved:u32 expected:ptr expected_size:u64 old_value_out:ptr old_size_out:ptr`,
   blitzdb_scan_options: 'struct_size:u64 pattern:ptr pattern_size:u64 count:u64 flags:u32 reserved:u32',
   blitzdb_section_options: `struct_size:u64 keys:ptr key_count:u64 watches:ptr watch_count:u64 kind:u32 whole:u32`,
-  blitzdb_key_info: 'struct_size:u64 value_size:u64 memory_bytes:u64 expire_at_ms:i64 use:u32 reserved:u32',
+  blitzdb_key_info: `struct_size:u64 value_size:u64 memory_bytes:u64 expire_at_ms:i64 use:u32 reserved:u32
+    is_compact:u32 reserved2:u32`,
   blitzdb_stats_info: `struct_size:u64 keys:u64 keys_with_expiry:u64 memory_bytes:u64 entry_bytes:u64
     arena_bytes:u64 table_bytes:u64 log_buffer_bytes:u64 writes:u64 expired:u64 evicted:u64 log_position:u64
     written_position:u64 durable_position:u64 log_bytes:u64 syncs:u64 snapshots:u64 changes_since_snapshot:u64
@@ -143,7 +145,7 @@ const STRUCTURES = {
   blitzdb_stream_group: `name:ptr name_size:u64 last_id_ms:u64 last_id_sequence:u64 entries_read:i64 lag:i64
     consumers:u64 pending:u64`,
   blitzdb_stream_options: `struct_size:u64 flags:u32 step:u32 id_ms:u64 id_sequence:u64 min_id_ms:u64
-    min_id_sequence:u64 max_length:u64 limit:u64`,
+    min_id_sequence:u64 max_length:u64 limit:u64 step_bytes:u64`,
   blitzdb_stream_span: `struct_size:u64 flags:u32 reserved:u32 min_ms:u64 min_sequence:u64 max_ms:u64 max_sequence:u64
     limit:u64 min_idle_ms:i64`,
   blitzdb_stream_delivery: `struct_size:u64 flags:u32 reserved:u32 limit:u64 after_ms:u64 after_sequence:u64

@@ -23,7 +23,7 @@ local RANGE_KINDS = { rank = 1, score = 2, bytes = 3 }
 local RANGE_FLAGS = { reverse = 1, without_min = 2, without_max = 4 }
 local ENDS = { head = 0, tail = 1 }
 local COMBINATIONS = { union = 0, intersection = 1, difference = 2 }
-local AGGREGATES = { sum = 0, min = 1, max = 2 }
+local AGGREGATES = { sum = 0, min = 1, max = 2, count = 3 }
 local FIELD_RESULTS = { [-2] = "absent", [-1] = "no-expiry", [0] = "refused", "changed", "removed" }
 
 local ONLY_OPTIONS = option_names "only"
@@ -297,7 +297,7 @@ function Ordered:pairs(which)
 end
 
 -- Sets and sorted sets. Sources are a collection of the same keyspace, a key, or a list of these. Options for sorted
--- sets: weights (one for each that is combined; the scores of a set are 1), aggregate ("sum", "min", "max").
+-- sets: weights (one for each that is combined; the scores of a set are 1), aggregate ("sum", "min", "max", "count").
 
 local Combined = {}
 

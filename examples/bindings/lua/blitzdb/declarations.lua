@@ -20,7 +20,8 @@ typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t du
     uint32_t shard_count; uint32_t reserved; uint64_t log_segment_bytes; uint64_t log_buffer_bytes;
     const blitzdb_env *env; blitzdb_log_fn log; void *log_user; uint32_t log_level; uint32_t reserved2;
     blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
-    uint32_t reserved3; } blitzdb_options;
+    uint32_t reserved3; uint32_t compact_hash_length; uint32_t compact_hash_size; uint32_t compact_set_length;
+    uint32_t compact_set_size; } blitzdb_options;
 typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
     int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
     size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
@@ -31,7 +32,7 @@ typedef struct blitzdb_scan_options { size_t struct_size; const void *pattern; s
 typedef struct blitzdb_section_options { size_t struct_size; const blitzdb_key *keys; size_t key_count;
     blitzdb_watch *const *watches; size_t watch_count; uint32_t kind; uint32_t whole; } blitzdb_section_options;
 typedef struct blitzdb_key_info { size_t struct_size; uint64_t value_size; uint64_t memory_bytes;
-    int64_t expire_at_ms; uint32_t use; uint32_t reserved; } blitzdb_key_info;
+    int64_t expire_at_ms; uint32_t use; uint32_t reserved; uint32_t is_compact; uint32_t reserved2; } blitzdb_key_info;
 typedef struct blitzdb_stats_info { size_t struct_size; uint64_t keys; uint64_t keys_with_expiry;
     uint64_t memory_bytes; uint64_t entry_bytes; uint64_t arena_bytes; uint64_t table_bytes;
     uint64_t log_buffer_bytes; uint64_t writes; uint64_t expired; uint64_t evicted; uint64_t log_position;
@@ -190,7 +191,7 @@ typedef struct blitzdb_stream_reader { const void *group; size_t group_size; con
 typedef struct blitzdb_stream_group { const void *name; size_t name_size; blitzdb_stream_id last_id; int64_t
     entries_read; int64_t lag; uint64_t consumers; uint64_t pending; } blitzdb_stream_group;
 typedef struct blitzdb_stream_options { size_t struct_size; uint32_t flags; uint32_t step; blitzdb_stream_id id;
-    blitzdb_stream_id min_id; uint64_t max_length; uint64_t limit; } blitzdb_stream_options;
+    blitzdb_stream_id min_id; uint64_t max_length; uint64_t limit; uint64_t step_bytes; } blitzdb_stream_options;
 typedef struct blitzdb_stream_span { size_t struct_size; uint32_t flags; uint32_t reserved; blitzdb_stream_id min;
     blitzdb_stream_id max; uint64_t limit; int64_t min_idle_ms; } blitzdb_stream_span;
 typedef struct blitzdb_stream_delivery { size_t struct_size; uint32_t flags; uint32_t reserved; uint64_t limit;

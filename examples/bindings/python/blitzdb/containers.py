@@ -326,7 +326,7 @@ class SortedSet(_Members, _Map[float]):
         self, min: Bytes | None = None, max: Bytes | None = None, *, reverse: bool = False, without_min: bool = False,
         without_max: bool = False,
     ) -> Range:
-        """Of members that all have the same score; None is no end."""
+        """Of members whose names are in order; None is no end."""
         ends: dict[str, Any] = {}
         for name, end in (("min", min), ("max", max)):
             ends[name], ends[name + "_size"] = (None, 0) if end is None else sized(end)
@@ -344,7 +344,7 @@ class SortedSet(_Members, _Map[float]):
 
     def union(self, *others: Source, **scoring: Any) -> dict[bytes, float]:
         """With sorted sets, or sets, whose scores are 1. Options: `weights`, one for each with this one first, and
-        `aggregate`: "sum", "min" or "max"; intersection() and store() have them, too."""
+        `aggregate`: "sum", "min", "max" or "count"; intersection() and store() have them, too."""
         return dict(map(self._item, self._combine("union", others, **scoring)))
 
     def intersection(self, *others: Source, **scoring: Any) -> dict[bytes, float]:

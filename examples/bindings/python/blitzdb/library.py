@@ -49,6 +49,10 @@ class Options(ctypes.Structure):
         ("progress_user", c_void_p),
         ("recovery_threads", c_uint32),
         ("reserved3", c_uint32),
+        ("compact_hash_length", c_uint32),
+        ("compact_hash_size", c_uint32),
+        ("compact_set_length", c_uint32),
+        ("compact_set_size", c_uint32),
     ]
 
 
@@ -118,6 +122,8 @@ class KeyInfo(ctypes.Structure):
         ("expire_at_ms", c_int64),
         ("use", c_uint32),
         ("reserved", c_uint32),
+        ("is_compact", c_uint32),
+        ("reserved2", c_uint32),
     ]
 
 
@@ -200,6 +206,7 @@ class StreamOptions(ctypes.Structure):
         ("min_id", StreamId),
         ("max_length", c_uint64),
         ("limit", c_uint64),
+        ("step_bytes", c_uint64),
     ]
 
 

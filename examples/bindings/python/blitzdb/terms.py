@@ -90,6 +90,7 @@ class Aggregate(enum.IntEnum):
     SUM = 0
     MIN = 1
     MAX = 2
+    COUNT = 3
 
 
 def term(kind: type[enum.Enum], given: int | str) -> int:

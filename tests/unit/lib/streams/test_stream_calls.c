@@ -311,3 +311,19 @@ Test(stream, foreign_rows) {
     blitzdb_value_destroy(value);
     bzd_buffer_deinit(&saved);
 }
+
+/* Only the end of a long range is measured. What is left is less than one step. */
+Test(stream, a_step_of_trimming_ends_at_its_bytes) {
+    static const char large[1000];
+    const blitzdb_element field = {T("f"), large, sizeof large, 0, 0};
+    make_queue(12000);
+    for (unsigned i = 0; i < 50; i++)
+        OK(blitzdb_stream_add(KEY, 1, &field, NULL, NULL));
+
+    OK(blitzdb_stream_trim(
+        KEY,
+        WITH(options, .flags = BLITZDB_STREAM_MAX_LENGTH, .max_length = 5, .step = 100, .step_bytes = 4096),
+        &did));
+
+    cr_assert_eq(did.removed, 12044);
+}

@@ -299,7 +299,7 @@ static blitzdb_status step_through(blitzdb *on) {
                                         id_of(step.entries[2]), id_of(step.entries[3])};
     const blitzdb_stream_group group = {.name = text, .name_size = reader.group_size, .last_id = ids[0]};
     const blitzdb_stream_options options = {sizeof options,     step.flags,  0, id_of(model.last + 1),
-                                            id_of(step.number), step.number, 0};
+                                            id_of(step.number), step.number, 0, 0};
     const blitzdb_stream_delivery delivery = {sizeof delivery, step.flags, .limit = step.number,
                                               .after = ids[0], .min_idle_ms = step.number};
     blitzdb_element fields[3];
