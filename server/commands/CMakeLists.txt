@@ -57,6 +57,7 @@ target_sources(
             search/index_info.c
             search/index_report.c
             keys/key.c
+            keys/encoding.c
             keys/expire.c
             keys/scan.c
             keys/keyspace.c

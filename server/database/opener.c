@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "settings/compact_limits.h"
 
 bool bzs_opener_init(struct bzs_opener *loader, struct bzs_config *config, struct bzs_messages *messages) {
     *loader = (struct bzs_opener){.config = config, .messages = messages, .status = BLITZDB_CANCELED};
@@ -108,6 +109,7 @@ static void open_database(struct bzs_opener *loader) {
         .progress = say_progress,
         .progress_user = &report,
     };
+    bzs_compact_limits_fill(config, &options);
     bool is_member = config->group.address != NULL;
     if (is_member) {
         options.flags = BLITZDB_OPEN_AGREED;

@@ -272,10 +272,12 @@ enum bzs_verdict bzs_attempt_call(struct bzs_attempt *attempt, const struct bzs_
     if (verdict != BZS_GO_ON)
         return verdict;
     attempt->script.error_begin = attempt->script.error_end;
+    attempt->session.in_script = true;
     if (admits(attempt, &call))
         bzs_attempt_run_command(attempt, &call);
     else if (note_error(attempt, &call, 0))
         bzs_account_tally(&attempt->buffers->tally, &call, &(struct bzs_command_sum){.rejected = 1});
+    attempt->session.in_script = false;
     *answer_out = take_answer(call.reply);
     verdict = bzs_attempt_verdict(attempt);
     if (verdict == BZS_GO_ON && !attempt->script.wrote && answer_out->data[0] != '-' &&

@@ -17,6 +17,7 @@
 #include "engine/membership.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
+#include "settings/compact_limits.h"
 #include "settings/config_guest.h"
 #include "telemetry/telemetry.h"
 
@@ -237,6 +238,8 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     pthread_mutex_lock(&server->change_mutex); /* the limit may have been changed meanwhile */
     if (status == BLITZDB_OK && limits_memory(config))
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
+    if (status == BLITZDB_OK)
+        status = bzs_compact_limits_apply(config, db);
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)

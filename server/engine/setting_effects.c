@@ -1,6 +1,7 @@
 #include "engine/setting_effects.h"
 
 #include "engine/server.h"
+#include "settings/compact_limits.h"
 #include "telemetry/telemetry.h"
 
 /** Writes why a setting cannot be changed; always false. */
@@ -91,18 +92,42 @@ static bool change_events(struct bzs_server *server, struct bzs_config_change *c
     return true;
 }
 
+static bool change_hash_limits(struct bzs_server *server, struct bzs_config_change *change) {
+    blitzdb_status status =
+        bzs_compact_limits_set(server->db, BLITZDB_TYPE_HASH, future(change, "hash-max-listpack-entries"),
+                               future(change, "hash-max-listpack-value"));
+    return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
+}
+
+static bool change_set_limits(struct bzs_server *server, struct bzs_config_change *change) {
+    blitzdb_status status =
+        bzs_compact_limits_set(server->db, BLITZDB_TYPE_SET, future(change, "set-max-listpack-entries"),
+                               future(change, "set-max-listpack-value"));
+    return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
+}
+
 /* Those that can fail come first, so that little has to be undone. */
 static const struct {
     const char *name;
     bool (*follow)(struct bzs_server *server, struct bzs_config_change *change);
 } effects[] = {
-    {"appendfsync", change_fsync},          {"save", change_save},
-    {"tcp-keepalive", change_keepalive},    {"maxclients", change_clients_max},
-    {"maxmemory", change_memory},           {"maxmemory-policy", change_memory},
-    {"requirepass", change_password},       {"notify-keyspace-events", change_events},
-    {"loglevel", change_log_level},         {"slowlog-log-slower-than", change_telemetry},
-    {"slowlog-max-len", change_telemetry},  {"latency-monitor-threshold", change_telemetry},
+    {"appendfsync", change_fsync},
+    {"save", change_save},
+    {"tcp-keepalive", change_keepalive},
+    {"maxclients", change_clients_max},
+    {"maxmemory", change_memory},
+    {"maxmemory-policy", change_memory},
+    {"requirepass", change_password},
+    {"notify-keyspace-events", change_events},
+    {"loglevel", change_log_level},
+    {"slowlog-log-slower-than", change_telemetry},
+    {"slowlog-max-len", change_telemetry},
+    {"latency-monitor-threshold", change_telemetry},
     {"latency-tracking", change_telemetry},
+    {"hash-max-listpack-entries", change_hash_limits},
+    {"hash-max-listpack-value", change_hash_limits},
+    {"set-max-listpack-entries", change_set_limits},
+    {"set-max-listpack-value", change_set_limits},
 };
 
 static bool follow_each(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {

@@ -13,6 +13,7 @@
 #include "group/crowd.h"
 #include "group/links.h"
 #include "journal/files.h"
+#include "settings/compact_limits.h"
 #include "telemetry/messages.h"
 
 _Static_assert(BZS_CONTACTS_MAX == BZS_MEMBERS_MAX, "settings and member agree");
@@ -380,9 +381,9 @@ void bzs_group_stop(struct bzs_group_thread *group) {
 bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error) {
     struct bzs_standing standing;
     const struct bzs_group_place place = {.config = config, .messages = messages, .standing = &standing};
-    const blitzdb_options options = {
-        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
+    blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
     blitzdb *db = NULL;
+    bzs_compact_limits_fill(config, &options);
     messages->to_terminal = config->logfile != NULL;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;

@@ -100,6 +100,7 @@ struct bzs_session {
     bool is_on_data : 1;          /**< its last command was, on a member */
     bool syncs_functions : 1;     /**< REPLCONF has asked for an RDB of the functions alone */
     bool must_save : 1;           /**< FLUSHALL ran in its transaction or script, which saves at its end */
+    bool in_script : 1;           /**< the running command was called by a script */
     bool ends_server : 1;         /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */

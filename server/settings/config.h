@@ -167,6 +167,7 @@ struct bzs_config {
     _Atomic int64_t http_port;         /**< 0: none */
     _Atomic int64_t tracking_keys_max; /**< 0: any number */
     _Atomic int64_t intset_length_max, list_packed_max, list_compress_depth, hll_sparse_size_max, stream_step;
+    _Atomic int64_t stream_step_bytes;
     struct bzs_packed_limit hash_packed, set_packed, sorted_set_packed;
     struct bzs_output_limit output_limits[BZS_OUTPUT_CLASSES];
 

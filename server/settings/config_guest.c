@@ -8,7 +8,7 @@
 
 #include "settings/config_place.h"
 
-static bool is_said(const struct bzs_config *config, const char *name) {
+bool bzs_config_guest_names(const struct bzs_config *config, const char *name) {
     const struct bzs_setting *setting = bzs_setting_find(name);
     return setting != NULL && config->said_at[setting - bzs_settings] != NULL;
 }
@@ -18,7 +18,7 @@ bool bzs_config_guest_leaves(const struct bzs_config *config, const char *name) 
                                               "notify-keyspace-events"};
     for (size_t i = 0; config->host_db != NULL && i < sizeof(of_database) / sizeof(of_database[0]); i++)
         if (strcmp(name, of_database[i]) == 0)
-            return !is_said(config, name);
+            return !bzs_config_guest_names(config, name);
     return false;
 }
 
@@ -75,7 +75,7 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
     };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
         const struct bzs_config_place said = bzs_config_place_of(config, rules[i].name, place);
-        if (rules[i].is_refused && is_said(config, rules[i].name))
+        if (rules[i].is_refused && bzs_config_guest_names(config, rules[i].name))
             return bzs_config_refuse(&said, "'%s' cannot be set: %s", rules[i].name, rules[i].why);
     }
     return config->renamed_count == 0 ||
@@ -84,11 +84,11 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
 
 /** Who names a socket, or a port with TLS, gets no plain port that he has not asked for. */
 static bool close_unnamed_port(struct bzs_config *config, const struct bzs_config_place *place) {
-    if (is_said(config, "port"))
+    if (bzs_config_guest_names(config, "port"))
         return true;
-    if (is_said(config, "tls-port"))
+    if (bzs_config_guest_names(config, "tls-port"))
         config->port = 0;
-    else if (config->unixsocket != NULL && !is_said(config, "bind"))
+    else if (config->unixsocket != NULL && !bzs_config_guest_names(config, "bind"))
         return bzs_config_set_text(place, &config->bind, "");
     return true;
 }

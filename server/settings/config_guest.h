@@ -15,6 +15,9 @@
 /** Reads the host's text into a configuration that has the defaults and its `host_db`. */
 bool bzs_config_guest_read(struct bzs_config *config, const char *text, struct bzs_config_error *error_out);
 
+/** Returns true if the host's text names this setting. */
+bool bzs_config_guest_names(const struct bzs_config *config, const char *name);
+
 /** True if the server is a guest and has to leave this setting alone. */
 bool bzs_config_guest_leaves(const struct bzs_config *config, const char *name);
 

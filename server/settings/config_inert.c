@@ -174,7 +174,6 @@ const struct bzs_inert bzs_inert_settings[] = {
     {"socket-mark-id", "0", BZS_INERT},
     {"stream-idmp-duration", "100", BZS_INERT},
     {"stream-idmp-maxsize", "100", BZS_INERT},
-    {"stream-node-max-bytes", "4096", BZS_INERT},
     {"tcp-keepalive-probes", "3", BZS_INERT},
     {"tls-client-cert-file", "", BZS_INERT},
     {"tls-client-key-file", "", BZS_INERT},

@@ -211,6 +211,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 900 differential_8 ${BLITZDB_PYTHON} ${scripts}/differential.py ${newer} --commands 30000)
         blitzdb_add_script(integration 600 introspection_8 ${BLITZDB_PYTHON} ${scripts}/introspection.py ${newer})
+        blitzdb_add_script(
+            integration 600 encodings ${BLITZDB_PYTHON} ${scripts}/encodings_and_order.py ${newer}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
         blitzdb_add_script(integration 600 newer_strings ${BLITZDB_PYTHON} ${scripts}/newer_strings.py ${newer})
         if(BLITZDB_HAS_LUA)
             set(page ${BLITZDB_PYTHON} ${scripts}/compatibility.py)

@@ -7,8 +7,8 @@ A line of the tables is a weight and a form. In a form
     <a b>      is repeated, behind the number of times ;      ends a command; SAME is the first key of the form
 A form of one command is spoilt now and then, unless its weight is followed by "!".
 
-Redis defines ranges by bytes for equal scores only, and places for scores that GEOADD has made; so LEX and GEO are keys
-that nothing else writes to. The same holds for HLL, whose bytes are not compared.
+Ranges by bytes are defined only if the names are in order, and places only for scores that GEOADD has made; so LEX and
+GEO are keys that nothing else writes to. The same holds for HLL, whose bytes are not compared.
 """
 
 import functools
@@ -72,7 +72,7 @@ SORTED_SETS = """
 2 zintercard <SOURCE> [limit COUNT]
 2 zrandmember ZSET [DRAWS [withscores]]
 1 zscan ZSET CURSOR [match PATTERN] [count COUNT]
-3! zadd LEX ({0 MEMBER} | {0 MEMBER} | {{0 MEMBER}})
+3! zadd LEX ({RANKED} | {RANKED} | {{RANKED}})
 3 (zlexcount | zremrangebylex) LEX EDGE EDGE
 3 (zrangebylex | zrevrangebylex) LEX EDGE EDGE [limit INDEX INDEX]
 3 (zrange | zrangestore ZSET) LEX EDGE EDGE bylex [rev] [limit INDEX INDEX]
@@ -125,6 +125,7 @@ SORTING = """
 2 sort NUMBERS alpha [limit INDEX INDEX] [asc | desc] [[store LIST]]
 3! sort NUMBERS by BY [limit INDEX INDEX] [{get LOOKUP}] [asc | desc] [[store LIST]]
 1 del LIST ; rpush SAME {INTEGER} ; sort SAME by nosort [limit INDEX INDEX] [get LOOKUP] [desc] [store LIST]
+1! sort SET by nosort [limit INDEX INDEX] [desc] store LIST
 1! sort LEX by nosort [limit INDEX INDEX] [desc] [store LIST]
 """
 
@@ -160,9 +161,18 @@ SINCE_8_0 = f"""
 8 (hexpireat HASH SECOND | hpexpireat HASH MILLISECOND) [nx | xx | gt | lt] fields <MEMBER>
 12 (httl | hpttl | hexpiretime | hpexpiretime | hpersist | hgetdel) HASH fields <MEMBER>
 5 hgetex HASH ([persist] | {EXPIRY}) fields <MEMBER>
+3 (zunion | zinter) <SOURCE> [weights WEIGHTS] aggregate count [withscores]
+3 (zunionstore | zinterstore) ZSET <SOURCE> [weights WEIGHTS] aggregate count
+4 (bitcount BITS | bitpos BITS (0 | 1 | 1 | 2)) [(INDEX | a) [(INDEX | INDEX | b) [byte | bit | foo]]]
 8 hsetex HASH [fnx | fxx] ([keepttl] | {EXPIRY}) fields <MEMBER VALUE>
 1! hscan HASH 0 [match PATTERN] novalues
 """
+
+# It needs a server with Lua.
+SCRIPTED = """
+2! del SET ; sadd SAME ({MEMBER} | {{INTEGER}}) ; eval SORT_SCRIPT 1 SAME [limit INDEX INDEX] [desc] [alpha]
+"""
+SORT_SCRIPT = b"return redis.call('sort', KEYS[1], 'by', 'nosort', unpack(ARGV))"
 
 # Who waits for keys that are absent, and what may end it. A key that is waited for before another one, or stored
 # to, never has a wrong type: these are deliberate differences.
@@ -171,7 +181,7 @@ WAITING = """(blpop | brpop) (l4 LIST | l5 l4) 0 | blmpop 0 1 LIST (left | right
 ARRIVING = """(lpush | rpush) (LIST | l4 | l5) {MEMBER} | zadd (ZSET | z4 | z5) {QUARTER MEMBER}
     | multi ; rpush LIST a b ; (lpop | del) LIST ; exec
     | rpush n2 {INTEGER} ; ((rename | copy | rpoplpush) n2 LIST | sort n2 alpha store l4)
-    | zadd x1 {0 MEMBER} ; (rename x1 ZSET | zunionstore z4 1 x1 | zrangestore z5 x1 0 1)"""
+    | zadd x1 {RANKED} ; (rename x1 ZSET | zunionstore z4 1 x1 | zrangestore z5 x1 0 1)"""
 
 POOLS = {"HASH": b"h1 h2 h3", "SET": b"s1 s2 s3", "ZSET": b"z1 z2 z3", "LIST": b"l1 l2 l3"}
 RESERVED = {"LEX": b"x1 x2", "GEO": b"g1 g2", "HLL": b"p1 p2 p3", "NUMBERS": b"n1 n2"}
@@ -221,8 +231,9 @@ class Key(bytes):
 class CollectionGenerator(Generator):
     """Makes the commands that a version of Redis has."""
 
-    def __init__(self, seed, version=(8, 0)):
+    def __init__(self, seed, version=(8, 0), has_scripts=False):
         self.version = version
+        self.has_scripts = has_scripts
         self.made = []  # the commands of the form at hand
         self.is_far = False  # within {{ }}
         self.counted = 0  # the last < >
@@ -243,6 +254,9 @@ class CollectionGenerator(Generator):
             "SOURCE": key(mostly(among(POOLS["ZSET"] + b" s1"), ANY)),
             "SAME": lambda: self.made[0][1],
             "MEMBER": self.member,
+            "RANKED": self.ranked,
+            "BITS": key(mostly(among(b"absent " + TEXT), ANY)),
+            "SORT_SCRIPT": lambda: SORT_SCRIPT,
             "UNIQUE": between(0, 10**12),
             "INTEGER": lambda: b"%d" % (self.between(-500, 500) if self.is_far else self.between(0, 9)),
             "VALUE": lambda: self.member() if self.is_far else self.value(),
@@ -293,6 +307,11 @@ class CollectionGenerator(Generator):
             return b"m%d" % self.between(0, 700)
         return self.pick(ODD_MEMBERS if self.chance(8) else MEMBERS)
 
+    def ranked(self):
+        """A score and a member. The scores ascend with the names, and many are equal."""
+        member = self.member()
+        return [b"%d" % int.from_bytes(member[:2].ljust(2, b"\0"), "big"), member]
+
     def quarter(self):
         """Few different ones, so that scores are often equal."""
         return b"%g" % (self.between(-20, 40) / 4)
@@ -317,6 +336,7 @@ class CollectionGenerator(Generator):
 
     def forms(self):
         text = HASHES + SETS + SORTED_SETS + LISTS + PLACES + COUNTERS + SORTING + KEYS
+        text += SCRIPTED * (self.has_scripts and self.version >= (8, 0))
         return text + SINCE_7_2 * (self.version >= (7, 2)) + (SINCE_8_0 if self.version >= (8, 0) else BEFORE_8_0)
 
     def table(self):

@@ -56,8 +56,8 @@ multi x|exec|exec x|discard|discard x|watch|unwatch|unwatch x|watch a b c|unwatc
 multi|get|exec|multi|exec x|exec|multi|multi|discard|multi|watch a|watch|exec|multi|client foo|foo|exec
 multi|save|exec|multi|shutdown abort|exec|multi|save x|discard|multi|wait 1 0|wait 0 7|ping|exec|multi|reset|exec
 multi|set a 1|incr a|select 1|get a|incr a|select 0|get a|foo|exec|multi|flushall|set a 1|dbsize|keys *|exec
-bitcount absent x y|bitcount absent 1|bitpos absent 1 x|bitpos absent 2|bitfield absent|bitfield_ro absent
-set k foobar|bitcount k 5 1 foo|bitcount k -1 -2 foo|bitpos k 1 0 -1 bit x|bitpos k 1 5 1|bitpos k 0 9|del k
+bitpos absent 2|bitfield absent|bitfield_ro absent
+set k foobar|bitpos k 1 5 1|bitpos k 0 9|del k
 auth|auth x|auth default x|auth a b|auth a b c|reset x|swapdb x 1|swapdb 0 x|swapdb 0 16|swapdb 0|quit x
 """
 
@@ -65,6 +65,16 @@ auth|auth x|auth default x|auth a b|auth a b c|reset x|swapdb x 1|swapdb 0 x|swa
 EXPIRING = {b"set", b"setex", b"psetex", b"getex", b"expire", b"pexpire", b"expireat", b"pexpireat", b"restore"}
 # Numbers in these are positions, and large ones make large values: only offset() may choose them.
 SPARSE = {b"setbit", b"bitfield"}
+
+
+def has_bad_bit_range(command):
+    """Redis 7.0 looks at the key before it refuses such a range. collection_stream.py sends them to Redis 8."""
+    if command[0] not in (b"bitcount", b"bitpos"):
+        return False
+    words = command[2 if command[0] == b"bitcount" else 3 :]
+    are_numbers = all(re.fullmatch(rb"0|-?[1-9]\d*", word) and -(2**63) <= int(word) < 2**63 for word in words[:2])
+    is_unit = [word.lower() for word in words[2:]] in ([], [b"bit"], [b"byte"])
+    return not (are_numbers and is_unit) or (command[0] == b"bitcount" and len(words) == 1)
 
 
 def crc64(data):
@@ -336,7 +346,7 @@ class Generator:
         return b"%d" % self.random.randint(-50, 50) if self.chance(95) else self.number()
 
     def bit_range(self):
-        unit = [self.word(self.pick((b"byte", b"bit", b"bit", b"foo")))] if self.chance(60) else []
+        unit = [self.word(self.pick((b"byte", b"bit", b"bit")))] if self.chance(60) else []
         return [self.position(), self.position()] + unit
 
     def bitcount(self):
@@ -431,6 +441,8 @@ class Generator:
         """A command, perhaps spoilt, and what must follow it at once."""
         if self.chance(5) and command[0] != b"hello":
             self.spoil(command)
+        if has_bad_bit_range(command):
+            del command[2 if command[0] == b"bitcount" else 3 :]
         commands = [command]
         if command[0] == b"set" and len(command) > 3:
             # Redis counts a key set with a past expiry in DBSIZE until somebody looks for it.

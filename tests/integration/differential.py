@@ -80,6 +80,12 @@ DELIBERATE = [
         b"*-1\r\n",
     ),
     (
+        "BITCOUNT and BITPOS check their arguments before they look at the key, as in Redis 8.",
+        ["BITCOUNT absent a b"],
+        b":0\r\n",
+        b"-ERR value is not an integer or out of range\r\n",
+    ),
+    (
         "A HELLO that fails changes nothing; in Redis the name set before the wrong option stays.",
         ["HELLO 2 SETNAME tester wrong", "CLIENT GETNAME"],
         b"$6\r\ntester\r\n",
@@ -155,6 +161,7 @@ class StringRun(Run):
 
     def everything(self, count):
         self.deliberate(DELIBERATE)
+        self.batch(self.sessions[0], [[b"config", b"resetstat"]])  # a refused BITCOUNT is a miss in Redis only
         self.fixed()
         self.commands(count // 4, with_probes=False)
         self.counters()
@@ -239,7 +246,8 @@ class StringRun(Run):
 def compare(ours, theirs, options):
     """Everything in its order; true if no difference was found."""
     version = redis_release(options.redis)
-    runs = [CollectionRun(ours, theirs, CollectionGenerator(options.seed, version))]
+    has_scripts = ours.connect().ask("eval", "return 1", "0") == b":1\r\n"
+    runs = [CollectionRun(ours, theirs, CollectionGenerator(options.seed, version, has_scripts))]
     runs.append(StreamRun(ours, theirs, StreamGenerator(options.seed, version)))
     if version == (7, 0):
         runs.insert(0, StringRun(ours, theirs, Generator(options.seed)))

@@ -40,6 +40,7 @@ NEWER = {b"zrank", b"zrevrank", b"hscan", b"set", b"bitop", b"delex", b"digest",
     b"hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist hgetdel hgetex hsetex".split()
 )
 NEWER |= set(b"xadd xtrim xclaim xsetid xreadgroup xdelex xackdel xinfo|consumers xinfo|stream".split())
+NEWER |= set(b"zunion zunionstore zinter zinterstore".split())
 NEWER |= {b"xgroup|" + name for name in b"create createconsumer delconsumer destroy setid".split()}
 # Of these groups all commands must be there.
 GROUPS = {b"hash", b"set", b"sorted-set", b"list", b"geo", b"hyperloglog", b"stream"}

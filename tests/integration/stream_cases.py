@@ -125,6 +125,22 @@ def trimming_about(stage):
     same(stage.run("XADD k MAXLEN ~ 10 * f v", "CONFIG SET stream-node-max-entries 100", "XLEN k"), 11)
 
 
+def trimming_about_by_bytes(stage):
+    """Each number is what Redis 8.8 answers."""
+
+    def lengths(size, count, *trim):
+        stage.run("DEL k")
+        stage.run(*["XADD k %s * f %s" % (" ".join(trim), "v" * size)] * count)
+        return stage.run("XLEN k")
+
+    same([lengths(size, 35, "MAXLEN ~ 10") for size in (50000, 1500, 1000, 500, 10)], [10, 11, 11, 14, 35])
+    same((lengths(1000, 30), stage.run("XTRIM k MAXLEN ~ 0 LIMIT 7"), stage.run("XTRIM k MINID ~ 0")), (30, 4, 0))
+    same(stage.run("CONFIG SET stream-node-max-bytes 0", "XTRIM k MAXLEN ~ 1"), 0)
+    stage.run("CONFIG SET stream-node-max-bytes 20000 stream-node-max-entries 0")
+    same((lengths(1000, 50, "MAXLEN ~ 10"), lengths(1, 500, "MAXLEN ~ 10")), (12, 500))
+    stage.run("CONFIG SET stream-node-max-bytes 4096 stream-node-max-entries 100")
+
+
 def in_scripts(stage):
     call = lambda line: stage.own.ask("EVAL", "return redis.call(unpack(ARGV))", 0, *line.split())
     waiters = consumer(stage, after=[CREATE]), stage.blocked("XREAD BLOCK 0 STREAMS k $")
@@ -145,6 +161,7 @@ CASES = [
     nothing_lost_nothing_twice,
     long_reads,
     trimming_about,
+    trimming_about_by_bytes,
 ]
 
 

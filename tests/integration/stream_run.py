@@ -14,6 +14,7 @@ STREAMS = """
 3 xadd STREAM POLICY (maxlen [=] COUNT | minid [=] ID) [[[limit COUNT]]] NEW f v
 2 xtrim STREAM (maxlen [=] COUNT | minid [=] ID) [[[limit COUNT | minid ID]]] POLICY
 1! xtrim STREAM (maxlen ~ (0 | 100000) | minid ~ 0) [limit 0]
+1 del STREAM {; xadd SAME [maxlen ~ COUNT | minid ~ ID] NEW f LARGE} ; xtrim SAME (maxlen ~ COUNT | minid ~ ID) [limit COUNT]
 4 xdel STREAM {ID}
 1 xlen STREAM
 8 (xrange STREAM FIRST LAST | xrevrange STREAM LAST FIRST) [count COUNT]
@@ -63,9 +64,9 @@ DELIBERATE = [
         b"*-1\r\n",
     ),
     (
-        "Trimming with ~ goes by stream-node-max-entries entries, whatever their bytes.",
-        ["XADD k 0-1 f " + "v" * 5000, *FILL, "XTRIM k MAXLEN ~ 1"],
-        b":1\r\n",
+        "The steps of trimming with ~ begin at the first entry that is left, not at a stored node.",
+        [*("XADD k %d f v" % ms for ms in range(1, 151)), "XTRIM k MAXLEN 100", "XTRIM k MAXLEN ~ 10"],
+        b":50\r\n",
         b":0\r\n",
     ),
 ]
@@ -96,7 +97,8 @@ class StreamGenerator(CollectionGenerator):
             "NEXT": often(b"> " * 12 + b"0 0 $" + b" +" * is_new, 85),
             "GROUP": lambda: self.pick((b"g", b"g", b"g", b"g", b"h", b"h", b"")),
             "CONSUMER": lambda: self.pick((b"c", b"c", b"cc", b"d", b"", b"\xff\x00")),
-            "READ": among(b"0 0 -1 -2 x"),
+            "READ": among(b"0 0 -1 -2 x" + b" 1 7 1000" * is_new),
+            "LARGE": lambda: b"v" * 5000,  # a node of Redis holds one such entry
             "IDLE": among(b"0 0 0 0 -5 100000000 100000000 x"),
             "AGE": among(b"0 200000000 200000000 -1 9000000000000 x"),
             "POLICY": lambda: self.pick((b"", b"keepref", b"delref", b"acked")).split() * is_new,

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "commands/keys/encoding.h"
 #include "commands/keys/scan.h"
 
 static const struct {
@@ -125,14 +126,15 @@ static int add_match(void *user, const blitzdb_element *element) {
     struct matches *matches = user;
     struct bzs_slice pattern = matches->pattern;
 
-    if (pattern.data != NULL &&
-        blitzdb_glob_match(pattern.data, pattern.size, element->data, element->size, 0) != BLITZDB_OK)
-        return 0;
-    return bzs_listing_add(&matches->listing, element);
+    if (pattern.data == NULL ||
+        blitzdb_glob_match(pattern.data, pattern.size, element->data, element->size, 0) == BLITZDB_OK)
+        return bzs_listing_add(&matches->listing, element);
+    bzs_listing_skip(&matches->listing, element);
+    return 0;
 }
 
 /** Gathers in a writer that speaks RESP2: the scores of a scan are strings in both protocols. */
-static blitzdb_status gather(struct bzs_call call, uint32_t type, struct bzs_scan *scan) {
+static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t length, struct bzs_scan *scan) {
     struct bzs_slice key = call.argv[1];
     struct matches matches;
     unsigned shape = scan->without_values ? 0 : types[type].whole;
@@ -141,8 +143,11 @@ static blitzdb_status gather(struct bzs_call call, uint32_t type, struct bzs_sca
     matches.pattern = scan->pattern;
     bzs_listing_begin(&matches.listing, &call, shape, NULL);
 
-    blitzdb_status status = blitzdb_collection_walk(call.db, key.data, key.size, type, &scan->cursor,
-                                                    scan->count, add_match, &matches);
+    blitzdb_status status =
+        scan->cursor == 0 && bzs_encoding_is_sorted(&call, key, type, (int64_t)length)
+            ? blitzdb_collection_range(call.db, key.data, key.size, type, NULL, add_match, &matches, NULL)
+            : blitzdb_collection_walk(call.db, key.data, key.size, type, &scan->cursor, scan->count,
+                                      add_match, &matches);
 
     bzs_listing_end(&matches.listing, status);
     scan->found_count = matches.listing.shown * ((shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 ? 2 : 1);
@@ -164,7 +169,7 @@ void bzs_elements_scan(struct bzs_call *call, uint32_t type) {
         scan.cursor = 0;
         bzs_scan_end(&scan, call, status);
     } else if (bzs_scan_options(&scan, call, type)) {
-        bzs_scan_end(&scan, call, gather(*call, type, &scan));
+        bzs_scan_end(&scan, call, gather(*call, type, length, &scan));
     }
 }
 

@@ -1,6 +1,7 @@
 #include "commands/collections/listing.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "engine/shared.h"
 
@@ -21,6 +22,8 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
     listing->start = bzs_reply_stream_end(call->reply);
     listing->output_max = limit > 0 ? (uint64_t)limit : UINT64_MAX;
     listing->shown = listing->absent = listing->held = 0;
+    listing->capacity = BZS_INTEGERS_INLINE;
+    listing->integers = listing->few;
 }
 
 static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
@@ -35,25 +38,70 @@ static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
         bzs_reply_array(reply, has_pairs(shape) && (shape & BZS_NESTED) == 0 ? 2 * count : count);
 }
 
-static void write_held(struct bzs_listing *listing) {
-    char text[BZS_DECIMAL_SIZE];
+static int by_number(const void *a, const void *b) {
+    const int64_t *first = a, *second = b;
 
-    for (size_t i = 0; i < listing->held; i++)
-        bzs_reply_bulk(listing->call->reply, text, bzs_format_integer(listing->integers[i], text));
-    listing->held = 0;
+    return (*first > *second) - (*first < *second);
 }
 
-/** Keeps an integer back; false if this element ends the hope of sorting. */
+/** Writes the integers that were held back. The elements after them are written as they come. */
+static void write_held(struct bzs_listing *listing, bool sorts) {
+    char text[BZS_DECIMAL_SIZE];
+
+    if (sorts)
+        qsort(listing->integers, listing->held, sizeof(*listing->integers), by_number);
+    for (size_t i = 0; i < listing->held; i++)
+        bzs_reply_bulk(listing->call->reply, text, bzs_format_integer(listing->integers[i], text));
+    if (listing->integers != listing->few)
+        free(listing->integers);
+    listing->integers = listing->few;
+    listing->held = 0;
+    listing->shape &= ~(unsigned)BZS_ASCENDING;
+}
+
+/** Makes room for one more integer. Returns false if an intset has no more, or if memory runs out. */
+static bool reserve_integer(struct bzs_listing *listing) {
+    if ((int64_t)listing->held >= listing->call->server->config->intset_length_max)
+        return false;
+    if (listing->held < listing->capacity)
+        return true;
+
+    int64_t *integers = malloc(2 * listing->capacity * sizeof(*integers));
+
+    if (integers == NULL) {
+        listing->call->reply->failed = true;
+        return false;
+    }
+    memcpy(integers, listing->integers, listing->held * sizeof(*integers));
+    if (listing->integers != listing->few)
+        free(listing->integers);
+    listing->integers = integers;
+    listing->capacity *= 2;
+    return true;
+}
+
+static bool parse_name(const blitzdb_element *element, int64_t *number_out) {
+    return bzs_parse_integer((struct bzs_slice){element->data, element->size}, number_out);
+}
+
+/** Keeps an integer back; false if this element ends the sorting. */
 static bool hold(struct bzs_listing *listing, const blitzdb_element *element) {
-    if (listing->held < BZS_ASCENDING_MAX &&
-        bzs_parse_integer((struct bzs_slice){element->data, element->size},
-                          &listing->integers[listing->held])) {
-        listing->held++;
+    int64_t number;
+    bool is_integer = parse_name(element, &number);
+
+    if (is_integer && reserve_integer(listing)) {
+        listing->integers[listing->held++] = number;
         return true;
     }
-    listing->shape &= ~(unsigned)BZS_ASCENDING;
-    write_held(listing);
+    write_held(listing, !is_integer);
     return false;
+}
+
+void bzs_listing_skip(struct bzs_listing *listing, const blitzdb_element *element) {
+    int64_t number;
+
+    if ((listing->shape & BZS_ASCENDING) != 0 && !parse_name(element, &number))
+        write_held(listing, true);
 }
 
 static void write_element(struct bzs_reply *reply, unsigned shape, const blitzdb_element *element) {
@@ -86,22 +134,14 @@ int bzs_listing_add(void *user, const blitzdb_element *element) {
     return reply->failed;
 }
 
-static int by_number(const void *a, const void *b) {
-    const int64_t *first = a, *second = b;
-
-    return (*first > *second) - (*first < *second);
-}
-
 bool bzs_listing_end(struct bzs_listing *listing, blitzdb_status status) {
     struct bzs_reply *reply = listing->call->reply;
 
+    if (listing->held > 0)
+        write_held(listing, true);
     if (status != BLITZDB_OK) {
         bzs_reply_truncate(reply, listing->start);
         return bzs_data_succeeded(listing->call, status);
-    }
-    if (listing->held > 0) {
-        qsort(listing->integers, listing->held, sizeof(listing->integers[0]), by_number);
-        write_held(listing);
     }
     if (listing->shown > 0)
         return true;

@@ -26,11 +26,11 @@ enum bzs_shape {
     BZS_AS_ONE = 1 << 7,        /**< no array: the only element, or null */
     BZS_NULL_IF_NONE = 1 << 8,  /**< a null array in place of an empty one */
     BZS_AS_PRESENCE = 1 << 9,   /**< 1 for an element, and 0 in place of null for an absent one */
-    BZS_ASCENDING = 1 << 10,    /**< few names that all are integers are sorted, as small sets of Redis are */
+    BZS_ASCENDING = 1 << 10,    /**< leading integers are sorted, as in a set that began as an intset */
 };
 
-/** Most integers that are sorted. */
-enum { BZS_ASCENDING_MAX = 512 };
+/** So many integers are sorted without an allocation. */
+enum { BZS_INTEGERS_INLINE = 512 };
 
 /** A reply being written. */
 struct bzs_listing {
@@ -42,7 +42,9 @@ struct bzs_listing {
     uint64_t shown;      /**< elements so far, absent ones included */
     uint64_t absent;     /**< of these */
     size_t held;         /**< integers that wait to be sorted */
-    int64_t integers[BZS_ASCENDING_MAX];
+    size_t capacity;     /**< of `integers` */
+    int64_t *integers;   /**< `few`, or memory that bzs_listing_end() frees */
+    int64_t few[BZS_INTEGERS_INLINE];
 };
 
 /** `count` is read when the first element comes; NULL: the caller announces the elements. */
@@ -51,6 +53,9 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
 
 /** A ::blitzdb_element_fn; `user` is the listing. */
 int bzs_listing_add(void *user, const blitzdb_element *element);
+
+/** Notes an element that is left out of the reply, so that the others keep their order. */
+void bzs_listing_skip(struct bzs_listing *listing, const blitzdb_element *element);
 
 /** Completes the reply; unless the status is ::BLITZDB_OK, replaces it by the error and answers false. */
 bool bzs_listing_end(struct bzs_listing *listing, blitzdb_status status);

@@ -162,15 +162,16 @@ static int check_integer(void *user, const blitzdb_element *element) {
     return !*is_integer;
 }
 
-/** A set has no order to keep: it is stored in that of its bytes, and shown as SMEMBERS does. */
+/** A set has no order to keep. STORE and scripts get it in the order of its bytes, so that their results are
+ * repeatable. Otherwise an intset ascends, as in SMEMBERS. */
 static void choose_order_of_set(struct bzs_sort *sort, blitzdb *source, uint64_t length) {
     bool are_integers = false;
 
-    sort->is_alpha = sort->target != 0;
+    sort->is_alpha = sort->target != 0 || sort->call->session->in_script;
     sort->is_descending &= sort->is_alpha;
     if (sort->is_alpha)
         sort->keeps_order = false;
-    else if (length <= BZS_ASCENDING_MAX &&
+    else if ((int64_t)length <= sort->call->server->config->intset_length_max &&
              blitzdb_collection_range(source, NULL, 0, BLITZDB_TYPE_SET, NULL, check_integer, &are_integers,
                                       NULL) == BLITZDB_OK)
         sort->keeps_order = !are_integers;

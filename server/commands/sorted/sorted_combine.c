@@ -31,10 +31,12 @@ static bool parse_weights(const struct bzs_slice *words, size_t count, double *w
 }
 
 static bool parse_aggregate(struct bzs_slice word, uint32_t *aggregate_out) {
-    static const char *const words[] = {
-        [BLITZDB_AGGREGATE_SUM] = "sum", [BLITZDB_AGGREGATE_MIN] = "min", [BLITZDB_AGGREGATE_MAX] = "max"};
+    static const char *const words[] = {[BLITZDB_AGGREGATE_SUM] = "sum",
+                                        [BLITZDB_AGGREGATE_MIN] = "min",
+                                        [BLITZDB_AGGREGATE_MAX] = "max",
+                                        [BLITZDB_AGGREGATE_COUNT] = "count"};
 
-    for (*aggregate_out = 0; *aggregate_out <= BLITZDB_AGGREGATE_MAX; ++*aggregate_out)
+    for (*aggregate_out = 0; *aggregate_out <= BLITZDB_AGGREGATE_COUNT; ++*aggregate_out)
         if (bzs_arg_is(word, words[*aggregate_out]))
             return true;
     return false;
@@ -150,7 +152,8 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .summary = "Lists the members that any of some sorted sets has.",
      .complexity = "O(N log N) for N members of all sources",
      .arguments = "numkeys:integer *key:key ?*weight:integer=WEIGHTS ?aggregate=AGGREGATE(sum=SUM min=MIN "
-                  "max=MAX) ?withscores=WITHSCORES"},
+                  "max=MAX count=COUNT@8.8.0) ?withscores=WITHSCORES",
+     .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zunionstore",
      .handler = run_zunionstore,
      .is_long = bzs_long_keys,
@@ -162,7 +165,8 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .summary = "Keeps what ZUNION would list under a key.",
      .complexity = "O(N log N) for N members of all sources",
      .arguments = "destination:key numkeys:integer *key:key#1 ?*weight:integer=WEIGHTS "
-                  "?aggregate=AGGREGATE(sum=SUM min=MIN max=MAX)"},
+                  "?aggregate=AGGREGATE(sum=SUM min=MIN max=MAX count=COUNT@8.8.0)",
+     .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zinter",
      .handler = run_zinter,
      .is_long = bzs_long_keys,
@@ -174,7 +178,8 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .summary = "Lists the members that all of some sorted sets have.",
      .complexity = "O(K N log N) for K sources and N members of the smallest",
      .arguments = "numkeys:integer *key:key ?*weight:integer=WEIGHTS ?aggregate=AGGREGATE(sum=SUM min=MIN "
-                  "max=MAX) ?withscores=WITHSCORES"},
+                  "max=MAX count=COUNT@8.8.0) ?withscores=WITHSCORES",
+     .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zinterstore",
      .handler = run_zinterstore,
      .is_long = bzs_long_keys,
@@ -186,7 +191,8 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .summary = "Keeps what ZINTER would list under a key.",
      .complexity = "O(K N log N) for K sources and N members of the smallest",
      .arguments = "destination:key numkeys:integer *key:key#1 ?*weight:integer=WEIGHTS "
-                  "?aggregate=AGGREGATE(sum=SUM min=MIN max=MAX)"},
+                  "?aggregate=AGGREGATE(sum=SUM min=MIN max=MAX count=COUNT@8.8.0)",
+     .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zintercard",
      .handler = run_zintercard,
      .is_long = bzs_long_keys,

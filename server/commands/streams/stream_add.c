@@ -8,7 +8,7 @@
 
 enum { TRIMS = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID };
 
-/* With `~`: the step if the setting is 0, and the most steps and entries without LIMIT. */
+/* With `~`: the step if both settings are 0, and the most steps and entries without LIMIT. */
 enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 
 /** The options of XADD and XTRIM, while they are read. */
@@ -78,8 +78,11 @@ static bool complete_options(struct bzs_call *call, bool adds, struct options *o
                bzs_refuse(call, "ERR syntax error, LIMIT cannot be used without the special ~ option");
     int64_t step = call->server->config->stream_step;
     trim->step = step == 0 ? STEP_DEFAULT : step < TRIMMED_MAX ? (uint32_t)step : TRIMMED_MAX;
+    trim->step_bytes = (uint64_t)call->server->config->stream_step_bytes;
     if (!options->has_limit)
         trim->limit = trim->step < TRIMMED_MAX / STEPS_MAX ? STEPS_MAX * trim->step : TRIMMED_MAX;
+    if (step == 0 && trim->step_bytes != 0) /* only the bytes limit a step */
+        trim->step = TRIMMED_MAX;
     return true;
 }
 

@@ -92,11 +92,18 @@ static void run_setbit(struct bzs_call *call) {
     }
 }
 
+/** The range of BITCOUNT or BITPOS as it was given. Negative positions count from the end. */
+struct bounds {
+    int64_t first, last;
+    bool in_bits, has_end;
+};
+
 /** What a view callback of this file wants to know. */
 struct question {
     struct bzs_call *call;
     uint64_t offset; /**< of GETBIT */
     bool bit;        /**< of BITPOS */
+    struct bounds bounds;
 };
 
 static void reply_bit(void *user, const blitzdb_view_entry *entry) {
@@ -137,55 +144,49 @@ static int64_t clamp(int64_t position, int64_t total) {
     return position < 0 ? 0 : position;
 }
 
-/**
- * Reads `[start [end [BYTE|BIT]]]` of BITCOUNT or BITPOS, for a value of this size. False: the reply is
- * written, an error or that of a range that is empty whatever the unit.
- */
-static bool parse_range(struct bzs_call *call, bool is_count, size_t size, struct range *range_out) {
+/** Reads `[start [end [BYTE|BIT]]]` of BITCOUNT or BITPOS; false: the error reply has been written. */
+static bool parse_bounds(struct bzs_call *call, bool is_count, struct bounds *bounds) {
     size_t index = is_count ? 2 : 3;
-    int64_t first = 0, last = -1;
-    bool in_bits = false;
-    bool has_end = index + 1 < call->argc;
-    if (index < call->argc && !bzs_arg_integer(call, index, &first))
+    *bounds = (struct bounds){.last = -1, .has_end = index + 1 < call->argc};
+    if (call->argc > index + 3 || (is_count && call->argc == index + 1))
+        return bzs_refuse(call, "ERR syntax error");
+    if (index < call->argc && !bzs_arg_integer(call, index, &bounds->first))
         return false;
-    if (!is_count && !parse_unit(call, index + 2, &in_bits)) /* BITPOS looks at it before the end */
+    if (!is_count && !parse_unit(call, index + 2, &bounds->in_bits)) /* BITPOS looks at it before the end */
         return false;
-    if (has_end && !bzs_arg_integer(call, index + 1, &last))
+    if (bounds->has_end && !bzs_arg_integer(call, index + 1, &bounds->last))
         return false;
-    if (has_end && is_count && first < 0 && last < 0 && first > last) {
-        bzs_reply_integer(call->reply, 0);
-        return false;
-    }
-    if (is_count && !parse_unit(call, index + 2, &in_bits))
-        return false;
-    int64_t total = in_bits ? (int64_t)size * 8 : (int64_t)size;
-    first = clamp(first, total);
-    last = clamp(last, total);
+    return !is_count || parse_unit(call, index + 2, &bounds->in_bits);
+}
+
+/** Returns the bits that the bounds select in a value of this size. */
+static struct range range_of(const struct bounds *bounds, size_t size) {
+    int64_t total = bounds->in_bits ? (int64_t)size * 8 : (int64_t)size;
+    int64_t first = clamp(bounds->first, total), last = clamp(bounds->last, total);
     last = last >= total ? total - 1 : last;
-    *range_out = (struct range){.is_empty = first > last, .has_end = has_end};
-    if (!range_out->is_empty) {
-        range_out->first = in_bits ? (uint64_t)first : (uint64_t)first * 8;
-        range_out->last = in_bits ? (uint64_t)last : (uint64_t)last * 8 + 7;
+    struct range range = {.is_empty = first > last, .has_end = bounds->has_end};
+    if (!range.is_empty) {
+        range.first = bounds->in_bits ? (uint64_t)first : (uint64_t)first * 8;
+        range.last = bounds->in_bits ? (uint64_t)last : (uint64_t)last * 8 + 7;
     }
-    return true;
+    return range;
 }
 
 static void reply_count(void *user, const blitzdb_view_entry *entry) {
-    struct bzs_call *call = user;
-    struct range range;
+    const struct question *question = user;
+    const struct bounds *bounds = &question->bounds;
+    struct range range = range_of(bounds, entry->value_size);
+    bool is_empty = range.is_empty || (bounds->first < 0 && bounds->first > bounds->last);
 
-    if (entry->value == NULL) {
-        bzs_reply_integer(call->reply, 0);
-    } else if (call->argc == 3 || call->argc > 5) {
-        bzs_reply_syntax_error(call);
-    } else if (parse_range(call, true, entry->value_size, &range)) {
-        uint64_t count = range.is_empty ? 0 : bzs_bits_count(entry->value, range.first, range.last);
-        bzs_reply_integer(call->reply, (int64_t)count);
-    }
+    bzs_reply_integer(question->call->reply,
+                      is_empty ? 0 : (int64_t)bzs_bits_count(entry->value, range.first, range.last));
 }
 
 static void run_bitcount(struct bzs_call *call) {
-    bzs_data_view_string(call, reply_count, call);
+    struct question question = {.call = call};
+
+    if (parse_bounds(call, true, &question.bounds))
+        bzs_data_view_string(call, reply_count, &question);
 }
 
 /** Behind a value whose end was not given, all bits count as zeros. */
@@ -201,13 +202,11 @@ static int64_t find_bit(const uint8_t *data, const struct range *range, bool bit
 static void reply_position(void *user, const blitzdb_view_entry *entry) {
     const struct question *question = user;
     struct bzs_call *call = question->call;
-    struct range range;
+    struct range range = range_of(&question->bounds, entry->value_size);
 
     if (entry->value == NULL)
         bzs_reply_integer(call->reply, question->bit ? -1 : 0);
-    else if (call->argc > 6)
-        bzs_reply_syntax_error(call);
-    else if (parse_range(call, false, entry->value_size, &range))
+    else
         bzs_reply_integer(call->reply, find_bit(entry->value, &range, question->bit));
 }
 
@@ -222,7 +221,8 @@ static void run_bitpos(struct bzs_call *call) {
         return;
     }
     question.bit = bit == 1;
-    bzs_data_view_string(call, reply_position, &question);
+    if (parse_bounds(call, false, &question.bounds))
+        bzs_data_view_string(call, reply_position, &question);
 }
 
 /** The operators of BITOP. Those from DIFF on hold the first source against the union of the others. */

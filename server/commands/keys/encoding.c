@@ -1,0 +1,103 @@
+#include "commands/keys/encoding.h"
+
+#include "engine/shared.h"
+
+/** Sizes by which Redis chooses a form for a string; clients and tools know them. */
+enum { INTEGER_SIZE_MAX = 20, EMBEDDED_SIZE_MAX = 44 };
+
+/** True for a value that is an integer in its shortest form, as Redis would keep it. */
+static bool is_integer(struct bzs_call *call, struct bzs_slice key) {
+    char value[INTEGER_SIZE_MAX];
+    size_t size;
+    int64_t number;
+    blitzdb_status status = blitzdb_get(call->db, key.data, key.size, value, sizeof(value), &size);
+    return status == BLITZDB_OK && bzs_parse_integer((struct bzs_slice){value, size}, &number);
+}
+
+/** What Redis chooses the form of a collection by. */
+struct survey {
+    int64_t size_max; /**< of any field, value or member */
+    int64_t bytes;    /**< that a list would take in one block, roughly */
+    bool has_expiry;
+};
+
+static int note_element(void *user, const blitzdb_element *element) {
+    struct survey *survey = user;
+    int64_t size = (int64_t)(element->size > element->value_size ? element->size : element->value_size);
+    int64_t number;
+    bool is_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
+    survey->size_max = size > survey->size_max ? size : survey->size_max;
+    survey->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
+    survey->has_expiry |= element->expire_at_ms != 0;
+    return 0;
+}
+
+/** Looks at all elements, unless they are more than `length_max`: false then. */
+static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
+                 struct survey *survey_out) {
+    *survey_out = (struct survey){0};
+    return length <= length_max &&
+           blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE, NULL, note_element,
+                                    survey_out, NULL) == BLITZDB_OK;
+}
+
+static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t length,
+                      const struct bzs_packed_limit *limit, struct survey *survey_out) {
+    return look(call, key, length, limit->length_max, survey_out) && survey_out->size_max <= limit->size_max;
+}
+
+static bool is_packed_list(struct bzs_call *call, struct bzs_slice key, int64_t length) {
+    int64_t limit = call->server->config->list_packed_max;
+    int64_t bytes_max = limit >= 0 ? 8192 : 2048 << (limit < -5 ? 5 : -limit);
+    struct survey survey;
+    return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, &survey) && survey.bytes < bytes_max;
+}
+
+static int find_text(void *has_text, const blitzdb_element *element) {
+    int64_t number;
+    *(bool *)has_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
+    return *(bool *)has_text;
+}
+
+static bool is_intset(struct bzs_call *call, struct bzs_slice key, int64_t length) {
+    bool has_text = false;
+    return length <= call->server->config->intset_length_max &&
+           blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_SET, NULL, find_text,
+                                    &has_text, NULL) == BLITZDB_OK &&
+           !has_text;
+}
+
+const char *bzs_encoding_name(struct bzs_call *call, struct bzs_slice key, const blitzdb_key_info *info) {
+    const int64_t length = (int64_t)info->value_size;
+    const struct bzs_config *config = call->server->config;
+    struct survey survey;
+    switch (bzs_data_type(call, key)) {
+    case BLITZDB_TYPE_HASH:
+        if (!info->is_compact || !is_packed(call, key, length, &config->hash_packed, &survey))
+            return "hashtable";
+        return survey.has_expiry ? "listpackex" : "listpack";
+    case BLITZDB_TYPE_SET:
+        if (is_intset(call, key, length))
+            return "intset";
+        return info->is_compact && is_packed(call, key, length, &config->set_packed, &survey) ? "listpack"
+                                                                                              : "hashtable";
+    case BLITZDB_TYPE_SORTED_SET:
+        return is_packed(call, key, length, &config->sorted_set_packed, &survey) ? "listpack" : "skiplist";
+    case BLITZDB_TYPE_LIST:
+        return is_packed_list(call, key, length) ? "listpack" : "quicklist";
+    case BLITZDB_TYPE_STREAM:
+        return "stream";
+    default:
+        if (length <= INTEGER_SIZE_MAX && is_integer(call, key))
+            return "int";
+        return length <= EMBEDDED_SIZE_MAX ? "embstr" : "raw";
+    }
+}
+
+bool bzs_encoding_is_sorted(struct bzs_call *call, struct bzs_slice key, uint32_t type, int64_t length) {
+    struct survey survey;
+    if (type == BLITZDB_TYPE_SET)
+        return is_intset(call, key, length);
+    return type == BLITZDB_TYPE_SORTED_SET &&
+           is_packed(call, key, length, &call->server->config->sorted_set_packed, &survey);
+}
