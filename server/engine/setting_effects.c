@@ -69,6 +69,14 @@ static bool change_save(struct bzs_server *server, struct bzs_config_change *cha
     return possible || refuse(change, "this server keeps its data in memory only");
 }
 
+static bool change_shutdown(struct bzs_server *server, struct bzs_config_change *change) {
+    if (((change->staged.on_sigterm | change->staged.on_sigint) & BZS_SHUTDOWN_SAVE) == 0)
+        return true;
+    if (server->is_guest)
+        return refuse(change, "the program that this server runs in handles the signals");
+    return server->config->dir != NULL || refuse(change, "this server keeps its data in memory only");
+}
+
 /** There has to be a log to sync. The connections take the new value over once it is in force. */
 static bool change_fsync(struct bzs_server *server, struct bzs_config_change *change) {
     bool possible = server->logs_writes || change->staged.appendfsync != BZS_APPENDFSYNC_ALWAYS;
@@ -113,6 +121,8 @@ static const struct {
 } effects[] = {
     {"appendfsync", change_fsync},
     {"save", change_save},
+    {"shutdown-on-sigterm", change_shutdown},
+    {"shutdown-on-sigint", change_shutdown},
     {"tcp-keepalive", change_keepalive},
     {"maxclients", change_clients_max},
     {"maxmemory", change_memory},

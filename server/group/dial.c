@@ -1,5 +1,6 @@
 #include "group/dial.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
@@ -64,7 +65,16 @@ int bzs_dial_look_up(const struct bzs_member_address *address) {
     return ends[0];
 }
 
-int bzs_dial(const union bzs_target *target, int patience_ms) {
+/** Returns false and sets errno if the address is not one of this machine, or not of the target's family. */
+static bool bind_source(int fd, const union bzs_target *target, socklen_t size, const char *address) {
+    union bzs_target source = {0};
+    source.any.sa_family = target->any.sa_family;
+    void *host = source.any.sa_family == AF_INET ? (void *)&source.ipv4.sin_addr : &source.ipv6.sin6_addr;
+    errno = EAFNOSUPPORT;
+    return inet_pton(source.any.sa_family, address, host) == 1 && bind(fd, &source.any, size) == 0;
+}
+
+int bzs_dial(const union bzs_target *target, const char *source, int patience_ms) {
     const int yes = 1;
     socklen_t size = target->any.sa_family == AF_INET ? sizeof(target->ipv4) : sizeof(target->ipv6);
     int fd = socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -74,6 +84,8 @@ int bzs_dial(const union bzs_target *target, int patience_ms) {
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms, sizeof(patience_ms));
+    if (source != NULL && !bind_source(fd, target, size, source))
+        return give_up(fd, errno);
     return connect(fd, &target->any, size) == 0 || errno == EINPROGRESS ? fd : give_up(fd, errno);
 }
 

@@ -27,8 +27,8 @@ struct bzs_targets {
 int bzs_dial_look_up(const struct bzs_member_address *address);
 
 /** Returns a socket that is connecting, and that fails when what it sends is not confirmed in time; -1: see
- * errno. */
-int bzs_dial(const union bzs_target *target, int patience_ms);
+ * errno. `source` is the local address to connect from, or NULL. */
+int bzs_dial(const union bzs_target *target, const char *source, int patience_ms);
 
 /** Once it is writable: 0, or why it is not connected. */
 int bzs_dial_result(int fd);

@@ -144,7 +144,8 @@ static void begin_talk(struct bzs_links *links, struct link *link) {
 static void dial(struct bzs_links *links, struct link *link, int failure) {
     bzs_talk_end(&link->talk);
     while (link->tried < link->targets.count) {
-        link->talk.stream.fd = bzs_dial(&link->targets.each[link->tried++], links->patience_ms);
+        link->talk.stream.fd = bzs_dial(&link->targets.each[link->tried++], links->place.config->bind_source,
+                                        links->patience_ms);
         if (link->talk.stream.fd >= 0) {
             enter(links, link, CONNECTING, links->patience_ms / 4);
             await(links, link, EPOLLOUT);

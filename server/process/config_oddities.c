@@ -13,22 +13,26 @@ static bool has_entry(const char *dir, const char *name) {
 
 /** Who starts this server in the directory of his Redis sees an empty database: he shall know why. */
 static void say_foreign_data(const struct bzs_config *config, const struct bzs_messages *messages) {
-    static const char *const names[] = {"dump.rdb", "appendonlydir", "appendonly.aof"};
+    static const char *const settings[] = {"dbfilename", "appenddirname", "appendfilename"};
     if (config->dir == NULL || has_entry(config->dir, "MANIFEST"))
         return;
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        if (has_entry(config->dir, names[i]))
+    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+        const char *name = bzs_config_inert_value(config, settings[i]);
+        if (name == NULL || !has_entry(config->dir, name))
+            name = bzs_inert_find(settings[i])->value;
+        if (has_entry(config->dir, name))
             bzs_say(messages, BZS_WARNING,
                     "%s/%s is of Redis and is not read: the database is new and empty. "
                     "docs/compatibility.md, \"Moving from Redis\", tells how to bring the data over",
-                    config->dir, names[i]);
+                    config->dir, name);
+    }
 }
 
 void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_messages *messages) {
     char names[4000] = "";
     size_t used = 0;
     for (size_t i = 0; i < bzs_inert_count && used < sizeof(names); i++) {
-        if (config->inert_was_set[i])
+        if (config->inert[i].said_at != NULL)
             used += (size_t)snprintf(names + used, sizeof(names) - used, "%s%s", used > 0 ? ", " : "",
                                      bzs_inert_settings[i].name);
     }
@@ -39,6 +43,10 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
         bzs_say(messages, BZS_WARNING, "%.*s", (int)line.size, line.data);
     }
     say_foreign_data(config, messages);
+    if (bzs_config_inert_value(config, "maxmemory-clients") != NULL)
+        bzs_say(messages, BZS_WARNING,
+                "'maxmemory-clients' has no effect: limit each client with 'client-output-buffer-limit' and "
+                "'client-query-buffer-limit' instead");
     if (config->tls.user_field != BZS_USER_FIELD_OFF && config->tls.auth_clients == BZS_AUTH_CLIENTS_NO)
         bzs_say(messages, BZS_WARNING,
                 "'tls-auth-clients-user' logs nobody in, because no client is asked for a certificate: set "

@@ -63,7 +63,11 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     set_interruptible(true);
     bzs_say(server->messages, BZS_NOTICE, "signal %u: stopping", number);
     bzs_service_tell(&supervisor->service, "STATUS=saving what is to be saved before the end");
-    if (bzs_server_prepare_stop(server, BZS_FINAL_SNAPSHOT_DEFAULT)) {
+    int64_t flags = number == SIGINT ? server->config->on_sigint : server->config->on_sigterm;
+    enum bzs_final_snapshot how = (flags & BZS_SHUTDOWN_NOSAVE) != 0 ? BZS_FINAL_SNAPSHOT_NEVER
+                                  : (flags & BZS_SHUTDOWN_SAVE) != 0 ? BZS_FINAL_SNAPSHOT_ALWAYS
+                                                                     : BZS_FINAL_SNAPSHOT_DEFAULT;
+    if (bzs_server_prepare_stop(server, how) || (flags & BZS_SHUTDOWN_FORCE) != 0) {
         bzs_server_stop(server);
         return;
     }

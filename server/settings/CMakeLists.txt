@@ -5,6 +5,7 @@ target_sources(
             whole_file.c
             config_events.c
             config_inert.c
+            config_inert_rules.c
             config_table.c
             config_list.c
             config_value.c

@@ -10,8 +10,9 @@
 
 bool bzs_config_takes_list(const char *name) {
     const struct bzs_setting *setting = bzs_setting_find(name);
-    return setting != NULL && (setting->kind == BZS_WORDS || setting->kind == BZS_SAVE ||
-                               setting->kind == BZS_LIMITS || setting->kind == BZS_PERCENTILES);
+    return setting != NULL &&
+           (setting->kind == BZS_WORDS || setting->kind == BZS_SAVE || setting->kind == BZS_LIMITS ||
+            setting->kind == BZS_SHUTDOWN || setting->kind == BZS_PERCENTILES);
 }
 
 /** Shows the right form to who wrote `port=1234`, and the right name to who mistyped it. */
@@ -33,6 +34,15 @@ static bool refuse_unknown(const struct bzs_config_place *place, const char *wor
                              name, word + size + 1);
 }
 
+static bool note_place(char **said_at, const struct bzs_config_place *place) {
+    free(*said_at);
+    int size = place->line > 0 ? asprintf(said_at, "%s:%zu", place->source, place->line)
+                               : asprintf(said_at, "%s", place->source);
+    if (size < 0)
+        *said_at = NULL;
+    return size >= 0 || bzs_config_refuse(place, "out of memory");
+}
+
 /** Notes a setting that means nothing here; refuses it where that would be less safe than it seems. */
 static bool apply_inert(struct bzs_config *config, const struct bzs_inert *setting,
                         const struct bzs_config_place *place, const struct bzs_config_line *line) {
@@ -44,17 +54,11 @@ static bool apply_inert(struct bzs_config *config, const struct bzs_inert *setti
         return bzs_config_refuse(
             place, "'%s' is not supported; leave it out, and see 'group' and 'group-tls' for several servers",
             setting->name);
-    config->inert_was_set[setting - bzs_inert_settings] = true;
-    return true;
-}
-
-static bool note_place(char **said_at, const struct bzs_config_place *place) {
-    free(*said_at);
-    int size = place->line > 0 ? asprintf(said_at, "%s:%zu", place->source, place->line)
-                               : asprintf(said_at, "%s", place->source);
-    if (size < 0)
-        *said_at = NULL;
-    return size >= 0 || bzs_config_refuse(place, "out of memory");
+    struct bzs_inert_use *use = &config->inert[setting - bzs_inert_settings];
+    bool keeps_value =
+        bzs_config_secret_at_start(setting->name) == NULL && strcasecmp(line->words[1], setting->value) != 0;
+    return note_place(&use->said_at, place) &&
+           bzs_config_set_text(place, &use->value, keeps_value ? line->words[1] : "");
 }
 
 struct bzs_config_place bzs_config_place_of(const struct bzs_config *config, const char *name,
@@ -131,6 +135,10 @@ void bzs_config_deinit(struct bzs_config *config) {
             free(*bzs_setting_text(config, &bzs_settings[i]));
     for (size_t i = 0; i < bzs_setting_count; i++)
         free(config->said_at[i]);
+    for (size_t i = 0; i < bzs_inert_count; i++) {
+        free(config->inert[i].said_at);
+        free(config->inert[i].value);
+    }
     for (unsigned i = 0; i < config->group.contact_count; i++)
         free(config->group.contacts[i]);
     free(config->file);
@@ -175,6 +183,10 @@ const char *bzs_config_value_of(struct bzs_config *config, const char *name, cha
                                 size_t buffer_size) {
     bzs_config_show(config, bzs_setting_find(name), buffer, buffer_size);
     return buffer;
+}
+
+const char *bzs_config_inert_value(const struct bzs_config *config, const char *name) {
+    return config->inert[bzs_inert_find(name) - bzs_inert_settings].value;
 }
 
 size_t bzs_config_save_points(struct bzs_config *config,

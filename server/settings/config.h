@@ -7,6 +7,7 @@
  *     config_value.c    text to value and back, by kind
  *     config_list.c     the same for settings with a list of values
  *     config_inert.c    settings of Redis that mean nothing here
+ *     config_inert_rules.c  the values of those that are refused, because ignoring them would do harm
  *     config_text.c     splits a line into words
  *     config_read.c     reads files, and what they include
  *     config_check.c    what only the machine can tell, for --check-config
@@ -67,6 +68,13 @@ enum bzs_appendfsync { BZS_APPENDFSYNC_ALWAYS = 0, BZS_APPENDFSYNC_EVERYSEC = 1,
 
 /** Who may use DEBUG; values of `enable-debug-command`. */
 enum bzs_debug_command { BZS_DEBUG_NO = 0, BZS_DEBUG_YES = 1, BZS_DEBUG_LOCAL = 2 };
+
+/** The words of `shutdown-on-sigterm` and `shutdown-on-sigint` that have an effect, as bits. */
+enum bzs_shutdown_flags {
+    BZS_SHUTDOWN_SAVE = 1 << 1,
+    BZS_SHUTDOWN_NOSAVE = 1 << 2,
+    BZS_SHUTDOWN_FORCE = 1 << 4
+};
 
 /** Forms of a message; values of `log-format`. */
 enum bzs_log_format { BZS_LOG_TEXT = 0, BZS_LOG_JSON = 1, BZS_LOG_LEGACY = 2 /**< Valkey's name for text */ };
@@ -142,6 +150,12 @@ struct bzs_user_line {
     size_t size;
 };
 
+/** How a setting without effect was last set; see config_inert.h. */
+struct bzs_inert_use {
+    char *said_at; /**< "FILE:LINE" or another source; NULL: it was not set */
+    char *value;   /**< its first word; NULL: the default, or a password */
+};
+
 /** The settings. Numbers, sizes in bytes, yes/no (1/0) and choices are integers, the rest is text or NULL. */
 struct bzs_config {
     /* Atomic */
@@ -150,15 +164,16 @@ struct bzs_config {
     _Atomic int64_t appendonly, appendfsync, protected_mode, daemonize, log_level, uses_uring;
     _Atomic int64_t log_format, syslog_enabled, syslog_facility, supervised;
     _Atomic int64_t login_timeout_s;
-    _Atomic int64_t stops_writes;         /**< stop-writes-on-bgsave-error */
-    _Atomic int64_t has_password;         /**< requirepass is set */
-    _Atomic int64_t opens_channels;       /**< acl-pubsub-default */
-    _Atomic int64_t denials_max;          /**< acllog-max-len */
-    _Atomic int64_t ordered_databases;    /**< a bit for each */
-    _Atomic int64_t notify_events;        /**< ::bzs_events */
-    _Atomic int64_t slowlog_us;           /**< -1: off, 0: every command */
-    _Atomic int64_t slowlog_max;          /**< entries */
-    _Atomic int64_t latency_threshold_ms; /**< 0: off */
+    _Atomic int64_t on_sigterm, on_sigint; /**< ::bzs_shutdown_flags */
+    _Atomic int64_t stops_writes;          /**< stop-writes-on-bgsave-error */
+    _Atomic int64_t has_password;          /**< requirepass is set */
+    _Atomic int64_t opens_channels;        /**< acl-pubsub-default */
+    _Atomic int64_t denials_max;           /**< acllog-max-len */
+    _Atomic int64_t ordered_databases;     /**< a bit for each */
+    _Atomic int64_t notify_events;         /**< ::bzs_events */
+    _Atomic int64_t slowlog_us;            /**< -1: off, 0: every command */
+    _Atomic int64_t slowlog_max;           /**< entries */
+    _Atomic int64_t latency_threshold_ms;  /**< 0: off */
     _Atomic int64_t latency_tracking, dumps_for_valkey, dump_stream_version;
     _Atomic int64_t runs_scripts, script_time_limit_ms, script_memory_max, script_cache_max;
     _Atomic int64_t search_timeout_ms, search_reply_max, search_memory_max;
@@ -183,17 +198,18 @@ struct bzs_config {
 
     /* Constant after the start */
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;
+    char *bind_source;
     struct bzs_group_settings group;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
     struct blitzdb
         *host_db;      /**< the server is a guest in the program that has opened this; see config_guest.h */
     bool is_read_only; /**< the clients of a guest change nothing */
     bool appendonly_was_set, save_was_set;
-    bool save_adds_up;                        /**< the source being read has named save points already */
-    char *file;                               /**< path of the configuration file, NULL: none */
-    bool inert_was_set[BZS_CONFIG_INERT_MAX]; /**< by index, see config_inert.h */
-    char *said_at[BZS_CONFIG_OWN_MAX];        /**< by row: "FILE:LINE" or another source; NULL: by nobody */
-    struct bzs_renamed_command *renamed;      /**< renamed_count of them */
+    bool save_adds_up; /**< the source being read has named save points already */
+    char *file;        /**< path of the configuration file, NULL: none */
+    struct bzs_inert_use inert[BZS_CONFIG_INERT_MAX]; /**< by index, see config_inert.h */
+    char *said_at[BZS_CONFIG_OWN_MAX];   /**< by row: "FILE:LINE" or another source; NULL: by nobody */
+    struct bzs_renamed_command *renamed; /**< renamed_count of them */
     size_t renamed_count;
     char *aclfile;
     struct bzs_user_line *users; /**< user_count of them */
@@ -251,6 +267,9 @@ const char *bzs_config_value(struct bzs_config *config, size_t index, char *buff
 /** Value of the setting with this name, which must exist. */
 const char *bzs_config_value_of(struct bzs_config *config, const char *name, char *buffer,
                                 size_t buffer_size);
+
+/** Returns the value given to a setting without effect, which must exist, or NULL if it has its default. */
+const char *bzs_config_inert_value(const struct bzs_config *config, const char *name);
 
 /** Copies the save points; returns how many there are. */
 size_t bzs_config_save_points(struct bzs_config *config,

@@ -89,6 +89,8 @@ void bzs_config_check(const struct bzs_config *config, const struct bzs_config_p
     snprintf(words, sizeof(words), "%s", config->bind != NULL ? config->bind : "");
     for (char *word = strtok_r(words, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest))
         check_address(&check, "bind", word);
+    if (config->group.address != NULL && config->bind_source != NULL)
+        check_address(&check, "bind-source-addr", config->bind_source);
     if (config->http_port != 0 && config->http_bind != NULL)
         check_address(&check, "http-bind", config->http_bind);
     if (config->http_port != 0 && !BZS_HAS_HTTP)

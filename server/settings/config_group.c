@@ -74,6 +74,8 @@ static bool suits_member(const struct check *check) {
          "cannot be set: this program was built without libraft (libraft-dev)"},
         {group->speaks_tls && !BZS_HAS_TLS, "group-tls",
          "cannot be set: this program was built without GnuTLS (libgnutls28-dev)"},
+        {config->bind_source != NULL && bzs_host_family(config->bind_source) == AF_UNSPEC, "bind-source-addr",
+         "must be an address such as 10.0.0.1 or ::1"},
         {config->dir == NULL, "group-address", "needs a directory: set 'dir'"},
         {config->port == 0 && config->tls.port == 0, "port",
          "of a member must be known to the others: not 0"},

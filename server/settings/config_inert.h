@@ -5,6 +5,7 @@
  *
  * Most are about things that are not here: replicas, clusters, defragmentation. Some would change what is
  * allowed or who is believed, such as `tls-cluster`: these are refused unless they have their default.
+ * Others are harmless only with certain values; config_inert_rules.c checks those.
  */
 #ifndef BLITZDB_SERVER_CONFIG_INERT_H
 #define BLITZDB_SERVER_CONFIG_INERT_H

@@ -167,6 +167,44 @@ static void show_percentiles(struct bzs_config *config, const struct text *text)
         append(text, "%s%.15g", i > 0 ? " " : "", percentiles[i]);
 }
 
+/* ---- shutdown-on-sigterm and shutdown-on-sigint ---- */
+
+static bool set_shutdown(struct bzs_config *config, const struct bzs_setting *setting,
+                         const struct bzs_config_place *place, const struct bzs_config_line *line) {
+    static const char to_clients[] =
+        "argument(s) must be one of the following: default, save, nosave, now, force";
+    int64_t flags = 0;
+    if (line->count == 1)
+        return bzs_config_refuse(place, "'%s' takes one value or more", setting->name);
+    for (size_t i = 1; i < line->count; i++) {
+        size_t index = 0;
+        while (setting->choices[index] != NULL && strcasecmp(setting->choices[index], line->words[i]) != 0)
+            index++;
+        if (setting->choices[index] == NULL)
+            return bzs_config_is_client(place)
+                       ? bzs_config_refuse(place, "%s", to_clients)
+                       : bzs_config_refuse(place, "'%s' takes default, save, nosave, now and force, not '%s'",
+                                           setting->name, line->words[i]);
+        flags |= index > 0 ? INT64_C(1) << index : 0;
+    }
+    if ((flags & BZS_SHUTDOWN_SAVE) != 0 && (flags & BZS_SHUTDOWN_NOSAVE) != 0)
+        return bzs_config_refuse(place, "shutdown options SAVE and NOSAVE can't be used simultaneously");
+    *bzs_setting_number(config, setting) = flags;
+    return true;
+}
+
+static void show_shutdown(struct bzs_config *config, const struct bzs_setting *setting,
+                          const struct text *text) {
+    int64_t flags = *bzs_setting_number(config, setting);
+    const char *separator = "";
+    for (size_t i = 0; setting->choices[i] != NULL; i++) {
+        if (i == 0 ? flags == 0 : (flags >> i & 1) != 0) {
+            append(text, "%s%s", separator, setting->choices[i]);
+            separator = " ";
+        }
+    }
+}
+
 /* ---- All of them ---- */
 
 bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
@@ -176,6 +214,8 @@ bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *
         return set_save(config, setting, place, line);
     case BZS_LIMITS:
         return set_limits(config, place, line);
+    case BZS_SHUTDOWN:
+        return set_shutdown(config, setting, place, line);
     default:
         return set_percentiles(config, place, line);
     }
@@ -191,6 +231,9 @@ void bzs_config_show_list(struct bzs_config *config, const struct bzs_setting *s
         break;
     case BZS_LIMITS:
         show_limits(config, &text);
+        break;
+    case BZS_SHUTDOWN:
+        show_shutdown(config, setting, &text);
         break;
     default:
         show_percentiles(config, &text);

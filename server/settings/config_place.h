@@ -85,6 +85,9 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
 /** Its part for the settings `group*`. */
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
 
+/** Its part for the settings without effect. It needs the completed `group-address` and `appendonly`. */
+bool bzs_config_check_inert(const struct bzs_config *config, const struct bzs_config_place *otherwise);
+
 /** Sets what a line says. */
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,
                       const struct bzs_config_line *line);
@@ -101,7 +104,7 @@ bool bzs_config_apply_text(struct bzs_config *config, const struct bzs_config_pl
 bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_setting *setting,
                               const struct bzs_config_place *place, const struct bzs_config_line *line);
 
-/** Does so with one that has a list of values: BZS_SAVE, BZS_LIMITS, BZS_PERCENTILES. */
+/** Does so with one that has a list of values: BZS_SAVE, BZS_LIMITS, BZS_PERCENTILES, BZS_SHUTDOWN. */
 bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
                            const struct bzs_config_place *place, const struct bzs_config_line *line);
 

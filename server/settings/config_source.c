@@ -50,6 +50,13 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
     *name_out = "save";
     if (config->dir == NULL && config->save_point_count > 0)
         return "'save' needs a directory: set 'dir'";
+    *name_out = (config->on_sigterm & BZS_SHUTDOWN_SAVE) != 0 ? "shutdown-on-sigterm" : "shutdown-on-sigint";
+    bool saves_on_signal = ((config->on_sigterm | config->on_sigint) & BZS_SHUTDOWN_SAVE) != 0;
+    if (saves_on_signal && config->host_db != NULL)
+        return "'shutdown-on-sigterm' and 'shutdown-on-sigint' cannot save: the program handles the signals, "
+               "so let it write the snapshot";
+    if (saves_on_signal && config->dir == NULL)
+        return "'shutdown-on-sigterm' and 'shutdown-on-sigint' need a directory to save in: set 'dir'";
     *name_out = "aclfile";
     if (config->aclfile != NULL && config->user_count > 0)
         return "users stand in the 'aclfile' or in 'user' lines, not in both";
@@ -75,6 +82,8 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
         return false;
     if (config->dir != NULL && !config->appendonly_was_set)
         config->appendonly = 1;
+    if (!bzs_config_check_inert(config, place))
+        return false;
     if (config->dir != NULL && !config->appendonly && !config->save_was_set) {
         const struct bzs_config_line line = {7, {"save", "3600", "1", "300", "100", "60", "10000"}};
         bool applied = bzs_config_apply_setting(config, bzs_setting_find("save"), place, &line);

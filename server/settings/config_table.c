@@ -6,6 +6,10 @@ static const char *const yes_no[] = {"no", "yes", NULL};
 static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
 static const char *const auth_names[] = {"no", "yes", "optional", NULL};
 static const char *const user_field_names[] = {"off", "CN", "URI", NULL};
+/* There is no replica to wait for, and a leader always hands over, so now, safe and failover change nothing.
+ */
+static const char *const shutdown_names[] = {"default", "save", "nosave",   "now",
+                                             "force",   "safe", "failover", NULL};
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const reads_names[] = {"lease", "local", NULL};
@@ -25,6 +29,8 @@ static const char *const eviction_names[] = {"noeviction",     "allkeys-lru",   
 const struct bzs_setting bzs_settings[] = {
     {"bind", BZS_WORDS, AT(bind), 0, 0, NULL, "127.0.0.1", NULL, "ADDRESS...",
      "addresses to listen on; * is all of IPv4, ::* all of IPv6", BZS_FIXED},
+    {"bind-source-addr", BZS_TEXT, AT(bind_source), 0, 0, NULL, NULL, NULL, "ADDRESS",
+     "source address of the connections to other members of a group", BZS_FIXED},
     {"port", BZS_NUMBER, AT(port), 0, 65535, NULL, "6379", NULL, "PORT",
      "TCP port; 0: one the system chooses", BZS_FIXED},
     {"tls-port", BZS_NUMBER, AT(tls.port), 0, 65535, NULL, "0", NULL, "PORT",
@@ -110,6 +116,10 @@ const struct bzs_setting bzs_settings[] = {
      BZS_CHANGES},
     {"stop-writes-on-bgsave-error", BZS_CHOICE, AT(stops_writes), 0, 0, yes_no, "yes", NULL, "yes|no",
      "with save points and without a log: refuse writes while snapshots fail", BZS_CHANGES},
+    {"shutdown-on-sigterm", BZS_SHUTDOWN, AT(on_sigterm), 0, 0, shutdown_names, "default", NULL, "OPTION...",
+     "SIGTERM acts as SHUTDOWN with these options: save, nosave, now, force", BZS_CHANGES},
+    {"shutdown-on-sigint", BZS_SHUTDOWN, AT(on_sigint), 0, 0, shutdown_names, "default", NULL, "OPTION...",
+     "the same for SIGINT", BZS_CHANGES},
     {"group", BZS_WORDS, AT(group.members), 0, 0, NULL, NULL, NULL, "ADDRESS,...",
      "the servers that found a group, this one among them (default: none)", BZS_FIXED},
     {"group-address", BZS_TEXT, AT(group.address), 0, 0, NULL, NULL, NULL, "HOST:PORT",

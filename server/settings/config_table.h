@@ -20,6 +20,7 @@ enum bzs_setting_kind {
     BZS_NUMBER_SET,  /**< numbers up to maximum between commas, kept as bits */
     BZS_LIMITS,      /**< client-output-buffer-limit */
     BZS_PERCENTILES, /**< latency-tracking-info-percentiles */
+    BZS_SHUTDOWN,    /**< any of the choices, kept as bits by their index; the first one sets no bit */
     BZS_SECRET,      /**< the password, as a hash */
     BZS_SECRET_HASH, /**< the hash itself */
 };

@@ -272,6 +272,7 @@ void bzs_config_show(struct bzs_config *config, const struct bzs_setting *settin
     case BZS_SAVE:
     case BZS_LIMITS:
     case BZS_PERCENTILES:
+    case BZS_SHUTDOWN:
         bzs_config_show_list(config, setting, buffer, buffer_size);
         break;
     case BZS_EVENTS:

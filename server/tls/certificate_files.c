@@ -66,12 +66,21 @@ static const char no_certificate[] =
 
 /* ---- Authorities ---- */
 
+/** GnuTLS would trust the complete certificates of a half-written file, and silently drop the others. */
+static bool ends_inside_block(const struct file *file) {
+    struct file rest = *file;
+    for (unsigned char *begin; (begin = memmem(rest.bytes.data, rest.bytes.size, "-----BEGIN ", 11)) != NULL;)
+        rest.bytes = (gnutls_datum_t){begin + 1, rest.bytes.size - (unsigned)(begin + 1 - rest.bytes.data)};
+    return file->format == GNUTLS_X509_FMT_PEM && !contains(&rest, "-----END ");
+}
+
 const char *bzs_authorities_load(gnutls_certificate_credentials_t credentials, const char *path) {
     struct file file;
     const char *why = file_open(&file, path);
     if (why != NULL)
         return why;
-    if (bzs_gnutls.certificate_set_x509_trust_mem(credentials, &file.bytes, file.format) <= 0)
+    if (ends_inside_block(&file) ||
+        bzs_gnutls.certificate_set_x509_trust_mem(credentials, &file.bytes, file.format) <= 0)
         why = explain(&file, no_certificate);
     file_close(&file);
     return why;

@@ -175,6 +175,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             $<TARGET_FILE:blitzdb-cli> redis-server)
     endif()
     blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
+    blitzdb_add_script(integration 600 ignored_settings ${BLITZDB_PYTHON} ${scripts}/ignored_settings.py ${server}
+                       --groups=$<BOOL:${BLITZDB_HAS_GROUP}>)
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(integration 600 sharding ${BLITZDB_PYTHON} ${scripts}/sharding.py $<TARGET_FILE:blitzdb-server>)
         if(sanitizer_at EQUAL -1)

@@ -87,8 +87,8 @@ class Trial:
                 said = self.ping(*self.certificates.client)
             expect(said == "PONG\n", said)
 
-    def refuses(self, why, chain, key):
-        command = [self.program, *self.write(chain, key, None), "--check-config"]
+    def refuses(self, why, chain, key, authority=None):
+        command = [self.program, *self.write(chain, key, authority), "--check-config"]
         done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_S)
         expect(done.returncode == 1 and why in done.stderr, "the server says %r: %r" % (why, done))
         said = self.ping(*self.paths[:2])
@@ -145,6 +145,7 @@ def check_refusals(trial):
     trial.refuses("keytool -importkeystore", b"\xfe\xed\xfe\xed\0\0\0\2", key)
     for cut in (b"", chain[:200], chain + trial.authority[:200]):
         trial.refuses("holds no certificate", cut, key)
+    trial.refuses("incomplete", chain, key, trial.authority + chain[:200])
     der = pkcs8(like_java(key), "-nocrypt", "-outform", "DER")
     for cut in (b"", der[:1], der[:30], der[:-1], b"\x30\x84\xff", key[:100]):
         trial.refuses("holds no private key", chain, cut)

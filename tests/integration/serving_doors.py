@@ -13,7 +13,8 @@ from http.client import HTTPConnection
 from pathlib import Path
 
 import redis
-from certificates import Certificates
+from attack_tools import wait_until
+from certificates import Certificates, openssl
 from server_process import free_port
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples/bindings/python"))
@@ -84,6 +85,15 @@ def tls(db):
             assert redis.Redis("127.0.0.1", port, ssl=True, ssl_ca_certs=made.ca).get("k") == b"v"
         said = refusal(db.serve, settings + "\ntls-key-file absent")
         assert "absent" in said and "memory" not in said, said
+        settings += "\ntls-auth-clients yes\ntls-auth-clients-user CN\ntls-auto-reload-interval 1\nuser client on +info"
+        with db.serve(settings):
+            client = redis.Redis("127.0.0.1", port, ssl=True, ssl_ca_certs=made.ca, ssl_certfile=made.client[0],
+                                 ssl_keyfile=made.client[1])
+            assert "permissions" in refusal(client.get, "k")
+            certificate, key = made.issue("renewed", days=1)
+            openssl("ec", "-in", key, "-no_public", "-out", made.server[1])  # as Java writes it
+            os.replace(certificate, made.server[0])
+            wait_until(lambda: client.info("server")["tls_server_cert_expires_in_seconds"] <= 86400, "it is reloaded")
 
 
 def scripts(db):

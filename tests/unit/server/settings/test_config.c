@@ -292,8 +292,8 @@ Test(config, empty_directory) {
 Test(config, without_effect) {
     cr_assert(parse("hz 10\nlfu-log-factor 10\noom-score-adj-values 0 200 800\ntls-port 0\n"), "%s",
               error.text);
-    cr_assert(config.inert_was_set[bzs_inert_find("hz") - bzs_inert_settings]);
-    cr_assert_not(config.inert_was_set[bzs_inert_find("repl-timeout") - bzs_inert_settings]);
+    cr_assert_not_null(config.inert[bzs_inert_find("hz") - bzs_inert_settings].said_at);
+    cr_assert_null(config.inert[bzs_inert_find("repl-timeout") - bzs_inert_settings].said_at);
     refused("tls-cluster yes", "test.conf:1: 'tls-cluster' is not supported; leave it out, and see 'group' "
                                "and 'group-tls' for several servers");
     cr_assert(parse("replicaof no one\nSLAVEOF NO ONE"));

@@ -1,0 +1,205 @@
+/**
+ * @file
+ * @brief Refuses the values of settings without effect that could lose data, widen access or misdirect
+ * clients.
+ *
+ * Whether a value is harmless depends on other settings. For example, a server outside a Raft group redirects
+ * no client, so the address that it should announce does not matter. The rules therefore run after all
+ * sources have been read. Every rule accepts the default.
+ */
+#include <string.h>
+#include <strings.h>
+#include <sys/socket.h>
+
+#include "settings/config_inert.h"
+#include "settings/config_place.h"
+
+/** The configuration, and the own address in its parts if the server is a member of a group. */
+struct context {
+    const struct bzs_config *config;
+    bool is_member;
+    struct bzs_member_address own;
+};
+
+/** Returns NULL if ignoring the value is harmless. Otherwise it returns the reason and the fix. */
+typedef const char *rule_function(const struct context *context, const char *value);
+
+static bool is_number(const char *value, int64_t expected) {
+    int64_t number;
+    return bzs_config_parse_number(value, &number) && number == expected;
+}
+
+/* ---- Data ---- */
+
+static const char *check_min_replicas(const struct context *context, const char *value) {
+    const struct bzs_config *config = context->config;
+    const char *lag = bzs_config_inert_value(config, "min-replicas-max-lag");
+    int64_t wanted;
+    if (lag == NULL)
+        lag = bzs_config_inert_value(config, "min-slaves-max-lag");
+    if (lag != NULL && is_number(lag, 0)) /* that turns the requirement off in Redis */
+        return NULL;
+    if (!context->is_member)
+        return "this server has no replicas and would acknowledge writes all the same; leave it out, or set "
+               "up a "
+               "'group', which acknowledges a write once a majority has it";
+    /* A server that joins a group makes it one of at least two members. */
+    unsigned members = config->group.members != NULL ? config->group.contact_count : 2;
+    if (bzs_config_parse_number(value, &wanted) && wanted <= members / 2)
+        return NULL;
+    return "a write is acknowledged once a majority has it, which may be fewer replicas; leave it out, or "
+           "name "
+           "more members in 'group'";
+}
+
+static const char *check_truncated_log(const struct context *context, const char *value) {
+    (void)value;
+    return context->config->appendonly
+               ? "an incomplete last record of the log is always cut off at the start; leave "
+                 "it out, and run blitzdb-check first to see whether there is one"
+               : NULL;
+}
+
+static const char *check_import_mode(const struct context *context, const char *value) {
+    (void)context;
+    (void)value;
+    return "keys would still expire and be evicted during the import; leave it out, and use 'blitzdb-cli "
+           "import'";
+}
+
+/* ---- Access ---- */
+
+static const char *check_socket_mark(const struct context *context, const char *value) {
+    (void)context;
+    (void)value;
+    return "packets are not marked, so firewall rules for the mark would not apply; leave it out, and match "
+           "the "
+           "port or the user in those rules";
+}
+
+static const char *check_bus_listener(const struct context *context, const char *value) {
+    return !context->is_member || is_number(value, context->config->group.port)
+               ? NULL
+               : "this server listens for the other members on another port; use 'group-port' instead";
+}
+
+/* ---- Where clients are sent ---- */
+
+static const char use_group_address[] =
+    "clients and members are sent to 'group-address', which is different; leave it out, and write "
+    "'group-address HOST:PORT@GROUP-PORT' with the host and the ports that they should use";
+
+static bool is_own_host(const struct context *context, const char *value) {
+    struct bzs_member_address address;
+    char bracketed[BZS_ADDRESS_TEXT_SIZE];
+    snprintf(bracketed, sizeof(bracketed), bzs_host_family(value) == AF_INET6 ? "[%s]" : "%s", value);
+    return bzs_member_address_parse(bracketed, &address) && strcmp(address.host, context->own.host) == 0;
+}
+
+static bool prefers_hostname(const struct context *context) {
+    const char *type = bzs_config_inert_value(context->config, "cluster-preferred-endpoint-type");
+    return type != NULL && strcasecmp(type, "hostname") == 0;
+}
+
+static const char *check_ip(const struct context *context, const char *value) {
+    return !context->is_member || prefers_hostname(context) || is_own_host(context, value)
+               ? NULL
+               : use_group_address;
+}
+
+/** Unless it is the preferred endpoint, Redis shows the host name only as additional information. */
+static const char *check_hostname(const struct context *context, const char *value) {
+    return !context->is_member || !prefers_hostname(context) || is_own_host(context, value)
+               ? NULL
+               : use_group_address;
+}
+
+static const char *check_endpoint_type(const struct context *context, const char *value) {
+    (void)value;
+    bool is_name = bzs_host_family(context->own.host) == AF_UNSPEC;
+    return !context->is_member || (prefers_hostname(context) && is_name) ? NULL : use_group_address;
+}
+
+/** `group-address` has only one port for clients. If that is the other kind of port, this kind is not
+ * forwarded. */
+static const char *check_client_port(const struct context *context, const char *value, int64_t this_kind,
+                                     int64_t other_kind) {
+    int64_t expected = context->own.port == other_kind ? this_kind : context->own.port;
+    return !context->is_member || is_number(value, expected) ? NULL : use_group_address;
+}
+
+static const char *check_plain_port(const struct context *context, const char *value) {
+    if (is_number(value, context->own.port)) /* Redis 6 announces its TLS port under this name too */
+        return NULL;
+    return check_client_port(context, value, context->config->port, context->config->tls.port);
+}
+
+static const char *check_tls_port(const struct context *context, const char *value) {
+    return check_client_port(context, value, context->config->tls.port, context->config->port);
+}
+
+static const char *check_bus_port(const struct context *context, const char *value) {
+    return !context->is_member || is_number(value, context->own.group_port) ? NULL : use_group_address;
+}
+
+static const char *check_no_failover(const struct context *context, const char *value) {
+    (void)value;
+    return context->is_member
+               ? "any member can be elected leader and would then receive the clients; leave it out, "
+                 "and keep a server that must never lead out of the group"
+               : NULL;
+}
+
+static const char *check_priority(const struct context *context, const char *value) {
+    return is_number(value, 0) ? check_no_failover(context, value) : NULL;
+}
+
+/* ---- All rules ---- */
+
+static const struct {
+    const char *name;
+    rule_function *check;
+} rules[] = {
+    {"aof-load-truncated", check_truncated_log},
+    {"cluster-announce-bus-port", check_bus_port},
+    {"cluster-announce-client-ipv4", check_ip},
+    {"cluster-announce-client-ipv6", check_ip},
+    {"cluster-announce-client-port", check_plain_port},
+    {"cluster-announce-client-tls-port", check_tls_port},
+    {"cluster-announce-hostname", check_hostname},
+    {"cluster-announce-ip", check_ip},
+    {"cluster-announce-port", check_plain_port},
+    {"cluster-announce-tls-port", check_tls_port},
+    {"cluster-port", check_bus_listener},
+    {"cluster-preferred-endpoint-type", check_endpoint_type},
+    {"cluster-replica-no-failover", check_no_failover},
+    {"cluster-slave-no-failover", check_no_failover},
+    {"import-mode", check_import_mode},
+    {"min-replicas-to-write", check_min_replicas},
+    {"min-slaves-to-write", check_min_replicas},
+    {"replica-announce-ip", check_ip},
+    {"replica-announce-port", check_plain_port},
+    {"replica-priority", check_priority},
+    {"slave-announce-ip", check_ip},
+    {"slave-announce-port", check_plain_port},
+    {"slave-priority", check_priority},
+    {"socket-mark-id", check_socket_mark},
+};
+
+bool bzs_config_check_inert(const struct bzs_config *config, const struct bzs_config_place *otherwise) {
+    struct context context = {config, .is_member = config->group.address != NULL};
+    if (context.is_member)
+        (void)bzs_member_address_parse(config->group.address, &context.own);
+    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
+        const struct bzs_inert *setting = bzs_inert_find(rules[i].name);
+        const struct bzs_inert_use *use = &config->inert[setting - bzs_inert_settings];
+        const char *why = use->value != NULL ? rules[i].check(&context, use->value) : NULL;
+        if (why == NULL)
+            continue;
+        const struct bzs_config_place place = {.source = use->said_at, .error = otherwise->error};
+        bzs_config_refuse(&place, "'%s %.64s' is not supported: %s", setting->name, use->value, why);
+        if (!bzs_config_goes_on(&place))
+            return false;
+    }
+    return true;
+}
