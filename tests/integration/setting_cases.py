@@ -165,14 +165,15 @@ def case_check_config(program):
 
 
 def case_log_of_a_life(program):
-    """The log begins with what and where, names port and socket when it is ready, and says that the end was in order."""
+    """The log begins with the features and the place, names port and socket when ready, and says that the end was in order."""
     server = ServerProcess(program, "--dir", "DATA", "--threads", "2")
     try:
         place = "port %d and %s" % (server.port, server.socket)
         begin = ", process %d, directory %s, 2 threads, %s" % (server.process.pid, server.data, place)
         begin += " (a free port, since 'port' is 0; bind \"\" opens none)\n"
         expect("Ready to accept connections on " + place + "\n" in server.output, server.output)
-        expect(server.output.split("\n")[0] + "\n" == server.output[: server.output.index(begin)] + begin, server.output)
+        first, second = server.output.splitlines(keepends=True)[:2]
+        expect(" is starting, features: " in first and second.endswith(begin), server.output)
         expect(server.signal(signal.SIGTERM) == 0, "it ends")
         expect(server.said().endswith("stopped in order, everything is saved\n"), server.said())
     finally:
