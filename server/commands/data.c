@@ -149,8 +149,13 @@ static bool to_milliseconds(const struct bzs_call *call, unsigned how, int64_t *
             return false;
         *time *= 1000;
     }
-    if (*time > ((how & BZS_TIME_OF_FIELD) != 0 ? field_expire_max_ms : BLITZDB_EXPIRE_MAX_MS) - now)
-        return false;
+    int64_t latest = ((how & BZS_TIME_OF_FIELD) != 0 ? field_expire_max_ms : BLITZDB_EXPIRE_MAX_MS) - now;
+    if (*time > latest) {
+        if (call->session->worker->replay_ms == 0)
+            return false;
+        call->session->worker->replay_clamps++; /* a refusal would lose a key that Redis has accepted */
+        *time = latest;
+    }
     *time += replay;
     return true;
 }

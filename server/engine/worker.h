@@ -93,6 +93,7 @@ struct bzs_worker {
     int64_t unix_offset_ns;  /**< of Unix time to the other clock */
     int64_t lease_offset_ms; /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
     int64_t replay_ms;       /**< when a playback began, whose database knows no time; else 0 */
+    uint64_t replay_clamps;  /**< expiries that the playback has lowered to the limit */
     struct bzs_link waiting; /**< sessions whose last command waits */
     int64_t wait_until_ms;   /**< when the first of these is to be looked at; INT64_MAX: never */
     size_t input_size;       /**< of the input being run, if an errand may keep its memory; else 0 */

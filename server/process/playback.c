@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/decimal.h"
+#include "catalog/key_search.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
 #include "commands/streams/stream_id.h"
@@ -16,7 +17,6 @@
 #include "dispatch/run.h"
 #include "engine/server.h"
 #include "engine/worker.h"
-#include "protocol/resp.h"
 
 /* The first millisecond: 0 would be no time. */
 enum { STILL_MS = 1 };
@@ -26,7 +26,6 @@ struct bzs_playback {
     struct bzs_messages messages;
     struct bzs_server *server;
     struct bzs_worker worker;
-    struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_session session;
     bool has_config, has_messages, has_session;
@@ -73,7 +72,6 @@ static bool create_session(struct bzs_playback *replay) {
     worker->time_stands = true;
     worker->replay_ms = bzs_clock_ms(CLOCK_REALTIME);
     worker->now_ms = STILL_MS;
-    bzs_resp_init(&replay->parser);
     bzs_reply_init(&replay->reply);
     bzs_session_init(&replay->session, worker, &replay->reply, NULL);
     replay->has_session = true;
@@ -101,6 +99,24 @@ bool bzs_playback_knows(const char *name, size_t name_size) {
      * write. */
     return (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0 ||
            bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "xgroup") || bzs_slice_is(word, "function");
+}
+
+_Static_assert((int)BZS_PLAYBACK_RANGES_MAX >= BZS_KEY_SPECS_MAX, "each key specification gives a range");
+
+bool bzs_playback_find_keys(const struct bzs_slice *argv, size_t argc,
+                            struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX], size_t *count_out) {
+    const struct bzs_command *command = bzs_command_of_call(argv, argc);
+    if (command == NULL || !bzs_command_fits_arity(command, argc))
+        return false;
+    struct bzs_key_range found[BZS_KEY_SPECS_MAX];
+    *count_out = bzs_keys_find(command, argv, argc, found);
+    for (size_t i = 0; i < *count_out; i++) {
+        enum bzs_playback_use use = (found[i].flags & BZS_RO) != 0   ? BZS_PLAYBACK_READS
+                                    : (found[i].flags & BZS_OW) != 0 ? BZS_PLAYBACK_OVERWRITES
+                                                                     : BZS_PLAYBACK_UPDATES;
+        ranges_out[i] = (struct bzs_playback_keys){found[i].first, found[i].last, found[i].step, use};
+    }
+    return true;
 }
 
 /** Copies what follows the minus of an error, without the end of the line. */
@@ -135,19 +151,14 @@ static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc
     return status != BLITZDB_NO_MEMORY;
 }
 
-enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, char *command, size_t size,
-                                          char error_out[BZS_REPLAY_ERROR_SIZE]) {
+enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, const struct bzs_slice *argv,
+                                          size_t argc, char error_out[BZS_REPLAY_ERROR_SIZE]) {
     struct bzs_reply *reply = &replay->reply;
-    struct bzs_resp *parser = &replay->parser;
-    const struct bzs_resp_limits limits = {(size_t)replay->config.bulk_size_max, true};
     enum bzs_playback_result result = BZS_REPLAY_DONE;
-    size_t consumed;
-    if (bzs_resp_next(parser, command, size, &limits, &consumed) != BZS_RESP_COMMAND || parser->argc == 0)
-        return BZS_REPLAY_NO_MEMORY;
-    bzs_session_run(&replay->session, parser->argv, parser->argc);
-    bzs_account_close(&replay->session); /* the parser holds the arguments */
+    bzs_session_run(&replay->session, argv, argc);
+    bzs_account_close(&replay->session); /* the arguments are only borrowed */
     size_t answered = bzs_reply_pending(reply);
-    if (answered == 0 || reply->failed || !date_delivery(replay->session.db, parser->argv, parser->argc)) {
+    if (answered == 0 || reply->failed || !date_delivery(replay->session.db, argv, argc)) {
         result = BZS_REPLAY_NO_MEMORY;
     } else if (reply->data[reply->sent] == '-') {
         copy_error(reply->data + reply->sent, answered, error_out);
@@ -155,6 +166,10 @@ enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, char *com
     }
     bzs_reply_consume(reply, answered);
     return result;
+}
+
+uint64_t bzs_playback_clamped_expiries(const struct bzs_playback *replay) {
+    return replay->worker.replay_clamps;
 }
 
 blitzdb *bzs_playback_database(struct bzs_playback *replay) {
@@ -167,7 +182,6 @@ void bzs_playback_destroy(struct bzs_playback *replay) {
     if (replay->has_session) {
         bzs_session_deinit(&replay->session);
         bzs_reply_deinit(&replay->reply);
-        bzs_resp_deinit(&replay->parser);
         bzs_worker_deinit(&replay->worker);
         bzs_account_destroy(replay->worker.account);
     }

@@ -6,7 +6,7 @@
  * So every command means just what it means to the server. Time stands still at the beginning of 1970,
  * because nothing may expire while a log is replayed: a key whose time has passed since may have been given
  * more time by a later command. Only what counts from now (EXPIRE, SET with EX) counts from the moment when
- * the replay began. One thread.
+ * the replay began. An expiry beyond the limit is clamped, not refused. One thread.
  */
 #ifndef BLITZDB_SERVER_PLAYBACK_H
 #define BLITZDB_SERVER_PLAYBACK_H
@@ -14,6 +14,8 @@
 #include <stdbool.h>
 
 #include <blitzdb/blitzdb.h>
+
+#include "base/slice.h"
 
 struct bzs_playback;
 
@@ -32,9 +34,32 @@ struct bzs_playback *bzs_playback_create(void);
 /** Whether it is a command that writes, or SELECT; only those may be run. */
 bool bzs_playback_knows(const char *name, size_t name_size);
 
-/** Runs one whole command of the protocol, whose bytes are changed. */
-enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, char *command, size_t size,
-                                          char error_out[BZS_REPLAY_ERROR_SIZE]);
+/** How a command uses a key. */
+enum bzs_playback_use {
+    BZS_PLAYBACK_READS,
+    BZS_PLAYBACK_UPDATES,    /**< the new value depends on the old one */
+    BZS_PLAYBACK_OVERWRITES, /**< the new value does not depend on the old one */
+    BZS_PLAYBACK_MAY_UPDATE, /**< it is not known whether the argument is a key */
+};
+
+/** Arguments of a command that are keys. */
+struct bzs_playback_keys {
+    size_t first, last, step;
+    enum bzs_playback_use use;
+};
+
+enum { BZS_PLAYBACK_RANGES_MAX = 4 };
+
+/** Finds the keys of a command. Returns false if the server has no such command with so many arguments. */
+bool bzs_playback_find_keys(const struct bzs_slice *argv, size_t argc,
+                            struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX], size_t *count_out);
+
+/** Runs one command. */
+enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, const struct bzs_slice *argv,
+                                          size_t argc, char error_out[BZS_REPLAY_ERROR_SIZE]);
+
+/** Returns the number of commands so far whose expiry was clamped. */
+uint64_t bzs_playback_clamped_expiries(const struct bzs_playback *replay);
 
 /** The database, which belongs to the replay. */
 blitzdb *bzs_playback_database(struct bzs_playback *replay);

@@ -29,6 +29,7 @@ from server_process import ServerProcess  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
 import transfer_streams  # noqa: E402
+import transfer_whole  # noqa: E402
 from transfer_data import contents, digest, fill, same, write_history  # noqa: E402
 from wire import client_of, encode, expect  # noqa: E402
 
@@ -261,7 +262,6 @@ def interrupted(place):
     """SIGINT ends a run in order: status 130, the state is there, and the same command goes on."""
     source = place.redis()
     fill(source, 20000, place.options.seed)
-    client_of(source).ask("SET", "late", "x", "PXAT", 1 << 48)
     words = ("import", "--from", "unix://" + source.socket, "--dir", "target")
     process = start_and_wait(place, "blitzdb-import.state", remover(place, "target"), *words)
     process.send_signal(signal.SIGINT)
@@ -277,9 +277,12 @@ def interrupted(place):
     expect("holds none of the keys that an earlier run has put there" in place.said, place.said)
     shutil.rmtree(place.path("target"))
     os.rename(place.path("moved"), place.path("target"))
+    with open(place.path("blitzdb-import.state"), "r+b") as state:  # as if the first run had left a key out
+        text = state.read().rpartition(b"crc32c ")[0].replace(b"\nleft-out 0\n", b"\nleft-out 1\n")
+        state.seek(0)
+        state.write(text + b"crc32c %08x\n" % transfer_hard.crc32c(text))
     place.run(3, *words)
-    expect("1 x expiry more than" in place.said or "1 x left out before the interruption" in place.said, place.said)
-    client_of(source).ask("DEL", "late")
+    expect("1 x left out before the interruption" in place.said, place.said)
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
 
 
@@ -457,14 +460,6 @@ def chosen_keys(place):
     for keyspace in (0, 3):
         client.ask("SELECT", keyspace)
         client.ask("MSET", "user:1", "x", "user:2", "y", "other", "z")
-    for name, size in (("small", 1), ("large", 1 << 19)):
-        client.ask("RPUSH", name, "x" * size)
-        client.ask("PEXPIREAT", name, 1 << 48)
-    client.ask("SET", "late", "x", "PXAT", 1 << 48)
-    target = place.blitzdb("--dir", "DATA")
-    place.run(3, "import", "--from", "unix://" + source.socket, "-s", target.socket, "--no-state")
-    expect("3 x expiry that the server refuses" in place.said and len(contents(target)) == 6, place.said)
-    client.ask("DEL", "late")
     place.run(0, "dump", "-s", source.socket, "-o", "all.dump")
     place.run(0, "dump", "-s", source.socket, "-n", 0, "--pattern", "user:*", "-o", "few.dump")
     lines = place.run(0, "export", "--dump", "few.dump", "--quiet").decode().splitlines()
@@ -736,7 +731,7 @@ def main():
     options.is_loud = options.keys != 20000
     if shutil.which(options.redis) is None:
         return 77
-    cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES
+    cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES + transfer_whole.CASES
     if redis_release(options.redis) >= (8, 0):
         cases.append(transfer_hard.unknown_type)
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]

@@ -30,6 +30,7 @@ add_library(
     rdb_source.c
     aof_reader.c
     aof_command.c
+    aof_damage.c
     aof_files.c
     aof_source.c
     copy.c

@@ -1,127 +1,125 @@
 #include "aof_command.h"
 
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
+#include <limits.h>
 
-bool bzx_aof_argument_is(const struct bzx_aof_reader *reader, size_t index, const char *word) {
-    size_t size = 0;
-    const char *text = bzx_aof_reader_argument(reader, index, &size);
-    return size == strlen(word) && strncasecmp(text, word, size) == 0;
-}
+#include "base/decimal.h"
 
-/* Whether an argument is one of these words; the last one is NULL. */
-static bool is_one_of(const struct bzx_aof_reader *reader, size_t index, const char *const words[]) {
-    while (*words != NULL && !bzx_aof_argument_is(reader, index, *words))
-        words++;
-    return *words != NULL;
-}
-
-unsigned long bzx_aof_number_at(const struct bzx_aof_reader *reader, size_t index) {
-    char text[8] = "";
-    size_t size = 0;
-    const char *argument = bzx_aof_reader_argument(reader, index, &size);
-    memcpy(text, argument, size < sizeof text ? size : sizeof text - 1);
-    return strtoul(text, NULL, 10);
-}
-
-/* ---- Keys that are replaced ---- */
-
-/* The last argument that follows a word, which stands at `from` or behind it; 0: none. */
-static size_t index_behind(const struct bzx_aof_reader *reader, const char *word, size_t from) {
-    for (size_t i = reader->argc - 1; i > from; i--)
-        if (bzx_aof_argument_is(reader, i - 1, word))
+size_t bzx_aof_find_option(struct bzx_aof_command command, size_t from, const char *words) {
+    for (size_t i = from; i < command.argc; i++)
+        if (bzs_slice_is_among(command.argv[i], words))
             return i;
     return 0;
 }
 
-static bool are_equal(const struct bzx_aof_reader *reader, size_t index, size_t other) {
-    size_t size = 0, other_size = 0;
-    const char *text = bzx_aof_reader_argument(reader, index, &size);
-    const char *other_text = bzx_aof_reader_argument(reader, other, &other_size);
-    return size == other_size && memcmp(text, other_text, size) == 0;
+unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index) {
+    int64_t number = 0;
+    bool is_number = index < command.argc && bzs_parse_integer(command.argv[index], &number);
+    return is_number && number >= 0 && number < UINT_MAX ? (unsigned)number : UINT_MAX;
 }
 
-/* COPY source target [DB keyspace] [REPLACE] */
-static struct bzx_aof_replaced find_target_of_copy(const struct bzx_aof_reader *reader,
-                                                   unsigned long keyspace) {
-    size_t argc = reader->argc, at = index_behind(reader, "DB", 3);
-    struct bzx_aof_replaced target = {0, at > 0 ? bzx_aof_number_at(reader, at) : keyspace};
-    bool replaces = argc > 3 && (bzx_aof_argument_is(reader, 3, "REPLACE") ||
-                                 bzx_aof_argument_is(reader, argc - 1, "REPLACE"));
-    if (replaces && (target.keyspace != keyspace || !are_equal(reader, 1, 2)))
-        target.index = 2;
-    return target;
+/* ---- Keys ---- */
+
+/** The keys of commands that this server lacks. The first row that matches counts. */
+static const struct foreign {
+    const char *names; /* or the part of a name before its dot */
+    size_t first, last, step;
+} foreign_commands[] = {
+    {"JSON.MSET TS.MADD", 1, SIZE_MAX, 3},
+    {"TS.CREATERULE TS.DELETERULE", 1, 2, 1},
+    {"FT.SUGADD FT.SUGDEL", 1, 1, 1},
+    {"FT.ADD FT.SAFEADD FT.DEL", 2, 2, 1},
+    /* XCFGSET and XIDMPRECORD only change what a stream remembers of its producers, which no import keeps. */
+    {"FT _FT SEARCH XCFGSET XIDMPRECORD TRIMSLOTS SFLUSH", 0, 0, 0},
+    {"JSON TS BF CF CMS TOPK TDIGEST VADD VREM VSETATTR INCREX XNACK", 1, 1, 1},
+    {"ARDEL ARDELRANGE ARINSERT ARMSET ARRING ARSEEK ARSET", 1, 1, 1},
+};
+
+static const struct foreign *find_foreign(struct bzs_slice name) {
+    const char *dot = memchr(name.data, '.', name.size);
+    struct bzs_slice module = {name.data, dot != NULL ? (size_t)(dot - name.data) : name.size};
+    for (size_t i = 0; i < sizeof foreign_commands / sizeof foreign_commands[0]; i++)
+        if (bzs_slice_is_among(name, foreign_commands[i].names) ||
+            bzs_slice_is_among(module, foreign_commands[i].names))
+            return &foreign_commands[i];
+    return NULL;
 }
 
-struct bzx_aof_replaced bzx_aof_find_replaced(const struct bzx_aof_reader *reader, unsigned long keyspace) {
-    if (bzx_aof_argument_is(reader, 0, "COPY"))
-        return find_target_of_copy(reader, keyspace);
-    bool renames = bzx_aof_argument_is(reader, 0, "RENAME") && reader->argc == 3 && !are_equal(reader, 1, 2);
-    return (struct bzx_aof_replaced){renames ? 2 : 0, keyspace};
+/** Returns the number of ranges that it wrote: 0 if the range is empty, else 1. */
+static size_t put_range(struct bzx_aof_command command, struct bzs_playback_keys range,
+                        struct bzs_playback_keys *range_out) {
+    range.last = range.last < command.argc ? range.last : command.argc - 1;
+    if (range.first == 0 || range.first > range.last)
+        return 0;
+    *range_out = range;
+    return 1;
 }
 
-size_t bzx_aof_find_changed(const struct bzx_aof_reader *reader) {
-    /* Writers that may be refused, for a new option or a late expiry, by where their key stands. */
-    static const char *const first[] = {"PFADD",       "PFMERGE",  "SET",    "SETEX",    "PSETEX",
-                                        "SETNX",       "GETSET",   "APPEND", "INCR",     "INCRBY",
-                                        "DECR",        "DECRBY",   "SETBIT", "SETRANGE", "GETDEL",
-                                        "INCRBYFLOAT", "BITFIELD", "HSETEX", "ZADD",     NULL};
-    size_t size = 0;
-    const char *name = bzx_aof_reader_argument(reader, 0, &size);
-    bool stores = size >= 5 && strncasecmp(name + size - 5, "STORE", 5) == 0; /* RESTORE, ZUNIONSTORE, ... */
-    size_t index = stores || is_one_of(reader, 0, first)     ? 1
-                   : bzx_aof_argument_is(reader, 0, "BITOP") ? 2
-                                                             : 0;
-    return index < reader->argc ? index : 0;
+size_t bzx_aof_find_keys(struct bzx_aof_command command,
+                         struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX]) {
+    struct bzs_playback_keys rest = {2, SIZE_MAX, 1, BZS_PLAYBACK_MAY_UPDATE};
+    size_t count = 0;
+    if (bzs_playback_find_keys(command.argv, command.argc, ranges_out, &count)) {
+        rest.first = bzx_aof_is(command, "EVAL EVALSHA FCALL") ? 3 : 0; /* a script may take keys from ARGV */
+        return count + put_range(command, rest, ranges_out + count);
+    }
+    const struct foreign *row = find_foreign(command.argv[0]);
+    if (row != NULL)
+        return put_range(command,
+                         (struct bzs_playback_keys){row->first, row->last, row->step, BZS_PLAYBACK_UPDATES},
+                         ranges_out);
+    count = put_range(command, (struct bzs_playback_keys){1, 1, 1, BZS_PLAYBACK_UPDATES}, ranges_out);
+    return count + put_range(command, rest, ranges_out + count);
 }
 
 /* ---- Commands of newer servers ---- */
 
+size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc) {
+    for (size_t i = 2; i + 3 < argc && bzs_slice_is(argv[0], "XADD"); i++) {
+        size_t count = bzs_slice_is(argv[i], "IDMP") ? 3 : bzs_slice_is(argv[i], "IDMPAUTO") ? 2 : 0;
+        if (count > 0) {
+            memmove(argv + i, argv + i + count, (argc - i - count) * sizeof *argv);
+            return argc - count;
+        }
+        bool is_threshold = i > 2 && bzs_slice_is_among(argv[i - 1], "MINID = ~");
+        if (!is_threshold && memchr(argv[i].data, '-', argv[i].size) != NULL)
+            break; /* this is the id, and fields follow */
+    }
+    return argc;
+}
+
+#define COMPARISONS "IFEQ IFNE IFDEQ IFDNE"
+
 /* SET with the key and value that stand at `key`, and the options from `option` on, but for those that only
  * decide whether it takes effect. */
-static size_t translate_set(const struct bzx_aof_reader *reader, size_t key, size_t option,
+static size_t translate_set(struct bzx_aof_command command, size_t key, size_t option,
                             struct bzs_slice words[BZX_AOF_WORDS_MAX]) {
-    static const char *const comparisons[] = {"IFEQ", "IFNE", "IFDEQ", "IFDNE", NULL};
-    static const char *const conditions[] = {"NX", "XX", "GET", NULL};
     size_t count = 0;
-    words[count++] = (struct bzs_slice){"SET", 3};
-    for (size_t i = key; i < key + 2; i++, count++)
-        words[count].data = bzx_aof_reader_argument(reader, i, &words[count].size);
-    for (size_t i = option; i < reader->argc && count < BZX_AOF_WORDS_MAX; i++) {
-        if (is_one_of(reader, i, comparisons)) {
+    words[count++] = bzs_slice_of("SET");
+    words[count++] = command.argv[key];
+    words[count++] = command.argv[key + 1];
+    for (size_t i = option; i < command.argc && count < BZX_AOF_WORDS_MAX; i++)
+        if (bzs_slice_is_among(command.argv[i], COMPARISONS))
             i++;
-        } else if (!is_one_of(reader, i, conditions)) {
-            words[count].data = bzx_aof_reader_argument(reader, i, &words[count].size);
-            count++;
-        }
-    }
+        else if (!bzs_slice_is_among(command.argv[i], "NX XX GET"))
+            words[count++] = command.argv[i];
     return count;
 }
 
-/* Whether SET has a condition that newer servers know: IFEQ, IFNE, ... */
-static bool has_comparison(const struct bzx_aof_reader *reader) {
-    size_t size = 0;
-    for (size_t i = 3; i + 1 < reader->argc; i++)
-        if (strncasecmp(bzx_aof_reader_argument(reader, i, &size), "IF", 2) == 0)
-            return true;
-    return false;
-}
-
-size_t bzx_aof_translate(const struct bzx_aof_reader *reader, size_t part,
+size_t bzx_aof_translate(struct bzx_aof_command command, size_t part,
                          struct bzs_slice words_out[BZX_AOF_WORDS_MAX]) {
-    size_t argc = reader->argc;
-    if (argc > 4 && part == 0 && bzx_aof_argument_is(reader, 0, "SET") && has_comparison(reader))
-        return translate_set(reader, 1, 3, words_out);
-    if (argc > 3 && bzx_aof_argument_is(reader, 0, "MSETEX")) {
-        size_t keys = bzx_aof_number_at(reader, 1);
-        return part < keys && 2 + 2 * keys <= argc
-                   ? translate_set(reader, 2 + 2 * part, 2 + 2 * keys, words_out)
+    size_t argc = command.argc;
+    if (argc > 4 && part == 0 && bzx_aof_is(command, "SET") &&
+        bzx_aof_find_option(command, 3, COMPARISONS) > 0)
+        return translate_set(command, 1, 3, words_out);
+    if (argc > 3 && bzx_aof_is(command, "MSETEX")) {
+        size_t keys = bzx_aof_number_at(command, 1);
+        return part < keys && keys <= (argc - 2) / 2
+                   ? translate_set(command, 2 + 2 * part, 2 + 2 * keys, words_out)
                    : 0;
     }
-    if (argc < 2 || part > 0 || !is_one_of(reader, 0, (const char *const[]){"DELEX", "DELIFEQ", NULL}))
+    if (argc < 2 || part > 0 || !bzx_aof_is(command, "DELEX DELIFEQ"))
         return 0;
-    words_out[0] = (struct bzs_slice){"DEL", 3};
-    words_out[1].data = bzx_aof_reader_argument(reader, 1, &words_out[1].size);
+    words_out[0] = bzs_slice_of("DEL");
+    words_out[1] = command.argv[1];
     return 2;
 }

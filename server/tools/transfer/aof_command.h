@@ -1,36 +1,39 @@
 /**
  * @file
- * @brief What a command in a log of Redis did to keys, also where this server cannot do it again.
+ * @brief Tells which keys a command in a log of Redis used, also if this server cannot run the command.
  *
- * A command stands in a log only if it took effect. So a condition in it was met, and the key that it wrote
- * no longer holds what it held before, whether or not the command is known here. Commands are as Redis 8.8
- * and Valkey 9.1 log them.
- *
- * Functions of the command that the reader has read last.
+ * A command is in a log only if it took effect, so any condition in it was met. Commands are as Redis 8.8 and
+ * Valkey 9.1 log them.
  */
 #ifndef BLITZDB_TRANSFER_AOF_COMMAND_H
 #define BLITZDB_TRANSFER_AOF_COMMAND_H
 
-#include "aof_reader.h"
 #include "base/slice.h"
+#include "process/playback.h"
 
-/** A key that a command replaces, whatever it held. */
-struct bzx_aof_replaced {
-    size_t index; /**< of the argument; 0: none */
-    unsigned long keyspace;
+/** A command with at least its name. The arguments are borrowed. */
+struct bzx_aof_command {
+    const struct bzs_slice *argv;
+    size_t argc;
 };
 
-/** Whether an argument is this word, in capital letters or not. */
-bool bzx_aof_argument_is(const struct bzx_aof_reader *reader, size_t index, const char *word);
+/** Returns true if the name of the command is one of these words, which are separated by blanks. */
+static inline bool bzx_aof_is(struct bzx_aof_command command, const char *names) {
+    return bzs_slice_is_among(command.argv[0], names);
+}
 
-/** The number that an argument begins with. */
-unsigned long bzx_aof_number_at(const struct bzx_aof_reader *reader, size_t index);
+/** Returns the index of the first argument at or after `from` that is one of these words, or 0. */
+size_t bzx_aof_find_option(struct bzx_aof_command command, size_t from, const char *words);
 
-/** What COPY or RENAME replaced; `keyspace` is that of the last SELECT. */
-struct bzx_aof_replaced bzx_aof_find_replaced(const struct bzx_aof_reader *reader, unsigned long keyspace);
+/** Returns the number in an argument, or UINT_MAX if the argument is missing or is no such number. */
+unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index);
 
-/** The argument that is the key which the command changed; 0: none that is kept here. */
-size_t bzx_aof_find_changed(const struct bzx_aof_reader *reader);
+/** Finds the keys of any command, and returns the number of ranges. No range goes beyond the arguments. */
+size_t bzx_aof_find_keys(struct bzx_aof_command command,
+                         struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX]);
+
+/** Removes the options IDMP and IDMPAUTO from an XADD, and returns the new number of arguments. */
+size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc);
 
 /** Most words of a translated command. */
 enum { BZX_AOF_WORDS_MAX = 8 };
@@ -41,7 +44,7 @@ enum { BZX_AOF_WORDS_MAX = 8 };
  * @param[out] words_out its words, valid as long as the arguments
  * @return their number; 0: there is no such part. Without part 0 the command is to be taken as it stands.
  */
-size_t bzx_aof_translate(const struct bzx_aof_reader *reader, size_t part,
+size_t bzx_aof_translate(struct bzx_aof_command command, size_t part,
                          struct bzs_slice words_out[BZX_AOF_WORDS_MAX]);
 
 #endif

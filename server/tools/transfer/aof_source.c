@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#include "aof_command.h"
+#include "aof_damage.h"
 #include "aof_files.h"
+#include "aof_reader.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
 #include "process/playback.h"
@@ -17,6 +17,7 @@
 /* A replay that is going on. */
 struct replay {
     struct bzs_playback *engine;
+    struct bzx_damage *damage;
     struct bzx_aof_reader reader;
     struct bzx_tally *tally;
     struct bzx_progress *progress;
@@ -24,170 +25,95 @@ struct replay {
     uint64_t bytes_before;        /* in the files before the current one */
     bool in_transaction;          /* MULTI was read, EXEC was not */
     uint64_t transaction_begin;   /* where in the file */
-    struct bzx_byte_buffer queue; /* its commands: each a struct queued and the bytes */
-    struct bzx_byte_buffer key;   /* that the running command changes */
-    unsigned long keyspace;       /* of the last SELECT */
+    struct bzx_byte_buffer queue; /* its commands, as they are in the file */
+    struct bzx_byte_buffer argv;  /* the slices of the running command */
 };
 
-/* A command that waits for EXEC. */
-struct queued {
-    size_t size;
-    struct bzx_aof_argument key;    /* the key that it changes; empty: none that is known */
-    char name[BZX_TALLY_NAME_SIZE]; /* empty: not a command of the log */
-};
-
-static struct queued describe(const struct bzx_aof_reader *reader) {
-    struct queued command = {reader->bytes.size, {0, 0}, ""};
-    size_t size = 0, key = bzx_aof_find_changed(reader);
-    const char *name = bzx_aof_reader_argument(reader, 0, &size);
-    int shown = size < 24 ? (int)size : 24;
-    (void)snprintf(command.name, sizeof command.name, "command %.*s", shown, name);
-    for (char *at = command.name; *at != '\0'; at++)
+/* Counts a command that is unknown or was refused, and marks the keys that it wrote. */
+static void leave_out(struct replay *replay, struct bzx_aof_command command, const char *remark) {
+    char name[BZX_TALLY_NAME_SIZE];
+    int shown = command.argv[0].size < 21 ? (int)command.argv[0].size : 21;
+    (void)snprintf(name, sizeof name, "command %.*s%s", shown, command.argv[0].data, remark);
+    for (char *at = name; *at != '\0'; at++)
         if (*at < ' ' || *at > '~')
             *at = '?';
-    if (key > 0)
-        memcpy(&command.key, reader->argv.data + key * sizeof command.key, sizeof command.key);
-    return command;
-}
-
-/* Deletes the key that a refused command would have changed: it does not hold what it held in Redis. */
-static bool forget_key(struct replay *replay, struct bzx_failure *failure) {
-    char error[BZS_REPLAY_ERROR_SIZE];
-    struct bzx_byte_buffer command = {NULL, 0, 0};
-    const struct bzs_slice words[] = {{"DEL", 3}, {(char *)replay->key.data, replay->key.size}};
-    bool is_done =
-        bzx_command_encode(&command, words, 2) &&
-        bzs_playback_run(replay->engine, (char *)command.data, command.size, error) != BZS_REPLAY_NO_MEMORY;
-    bzx_byte_buffer_deinit(&command);
-    return is_done || bzx_fail_memory(failure);
-}
-
-static bool run(struct replay *replay, const struct queued *command, uint8_t *bytes,
-                struct bzx_failure *failure) {
-    char error[BZS_REPLAY_ERROR_SIZE] = "no memory";
-    replay->outcome->commands += *command->name != '\0';
-    replay->key.size = 0; /* a copy, because running changes the bytes */
-    if (!bzx_byte_buffer_append(&replay->key, bytes + command->key.begin, command->key.size))
-        return bzx_fail_memory(failure);
-    enum bzs_playback_result result = bzs_playback_run(replay->engine, (char *)bytes, command->size, error);
-    if (result == BZS_REPLAY_DONE)
-        return true;
-    /* Behind a SELECT that did not work the keys would go to the wrong place. */
-    if (result == BZS_REPLAY_NO_MEMORY || strcasecmp(command->name, "command SELECT") == 0)
-        return bzx_fail(failure, BZX_EXIT_FAILED, "%s: offset %" PRIu64 ": %s: %s", replay->reader.in->name,
-                        replay->reader.begin, command->name, error);
-    char name[BZX_TALLY_NAME_SIZE];
-    (void)snprintf(name, sizeof name, "%.26s (refused)", command->name);
     bzx_tally_skip(replay->tally, name, 1);
-    return replay->key.size == 0 || forget_key(replay, failure);
+    bzx_damage_spread(replay->damage, command);
 }
 
-static bool run_queue(struct replay *replay, struct bzx_failure *failure) {
-    enum { KEEP_MAX = 1 << 20 };
-    for (size_t at = 0; at < replay->queue.size;) {
-        struct queued command;
-        memcpy(&command, replay->queue.data + at, sizeof command);
-        at += sizeof command;
-        if (!run(replay, &command, replay->queue.data + at, failure))
-            return false;
-        at += command.size;
+/* Runs a command that this server knows, unless it depends on a damaged key. */
+static bool run(struct replay *replay, struct bzx_aof_command command, struct bzx_failure *failure) {
+    char error[BZS_REPLAY_ERROR_SIZE];
+    if (!bzx_damage_admit(replay->damage, command)) {
+        leave_out(replay, command, " (refused)");
+        return true;
     }
+    enum bzs_playback_result result = bzs_playback_run(replay->engine, command.argv, command.argc, error);
+    replay->outcome->commands++;
+    if (result == BZS_REPLAY_NO_MEMORY)
+        return bzx_fail_memory(failure);
+    /* Without one of these commands, keys would end up in the wrong keyspace or come back. */
+    if (result == BZS_REPLAY_REFUSED && bzx_aof_is(command, "SELECT SWAPDB FLUSHDB FLUSHALL"))
+        return bzx_fail(failure, BZX_EXIT_FAILED, "%s: offset %" PRIu64 ": command %.*s: %s",
+                        replay->reader.in->name, replay->reader.begin, (int)command.argv[0].size,
+                        command.argv[0].data, error);
+    if (result == BZS_REPLAY_REFUSED)
+        leave_out(replay, command, " (refused)");
+    else if (bzs_slice_is(command.argv[0], "SELECT"))
+        replay->damage->keyspace = bzx_aof_number_at(command, 1);
+    return true;
+}
+
+/* Runs, translates or leaves out the command that a reader has read last. */
+static bool apply(struct replay *replay, const struct bzx_aof_reader *reader, struct bzx_failure *failure) {
+    struct bzs_slice *argv = (void *)bzx_byte_buffer_room(&replay->argv, reader->argc * sizeof *argv);
+    if (argv == NULL)
+        return bzx_fail_memory(failure);
+    for (size_t i = 0; i < reader->argc; i++)
+        argv[i].data = bzx_aof_reader_argument(reader, i, &argv[i].size);
+    const struct bzx_aof_command command = {argv, bzx_aof_drop_producer(argv, reader->argc)};
+    struct bzs_slice words[BZX_AOF_WORDS_MAX];
+    size_t parts = 0;
+    for (size_t count; (count = bzx_aof_translate(command, parts, words)) > 0; parts++)
+        if (!run(replay, (struct bzx_aof_command){words, count}, failure))
+            return false;
+    if (parts == 0 && !bzs_playback_knows(argv[0].data, argv[0].size))
+        leave_out(replay, command, "");
+    else if (parts == 0 && !run(replay, command, failure))
+        return false;
+    return !replay->damage->has_failed || bzx_fail_memory(failure);
+}
+
+static bool apply_transaction(struct replay *replay, struct bzx_failure *failure) {
+    enum { KEEP_MAX = 1 << 20 };
+    struct bzx_file_in in;
+    struct bzx_aof_reader reader;
+    bzx_file_in_memory(&in, replay->queue.data, replay->queue.size);
+    bzx_aof_reader_begin(&reader, &in);
+    bool goes_on = replay->queue.size > 0;
+    while (goes_on && bzx_aof_reader_next(&reader, failure) == BZX_AOF_COMMAND)
+        goes_on = apply(replay, &reader, failure);
+    bzx_aof_reader_deinit(&reader);
     bzx_byte_buffer_clear(&replay->queue, KEEP_MAX);
     replay->in_transaction = false;
-    return true;
-}
-
-/* Adds a command of our own; `name` is that of a command of the log for which it stands, or empty. */
-static bool enqueue_own(struct replay *replay, const char *name, const struct bzs_slice words[],
-                        size_t count) {
-    struct queued command = {0, {0, 0}, ""};
-    size_t at = replay->queue.size;
-    (void)snprintf(command.name, sizeof command.name, "%s", name);
-    if (!bzx_byte_buffer_append(&replay->queue, &command, sizeof command) ||
-        !bzx_command_encode(&replay->queue, words, count))
-        return false;
-    command.size = replay->queue.size - at - sizeof command;
-    memcpy(replay->queue.data + at, &command, sizeof command);
-    return true;
-}
-
-static bool enqueue_select(struct replay *replay, unsigned long keyspace) {
-    char number[24];
-    int size = snprintf(number, sizeof number, "%lu", keyspace);
-    return enqueue_own(replay, "", (struct bzs_slice[]){{"SELECT", 6}, {number, (size_t)size}}, 2);
-}
-
-/* Adds the deletion of the key that is an argument. */
-static bool enqueue_delete(struct replay *replay, size_t index) {
-    struct bzs_slice words[] = {{"DEL", 3}, {"", 0}};
-    words[1].data = bzx_aof_reader_argument(&replay->reader, index, &words[1].size);
-    return enqueue_own(replay, "", words, 2);
-}
-
-/* What was added runs now, or with its transaction. */
-static bool run_added(struct replay *replay, bool is_added, struct bzx_failure *failure) {
-    if (!is_added)
-        return bzx_fail_memory(failure);
-    return replay->in_transaction || run_queue(replay, failure);
-}
-
-/* What stands in a log took effect: the key that it replaced is gone, although the command finds nothing
- * where Redis had a type of a module. */
-static bool delete_replaced(struct replay *replay, struct bzx_failure *failure) {
-    struct bzx_aof_replaced found = bzx_aof_find_replaced(&replay->reader, replay->keyspace);
-    if (found.index == 0 || found.keyspace >= BLITZDB_KEYSPACES)
-        return true;
-    bool is_elsewhere = found.keyspace != replay->keyspace;
-    bool is_added = (!is_elsewhere || enqueue_select(replay, found.keyspace)) &&
-                    enqueue_delete(replay, found.index) &&
-                    (!is_elsewhere || enqueue_select(replay, replay->keyspace));
-    return run_added(replay, is_added, failure);
-}
-
-/* A command that only newer servers have, in the words of this one. */
-static bool take_translated(struct replay *replay, bool *is_taken_out, struct bzx_failure *failure) {
-    struct bzs_slice words[BZX_AOF_WORDS_MAX];
-    bool is_added = true;
-    size_t parts = 0;
-    for (size_t count; is_added && (count = bzx_aof_translate(&replay->reader, parts, words)) > 0; parts++)
-        is_added = enqueue_own(replay, "command of a newer server", words, count);
-    *is_taken_out = parts > 0;
-    return parts == 0 || run_added(replay, is_added, failure);
-}
-
-/* A command that is not known here is counted, and a key that it changed is gone. */
-static bool leave_out(struct replay *replay, const struct queued *command, struct bzx_failure *failure) {
-    size_t changed = bzx_aof_find_changed(&replay->reader);
-    bzx_tally_skip(replay->tally, command->name, 1);
-    return changed == 0 || run_added(replay, enqueue_delete(replay, changed), failure);
+    return failure->exit == BZX_EXIT_OK;
 }
 
 /* Does what the command that was just read asks for. */
 static bool take_command(struct replay *replay, struct bzx_failure *failure) {
     struct bzx_aof_reader *reader = &replay->reader;
-    bool is_taken = false;
-    if (bzx_aof_argument_is(reader, 0, "MULTI")) {
+    struct bzs_slice name;
+    name.data = bzx_aof_reader_argument(reader, 0, &name.size);
+    if (bzs_slice_is(name, "MULTI")) {
         replay->in_transaction = true;
         replay->transaction_begin = reader->begin;
         return true;
     }
-    if (bzx_aof_argument_is(reader, 0, "EXEC"))
-        return run_queue(replay, failure);
-    if (bzx_aof_argument_is(reader, 0, "SELECT") && reader->argc == 2)
-        replay->keyspace = bzx_aof_number_at(reader, 1);
-    if (!delete_replaced(replay, failure) || !take_translated(replay, &is_taken, failure))
-        return false;
-    if (is_taken)
-        return true;
-    struct queued command = describe(reader);
-    size_t size = 0;
-    const char *name = bzx_aof_reader_argument(reader, 0, &size);
-    if (!bzs_playback_knows(name, size))
-        return leave_out(replay, &command, failure);
+    if (bzs_slice_is(name, "EXEC"))
+        return apply_transaction(replay, failure);
     if (!replay->in_transaction)
-        return run(replay, &command, reader->bytes.data, failure);
-    return (bzx_byte_buffer_append(&replay->queue, &command, sizeof command) &&
-            bzx_byte_buffer_append(&replay->queue, reader->bytes.data, command.size)) ||
+        return apply(replay, reader, failure);
+    return bzx_byte_buffer_append(&replay->queue, reader->bytes.data, reader->bytes.size) ||
            bzx_fail_memory(failure);
 }
 
@@ -204,7 +130,10 @@ static bool take_truncated(struct replay *replay, bool is_last, struct bzx_failu
 /* Loads the RDB with which a file may begin. */
 static bool load_preamble(struct replay *replay, struct bzx_file_in *in, struct bzx_failure *failure) {
     const struct bzx_store store = {bzs_playback_database(replay->engine), in->name, false, replay->tally};
-    struct bzx_rdb_reader reader = {.in = in, .tally = replay->tally, .choice = {-1, NULL}};
+    struct bzx_rdb_reader reader = {.in = in,
+                                    .tally = replay->tally,
+                                    .choice = {-1, NULL},
+                                    .placeholder = {replay->damage->marker, sizeof replay->damage->marker}};
     struct bzx_entry entry;
     int first = 0;
     bool goes_on = bzx_file_in_peek(in, &first, failure) && bzx_rdb_may_begin_with(first) &&
@@ -212,6 +141,7 @@ static bool load_preamble(struct replay *replay, struct bzx_file_in *in, struct 
     while (goes_on && bzx_rdb_reader_next(&reader, &entry, failure) == BZX_STEP_ENTRY)
         goes_on = bzt_interrupted() ? bzx_fail_stopped(failure)
                                     : bzx_database_store(&store, &entry, failure) != BZX_STORED_FAILED;
+    replay->damage->has_gaps |= reader.has_placed;
     bzx_rdb_reader_deinit(&reader);
     return failure->exit == BZX_EXIT_OK;
 }
@@ -243,12 +173,38 @@ struct aof_source {
     struct bzx_source source;
     struct bzs_playback *engine;
     struct bzx_source *inner;
+    struct bzx_damage damage;
+    struct bzx_progress *progress;
 };
+
+/* Names a damaged key on standard error, in the notation of JSON lines. Its cause has been counted. */
+static bool report_damaged(struct aof_source *self, const struct bzx_entry *entry,
+                           struct bzx_failure *failure) {
+    struct bzx_byte_buffer key = {NULL, 0, 0};
+    bool is_encoded = bzx_json_member_encode(&key, "key", entry->key, entry->key_size) &&
+                      bzx_byte_buffer_append(&key, "", 1);
+    progress_line_clear(&self->progress->line);
+    if (is_encoded)
+        (void)fprintf(stderr, "left out: key that cannot be rebuilt in full: {\"keyspace\":%u,%s}\n",
+                      entry->keyspace, (const char *)key.data);
+    bzx_byte_buffer_deinit(&key);
+    return is_encoded || bzx_fail_memory(failure);
+}
 
 static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out,
                           struct bzx_failure *failure) {
-    struct bzx_source *inner = ((struct aof_source *)source)->inner;
-    return inner->next(inner, entry_out, failure);
+    struct aof_source *self = (struct aof_source *)source;
+    for (;;) {
+        enum bzx_step step = self->inner->next(self->inner, entry_out, failure);
+        if (step != BZX_STEP_ENTRY || entry_out->type != BLITZDB_TYPE_STRING)
+            return step;
+        enum bzx_key_state state =
+            bzx_damage_state_of(&self->damage, entry_out->value, entry_out->value_size);
+        if (state == BZX_KEY_WHOLE)
+            return step;
+        if (state == BZX_KEY_DAMAGED && !report_damaged(self, entry_out, failure))
+            return BZX_STEP_FAILED;
+    }
 }
 
 static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
@@ -264,22 +220,26 @@ static void close_source(struct bzx_source *source) {
     free(self);
 }
 
-static bool replay_all(struct aof_source *self, const char *path, struct replay *replay,
+static bool replay_all(struct aof_source *self, const char *path, struct bzx_aof_outcome *outcome,
                        struct bzx_failure *failure) {
+    struct replay replay = {.engine = self->engine,
+                            .damage = &self->damage,
+                            .tally = self->source.tally,
+                            .progress = self->progress,
+                            .outcome = outcome};
     struct bzx_aof_files files;
+    bzx_damage_init(&self->damage, bzs_playback_database(self->engine));
     bool is_done = bzx_aof_files_find(&files, path, failure);
     for (size_t i = 0; i < files.count && is_done; i++)
-        is_done = replay_file(replay, files.paths[i], i + 1 == files.count, failure);
-    bzx_byte_buffer_deinit(&replay->queue);
-    bzx_byte_buffer_deinit(&replay->key);
+        is_done = replay_file(&replay, files.paths[i], i + 1 == files.count, failure);
+    replay.tally->clamped += bzs_playback_clamped_expiries(self->engine);
+    bzx_byte_buffer_deinit(&replay.queue);
+    bzx_byte_buffer_deinit(&replay.argv);
     bzx_aof_files_deinit(&files);
-    if (is_done)
-        self->inner = bzx_database_source(bzs_playback_database(self->engine), BZX_DATABASE_BORROWED, -1,
-                                          NULL, failure);
-    return self->inner != NULL;
+    return is_done;
 }
 
-struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally,
+struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_choice choice, struct bzx_tally *tally,
                                        struct bzx_progress *progress, struct bzx_aof_outcome *outcome_out,
                                        struct bzx_failure *failure) {
     struct aof_source *self = calloc(1, sizeof *self);
@@ -290,12 +250,14 @@ struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally
     }
     self->source = (struct bzx_source){
         .next = next, .name_indexes = name_indexes, .close = close_source, .tally = tally};
+    self->progress = progress;
     self->engine = bzs_playback_create();
     if (self->engine == NULL)
         (void)bzx_fail_memory(failure);
-    struct replay replay = {
-        .engine = self->engine, .tally = tally, .progress = progress, .outcome = outcome_out};
-    if (self->engine == NULL || !replay_all(self, path, &replay, failure)) {
+    else if (replay_all(self, path, outcome_out, failure))
+        self->inner = bzx_database_source(bzs_playback_database(self->engine), BZX_DATABASE_BORROWED,
+                                          choice.keyspace, choice.pattern, failure);
+    if (self->inner == NULL) {
         close_source(&self->source);
         return NULL;
     }

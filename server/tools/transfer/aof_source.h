@@ -20,9 +20,10 @@ struct bzx_aof_outcome {
 
 /**
  * Replays the log that a path stands for (aof_files.h). Commands that the server does not have, such as those
- * of modules, and commands that it refuses are left out and counted.
+ * of modules, and commands that it refuses are left out and counted. The chosen keys that depend on such a
+ * command are left out too, and named on standard error (aof_damage.h).
  */
-struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_tally *tally,
+struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_choice choice, struct bzx_tally *tally,
                                        struct bzx_progress *progress, struct bzx_aof_outcome *outcome_out,
                                        struct bzx_failure *failure);
 

@@ -207,7 +207,7 @@ static blitzdb_status store_collection(blitzdb *handle, const struct bzx_entry *
     return status;
 }
 
-enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
+static enum bzx_stored store_entry(const struct bzx_store *store, const struct bzx_entry *entry,
                                    struct bzx_failure *failure) {
     blitzdb *handle = NULL;
     blitzdb_status status = blitzdb_keyspace(store->db, entry->keyspace, &handle);
@@ -225,8 +225,6 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
                        entry->keyspace, BLITZDB_KEYSPACES - 1);
     else if (status == BLITZDB_CONDITION_FAILED)
         store->tally->existing++;
-    else if (status == BLITZDB_OUT_OF_RANGE)
-        bzx_tally_skip(store->tally, "expiry more than 2^47 ms after 1970", 1);
     else if (status == BLITZDB_INVALID && is_library)
         bzx_tally_skip(store->tally, "library without a name", 1);
     else if (status == BLITZDB_CORRUPT && !is_library)
@@ -234,6 +232,22 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
     else
         (void)fail_status(store->name, status, failure);
     return failure->exit == BZX_EXIT_OK ? BZX_STORED_NOT : BZX_STORED_FAILED;
+}
+
+enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
+                                   struct bzx_failure *failure) {
+    struct bzx_entry clamped = *entry;
+    struct bzx_packing packing = {.type = 0};
+    uint64_t count = bzx_entry_clamp_key(&clamped);
+    enum bzx_stored stored = BZX_STORED_FAILED;
+    if (bzx_entry_clamp_fields(&clamped, &packing, &count))
+        stored = store_entry(store, &clamped, failure);
+    else
+        (void)bzx_fail_memory(failure);
+    if (stored == BZX_STORED)
+        store->tally->clamped += count;
+    bzx_byte_buffer_deinit(&packing.bytes);
+    return stored;
 }
 
 /* The sink. */

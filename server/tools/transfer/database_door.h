@@ -53,7 +53,7 @@ struct bzx_store {
     struct bzx_tally *tally;
 };
 
-/** Gives a key its whole value at one moment. */
+/** Gives a key its whole value at one moment. Expiries beyond the limit are clamped and counted. */
 enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
                                    struct bzx_failure *failure);
 

@@ -113,3 +113,27 @@ bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *valu
         bzs_rdb_fail(value->from, BZS_RDB_NO_MEMORY);
     return bzs_rdb_is_good(value->from);
 }
+
+bool bzx_entry_clamp_key(struct bzx_entry *entry) {
+    if (entry->expire_at_ms <= BLITZDB_EXPIRE_MAX_MS)
+        return false;
+    entry->expire_at_ms = BLITZDB_EXPIRE_MAX_MS;
+    return true;
+}
+
+bool bzx_entry_clamp_fields(struct bzx_entry *entry, struct bzx_packing *packing, uint64_t *count) {
+    blitzdb_element field;
+    uint64_t late = 0;
+    for (size_t offset = 0; entry->type == BLITZDB_TYPE_HASH && bzx_entry_next(entry, &offset, &field);)
+        late += field.expire_at_ms > BZX_FIELD_EXPIRE_MAX_MS;
+    if (late == 0)
+        return true;
+    *count += late;
+    bzx_packing_begin(packing, BLITZDB_TYPE_HASH);
+    for (size_t offset = 0; bzx_entry_next(entry, &offset, &field);) {
+        if (field.expire_at_ms > BZX_FIELD_EXPIRE_MAX_MS)
+            field.expire_at_ms = BZX_FIELD_EXPIRE_MAX_MS;
+        (void)bzx_packing_add(packing, &field);
+    }
+    return bzx_packing_end(packing, entry);
+}

@@ -65,6 +65,19 @@ bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry)
 /** All three for a value in RDB; false: its cursor says why not. */
 bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry);
 
+/** The latest expiry that the commands of BlitzDB and Redis accept for a field of a hash. */
+#define BZX_FIELD_EXPIRE_MAX_MS (((int64_t)1 << 46) - 1)
+
+/** Lowers the expiry of a key to ::BLITZDB_EXPIRE_MAX_MS. Returns true if it was later. */
+bool bzx_entry_clamp_key(struct bzx_entry *entry);
+
+/**
+ * Lowers the expiries of the fields of a hash to ::BZX_FIELD_EXPIRE_MAX_MS, and adds their number to
+ * `*count`. If there are any, the entry then borrows its value from `packing`. Returns false if memory ran
+ * out.
+ */
+bool bzx_entry_clamp_fields(struct bzx_entry *entry, struct bzx_packing *packing, uint64_t *count);
+
 /** Whether it is a collection without an element, which is no entry. */
 static inline bool bzx_entry_is_empty(const struct bzx_entry *entry) {
     return entry->type != BLITZDB_TYPE_STRING && entry->value_size == 0;

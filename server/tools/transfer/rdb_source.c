@@ -56,7 +56,13 @@ static bool take_entry(struct bzx_rdb_reader *reader, struct bzx_entry *entry_ou
     if (file->foreign == NULL)
         return bzx_packing_of_rdb(&reader->value, &file->value, entry_out) && !bzx_entry_is_empty(entry_out);
     bzx_tally_skip(reader->tally, file->foreign, 1);
-    return false;
+    if (!file->has_key || reader->placeholder.data == NULL)
+        return false;
+    entry_out->type = BLITZDB_TYPE_STRING;
+    entry_out->value = reader->placeholder.data;
+    entry_out->value_size = reader->placeholder.size;
+    reader->has_placed = true;
+    return true;
 }
 
 enum bzx_step bzx_rdb_reader_next(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out,

@@ -17,7 +17,9 @@ struct bzx_rdb_reader {
     struct bzx_choice choice; /**< other keys are neither given out nor missed */
     struct bzs_rdb_file file;
     struct bzx_packing value;
-    uint64_t records; /**< keys and foreign things so far */
+    uint64_t records;             /**< keys and foreign things so far */
+    struct bzs_slice placeholder; /**< if set, a key of an unknown type is returned as this string */
+    bool has_placed;              /**< the placeholder was used */
 };
 
 /** RDB begins with REDIS or VALKEY. */

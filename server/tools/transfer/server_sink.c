@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <blitzdb/expiry.h>
+
 #include "entry_commands.h"
 #include "server_reply.h"
 #include "stream_entry.h"
@@ -19,12 +21,14 @@ struct server_sink {
     struct bzx_failure *failure; /* of the current call */
     bool keeps_existing;
     bool has_keyspace;
+    bool is_blitzdb;    /* known together with the dialect */
     bool is_broken;     /* nothing can be sent any more */
     bool is_piece_late; /* an expiry in the large collection was refused */
     unsigned keyspace, highest_keyspace;
     enum dialect dialect;
-    unsigned stream_version; /* the latest of RDB in which it takes streams */
-    blitzdb *stream;         /* the current entry, loaded, if it is one */
+    unsigned stream_version;    /* the latest of RDB in which it takes streams */
+    blitzdb *stream;            /* the current entry, loaded, if it is one */
+    struct bzx_packing clamped; /* the current entry, if expiries of its fields were lowered */
     struct owed {
         const char *command;
         bool is_entry; /* it gives a key its value */
@@ -215,6 +219,7 @@ static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry)
     if (info != NULL) {
         const char *text = bzt_type_has_text(info->type) ? info->text : "";
         self->stream_version = stream_version_of(text);
+        self->is_blitzdb = strstr(text, "\nblitzdb_version:") != NULL;
         bool is_valkey = strstr(text, "\nvalkey_version:") != NULL;
         self->dialect = says(ttl, "unknown command") ? DIALECT_NONE
                         : is_valkey                  ? DIALECT_VALKEY
@@ -292,8 +297,22 @@ static bool put_library(struct server_sink *self, const struct bzx_entry *entry)
     return true;
 }
 
-static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
+/* Lowers the expiries that this server would refuse. Redis has a limit for fields only, and Valkey has none.
+ */
+static bool clamp(struct server_sink *self, struct bzx_entry *entry, bool has_expiring_fields) {
+    bool needs_dialect = has_expiring_fields || entry->expire_at_ms > BLITZDB_EXPIRE_MAX_MS;
+    if (needs_dialect && self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
+        return false;
+    uint64_t *count = &self->sink.tally->clamped;
+    if (self->is_blitzdb)
+        *count += bzx_entry_clamp_key(entry);
+    return !has_expiring_fields || self->dialect != DIALECT_REDIS ||
+           bzx_entry_clamp_fields(entry, &self->clamped, count) || bzx_fail_memory(self->failure);
+}
+
+static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
+    struct bzx_entry copy = *given, *entry = &copy;
     struct bzx_measure measure = bzx_entry_measure(entry);
     struct owed owed = {.is_entry = true, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
     bool has_expiring_fields = measure.outline.earliest_ms != 0;
@@ -304,8 +323,10 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         sink->tally->expired++;
         return true;
     }
-    if (has_expiring_fields && self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
+    if (!clamp(self, entry, has_expiring_fields))
         return false;
+    if (entry->value != given->value)
+        measure = bzx_entry_measure(entry);
     if (has_expiring_fields && self->dialect == DIALECT_NONE) {
         bzx_tally_skip(sink->tally, "hash with fields that expire", 1);
         return true;
@@ -331,6 +352,7 @@ static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
 static void close_sink(struct bzx_sink *sink) {
     struct server_sink *self = (struct server_sink *)sink;
     bzt_client_close(self->client);
+    bzx_byte_buffer_deinit(&self->clamped.bytes);
     free(self);
 }
 

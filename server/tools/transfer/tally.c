@@ -50,6 +50,15 @@ static void print_count(FILE *out, uint64_t count, const char *text) {
         (void)fprintf(out, ", %" PRIu64 " %s", count, text);
 }
 
+void bzx_tally_print_notice(const struct bzx_tally *tally, FILE *out) {
+    if (tally->clamped > 0)
+        (void)fprintf(out,
+                      "notice: %" PRIu64
+                      " %s clamped to the latest possible time, which is in the year 6429 for "
+                      "a key and in the year 4199 for a field of a hash\n",
+                      tally->clamped, tally->clamped == 1 ? "expiry was" : "expiries were");
+}
+
 void bzx_tally_print(const struct bzx_tally *tally, FILE *out, const char *done, double seconds) {
     (void)fprintf(out, "%s %" PRIu64 " key%s, %" PRIu64 " bytes, in %.1f s", done, tally->entries,
                   tally->entries == 1 ? "" : "s", tally->bytes, seconds);

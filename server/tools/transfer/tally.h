@@ -26,6 +26,7 @@ struct bzx_tally {
     uint64_t expired;   /**< not put: their time had passed */
     uint64_t existing;  /**< not put: the key was there and --skip-existing was given */
     uint64_t gone;      /**< deleted or expired between being listed and being read */
+    uint64_t clamped;   /**< expiries of keys and fields that were lowered to the limit of the target */
     uint64_t libraries; /**< of functions, put beside the entries */
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
@@ -43,6 +44,9 @@ void bzx_tally_skip_index(struct bzx_tally *tally, const char *index);
 
 /** How many could not be moved. */
 uint64_t bzx_tally_skipped(const struct bzx_tally *tally);
+
+/** Prints how many expiries were clamped, if any were. */
+void bzx_tally_print_notice(const struct bzx_tally *tally, FILE *out);
 
 /** Prints what there is to say in one or more lines; `done` is "dumped", "restored" and so on. */
 void bzx_tally_print(const struct bzx_tally *tally, FILE *out, const char *done, double seconds);

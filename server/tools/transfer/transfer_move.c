@@ -57,10 +57,11 @@ int bzx_work_restore(struct bzx_work *work) {
 
 /* An append-only log: it is replayed as a whole first. */
 static bool open_aof(struct bzx_work *work) {
+    const struct bzx_choice choice = {work->options.keyspace, work->options.pattern};
     struct bzx_aof_outcome outcome;
     bzx_progress_begin(&work->progress, "replaying", "commands", work->options.is_quiet);
-    work->source =
-        bzx_aof_source_open(work->options.aof, &work->tally, &work->progress, &outcome, &work->failure);
+    work->source = bzx_aof_source_open(work->options.aof, choice, &work->tally, &work->progress, &outcome,
+                                       &work->failure);
     progress_line_clear(&work->progress.line);
     if (work->source == NULL)
         return false;
