@@ -51,6 +51,11 @@ typedef struct blitzdb_stats_info {
     uint64_t snapshot_bytes_total;   /**< about what the file will have */
     uint64_t last_snapshot_took_ms;  /**< time the last finished snapshot of this handle took */
     uint64_t last_snapshot_bytes;    /**< size of its file */
+    /* The following fields exist since 0.1.2. */
+    uint64_t expired_fields; /**< fields of hashes that the background sweep reclaimed after their expiry */
+    uint64_t watched_keys;   /**< distinct keys that have a watch of blitzdb_watch_create() */
+    uint64_t lazy_free_pending; /**< large collections that are gone, but whose memory is still being freed */
+    uint64_t lazy_free_finished; /**< such collections whose memory has been freed */
 } blitzdb_stats_info;
 
 /** Initializer for blitzdb_stats_info. */
@@ -69,6 +74,25 @@ typedef struct blitzdb_stats_info {
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats);
+
+/**
+ * @brief Reports statistics about expiry in the handle's keyspace.
+ *
+ * Keys and fields that have expired count until they are reclaimed.
+ *
+ * @param[in] db handle.
+ * @param[out] average_ttl_ms_out the mean time to live of the keys that have an expiry, or 0 if there are
+ * none. It is up to 256 ms too low.
+ * @param[out] hashes_out the number of hashes in which at least one field has an expiry.
+ * @retval BLITZDB_OK both numbers were written; they are not taken at one moment.
+ * @common_call
+ * @any_thread
+ * @par Complexity
+ * linear in the shards; takes no lock.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expiry_stats(blitzdb *db, uint64_t *average_ttl_ms_out,
+                                                                  uint64_t *hashes_out);
 
 /** What blitzdb_settings() reports. */
 typedef struct blitzdb_settings_info {

@@ -128,6 +128,9 @@ blitzdb_status blitzdb_set_compact_limit(blitzdb *db, uint32_t type, uint32_t le
 
 /** Adds up what the shards and arenas know. */
 static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *stats) {
+    /* This is read before the memory, which is therefore up to date when nothing is pending. */
+    stats->lazy_free_pending = store->heap.pending_trees;
+    stats->lazy_free_finished = store->heap.freed_trees;
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         uint64_t expiring;
         stats->keys += bzd_store_count(store, keyspace, &expiring);
@@ -138,6 +141,8 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
         stats->table_bytes += atomic_load_explicit(&shard->table_bytes, memory_order_relaxed);
         stats->expired += atomic_load_explicit(&shard->expired, memory_order_relaxed);
         stats->evicted += atomic_load_explicit(&shard->evicted, memory_order_relaxed);
+        stats->expired_fields += atomic_load_explicit(&shard->expired_elements, memory_order_relaxed);
+        stats->watched_keys += atomic_load_explicit(&shard->watched_keys, memory_order_relaxed);
     }
     stats->table_bytes += atomic_load_explicit(&store->follower_bytes, memory_order_relaxed);
     stats->entry_bytes = bzd_store_data_bytes(store);
@@ -199,6 +204,27 @@ blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats) {
     filled.memory_bytes = filled.arena_bytes + filled.table_bytes + filled.log_buffer_bytes;
     filled.struct_size = stats->struct_size;
     memcpy(stats, &filled, filled.struct_size);
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_expiry_stats(blitzdb *db, uint64_t *average_ttl_ms_out, uint64_t *hashes_out) {
+    blitzdb_status status = bzd_enter(db);
+    if (status != BLITZDB_OK)
+        return status;
+    if (average_ttl_ms_out == NULL || hashes_out == NULL)
+        return BLITZDB_INVALID;
+    const struct bzd_store *store = &db->core->store;
+    unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+    int64_t now_ms = bzd_now_ms(db->core);
+    uint64_t expiring = 0, hashes = 0;
+    double ttl_sum_ms = 0;
+    for (uint32_t i = 0; i < store->shard_count; i++) {
+        expiring += store->shards[i].expiring[keyspace];
+        hashes += store->shards[i].with_deadlines[keyspace];
+        ttl_sum_ms += bzd_shard_ttl_sum_ms(&store->shards[i], keyspace, now_ms);
+    }
+    *average_ttl_ms_out = expiring > 0 && ttl_sum_ms > 0 ? (uint64_t)(ttl_sum_ms / (double)expiring) : 0;
+    *hashes_out = hashes;
     return BLITZDB_OK;
 }
 

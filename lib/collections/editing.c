@@ -112,6 +112,8 @@ static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const s
         bzd_txn_record(editing->subject.txn, draft, record);
     }
     bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, &editing->value);
+    if (draft->staged == 0)
+        bzd_shard_recount(draft->shard, draft->old_ref, &editing->value);
     return status;
 }
 

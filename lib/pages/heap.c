@@ -9,6 +9,7 @@ struct freeing {
     struct bzd_heap *heap;
     unsigned blocks;
     uint64_t bytes;
+    bool is_new_tree; /**< none of its nodes has been dropped yet */
 };
 
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
@@ -71,10 +72,24 @@ void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigne
     release_blobs(&(struct freeing){.heap = heap}, sizes, count, body);
 }
 
-static void drop(struct bzd_heap *heap, bzd_ref ref) {
+static void drop(struct freeing *freeing, bzd_ref ref) {
+    struct bzd_heap *heap = freeing->heap;
     struct bzd_node *node = bzd_heap_at(heap, ref);
     bzd_mutex_acquire(&heap->mutex);
     node->next_dropped = atomic_exchange_explicit(&heap->dropped, ref, memory_order_relaxed);
+    heap->dropped_count++;
+    heap->pending_trees += freeing->is_new_tree;
+    bzd_mutex_release(&heap->mutex);
+    freeing->is_new_tree = false;
+}
+
+/** Nodes do not know their tree, so the pending trees count as freed when the last dropped node is. */
+static void count_collected(struct bzd_heap *heap) {
+    bzd_mutex_acquire(&heap->mutex);
+    if (--heap->dropped_count == 0) {
+        heap->freed_trees += heap->pending_trees;
+        heap->pending_trees = 0;
+    }
     bzd_mutex_release(&heap->mutex);
 }
 
@@ -102,14 +117,14 @@ static void free_tree(struct freeing *freeing, bzd_ref ref) {
             free_tree(freeing, child);
     }
     if (node->head.count > 0)
-        drop(heap, ref);
+        drop(freeing, ref);
     else
         free_block(freeing, ref, sizeof *node);
 }
 
 void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref) {
     if (ref != 0 && loses_last_owner(heap, ref))
-        free_tree(&(struct freeing){.heap = heap}, ref);
+        free_tree(&(struct freeing){.heap = heap, .is_new_tree = true}, ref);
 }
 
 uint64_t bzd_heap_collect(struct bzd_heap *heap) {
@@ -121,8 +136,10 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap) {
         heap->dropped = ((const struct bzd_node *)bzd_heap_at(heap, ref))->next_dropped;
     bzd_mutex_release(&heap->mutex);
     struct freeing freeing = {.heap = heap};
-    if (ref != 0)
-        free_tree(&freeing, ref);
+    if (ref == 0)
+        return 0;
+    free_tree(&freeing, ref);
+    count_collected(heap);
     return freeing.bytes;
 }
 

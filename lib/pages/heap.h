@@ -30,6 +30,9 @@ struct bzd_heap {
     struct bzd_mutex mutex;
     /* changed under `mutex` */
     _Atomic bzd_ref dropped;
+    uint64_t dropped_count;         /**< nodes that are in that list or are being freed */
+    _Atomic uint64_t pending_trees; /**< trees that have dropped nodes since `dropped_count` was last 0 */
+    _Atomic uint64_t freed_trees;   /**< trees that were pending before */
     /* atomic */
     struct bzd_compact_limit hash_limit, set_limit;
 };

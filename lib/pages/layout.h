@@ -25,7 +25,7 @@ enum bzd_head_flags {
     BZD_IS_NODE = 1,
     BZD_HAS_TAGS = 2,
     BZD_HAS_BLOBS = 4,     /**< may have */
-    BZD_HAS_DEADLINES = 8, /**< may have */
+    BZD_HAS_DEADLINES = 8, /**< at least one item has a deadline */
     BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
 };
 

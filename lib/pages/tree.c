@@ -24,11 +24,37 @@ static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
     }
 }
 
+/** Tells the nodes above a page exactly when it is due. */
+static void renew_due(const struct bzd_place *place, int64_t due_ms) {
+    for (unsigned level = place->depth; level-- > 0;) {
+        place->nodes[level]->children[place->slots[level]].due_ms = due_ms;
+        bzd_node_add_up(place->nodes[level]);
+        due_ms = place->nodes[level]->due_ms;
+    }
+}
+
+/** Returns true if the item at a place has a deadline. */
+static bool has_deadline(struct bzd_tree *tree, const struct bzd_place *place) {
+    if (tree->shape->deadline == NULL)
+        return false;
+    const struct bzd_page *page = bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
+    return (page->head.flags & BZD_HAS_DEADLINES) != 0 &&
+           tree->shape->deadline(bzd_cell_bytes(place->heap, bzd_page_body(page, place->index),
+                                                bzd_page_sizes(page)[place->index])) != 0;
+}
+
+/** Called after an owned page has lost a deadline, so that the root tells exactly whether any is left. */
+static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *place) {
+    if (bzd_tree_clear_deadline_flag(tree, *bzd_tree_link(tree, place, place->depth)))
+        renew_due(place, BZD_NEVER);
+}
+
 /** Writes an item at a place that is owned. */
 static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
     const bzd_ref before = *link;
+    const bool loses_deadline = replaces && item->deadline_ms == 0 && has_deadline(tree, place);
     blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
     if (status != BLITZDB_OK)
         return status;
@@ -36,6 +62,8 @@ static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, 
         bzd_tree_note_change(tree, place, place->depth);
     if (item->deadline_ms != 0)
         note_deadline(place, item->deadline_ms);
+    else if (loses_deadline)
+        note_lost_deadline(tree, place);
     return BLITZDB_OK;
 }
 
@@ -146,10 +174,16 @@ static uint64_t remove_branch(struct bzd_tree *tree, const struct bzd_place *pla
 /** Removes at least one and at most so many items from an owned place on; returns their number. */
 static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
     unsigned left = place->page->head.count - place->index;
-    if (place->index == 0 && count >= left)
+    const bool loses_deadline = count > 1 || has_deadline(tree, place);
+    if (place->index == 0 && count >= left) {
+        if ((place->page->head.flags & BZD_HAS_DEADLINES) != 0)
+            renew_due(place, BZD_NEVER);
         return remove_branch(tree, place, count);
+    }
     unsigned removed = count < left ? (unsigned)count : left;
     bzd_page_remove(tree->home, bzd_tree_link(tree, place, place->depth), place->index, removed);
+    if (loses_deadline)
+        note_lost_deadline(tree, place);
     bzd_tree_note_change(tree, place, place->depth);
     bzd_tree_merge(tree, place, place->depth);
     return removed;
@@ -198,22 +232,16 @@ static void find_survivors(const struct bzd_tree *tree, const struct bzd_page *p
     }
 }
 
-/** Tells the nodes above a page exactly when it is due. */
-static void renew_due(const struct bzd_place *place, int64_t due_ms) {
-    for (unsigned level = place->depth; level-- > 0;) {
-        place->nodes[level]->children[place->slots[level]].due_ms = due_ms;
-        bzd_node_add_up(place->nodes[level]);
-        due_ms = place->nodes[level]->due_ms;
-    }
-}
-
 /** Leaves of an owned page what has not expired; false: no memory. */
 static bool expire_page(struct bzd_tree *tree, const struct bzd_place *place, int64_t now_ms) {
     struct survivors left;
     find_survivors(tree, place->page, now_ms, &left);
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
     if (left.count > 0 && left.count < place->page->head.count) {
-        bzd_ref ref = bzd_page_create(tree->home, place->page->head.flags, left.cells, left.count);
+        unsigned flags = place->page->head.flags;
+        if (left.due_ms == BZD_NEVER)
+            flags &= ~(unsigned)BZD_HAS_DEADLINES;
+        bzd_ref ref = bzd_page_create(tree->home, flags, left.cells, left.count);
         if (ref == 0)
             return false;
         bzd_heap_release(tree->home.heap, *link);

@@ -66,6 +66,19 @@ void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *p
     }
 }
 
+bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref) {
+    const struct bzd_heap *heap = tree->home.heap;
+    struct bzd_page *page = bzd_heap_at(heap, page_ref);
+    if ((page->head.flags & BZD_HAS_DEADLINES) == 0)
+        return false;
+    const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        if (tree->shape->deadline(bzd_cell_bytes(heap, body, sizes[i])) != 0)
+            return false;
+    page->head.flags &= (uint8_t)~BZD_HAS_DEADLINES;
+    return true;
+}
+
 /* -- Copying ----------------------------------------------------------------------------------------- */
 
 static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
@@ -238,11 +251,17 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
     }
     struct bzd_node *parent = place->nodes[level - 1];
     unsigned slot = place->slots[level - 1];
-    move_tail(parent, slot + 1, parent, slot); /* both halves are due when the whole was */
+    move_tail(parent, slot + 1, parent, slot); /* a half with deadlines is due when the whole was */
     parent->refs[slot + 1] = half.ref;
     parent->keys[slot + 1] = half.key;
-    describe(tree, parent, slot);
-    describe(tree, parent, slot + 1);
+    for (unsigned i = slot; i <= slot + 1; i++) {
+        describe(tree, parent, i);
+        const struct bzd_node *below = bzd_node_at(place->heap, parent->refs[i]);
+        if (below != NULL)
+            parent->children[i].due_ms = below->due_ms;
+        else if (bzd_tree_clear_deadline_flag(tree, parent->refs[i]))
+            parent->children[i].due_ms = BZD_NEVER;
+    }
     bzd_node_add_up(parent);
     bzd_tree_note_change(tree, place, level - 1);
     return true;

@@ -33,4 +33,7 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place);
  * harmless. */
 void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
 
+/** Clears ::BZD_HAS_DEADLINES in an unshared page whose last deadline is gone. Returns true if it did. */
+bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref);
+
 #endif

@@ -15,6 +15,7 @@ static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *pa
                     bzd_page_is_compact(page) == claim.is_compact &&
                     bzd_page_body(page, head->count) == page->bytes + head->size &&
                     offsetof(struct bzd_page, bytes) + head->size <= page->block_size;
+    bool has_deadlines = false;
     for (unsigned i = 0; is_valid && shape->key != NULL && i < head->count; i++) {
         struct bzd_slice item =
             bzd_cell_bytes(tree->home.heap, bzd_page_body(page, i), bzd_page_sizes(page)[i]);
@@ -26,8 +27,9 @@ static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *pa
             (deadline_ms == 0 || (deadline_ms >= claim.due_ms && (head->flags & BZD_HAS_DEADLINES) != 0));
         if (!shape->is_hashed)
             claim.key_min = key;
+        has_deadlines |= deadline_ms != 0;
     }
-    return is_valid;
+    return is_valid && has_deadlines == ((head->flags & BZD_HAS_DEADLINES) != 0);
 }
 
 static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd_node *node, unsigned slot,

@@ -2,11 +2,16 @@
 
 #include "base/invariant.h"
 
+/* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
+ * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
+enum { EXPIRY_UNIT_MS = 256 };
+
 blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_arena *arena,
                               const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
     memset(shard, 0, sizeof *shard);
     shard->arena = arena;
     shard->table_claim = table_claim;
+    shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
     bzd_table_init(&shard->table, env, arena, hash_key);
     return bzd_rwlock_init(&shard->lock, &shard->gate);
 }
@@ -110,11 +115,33 @@ static void add(_Atomic uint64_t *counter, uint64_t difference) {
 static void count_entry(struct bzd_shard *shard, const uint8_t *block, size_t size, uint64_t sign) {
     unsigned keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
     add(&shard->keys[keyspace], sign);
-    if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0)
+    if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
         add(&shard->expiring[keyspace], sign);
-    if (!bzd_entry_is_string(block))
+        uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
+        add(&shard->expiry_sum[keyspace], sign * (expiry - shard->expiry_epoch));
+    }
+    if (!bzd_entry_is_string(block)) {
         shard->collections += sign;
+        if ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)
+            add(&shard->with_deadlines[keyspace], sign);
+    }
     add(&shard->entry_bytes, sign * size);
+}
+
+void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
+    uint8_t *block = bzd_arena_at(shard->arena, ref);
+    bool has_deadlines = bzd_value_has_deadlines(value);
+    if (has_deadlines == ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0))
+        return;
+    block[1] ^= BZD_ENTRY_HAS_DEADLINES;
+    add(&shard->with_deadlines[block[0] & BZD_ENTRY_KEYSPACE_MASK], has_deadlines ? 1 : (uint64_t)-1);
+}
+
+/** The part of counting a new entry in that only a collection needs. */
+static void count_new_collection(struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_value value;
+    bzd_shard_value(shard, ref, &value);
+    bzd_shard_recount(shard, ref, &value);
 }
 
 /** Counts an entry out that is in no table any more, and frees it. */
@@ -177,8 +204,11 @@ static bzd_ref make_twin(struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_entry entry;
     bzd_ref twin = 0;
     bzd_entry_decode_general(block, &entry);
-    if (bzd_shard_make_entry(shard, &entry, &twin) == BLITZDB_OK)
-        count_entry(shard, block, bzd_entry_size(&entry), 1);
+    if (bzd_shard_make_entry(shard, &entry, &twin) != BLITZDB_OK)
+        return 0;
+    count_entry(shard, bzd_arena_at(shard->arena, twin), bzd_entry_size(&entry), 1);
+    if (entry.collection != 0)
+        count_new_collection(shard, twin);
     return twin;
 }
 
@@ -190,6 +220,7 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
                            const struct bzd_value *value) {
     struct bzd_entry entry;
     bzd_shard_anchor(shard, edited, value);
+    bzd_shard_recount(shard, edited, value);
     if (edited == ref)
         return ref;
     bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
@@ -203,6 +234,8 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, 1);
+    if (!bzd_entry_is_string(block))
+        count_new_collection(shard, new_ref);
     bzd_table_expect_size(&shard->table, size);
     if (is_followed(shard, new_ref)) {
         (void)change_followed(shard, hash, old_ref, new_ref, true);
@@ -239,6 +272,13 @@ bool bzd_shard_has_expiring(const struct bzd_shard *shard) {
         if (atomic_load_explicit(&shard->expiring[keyspace], memory_order_relaxed) > 0)
             return true;
     return false;
+}
+
+double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms) {
+    double age_ms = (double)now_ms - (double)(shard->expiry_epoch * EXPIRY_UNIT_MS);
+    int64_t sum = (int64_t)atomic_load_explicit(&shard->expiry_sum[keyspace], memory_order_relaxed);
+    uint64_t count = atomic_load_explicit(&shard->expiring[keyspace], memory_order_relaxed);
+    return (double)sum * EXPIRY_UNIT_MS - (double)count * age_ms;
 }
 
 void bzd_shard_count_expired(struct bzd_shard *shard) {
@@ -313,19 +353,35 @@ void bzd_shard_forget(struct bzd_shard *shard) {
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         atomic_store_explicit(&shard->keys[keyspace], 0, memory_order_relaxed);
         atomic_store_explicit(&shard->expiring[keyspace], 0, memory_order_relaxed);
+        atomic_store_explicit(&shard->expiry_sum[keyspace], 0, memory_order_relaxed);
+        atomic_store_explicit(&shard->with_deadlines[keyspace], 0, memory_order_relaxed);
     }
     atomic_store_explicit(&shard->entry_bytes, 0, memory_order_relaxed);
     (void)note_table(shard);
 }
 
+/** Returns true for the only watch of a caller on its key. The watches of tentative sections have alarms. */
+static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
+    if (watch->alarm != NULL)
+        return false;
+    const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash);
+    while (other != NULL && (other == watch || other->hash != watch->hash || other->alarm != NULL))
+        other = other->next;
+    return other == NULL;
+}
+
 blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
     blitzdb_status status = bzd_watchers_add(&shard->watchers, env, watch);
-    if (status == BLITZDB_OK)
-        shard->watched |= UINT64_C(1) << watch->hash % 64;
-    return status;
+    if (status != BLITZDB_OK)
+        return status;
+    shard->watched |= UINT64_C(1) << watch->hash % 64;
+    add(&shard->watched_keys, is_only_watch(shard, watch));
+    return BLITZDB_OK;
 }
 
 void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
+    if (is_only_watch(shard, watch))
+        add(&shard->watched_keys, (uint64_t)-1);
     bzd_watchers_remove(&shard->watchers, env, watch);
     if (shard->watchers == NULL)
         shard->watched = 0;

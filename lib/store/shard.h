@@ -55,16 +55,21 @@ struct bzd_shard {
     struct bzd_gate gate;          /**< of `lock` */
     uint64_t claimed_bytes;        /**< this table's part of `*table_claim` */
     _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
+    uint64_t expiry_epoch;         /**< constant: the time of its creation, in the unit of `expiry_sum` */
     /* written under `lock`, read without */
     _Atomic uint64_t keys[BLITZDB_KEYSPACES];
     _Atomic uint64_t expiring[BLITZDB_KEYSPACES];
+    _Atomic uint64_t expiry_sum[BLITZDB_KEYSPACES];     /**< see bzd_shard_ttl_sum_ms() */
+    _Atomic uint64_t with_deadlines[BLITZDB_KEYSPACES]; /**< collections that have expiring elements */
     _Atomic uint64_t entry_bytes;
     _Atomic uint64_t table_bytes;
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
-    _Atomic uint32_t drain_done; /**< the last drain of the arena for which every entry was looked at */
-    _Atomic bool has_deadlines;  /**< elements of its collections may expire */
-    _Atomic bool sweep_is_busy;  /**< the sweep should go on here at once */
+    _Atomic uint64_t expired_elements;
+    _Atomic uint64_t watched_keys; /**< distinct keys with a watch of blitzdb_watch_create() */
+    _Atomic uint32_t drain_done;   /**< the last drain of the arena for which every entry was looked at */
+    _Atomic bool has_deadlines;    /**< elements of its collections may expire */
+    _Atomic bool sweep_is_busy;    /**< the sweep should go on here at once */
 };
 
 blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_arena *arena,
@@ -81,8 +86,14 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);
 void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out);
 /** Tells an entry what has become of the collection that was borrowed from it. Nobody who watches is told. */
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
+/** Updates `with_deadlines` after the collection of an entry has changed. The entry is counted in the shard.
+ */
+void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
 /** The memory of an entry with all that it refers to. 0 is allowed. */
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
+
+/** Returns the sum of the times to live in a stored keyspace. It needs no lock. */
+double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms);
 
 /** Whether time can make an entry absent. */
 static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uint8_t *block) {

@@ -91,7 +91,7 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     size_t key_size, value_size;
     const uint8_t *at = load_sizes(block, &key_size, &value_size);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
-    entry_out->collection = bzd_entry_is_string(block) ? 0 : block[1];
+    entry_out->collection = bzd_entry_is_string(block) ? 0 : block[1] & ~(unsigned)BZD_ENTRY_HAS_DEADLINES;
     entry_out->expire_at_ms = 0;
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
         entry_out->expire_at_ms = bzd_entry_load_expiry(at);

@@ -5,7 +5,8 @@
  *
  *     offset  size  what
  *     0       1     flags: bits 0-3 keyspace, bit 4 has expiry, bits 5-6 width class, bit 7 has type byte
- *     1       0..1  type of a collection, only if bit 7 is set; its value is an anchor (value.h)
+ *     1       0..1  type of a collection, only if bit 7 is set; its value is an anchor (value.h).
+ *                   Bit 7 of this byte is ::BZD_ENTRY_HAS_DEADLINES.
  *     ..      1..4  key size    by width class: 0: u8   1: u8    2: u8    3: u32
  *     ..      1..4  value size                  0: u8   1: u16   2: u32   3: u32
  *     ..      0..6  expiry, Unix time in milliseconds, 48 bits, only if bit 4 is set; one that does not fit
@@ -33,6 +34,7 @@ enum {
     BZD_ENTRY_WIDTH_SHIFT = 5,
     BZD_ENTRY_WIDTH_MASK = 0x03,
     BZD_ENTRY_TYPE_SHIFT = 7,
+    BZD_ENTRY_HAS_DEADLINES = 0x80, /**< in the type byte: the shard counts it as having expiring elements */
     BZD_ENTRY_EXPIRY_SIZE = 6,
     BZD_ENTRY_SMALL_HEADER = 3, /**< of a string without an expiry whose sizes have one byte each */
     BZD_ENTRY_HEADER_MAX = 16,

@@ -184,6 +184,7 @@ static bzd_ref sweep_elements(struct piece *piece, bzd_ref ref) {
     piece->pages += pages;
     ref = bzd_shard_end_edit(piece->shard, ref, edited, &value);
     uint64_t left = bzd_value_count(&value);
+    atomic_fetch_add_explicit(&piece->shard->expired_elements, count - left, memory_order_relaxed);
     return left < count && note_expired_elements(piece, ref, left == 0) ? 0 : ref;
 }
 

@@ -129,6 +129,8 @@ static blitzdb_status do_upkeep(struct probe *probe) {
     status = status == BLITZDB_OK ? blitzdb_set_compact_limit(probe->db, BLITZDB_TYPE_SET, 0, 0) : status;
     status = status == BLITZDB_OK ? blitzdb_write_out(probe->db) : status;
     status = status == BLITZDB_OK ? blitzdb_sync(probe->db) : status;
+    uint64_t ttl_ms = 0, hashes = 0;
+    status = status == BLITZDB_OK ? blitzdb_expiry_stats(probe->db, &ttl_ms, &hashes) : status;
     blitzdb_settings_info in_force = BLITZDB_SETTINGS_INFO_INIT;
     status = status == BLITZDB_OK ? blitzdb_settings(probe->db, &in_force) : status;
     status = status == BLITZDB_OK ? blitzdb_watch_keys(probe->db, NULL, NULL) : status;

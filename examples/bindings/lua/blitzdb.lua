@@ -709,7 +709,7 @@ local STATS = [[keys keys_with_expiry memory_bytes entry_bytes arena_bytes table
   evicted log_position written_position durable_position log_bytes syncs snapshots changes_since_snapshot
   last_snapshot_ms last_snapshot_status snapshot_running log_enabled log_status recovered_entries recovered_records
   truncated_bytes snapshot_took_ms snapshot_entries snapshot_entries_total snapshot_bytes snapshot_bytes_total
-  last_snapshot_took_ms last_snapshot_bytes]]
+  last_snapshot_took_ms last_snapshot_bytes expired_fields watched_keys lazy_free_pending lazy_free_finished]]
 
 -- Sizes and counters of the whole database.
 function Database:stats()

@@ -132,7 +132,7 @@ const STRUCTURES = {
     last_snapshot_ms:i64 last_snapshot_status:i32 snapshot_running:u32 log_enabled:u32 log_status:i32
     recovered_entries:u64 recovered_records:u64 truncated_bytes:u64 snapshot_took_ms:u64 snapshot_entries:u64
     snapshot_entries_total:u64 snapshot_bytes:u64 snapshot_bytes_total:u64 last_snapshot_took_ms:u64
-    last_snapshot_bytes:u64`,
+    last_snapshot_bytes:u64 expired_fields:u64 watched_keys:u64 lazy_free_pending:u64 lazy_free_finished:u64`,
   blitzdb_element: 'data:ptr size:u64 value:ptr value_size:u64 score:f64 expire_at_ms:i64',
   blitzdb_packed_element: 'size:u32 value_size:u32 score:f64 expire_at_ms:i64',
   blitzdb_packed_elements: 'db:ptr data:ptr size:u64 room:u64 status:i32',

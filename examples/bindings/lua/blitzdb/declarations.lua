@@ -42,7 +42,8 @@ typedef struct blitzdb_stats_info { size_t struct_size; uint64_t keys; uint64_t 
     uint64_t recovered_entries; uint64_t recovered_records; uint64_t truncated_bytes;
     uint64_t snapshot_took_ms; uint64_t snapshot_entries; uint64_t snapshot_entries_total;
     uint64_t snapshot_bytes; uint64_t snapshot_bytes_total; uint64_t last_snapshot_took_ms;
-    uint64_t last_snapshot_bytes; } blitzdb_stats_info;
+    uint64_t last_snapshot_bytes; uint64_t expired_fields; uint64_t watched_keys;
+    uint64_t lazy_free_pending; uint64_t lazy_free_finished; } blitzdb_stats_info;
 const char *blitzdb_version(void);
 uint32_t blitzdb_version_number(void);
 const char *blitzdb_status_text(blitzdb_status status);

@@ -108,7 +108,7 @@ class StatsInfo(ctypes.Structure):
             (c_int32, "log_status"),
             (c_uint64, "recovered_entries recovered_records truncated_bytes snapshot_took_ms snapshot_entries"),
             (c_uint64, "snapshot_entries_total snapshot_bytes snapshot_bytes_total last_snapshot_took_ms"),
-            (c_uint64, "last_snapshot_bytes"),
+            (c_uint64, "last_snapshot_bytes expired_fields watched_keys lazy_free_pending lazy_free_finished"),
         )
         for name in names.split()
     ]

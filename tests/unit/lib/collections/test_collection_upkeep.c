@@ -63,6 +63,50 @@ Test(upkeep, expired_fields_are_removed) {
     cr_assert(events[BLITZDB_KEY_EMPTIED] == 1 && count_keys(db) == 0 && data_bytes() == 0);
 }
 
+static uint64_t hashes_with_expiry(void) {
+    uint64_t ttl_ms = 0, hashes = 0;
+    OK(blitzdb_expiry_stats(db, &ttl_ms, &hashes));
+    return hashes;
+}
+
+/* The count follows the last field with an expiry, however the pages around it are split and merged. */
+Test(upkeep, hashes_with_expiring_fields_are_counted_exactly) {
+    enum { FIELDS = 6000, STEP = 500 };
+    for (unsigned i = 0; i < FIELDS; i += STEP) {
+        fill("h", HASH, i, i + 1, mem_env_now_ms(disk) + 1000000);
+        fill("h", HASH, i + 1, i + STEP, 0);
+    }
+    OK(blitzdb_copy(db, &(blitzdb_key){T("h"), 0}, &(blitzdb_key){T("copy"), 0}, 0));
+    reopen();
+
+    for (unsigned i = 0; i < FIELDS; i += STEP) {
+        cr_assert_eq(hashes_with_expiry(), 2);
+        fill("h", HASH, i, i + 1, 0);
+    }
+    for (unsigned i = 0; i <= FIELDS - STEP; i++) {
+        char name[16];
+        cr_assert_eq(hashes_with_expiry(), 1);
+        OK(blitzdb_hash_del(db, T("copy"), name, (size_t)sprintf(name, "%08u", i)));
+    }
+
+    cr_assert_eq(hashes_with_expiry(), 0);
+    cr_assert_eq(blitzdb_expiry_stats(db, NULL, NULL), BLITZDB_INVALID);
+}
+
+/* A large collection is pending until its memory is back. */
+Test(upkeep, lazy_freeing_is_reported) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    fill("h", HASH, 0, 20000, 0);
+
+    OK(blitzdb_flush_all(db));
+    OK(blitzdb_stats(db, &stats));
+    cr_assert(stats.lazy_free_pending == 1 && stats.lazy_free_finished == 0 && stats.entry_bytes > 0);
+    pump_until_idle();
+
+    OK(blitzdb_stats(db, &stats));
+    cr_assert(stats.lazy_free_pending == 0 && stats.lazy_free_finished == 1 && stats.entry_bytes == 0);
+}
+
 /* A copy takes none until it differs; what is deleted counts until the upkeep has freed it. */
 Test(upkeep, memory_is_counted_exactly) {
     blitzdb_key_info info = {.struct_size = sizeof info};
