@@ -123,6 +123,7 @@ static void drop_for_input(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, session->authenticated ? BZS_WARNING : BZS_VERBOSE,
             "client %llu at %s dropped: its unfinished commands need more than %zu KiB, or memory ran out",
             (unsigned long long)session->id, session->address, input_max(session) >> 10);
+    session->worker->server->input_limit_disconnections++;
     session->close_now = true;
 }
 

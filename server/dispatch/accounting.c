@@ -133,6 +133,9 @@ void bzs_account_close(const struct bzs_session *session) {
         book_run(account, run, each_ns, all_ns, keeps_histograms);
         rest_ns -= all_ns;
     }
+    /* A background command is booked with its whole duration, but it did not run in this turn. */
+    if (group->begin_ns >= session->worker->turn_begin_ns)
+        bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
     if (taken_ns >= (uint64_t)atomic_load_explicit(&telemetry->notable_ns, memory_order_relaxed))
         note_slow(session, group, taken_ns, commands);
     begin_group(session, now_ns);

@@ -55,7 +55,7 @@ static struct bzs_errand *claim_next(struct bzs_queue *queue, const struct bzs_e
     const struct bzs_place *in_vain = NULL;
     blitzdb *db = errand_at(queue->places.next)->db;
     if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
-        (type == BLITZDB_TYPE_NONE && !queue->had_consumer))
+        (type == BLITZDB_TYPE_NONE && queue->consumers == 0))
         return NULL;
     for (struct bzs_link *place = queue->places.next; place != &queue->places; place = place->next) {
         struct bzs_errand *errand = errand_at(place);
@@ -116,11 +116,9 @@ static bool join(struct bzs_waiters *waiters, struct bzs_errand *errand, const s
         return false;
     errand->type = wish->type;
     if (wish->group != 0)
-        waiter->group = argv[wish->group];
-    for (size_t i = 0; wish->after != NULL && i < wish->count; i++) {
+        bzs_waiters_set_group(waiters, waiter, argv[wish->group]);
+    for (size_t i = 0; wish->after != NULL && i < wish->count; i++)
         waiter->places[i].after = wish->after[i];
-        waiter->places[i].queue->had_consumer |= wish->group != 0;
-    }
     return true;
 }
 

@@ -28,6 +28,7 @@ static void drop_if_too_large(struct bzs_session *session) {
     bzs_say(server->messages, BZS_WARNING,
             "client %llu at %s dropped: its transaction needs more than %lld MiB",
             (unsigned long long)session->id, session->address, (long long)(limit >> 20));
+    session->worker->server->input_limit_disconnections++;
     session->close_now = true;
 }
 

@@ -124,8 +124,10 @@ struct bzs_server {
     _Atomic unsigned workers_running;
     _Atomic uint64_t connections_total;
     _Atomic uint64_t connections_rejected;
-    _Atomic int64_t intruder_said_ms;      /**< when the log was last told of one; see intruder.h */
-    _Atomic(struct bzs_scripts *) scripts; /**< cache and interpreters; NULL until the first script */
+    _Atomic uint64_t input_limit_disconnections;  /**< clients closed for client-query-buffer-limit */
+    _Atomic uint64_t output_limit_disconnections; /**< clients closed for client-output-buffer-limit */
+    _Atomic int64_t intruder_said_ms;             /**< when the log was last told of one; see intruder.h */
+    _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set by who sets `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
         functions_position;           /**< see scripting/function_store.h */

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "engine/membership.h"
 #include "engine/worker.h"
 #include "telemetry/telemetry.h"
 
@@ -19,6 +20,9 @@ struct bzs_totals bzs_totals_since_start(const struct bzs_server *server) {
         totals.output_bytes += atomic_load_explicit(&counters->output_bytes, memory_order_relaxed);
         totals.reads += atomic_load_explicit(&counters->reads, memory_order_relaxed);
         totals.writes += atomic_load_explicit(&counters->writes, memory_order_relaxed);
+        totals.turns += atomic_load_explicit(&counters->turns, memory_order_relaxed);
+        totals.turn_ns += atomic_load_explicit(&counters->turn_ns, memory_order_relaxed);
+        totals.command_ns += atomic_load_explicit(&counters->command_ns, memory_order_relaxed);
     }
     return totals;
 }
@@ -39,7 +43,23 @@ struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
     totals.output_bytes = since(totals.output_bytes, baseline->output_bytes);
     totals.reads = since(totals.reads, baseline->reads);
     totals.writes = since(totals.writes, baseline->writes);
+    totals.turns = since(totals.turns, baseline->turns);
+    totals.turn_ns = since(totals.turn_ns, baseline->turn_ns);
+    totals.command_ns = since(totals.command_ns, baseline->command_ns);
     return totals;
+}
+
+static void reset_database_counters(struct bzs_server *server) {
+    struct bzs_baseline *baseline = &server->baseline;
+    struct bzs_save_status saves;
+    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK)
+        return;
+    baseline->expired = saves.stats.expired;
+    baseline->evicted = saves.stats.evicted;
+    baseline->expired_fields = saves.stats.expired_fields;
+    baseline->lazy_freed = saves.stats.lazy_free_finished;
+    baseline->saves = saves.stats.snapshots;
+    baseline->rewrites = saves.rewrites;
 }
 
 void bzs_totals_reset(struct bzs_server *server) {
@@ -55,14 +75,15 @@ void bzs_totals_reset(struct bzs_server *server) {
     baseline->output_bytes = totals.output_bytes;
     baseline->reads = totals.reads;
     baseline->writes = totals.writes;
-    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    if (blitzdb_stats(server->db, &stats) == BLITZDB_OK) {
-        baseline->expired = stats.expired;
-        baseline->evicted = stats.evicted;
-    }
+    baseline->turns = totals.turns;
+    baseline->turn_ns = totals.turn_ns;
+    baseline->command_ns = totals.command_ns;
+    reset_database_counters(server);
     bzs_telemetry_reset(server->telemetry);
     server->connections_total = 0;
     server->connections_rejected = 0;
+    server->input_limit_disconnections = 0;
+    server->output_limit_disconnections = 0;
     server->tls.handshakes = 0;
     server->tls.resumed = 0;
     server->tls.failures = 0;
@@ -108,6 +129,9 @@ void bzs_rates_sample(void *user, const blitzdb_stats_info *stats) {
         atomic_store(&rates->input_bytes_per_second, rate(before.input_bytes, totals.input_bytes, elapsed));
         atomic_store(&rates->output_bytes_per_second,
                      rate(before.output_bytes, totals.output_bytes, elapsed));
+        uint64_t turns = totals.turns - before.turns;
+        atomic_store(&rates->turns_per_second, rate(before.turns, totals.turns, elapsed));
+        atomic_store(&rates->mean_turn_ns, turns > 0 ? (totals.turn_ns - before.turn_ns) / turns : 0);
     }
     rates->sampled_ms = now;
     rates->sampled = totals;

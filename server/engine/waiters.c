@@ -33,7 +33,7 @@ static struct bzs_queue *create_queue(struct bzs_waiters *waiters, unsigned keys
         return NULL;
     }
     queue->keyspace = keyspace;
-    queue->had_consumer = false;
+    queue->consumers = 0;
     queue->size = key.size;
     memcpy(queue->key, key.data, key.size);
     bzs_link_init(&queue->places);
@@ -94,10 +94,19 @@ bool bzs_waiters_join(struct bzs_waiters *waiters, struct bzs_waiter *waiter, un
     return true;
 }
 
+void bzs_waiters_set_group(struct bzs_waiters *waiters, struct bzs_waiter *waiter, struct bzs_slice group) {
+    waiter->group = group;
+    for (size_t i = 0; i < waiter->place_count; i++)
+        if (waiter->places[i].queue->consumers++ == 0)
+            atomic_fetch_add(&waiters->consumer_queue_count, 1);
+}
+
 void bzs_waiters_leave(struct bzs_waiters *waiters, struct bzs_waiter *waiter) {
     for (size_t i = 0; i < waiter->place_count; i++) {
         struct bzs_place *place = &waiter->places[i];
         bzs_link_remove(&place->link);
+        if (waiter->group.data != NULL && --place->queue->consumers == 0)
+            atomic_fetch_sub(&waiters->consumer_queue_count, 1);
         if (bzs_link_is_alone(&place->queue->places))
             destroy_queue(waiters, place->queue);
     }

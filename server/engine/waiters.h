@@ -32,7 +32,7 @@ struct bzs_queue {
     struct bzs_link places;
     struct bzs_post post;
     unsigned keyspace;
-    bool had_consumer; /**< a waiter with a group has joined it, whom an absent key answers too */
+    size_t consumers; /**< waiters with a consumer group, who are also answered when the key is absent */
     size_t size;
     char key[];
 };
@@ -61,6 +61,7 @@ struct bzs_waiters {
 
     /* Read without the mutex */
     _Alignas(64) _Atomic size_t queue_count;
+    _Atomic size_t consumer_queue_count; /**< queues that have `consumers` */
     struct bzs_hash_key hash_key;
     _Atomic unsigned counters[BZS_WAITERS_COUNTERS];
 };
@@ -80,6 +81,9 @@ bool bzs_waiters_may_want(const struct bzs_waiters *waiters, struct bzs_slice ke
 /** Joins the queues of these keys, with places in this order; false: no memory, it is in none. */
 bool bzs_waiters_join(struct bzs_waiters *waiters, struct bzs_waiter *waiter, unsigned keyspace,
                       const struct bzs_slice *keys, size_t count);
+
+/** Makes a waiter that has just joined a consumer of this group. */
+void bzs_waiters_set_group(struct bzs_waiters *waiters, struct bzs_waiter *waiter, struct bzs_slice group);
 
 /** Leaves all queues. */
 void bzs_waiters_leave(struct bzs_waiters *waiters, struct bzs_waiter *waiter);

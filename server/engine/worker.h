@@ -90,6 +90,7 @@ struct bzs_worker {
     bool time_stands;        /**< somebody else says what time it is, as in a playback */
     int64_t now_ms;          /**< Unix time when the last group of commands began */
     int64_t tick_ms;         /**< the same on a clock that never jumps; for everything that waits */
+    int64_t turn_begin_ns;   /**< when bzs_worker_read_clocks() last read the monotonic clock */
     int64_t unix_offset_ns;  /**< of Unix time to the other clock */
     int64_t lease_offset_ms; /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
     int64_t replay_ms;       /**< when a playback began, whose database knows no time; else 0 */

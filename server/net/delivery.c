@@ -12,6 +12,7 @@ static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,
             "client %llu at %s dropped: it has more unread than client-output-buffer-limit allows",
             (unsigned long long)session->id, session->address);
+    session->worker->server->output_limit_disconnections++;
     session->close_now = true;
 }
 
@@ -70,6 +71,7 @@ static void drop_if_meant(void *user, struct bzs_session *session) {
 static void drop_where(struct bzs_loop *loop, bool (*is_meant)(struct bzs_session *session)) {
     struct dropping dropping = {.is_meant = is_meant};
     bzs_sessions_of_worker(&loop->worker, drop_if_meant, &dropping);
+    loop->worker.server->output_limit_disconnections += dropping.count;
     if (dropping.count > 0)
         bzs_say(loop->worker.server->messages, BZS_WARNING,
                 "%u clients dropped: more unread than client-output-buffer-limit allows, or memory ran out",

@@ -121,6 +121,7 @@ static void turn(struct bzs_loop *loop) {
     int count = epoll_wait(loop->epoll_fd, events, EVENTS_MAX, wait_ms(loop));
     bzs_counter_add(&worker->counters.turns, 1);
     bzs_worker_read_clocks(worker);
+    int64_t begin_ns = worker->turn_begin_ns;
     loop->turn_ms = worker->tick_ms;
     bzs_admission_end_rest(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
@@ -133,6 +134,7 @@ static void turn(struct bzs_loop *loop) {
     if (loop->stop_by_ms == 0 && atomic_load(&server->stopping))
         begin_stop(loop);
     finish(loop, count == 0);
+    bzs_counter_add(&worker->counters.turn_ns, (uint64_t)(bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns));
 }
 
 static void *run(void *argument) {

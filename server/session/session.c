@@ -240,6 +240,7 @@ void bzs_session_save_flush(struct bzs_session *session) {
 }
 
 void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how) {
+    atomic_store(&session->has_timeout, how == BZS_BLOCKED && session->wait.until_ms != INT64_MAX);
     atomic_store(&session->blocked, (uint8_t)how);
     atomic_fetch_add_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
 }

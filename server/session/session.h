@@ -108,6 +108,7 @@ struct bzs_session {
     _Atomic uint8_t protocol;
     _Atomic uint8_t modes;        /**< ::bzs_session_modes */
     _Atomic uint8_t blocked;      /**< ::bzs_session_blocked; others may end it */
+    _Atomic bool has_timeout;     /**< while it is blocked: the wait has a time limit */
     _Atomic bool killed;          /**< others may say that it has to be closed */
     _Atomic uint32_t watch_count; /**< keys that WATCH watches, as of the end of the last turn */
     struct bzs_link all;          /**< in the worker's list of all sessions */

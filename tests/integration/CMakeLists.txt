@@ -124,6 +124,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 save_status ${BLITZDB_PYTHON} ${scripts}/save_status.py ${server} ${gate}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    blitzdb_add_script(integration 600 info_values ${BLITZDB_PYTHON} ${scripts}/info_fields.py ${server})
+    blitzdb_add_script(
+        integration 600 info_names ${BLITZDB_PYTHON} ${scripts}/info_fields.py ${server}
+        --redis ${PROJECT_SOURCE_DIR}/build/redis-7.4/bin/redis-server)
     blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(

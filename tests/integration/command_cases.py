@@ -232,7 +232,7 @@ def case_info(server):
         for section in SECTIONS:
             text = client.ask("INFO", section.upper())
             expect(text.startswith(b"# %s\r\n" % section.encode()) and text.count(b"# ") == 1, "INFO %s" % section)
-        keys = re.fullmatch(r"keys=(\d+),expires=(\d+),avg_ttl=\d+", fields["db0"])
+        keys = re.fullmatch(r"keys=(\d+),expires=(\d+),avg_ttl=\d+,subexpiry=0", fields["db0"])
         expect(keys and int(keys.group(1)) == client.ask("DBSIZE") and keys.group(2) == "1", fields["db0"])
         before = client.info("stats")
         client.ask("GET", "info:1")

@@ -2,6 +2,7 @@
  * @file
  * @brief INFO: the sections and what they tell.
  */
+#include <inttypes.h>
 #include <sys/utsname.h>
 
 #include "commands/command.h"
@@ -74,13 +75,19 @@ static void put_clients(struct report *report) {
     put_number(report, "connected_clients", atomic_load(&report->server->client_count));
     put_number(report, "cluster_connections", 0);
     put_number(report, "maxclients", report->server->clients_max);
+    struct bzs_session *own = report->call->session;
     struct bzs_clients_report clients;
+    own->worker->owner->measure(own); /* A WATCH may have run earlier in this turn. */
     bzs_clients_report(report->server, &clients);
     put_number(report, "client_recent_max_input_buffer", clients.largest_input);
     put_number(report, "client_recent_max_output_buffer", clients.largest_output);
     put_number(report, "blocked_clients", clients.blocked);
-    put_number(report, "clients_in_timeout_table", clients.blocked);
+    put_number(report, "pubsub_clients", clients.subscribers);
+    put_number(report, "watching_clients", clients.watching);
+    put_number(report, "clients_in_timeout_table", clients.with_timeout);
+    put_number(report, "total_watched_keys", report->saves.stats.watched_keys);
     put_number(report, "total_blocking_keys", report->server->waiters.queue_count);
+    put_number(report, "total_blocking_keys_on_nokey", report->server->waiters.consumer_queue_count);
     put_hub_clients(report);
 }
 
@@ -89,6 +96,9 @@ static void put_memory(struct report *report) {
     bzs_info_put_memory(report->server, &report->saves.stats, &report->text);
     bzs_info_put_number(&report->text, "number_of_functions", counts.functions);
     bzs_info_put_number(&report->text, "number_of_libraries", counts.libraries);
+    put_number(report, "lazyfree_pending_objects", report->saves.stats.lazy_free_pending);
+    put_number(report, "lazyfreed_objects",
+               excess(report->saves.stats.lazy_free_finished, report->server->baseline.lazy_freed));
 }
 
 /** Of an estimated total, which may turn out too low. */
@@ -120,7 +130,7 @@ static void put_rewrites(struct report *report) {
                  saves->rewrites > 0 ? (long long)(saves->stats.last_snapshot_took_ms / 1000) : -1);
     bzs_info_put(&report->text, "aof_current_rewrite_time_sec:%lld\r\n",
                  saves->rewrite_in_progress ? (long long)(saves->stats.snapshot_took_ms / 1000) : -1);
-    put_number(report, "aof_rewrites", saves->rewrites);
+    put_number(report, "aof_rewrites", excess(saves->rewrites, report->server->baseline.rewrites));
     put_number(report, "aof_rewrites_consecutive_failures", saves->consecutive_failures);
 }
 
@@ -139,7 +149,7 @@ static void put_persistence(struct report *report) {
                  saved ? (long long)(stats->last_snapshot_took_ms / 1000) : -1);
     bzs_info_put(&report->text, "rdb_current_bgsave_time_sec:%lld\r\n",
                  stats->snapshot_running ? (long long)(stats->snapshot_took_ms / 1000) : -1);
-    put_number(report, "rdb_saves", stats->snapshots);
+    put_number(report, "rdb_saves", excess(stats->snapshots, report->server->baseline.saves));
     put_number(report, "rdb_last_cow_size", 0);
     bzs_info_put(&report->text, "current_cow_peak:0\r\ncurrent_cow_size:0\r\ncurrent_cow_size_age:0\r\n");
     put_number(report, "current_save_keys_processed", stats->snapshot_entries);
@@ -184,6 +194,19 @@ static void put_tls(struct report *report) {
     put_number(report, "tls_reload_failures", tls->reload_failures);
 }
 
+/** The numbers are sums over the event loops of all threads. Durations are in microseconds. */
+static void put_event_loops(struct report *report) {
+    const struct bzs_totals *totals = &report->totals;
+    bool is_threaded = report->server->worker_count > 1;
+    put_number(report, "io_threaded_reads_processed", is_threaded ? totals->reads : 0);
+    put_number(report, "io_threaded_writes_processed", is_threaded ? totals->writes : 0);
+    put_number(report, "eventloop_cycles", totals->turns);
+    put_number(report, "eventloop_duration_sum", totals->turn_ns / 1000);
+    put_number(report, "eventloop_duration_cmd_sum", totals->command_ns / 1000);
+    put_number(report, "instantaneous_eventloop_cycles_per_sec", report->server->rates.turns_per_second);
+    put_number(report, "instantaneous_eventloop_duration_usec", report->server->rates.mean_turn_ns / 1000);
+}
+
 static void put_stats(struct report *report) {
     struct bzs_rates *rates = &report->server->rates;
     put_number(report, "total_connections_received", atomic_load(&report->server->connections_total));
@@ -195,6 +218,8 @@ static void put_stats(struct report *report) {
     put_rate(report, "instantaneous_output_kbps", atomic_load(&rates->output_bytes_per_second));
     put_number(report, "rejected_connections", atomic_load(&report->server->connections_rejected));
     put_tls(report);
+    put_number(report, "expired_subkeys",
+               excess(report->saves.stats.expired_fields, report->server->baseline.expired_fields));
     put_number(report, "expired_keys", excess(report->saves.stats.expired, report->server->baseline.expired));
     put_number(report, "evicted_keys", excess(report->saves.stats.evicted, report->server->baseline.evicted));
     put_number(report, "evicted_scripts", bzs_scripts_numbers(report->server).evicted);
@@ -203,6 +228,11 @@ static void put_stats(struct report *report) {
     put_number(report, "total_error_replies", report->totals.errors);
     put_number(report, "total_reads_processed", report->totals.reads);
     put_number(report, "total_writes_processed", report->totals.writes);
+    put_number(report, "client_query_buffer_limit_disconnections",
+               report->server->input_limit_disconnections);
+    put_number(report, "client_output_buffer_limit_disconnections",
+               report->server->output_limit_disconnections);
+    put_event_loops(report);
     put_hub_stats(report);
     put_denials(report);
     bzs_info_put_absent_stats(&report->text);
@@ -243,14 +273,14 @@ static void put_cluster(struct report *report) {
 static void put_keyspace(struct report *report) {
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
         blitzdb *keyspace;
-        uint64_t keys = 0;
-        uint64_t expiring = 0;
-        bool counted = blitzdb_keyspace(report->server->db, i, &keyspace) == BLITZDB_OK &&
-                       blitzdb_count(keyspace, &keys, &expiring) == BLITZDB_OK;
-        if (counted && keys > 0) {
-            bzs_info_put(&report->text, "db%u:keys=%llu,expires=%llu,avg_ttl=0\r\n", i,
-                         (unsigned long long)keys, (unsigned long long)expiring);
-        }
+        uint64_t keys = 0, expiring = 0, average_ttl_ms = 0, hashes = 0;
+        if (blitzdb_keyspace(report->server->db, i, &keyspace) == BLITZDB_OK &&
+            blitzdb_count(keyspace, &keys, &expiring) == BLITZDB_OK && keys > 0 &&
+            blitzdb_expiry_stats(keyspace, &average_ttl_ms, &hashes) == BLITZDB_OK)
+            bzs_info_put(&report->text,
+                         "db%u:keys=%" PRIu64 ",expires=%" PRIu64 ",avg_ttl=%" PRIu64 ",subexpiry=%" PRIu64
+                         "\r\n",
+                         i, keys, expiring, average_ttl_ms, hashes);
     }
 }
 

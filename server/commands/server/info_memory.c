@@ -38,13 +38,19 @@ static void put_scripts(struct bzs_reply *text, struct bzs_script_numbers script
     bzs_info_put_number(text, "number_of_cached_scripts", scripts.cached);
 }
 
-/** Nothing of it is here: no replicas, no cluster, no defragmentation in the background. */
+/** Nothing of it is here: no replicas, no cluster, no defragmentation in the background. A hash table grows
+ * bucket by bucket, so there is no second table for rehashing. */
 static void put_absent(struct bzs_reply *text) {
     static const char *const numbers[] = {
-
-        "used_memory_functions", "mem_not_counted_for_evict",     "mem_replication_backlog",
-        "mem_clients_slaves",    "mem_total_replication_buffers", "mem_cluster_links",
-        "active_defrag_running", "lazyfree_pending_objects",      "lazyfreed_objects",
+        "used_memory_functions",
+        "mem_not_counted_for_evict",
+        "mem_replication_backlog",
+        "mem_clients_slaves",
+        "mem_total_replication_buffers",
+        "mem_cluster_links",
+        "active_defrag_running",
+        "allocator_muzzy",
+        "mem_overhead_db_hashtable_rehashing",
     };
     for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
         bzs_info_put_number(text, numbers[i], 0);

@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "base/slice.h"
 #include "commands/server/info_commands.h"
 #include "engine/shared.h"
 
@@ -14,6 +15,26 @@
 static void find_program(char *path_out, size_t size) {
     ssize_t length = readlink("/proc/self/exe", path_out, size - 1);
     path_out[length > 0 ? length : 0] = '\0';
+}
+
+/** Adds the line of a TCP listener, which names each address of the setting `bind`. */
+static void put_listener(const struct bzs_config *config, const char *head, int port,
+                         struct bzs_reply *text) {
+    if (config->bind == NULL || port == 0)
+        return;
+    bzs_info_put(text, "%s", head);
+    for (struct bzs_slice rest = bzs_slice_of(config->bind), word; bzs_slice_next_word(&rest, &word);)
+        bzs_info_put(text, ",bind=%.*s", (int)word.size, word.data);
+    bzs_info_put(text, ",port=%d\r\n", port);
+}
+
+/** As in Redis, the number of a listener depends on its kind. */
+static void put_listeners(const struct bzs_server *server, struct bzs_reply *text) {
+    const struct bzs_config *config = server->config;
+    put_listener(config, "listener0:name=tcp", server->port, text);
+    if (config->unixsocket != NULL)
+        bzs_info_put(text, "listener1:name=unix,bind=%s\r\n", config->unixsocket);
+    put_listener(config, "listener2:name=tls", (int)config->tls.port, text);
 }
 
 void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struct bzs_reply *text) {
@@ -42,6 +63,7 @@ void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struc
         bzs_reply_raw(text, server->config->file, strlen(server->config->file));
     bzs_info_put(text, "\r\nio_threads_active:%d\r\nthreads:%u\r\n", server->worker_count > 1,
                  server->worker_count);
+    put_listeners(server, text);
 }
 
 void bzs_info_put_absent_stats(struct bzs_reply *text) {
@@ -68,8 +90,6 @@ void bzs_info_put_absent_stats(struct bzs_reply *text) {
         "current_active_defrag_time",
         "unexpected_error_replies",
         "dump_payload_sanitizations",
-        "io_threaded_reads_processed",
-        "io_threaded_writes_processed",
         "reply_buffer_shrinks",
         "reply_buffer_expands",
     };

@@ -34,6 +34,9 @@ static void put_leader(const struct bzs_group_view *view, bool follows, struct b
     bzs_info_put_number(text, "master_sync_in_progress", view->is_loading);
     bzs_info_put_number(text, "slave_read_repl_offset", view->applied);
     bzs_info_put_number(text, "slave_repl_offset", view->applied);
+    if (!is_up)
+        bzs_info_put(text, "master_link_down_since_seconds:%" PRId64 "\r\n",
+                     view->current_ms != 0 ? lag_ms(view) / 1000 : -1);
     bzs_info_put(text,
                  "slave_priority:100\r\nslave_read_only:1\r\nreplica_announced:1\r\nconnected_slaves:0\r\n");
 }

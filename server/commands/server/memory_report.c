@@ -18,6 +18,9 @@ static void add_client(void *user, struct bzs_session *session) {
     report->memory += session->worker->owner->session_bytes + input + output;
     report->largest_input = larger(report->largest_input, input);
     report->largest_output = larger(report->largest_output, output);
+    report->with_timeout += session->blocked != BZS_NOT_BLOCKED && session->has_timeout;
+    report->subscribers += (session->modes & BZS_MODE_SUBSCRIBED) != 0;
+    report->watching += session->watch_count > 0;
 }
 
 void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *report_out) {

@@ -39,6 +39,9 @@ struct bzs_clients_report {
     uint64_t largest_input;  /**< bytes of the largest input buffer */
     uint64_t largest_output; /**< bytes of the largest output buffer */
     uint64_t blocked;        /**< connections whose last command waits for something */
+    uint64_t with_timeout;   /**< of these, connections whose wait has a time limit */
+    uint64_t subscribers;    /**< connections that are subscribed to a channel or a pattern */
+    uint64_t watching;       /**< connections that watch keys */
 };
 
 /** Looks at all connections; each loop's list is locked for a moment. */
