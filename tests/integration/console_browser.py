@@ -107,7 +107,7 @@ def fill(client):
     client.ask("SET", "shop:logo", b"\x89PNG\0\xff")
     client.ask("SET", b"raw:\xff", "found")
     client.ask("SET", MARKUP, MARKUP)
-    client.ask("HSET", "large", *range(600))
+    client.ask("HSET", "large", *range(1200))  # HSCAN returns a hash of up to 512 fields in one call
     for i in range(60):
         client.ask("HSET", "sale:%02d" % i, "city", ("Lyon", "Oslo", "Zürich")[i % 3], "amount", i)
     client.ask(*"FT.CREATE sales PREFIX 1 sale: SCHEMA city TAG amount NUMERIC".split())
