@@ -98,8 +98,8 @@ def check_links(check):
                 file = path if not name else path.parent / name
                 if not file.exists():
                     check.report(path, number, f"link to {target}: there is no such file")
-                elif name and anchor and path.parent.name == "docs":
-                    check.report(path, number, f"link to {target}: doxygen knows no heading of another page; link to the page")
+                elif anchor and path.parent.name == "docs":
+                    check.report(path, number, f"link to {target}: doxygen cannot link to a heading; link to the page")
                 elif anchor and anchor not in anchors(file.read_text(encoding="utf-8")):
                     check.report(path, number, f"link to {target}: there is no such heading")
 

@@ -36,7 +36,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
     }
     result<blitzdb_stream_outcome> trim(std::uint64_t max_length) {
         const blitzdb_stream_options options{
-            sizeof options, BLITZDB_STREAM_MAX_LENGTH, 0, {}, {}, max_length, 0};
+            sizeof options, BLITZDB_STREAM_MAX_LENGTH, 0, {}, {}, max_length, 0, 0};
         return ask<blitzdb_stream_outcome>(blitzdb_stream_trim, &options);
     }
     result<blitzdb_stream_outcome> trim_before(id min) {
