@@ -37,7 +37,7 @@ typedef void (*blitzdb_key_fn)(void *user, unsigned keyspace, const void *key, s
  * The function is told of every key that a write creates, that is removed because it has expired, and that is
  * evicted; not of keys that a call deletes, replaces or flushes, nor of what recovery loads. An expired key
  * is absent from its moment on, but it is told about when it is removed: with ::BLITZDB_BACKGROUND_THREAD
- * within a second or so, otherwise by blitzdb_pump(), or by a write that replaces it. Events about one key
+ * within about 100 ms, otherwise by blitzdb_pump(), or by a write that replaces it. Events about one key
  * come in the order in which they happened. A batch or transaction that removes a key and makes it anew tells
  * nothing about that key.
  *

@@ -2,7 +2,8 @@
  * @file
  * @brief Let a key expire, ask when it does, or keep it.
  *
- * An expired key is absent everywhere at once; its memory is reclaimed by later work (blitzdb_pump()).
+ * An expired key is absent everywhere at once. The background thread or blitzdb_pump() removes it when it is
+ * due.
  */
 #ifndef BLITZDB_EXPIRY_H
 #define BLITZDB_EXPIRY_H

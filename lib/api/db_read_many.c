@@ -184,7 +184,10 @@ static size_t probe_some(struct reading_many *many, size_t begin) {
 static bool is_expired_by_now(struct reading_many *many, size_t i, const uint8_t *block) {
     if (many->now_ms == 0)
         many->now_ms = bzd_clock_ms(many->db);
-    return bzd_shard_has_expired(shard_of(many, i), block, many->now_ms);
+    if (!bzd_shard_has_expired(shard_of(many, i), block, many->now_ms))
+        return false;
+    bzd_core_report_expired(many->core, shard_of(many, i), many->probes[i % PROBES_MAX].hash);
+    return true;
 }
 
 /** Ends the look-up of a key; NULL: it is absent. */

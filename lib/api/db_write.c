@@ -3,6 +3,7 @@
 #include "api/db_write.h"
 
 #include "store/key_events.h"
+#include "write/admit.h"
 #include "write/change.h"
 #include "write/evict.h"
 #include "write/journal.h"
@@ -31,9 +32,15 @@ static blitzdb_status write_begin(blitzdb *db, const void *key, size_t key_size,
 
 /** Commits what was staged, or gives up if `status` says that it failed. */
 static blitzdb_status write_end(struct writing *writing, blitzdb_status status, unsigned durability) {
-    if (status == BLITZDB_OK)
-        return bzd_txn_commit(&writing->txn, durability);
-    bzd_txn_abort(&writing->txn);
+    if (status != BLITZDB_OK) {
+        bzd_txn_abort(&writing->txn);
+        return status;
+    }
+    bool has_expiry = writing->draft.present && writing->draft.now.expire_at_ms != 0;
+    uint64_t claim_before = has_expiry ? writing->txn.core->store.table_claim : 0;
+    status = bzd_txn_commit(&writing->txn, durability);
+    if (status == BLITZDB_OK && has_expiry)
+        bzd_admit_after_expiry(writing->txn.db, claim_before);
     return status;
 }
 

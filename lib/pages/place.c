@@ -57,6 +57,21 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree) {
     return bzd_page_is_compact(first_page(heap, tree->root));
 }
 
+int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree) {
+    int64_t earliest_ms = bzd_tree_due_ms(tree->home.heap, tree->root);
+    if (earliest_ms == BZD_NEVER || bzd_node_at(tree->home.heap, tree->root) != NULL)
+        return earliest_ms;
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, 0);
+    earliest_ms = BZD_NEVER;
+    do {
+        int64_t deadline_ms = tree->shape->deadline(bzd_place_item(&place));
+        if (deadline_ms != 0 && deadline_ms < earliest_ms)
+            earliest_ms = deadline_ms;
+    } while (bzd_place_step(&place, false));
+    return earliest_ms;
+}
+
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
     const struct bzd_heap *heap = tree->home.heap;
     uint64_t count = 0;

@@ -61,6 +61,9 @@ uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool m
 struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root);
 /** Returns true if the tree is compact. An empty tree is not. */
 bool bzd_tree_is_compact(const struct bzd_tree *tree);
+/** Returns the same as bzd_tree_due_ms(), except that a tree of a single page is read to get the exact time.
+ */
+int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree);
 /** Items whose deadline has come. Looks into the pages that are due. */
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms);
 

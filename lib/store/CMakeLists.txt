@@ -2,7 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE watch.c
-            shard.c
+            deadlines.c shard.c shard_deadlines.c
             attachment.c
             store.c
             follower.c

@@ -13,11 +13,21 @@ blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, s
     shard->table_claim = table_claim;
     shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
     bzd_table_init(&shard->table, env, arena, hash_key);
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_init(&shard->deadlines[kind]);
+    shard->due_ms = BZD_NEVER;
     return bzd_rwlock_init(&shard->lock, &shard->gate);
 }
 
-void bzd_shard_deinit(struct bzd_shard *shard) {
+static void empty_table(struct bzd_shard *shard) {
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_deinit(&shard->deadlines[kind], shard->table.env);
+    atomic_store_explicit(&shard->due_ms, BZD_NEVER, memory_order_relaxed);
     bzd_table_deinit(&shard->table);
+}
+
+void bzd_shard_deinit(struct bzd_shard *shard) {
+    empty_table(shard);
     bzd_rwlock_deinit(&shard->lock);
 }
 
@@ -128,13 +138,50 @@ static void count_entry(struct bzd_shard *shard, const uint8_t *block, size_t si
     add(&shard->entry_bytes, sign * size);
 }
 
+int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum bzd_deadline_kind kind) {
+    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+    if (kind == BZD_KEY_DEADLINES)
+        return (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? bzd_entry_expire_at(block) : BZD_NEVER;
+    if (bzd_entry_is_string(block) || (block[1] & BZD_ENTRY_HAS_DEADLINES) == 0)
+        return BZD_NEVER;
+    struct bzd_value value;
+    bzd_shard_value(shard, ref, &value);
+    return bzd_tree_earliest_ms(value.trees);
+}
+
+static void add_deadline(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, enum bzd_deadline_kind kind) {
+    struct bzd_deadlines *index = &shard->deadlines[kind];
+    int64_t deadline_ms = bzd_shard_deadline_of(shard, ref, kind);
+    uint32_t range_count = index->range_count;
+    if (deadline_ms == BZD_NEVER)
+        return;
+    bzd_deadlines_add(index, shard->table.env, shard->table.bucket_count, hash, deadline_ms);
+    if (deadline_ms < atomic_load_explicit(&shard->due_ms, memory_order_relaxed))
+        atomic_store_explicit(&shard->due_ms, deadline_ms, memory_order_relaxed);
+    if (index->range_count != range_count)
+        bzd_shard_fit_deadlines(shard);
+}
+
+static uint64_t hash_of(const struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_entry entry;
+    bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
+    return bzd_hash(shard->table.hash_key, entry.keyspace, entry.key);
+}
+
+void bzd_shard_add_deadlines(struct bzd_shard *shard, bzd_ref ref) {
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        add_deadline(shard, hash_of(shard, ref), ref, kind);
+}
+
 void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
     uint8_t *block = bzd_arena_at(shard->arena, ref);
     bool has_deadlines = bzd_value_has_deadlines(value);
-    if (has_deadlines == ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0))
-        return;
-    block[1] ^= BZD_ENTRY_HAS_DEADLINES;
-    add(&shard->with_deadlines[block[0] & BZD_ENTRY_KEYSPACE_MASK], has_deadlines ? 1 : (uint64_t)-1);
+    if (has_deadlines != ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)) {
+        block[1] ^= BZD_ENTRY_HAS_DEADLINES;
+        add(&shard->with_deadlines[block[0] & BZD_ENTRY_KEYSPACE_MASK], has_deadlines ? 1 : (uint64_t)-1);
+    }
+    if (has_deadlines)
+        add_deadline(shard, hash_of(shard, ref), ref, BZD_ELEMENT_DEADLINES);
 }
 
 /** The part of counting a new entry in that only a collection needs. */
@@ -218,14 +265,11 @@ bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref) {
 
 bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
                            const struct bzd_value *value) {
-    struct bzd_entry entry;
     bzd_shard_anchor(shard, edited, value);
     bzd_shard_recount(shard, edited, value);
     if (edited == ref)
         return ref;
-    bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
-    return change_followed(shard, bzd_hash(shard->home.heap->hash_key, entry.keyspace, entry.key), ref,
-                           edited, true);
+    return change_followed(shard, hash_of(shard, ref), ref, edited, true);
 }
 
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
@@ -236,6 +280,8 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     count_entry(shard, block, size, 1);
     if (!bzd_entry_is_string(block))
         count_new_collection(shard, new_ref);
+    if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0)
+        add_deadline(shard, hash, new_ref, BZD_KEY_DEADLINES);
     bzd_table_expect_size(&shard->table, size);
     if (is_followed(shard, new_ref)) {
         (void)change_followed(shard, hash, old_ref, new_ref, true);
@@ -319,16 +365,43 @@ static bool is_as_noted(const struct bzd_shard *shard) {
  * changes when a table grows, so that a write at the memory limit need not look at every shard. */
 static bool note_table(struct bzd_shard *shard) {
     const struct bzd_table *table = &shard->table;
-    if (is_as_noted(shard))
+    uint64_t index_bytes = 0, index_claim = 0;
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
+        index_bytes += bzd_deadlines_bytes(&shard->deadlines[kind]);
+        index_claim += bzd_deadlines_bytes_claimed(&shard->deadlines[kind], table->bucket_count);
+    }
+    if (is_as_noted(shard) && shard->noted.index_bytes == index_bytes &&
+        shard->noted.index_claim == index_claim)
         return false;
-    shard->noted = (struct bzd_noted_table){table->bytes, table->bucket_count, table->overflow_count,
-                                            table->overflow_free_count};
-    uint64_t claimed = table->bytes + bzd_table_bytes_ahead(table);
-    atomic_store_explicit(&shard->table_bytes, table->bytes, memory_order_relaxed);
+    shard->noted = (struct bzd_noted_table){table->bytes,          table->bucket_count,
+                                            table->overflow_count, table->overflow_free_count,
+                                            index_bytes,           index_claim};
+    uint64_t claimed = table->bytes + bzd_table_bytes_ahead(table) + index_claim;
+    atomic_store_explicit(&shard->table_bytes, table->bytes + index_bytes, memory_order_relaxed);
     if (claimed != shard->claimed_bytes)
         atomic_fetch_add_explicit(shard->table_claim, claimed - shard->claimed_bytes, memory_order_relaxed);
     shard->claimed_bytes = claimed;
     return true;
+}
+
+static void fit_deadlines(struct bzd_shard *shard) {
+    int64_t due_ms = BZD_NEVER;
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
+        struct bzd_deadlines *index = &shard->deadlines[kind];
+        if (!bzd_deadlines_is_in_use(index))
+            continue;
+        bzd_deadlines_fit(index, shard->table.env, shard->table.bucket_count);
+        due_ms = bzd_deadlines_earliest(index) < due_ms ? bzd_deadlines_earliest(index) : due_ms;
+        if (index->unchecked > 0)
+            atomic_store(&shard->has_ranges_to_visit, true);
+    }
+    atomic_store_explicit(&shard->due_ms, due_ms, memory_order_relaxed);
+}
+
+void bzd_shard_fit_deadlines(struct bzd_shard *shard) {
+    fit_deadlines(shard);
+    if (note_table(shard))
+        shard->table_rests = false;
 }
 
 bool bzd_shard_maintain(struct bzd_shard *shard) {
@@ -336,6 +409,7 @@ bool bzd_shard_maintain(struct bzd_shard *shard) {
     if (shard->table_rests && is_as_noted(shard) && bzd_table_fits(&shard->table))
         return false; /* most writes change nothing but a bucket */
     bool has_more = bzd_table_maintain(&shard->table);
+    fit_deadlines(shard);
     BZD_INVARIANT(shard->table.entry_count > CHECKED_ENTRIES_MAX || bzd_table_is_valid(&shard->table));
     shard->table_rests = !note_table(shard) && !has_more;
     return has_more;
@@ -349,7 +423,7 @@ void bzd_shard_forget(struct bzd_shard *shard) {
         bzd_watchers_note_flush(shard->watchers);
     shard->collections = 0;
     atomic_store_explicit(&shard->has_deadlines, false, memory_order_relaxed);
-    bzd_table_deinit(&shard->table);
+    empty_table(shard);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         atomic_store_explicit(&shard->keys[keyspace], 0, memory_order_relaxed);
         atomic_store_explicit(&shard->expiring[keyspace], 0, memory_order_relaxed);

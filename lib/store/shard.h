@@ -15,6 +15,7 @@
 
 #include "memory/arena.h"
 #include "os/rwlock.h"
+#include "store/deadlines.h"
 #include "store/hooks.h"
 #include "store/watch.h"
 #include "table/table.h"
@@ -26,7 +27,14 @@ struct bzd_noted_table {
     uint32_t bucket_count;
     uint32_t overflow_count;
     uint32_t overflow_free_count;
+    uint64_t index_bytes, index_claim; /**< of the indexes of deadlines */
 };
+
+/** A shard indexes the deadlines of keys and of elements apart, because eviction asks only for the first. */
+enum bzd_deadline_kind { BZD_KEY_DEADLINES, BZD_ELEMENT_DEADLINES, BZD_DEADLINE_KINDS };
+
+/** A shard remembers so many expired keys that reads have met. */
+enum { BZD_REPORTED_MAX = 4 };
 
 struct bzd_shard {
     /* the lock, what a look-up needs of the table and what every write counts are one cache line */
@@ -44,12 +52,13 @@ struct bzd_shard {
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;                   /**< entries it has seen */
-    uint32_t sweep_changed;                /**< of these, those it removed or moved */
+    uint32_t sweep_changed;                /**< of these, those it moved */
     uint32_t sweep_drain; /**< the drain of the arena that went on when the pass began, 0: none */
     bool sweep_repeats;   /**< the pass before changed so much that this one is made at once */
     bool table_rests;     /**< bzd_table_maintain() found nothing to do, the last time */
     bool is_muted;        /**< changes may be taken back: `watchers` are not told */
     struct bzd_noted_table noted;
+    struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
     blitzdb_key_fn key_fn;         /**< told about keys that come and go by themselves; NULL: nobody is */
     void *key_user;                /**< handed to it */
     struct bzd_gate gate;          /**< of `lock` */
@@ -61,6 +70,7 @@ struct bzd_shard {
     _Atomic uint64_t expiring[BLITZDB_KEYSPACES];
     _Atomic uint64_t expiry_sum[BLITZDB_KEYSPACES];     /**< see bzd_shard_ttl_sum_ms() */
     _Atomic uint64_t with_deadlines[BLITZDB_KEYSPACES]; /**< collections that have expiring elements */
+    _Atomic int64_t due_ms;                             /**< the earliest time in `deadlines` */
     _Atomic uint64_t entry_bytes;
     _Atomic uint64_t table_bytes;
     _Atomic uint64_t expired;
@@ -70,6 +80,9 @@ struct bzd_shard {
     _Atomic uint32_t drain_done;   /**< the last drain of the arena for which every entry was looked at */
     _Atomic bool has_deadlines;    /**< elements of its collections may expire */
     _Atomic bool sweep_is_busy;    /**< the sweep should go on here at once */
+    /* written under `lock` by readers too */
+    _Atomic bool has_ranges_to_visit;            /**< Some ranges were reported, or are unchecked. */
+    _Atomic uint32_t reported[BZD_REPORTED_MAX]; /**< hashes of expired keys, or 0 */
 };
 
 blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_arena *arena,
@@ -86,14 +99,20 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);
 void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out);
 /** Tells an entry what has become of the collection that was borrowed from it. Nobody who watches is told. */
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
-/** Updates `with_deadlines` after the collection of an entry has changed. The entry is counted in the shard.
- */
+/** Updates `with_deadlines` and the index of deadlines after the collection of an entry has changed. The
+ * entry is counted in the shard. */
 void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
 /** The memory of an entry with all that it refers to. 0 is allowed. */
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
 
 /** Returns the sum of the times to live in a stored keyspace. It needs no lock. */
 double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms);
+
+/** Returns the deadline of an entry's key, or a time before which none of its elements is due, or
+ * ::BZD_NEVER. */
+int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum bzd_deadline_kind kind);
+/** Adds the deadlines of an entry to the indexes again; see bzd_shard_take_due(). */
+void bzd_shard_add_deadlines(struct bzd_shard *shard, bzd_ref ref);
 
 /** Whether time can make an entry absent. */
 static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uint8_t *block) {
@@ -161,6 +180,8 @@ void bzd_shard_count_evicted(struct bzd_shard *shard);
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
 /** Lets the table grow or shrink a step and notes its size; returns whether another step would do more. */
 bool bzd_shard_maintain(struct bzd_shard *shard);
+/** Lets the indexes of deadlines follow the table, and notes their size and their earliest time. */
+void bzd_shard_fit_deadlines(struct bzd_shard *shard);
 /** Forgets every entry without freeing its own block: the arena is reset by the caller. */
 void bzd_shard_forget(struct bzd_shard *shard);
 

@@ -1,6 +1,7 @@
 #include "store/victim.h"
 
 #include "base/invariant.h"
+#include "store/shard_deadlines.h"
 
 enum {
     BUCKETS_MAX = 64,        /* looked at in one search, under one lock: some 400 entries */
@@ -45,7 +46,9 @@ struct looking {
     const struct policy *policy;
     bzd_ref weakest; /* of those that would have been kept; 0: none */
     unsigned weakest_rank;
-    unsigned sampled; /* entries with an expiry that were looked at */
+    uint32_t buckets_left; /* until the search has gone round the table; no entry may be chosen twice */
+    bool has_expiring;     /* the bucket that was read last has a key with an expiry */
+    unsigned sampled;      /* entries with an expiry that were looked at */
 };
 
 static const uint8_t *block_of(const struct looking *looking, bzd_ref ref) {
@@ -63,26 +66,60 @@ static uint32_t throw_dice(struct bzd_victims *search, uint32_t bound) {
     return (uint32_t)((search->dice >> 32) * bound >> 32);
 }
 
-/** Buckets this search may look at; no bucket twice, or an entry could be chosen twice. */
-static uint32_t looks_of(const struct looking *looking) {
-    uint32_t looks = looking->shard->table.bucket_count;
-    if (looks > BUCKETS_MAX)
-        looks = BUCKETS_MAX;
-    return looks < looking->search->buckets_left ? looks : looking->search->buckets_left;
-}
-
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct looking *looking = user;
     __builtin_prefetch(block_of(looking, ref));
 }
 
-/** Moves the hand to the end of a bucket. Where entries are read, their lines are loaded together before. */
-static void move_hand(struct looking *looking, bzd_table_clock_fn decide) {
+static void note_expiring(void *user, bzd_ref ref) {
+    struct looking *looking = user;
+    looking->has_expiring |= may_go(looking, ref);
+}
+
+/** Moves to the next bucket that the index names, and returns whether it really has a key with an expiry. */
+static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
+    const struct bzd_table *table = &looking->shard->table;
+    uint32_t distance = bzd_shard_distance_to_expiring(looking->shard, *bucket);
+    if (distance >= looking->buckets_left) {
+        looking->buckets_left = 0;
+        return false;
+    }
+    looking->buckets_left -= distance;
+    *bucket = (*bucket + distance) % table->bucket_count;
+    looking->has_expiring = false;
+    bzd_table_visit_bucket(table, *bucket, prefetch_entry, looking);
+    bzd_table_visit_bucket(table, *bucket, note_expiring, looking);
+    if (!looking->has_expiring)
+        bzd_shard_recheck_bucket(looking->shard, *bucket);
+    return looking->has_expiring;
+}
+
+/** Finds the first bucket from `*bucket` on that is worth reading. Returns false at the end of the search. */
+static bool find_bucket(struct looking *looking, uint32_t *bucket) {
+    for (; looking->search->buckets_read < BUCKETS_MAX && looking->buckets_left > 0; ++*bucket) {
+        if (*bucket >= looking->shard->table.bucket_count)
+            *bucket = 0;
+        bool is_found = !looking->policy->is_volatile || skip_to_expiring(looking, bucket);
+        if (looking->buckets_left == 0)
+            break;
+        looking->search->buckets_read++;
+        looking->buckets_left--;
+        if (is_found)
+            return true;
+    }
+    return false;
+}
+
+/** Moves the hand to the end of the next bucket that is worth reading; false ends the search. */
+static bool move_hand(struct looking *looking, bzd_table_clock_fn decide) {
     struct bzd_table *table = &looking->shard->table;
-    if (looking->policy->is_volatile && table->hand_bucket < table->bucket_count)
-        bzd_table_visit_bucket(table, table->hand_bucket, prefetch_entry, looking);
-    bzd_table_clock(table, decide, looking);
-    looking->search->buckets_left--;
+    uint32_t before = table->hand_bucket;
+    bool is_found = find_bucket(looking, &table->hand_bucket);
+    if (table->hand_bucket != before)
+        table->hand_place = 0;
+    if (is_found)
+        bzd_table_clock(table, decide, looking);
+    return is_found;
 }
 
 /* -- By use ------------------------------------------------------------------------------------------ */
@@ -117,8 +154,8 @@ static unsigned decide_by_use(void *user, bzd_ref ref, unsigned marks) {
 /** If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
 static void search_by_use(struct looking *looking) {
     struct bzd_victims *search = looking->search;
-    for (uint32_t i = looks_of(looking); i > 0 && search->count < search->wanted; i--)
-        move_hand(looking, decide_by_use);
+    while (search->count < search->wanted && move_hand(looking, decide_by_use))
+        continue;
     if (search->count == 0 && looking->weakest != 0)
         search->refs[search->count++] = looking->weakest;
 }
@@ -152,8 +189,8 @@ static unsigned decide_by_expiry(void *user, bzd_ref ref, unsigned marks) {
 }
 
 static void search_by_expiry(struct looking *looking) {
-    for (uint32_t i = looks_of(looking); i > 0 && looking->sampled < TTL_SAMPLE; i--)
-        move_hand(looking, decide_by_expiry);
+    while (looking->sampled < TTL_SAMPLE && move_hand(looking, decide_by_expiry))
+        continue;
 }
 
 /* -- By chance --------------------------------------------------------------------------------------- */
@@ -176,26 +213,26 @@ static void search_by_chance(struct looking *looking) {
     struct bzd_victims *search = looking->search;
     const struct bzd_table *table = &looking->shard->table;
     uint32_t bucket = throw_dice(search, table->bucket_count);
-    for (uint32_t i = looks_of(looking); i > 0 && search->count < search->wanted; i--) {
+    for (; search->count < search->wanted && find_bucket(looking, &bucket); bucket++) {
         struct bucket_entries entries = {.looking = looking, .count = 0};
-        if (looking->policy->is_volatile)
-            bzd_table_visit_bucket(table, bucket, prefetch_entry, looking);
         bzd_table_visit_bucket(table, bucket, collect, &entries);
         if (entries.count > 0) {
             bzd_ref ref = entries.refs[throw_dice(search, (uint32_t)entries.count)];
             search->refs[search->count++] = ref;
             prefetch_entry(looking, ref);
         }
-        bucket = bucket + 1 < table->bucket_count ? bucket + 1 : 0;
-        search->buckets_left--;
     }
 }
 
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
-    struct looking looking = {.search = search, .shard = shard, .policy = &policies[search->eviction]};
+    struct looking looking = {.search = search,
+                              .shard = shard,
+                              .policy = &policies[search->eviction],
+                              .buckets_left = shard->table.bucket_count};
     BZD_ASSERT(search->wanted > 0 && search->wanted <= BZD_VICTIMS_MAX);
     bzd_rwlock_assert_write_held(&shard->lock);
     search->count = 0;
+    search->buckets_read = 0;
     if (shard->table.bucket_count == 0)
         return;
     switch (looking.policy->kind) {

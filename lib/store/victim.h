@@ -35,11 +35,11 @@ enum { BZD_VICTIMS_MAX = 16 };
 /** A search for entries that go. */
 struct bzd_victims {
     /* filled by the caller */
-    uint32_t eviction;     /**< ::blitzdb_eviction, not none */
-    uint32_t buckets_left; /**< how many more may be looked at; counts down */
-    uint64_t dice;         /**< state of the random numbers: anything unpredictable */
-    size_t wanted;         /**< entries, from 1 to ::BZD_VICTIMS_MAX */
+    uint32_t eviction; /**< ::blitzdb_eviction, not none */
+    uint64_t dice;     /**< state of the random numbers: anything unpredictable */
+    size_t wanted;     /**< entries, from 1 to ::BZD_VICTIMS_MAX */
     /* filled by the search */
+    uint32_t buckets_read;
     size_t count;
     bzd_ref refs[BZD_VICTIMS_MAX];
 };
@@ -47,6 +47,7 @@ struct bzd_victims {
 /**
  * Looks for `wanted` entries of a shard that the policy gives up first, in some buckets that follow those of
  * the last search. If it finds any it returns at least one, however many are in use: the work is bounded.
+ * The volatile policies read only the buckets that the index of deadlines names.
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard);
 

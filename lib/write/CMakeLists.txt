@@ -13,5 +13,5 @@ target_sources(
             whole.c
             distinct.c
             change.c
-            expire.c
+            expire.c sweep.c
             upkeep.c)

@@ -28,3 +28,9 @@ void bzd_admit_behind(const blitzdb *db) {
     if (db->section == NULL)
         (void)bzd_evict_make_room(db->core, 0);
 }
+
+void bzd_admit_after_expiry(const blitzdb *db, uint64_t claim_before) {
+    uint64_t claim = db->core->store.table_claim;
+    if (db->section == NULL && claim > claim_before && !bzd_evict_has_room(db->core, 0))
+        (void)bzd_evict_make_room(db->core, (size_t)(claim - claim_before));
+}

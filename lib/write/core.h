@@ -92,7 +92,8 @@ struct bzd_core {
     /* atomic */
     struct bzd_guard *_Atomic indexes;  /**< NULL until the first one is made */
     _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
-    _Atomic uint32_t sweep_shard;       /**< next shard to search for expired entries */
+    _Atomic uint32_t sweep_shard;       /**< next shard to search for entries to move */
+    _Atomic uint32_t expire_shard;      /**< next shard to search for expired entries */
     _Atomic int64_t sweep_beat;         /**< when it last looked around beside a compaction */
     _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see journal.c */
     _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
@@ -164,6 +165,9 @@ static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, uin
     if (atomic_load_explicit(&core->tracks_use, memory_order_relaxed))
         bzd_table_touch(&shard->table, hash, ref);
 }
+
+/** Has the upkeep remove an expired key that a call has met, before any other one. Its shard is locked. */
+void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uint64_t hash);
 
 /** A well-mixed number from a counter, under the database's secret. */
 static inline uint64_t bzd_random(struct bzd_core *core) {

@@ -7,8 +7,6 @@
 enum {
     /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */
     EVICTIONS_MAX = 64,
-    /* Buckets that one write looks at with the policies for keys with an expiry, which may find none. */
-    BUCKETS_MAX = 4096,
     /* A write that fits leaves so much unused, or a sixteenth of the limit if that is less: for small steps
      * of a table, which it does not announce, and for several threads that take them at once. */
     MARGIN_BYTES = 4096,
@@ -101,13 +99,13 @@ static bool is_worth_a_look(const struct bzd_shard *shard, uint32_t eviction) {
     return atomic_load_explicit(&shard->entry_bytes, memory_order_relaxed) > 0;
 }
 
-/** Goes through the shards in turn until one has given something. MEMORY_LIMIT: none has, or the search took
- * too long. */
+/** Goes through the shards in turn until one has given something. MEMORY_LIMIT: no shard has a key that
+ * the policy lets go. A search that finds nothing has corrected the index of deadlines, so the loop ends. */
 static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
     size_t evicted_before = hunt->evicted;
     blitzdb_status status = BLITZDB_OK;
-    for (uint32_t skipped = 0; skipped < core->store.shard_count && hunt->search.buckets_left > 0;) {
+    for (uint32_t skipped = 0; skipped < core->store.shard_count;) {
         uint32_t index = atomic_fetch_add(&core->evict_shard, 1) % core->store.shard_count;
         struct bzd_shard *shard = &core->store.shards[index];
         if (!is_worth_a_look(shard, hunt->search.eviction)) {
@@ -152,14 +150,11 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
         return BLITZDB_MEMORY_LIMIT;
     struct hunt hunt = {.core = core};
     hunt.search.eviction = eviction;
-    hunt.search.buckets_left = BUCKETS_MAX;
     hunt.search.dice = bzd_random(core);
     while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < demand) {
         uint64_t missing = bzd_store_claimed_bytes(&core->store) + demand;
         missing = missing > limit ? missing - limit : 0;
         hunt.wanted_bytes = missing + limit / SPARE_SHARE;
-        if (!bzd_eviction_is_volatile(hunt.search.eviction)) /* every look finds something */
-            hunt.search.buckets_left = BUCKETS_MAX;
         blitzdb_status status = evict_some(&hunt);
         /* Others may have made the room: a flush leaves nothing to find. */
         if (collect_dropped(core, limit, demand))

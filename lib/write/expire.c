@@ -1,17 +1,7 @@
 /**
- * The sweep: gives back the memory of expired entries and moves others together, in pieces so short that no
- * reader notices.
- *
- * Each shard is swept in passes, from its last bucket down to its first. In this order a merge, which moves
- * the entries of the last bucket into a lower one, never takes one from before the sweep to behind it, and
- * the table shrinks where the sweep has just been. A piece is a few buckets under one hold of the lock; the
+ * Each shard has an index of its deadlines (store/deadlines.h), so only the ranges of keys that have
+ * something due are visited, earliest first. A *piece* is a few ranges under one hold of the write lock. The
  * shards take turns, so that the same lock is not wanted again at once.
- *
- * How fast: entries are spread over the buckets at random, so what a pass found so far is a fair sample of
- * what is left. While at least one entry in CHANGED_SHARE had expired, the shard is busy: it has a piece in
- * every turn, and when the pass was fruitful as a whole, so is the next one from the start. What a removal
- * costs in looking is bounded by that. All other shards are looked into at a low fixed rate, which is how it
- * is noticed that something expires.
  *
  * A removal needs no record, as the deadline is in the log. Only an agreed database logs it: those who follow
  * remove nothing by themselves, and so stay equal whatever their clocks say.
@@ -19,72 +9,33 @@
 #include "write/expire.h"
 
 #include "store/key_events.h"
+#include "store/shard_deadlines.h"
 #include "write/journal.h"
 
 enum {
-    BUCKETS_PER_PIECE = 8, /* some 50 entries: this is what a reader may have to wait for */
-    ENTRIES_MAX = 128,     /* of a piece */
-    GROUP_MAX = 64,        /* of one bucket; the hash is keyed, so there is no larger one in practice */
-    BYTES_MAX = 64 * 1024, /* freed or moved in a piece; what is larger is alone in it */
-    CHANGED_SHARE = 64,
-    LOOKS = 16,        /* idle shards looked into in one round */
-    LOOKS_IF_BUSY = 2, /* the same while others are busy: rounds follow each other then */
-    LOOK_EVERY_MS = 8, /* the same while pages are freed or moved, in far shorter rounds */
-    PIECES_PER_LOOK = 8,
-    COST_CHANGE = 8, /* what removing or moving an entry costs, if looking at one costs 1 */
-    BYTES_PER_COST = 256,
-    PAGES_PER_PIECE = 16, /* of one collection */
+    /* Work is counted in units of reading one entry. */
+    COST_RANGE = 16,
+    COST_REMOVAL = 8,
     COST_PAGE = 128,
-    COST_PIECE = 16,
     COST_MAPPING = 8192,
-    COST_MAX = 32768, /* of a round: half a millisecond or so */
+    BYTES_PER_COST = 256,
+    PIECE_COST_MAX = 256,   /* This is what a reader may have to wait for: some tens of microseconds. */
+    ROUND_COST_MAX = 32768, /* This is about half a millisecond. */
+    PAGES_PER_PIECE = 16,   /* of one collection */
 };
 
-/** A piece of a pass. */
 struct piece {
     struct bzd_core *core;
     struct bzd_shard *shard;
     int64_t now_ms;
-    bool may_move;     /**< the arena has something to move */
-    size_t bytes;      /**< freed or moved */
-    uint64_t mappings; /**< of regions, as far as the arena counted them before */
-    uint32_t mapped;   /**< regions since then */
-    uint32_t removed;
-    uint32_t moved;
-    uint32_t pages;     /**< of collections, that were gone through */
-    bool is_unfinished; /**< a collection has more elements that are due */
-    uint32_t bucket;    /**< that is collected */
-    size_t count;
-    struct {
-        bzd_ref ref;
-        uint32_t bucket;
-    } entries[ENTRIES_MAX];
+    uint64_t mappings; /**< The arena's count of mapped and unmapped regions when it was last charged. */
+    uint32_t cost;
+    uint32_t removed; /**< keys */
+    bool has_failed;  /**< Memory or the log refused a removal, so trying again at once would not help. */
 };
 
-static void collect(void *user, bzd_ref ref) {
-    struct piece *piece = user;
-    if (piece->count == ENTRIES_MAX)
-        return;
-    __builtin_prefetch(bzd_arena_at(piece->shard->arena, ref));
-    piece->entries[piece->count].ref = ref;
-    piece->entries[piece->count++].bucket = piece->bucket;
-}
-
-/** Collects the entries of the next buckets and has them loaded; `end` is behind the first of these buckets.
- */
-static uint32_t collect_buckets(struct piece *piece, uint32_t end) {
-    const struct bzd_table *table = &piece->shard->table;
-    uint32_t begin = end > BUCKETS_PER_PIECE ? end - BUCKETS_PER_PIECE : 0;
-    bzd_table_prefetch_buckets(table, begin, end);
-    while (end > begin && piece->count + GROUP_MAX <= ENTRIES_MAX) {
-        piece->bucket = --end;
-        bzd_table_visit_bucket(table, end, collect, piece);
-    }
-    return end;
-}
-
-/** Tells of elements that were removed, and removes the entry if they were its last ones; true: it did. */
-static bool note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empty) {
+/** Tells of elements that were removed, and removes the entry if they were its last ones. */
+static void note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empty) {
     const struct bzd_store *store = &piece->core->store;
     struct bzd_shard *shard = piece->shard;
     struct bzd_entry entry;
@@ -98,8 +49,7 @@ static bool note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empt
         bzd_key_events_tell(store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EMPTIED);
     if (is_empty)
         bzd_shard_remove(shard, hash, ref);
-    piece->removed++;
-    return is_empty;
+    piece->removed += is_empty;
 }
 
 /** Appends a REMOVE for each expired element in the page that bzd_tree_expire() takes next. */
@@ -157,276 +107,161 @@ static __attribute__((cold)) bool expire_logged(const struct piece *piece, bzd_r
     return goes_on;
 }
 
-/** Whether bzd_tree_expire() has something to do. */
-static bool is_due(const struct bzd_value *value, int64_t now_ms) {
-    struct bzd_place place;
-    return bzd_place_at_due(&place, value->trees, now_ms) &&
-           (place.depth > 0 || bzd_tree_count_expired(value->trees, now_ms) > 0);
-}
-
-/** Removes expired elements from some pages of a collection; returns its entry, 0: that is gone. */
-static bzd_ref sweep_elements(struct piece *piece, bzd_ref ref) {
+/** Removes the expired elements from some pages of a collection. */
+static void expire_elements(struct piece *piece, bzd_ref ref) {
     struct bzd_value value;
     bzd_shard_value(piece->shard, ref, &value);
-    if (!bzd_value_has_deadlines(&value))
-        return ref;
-    bool is_idle = bzd_shard_guards(piece->shard, ref) && !is_due(&value, piece->now_ms);
-    bzd_ref edited = is_idle ? 0 : bzd_shard_begin_edit(piece->shard, ref);
-    piece->pages++;
-    if (edited == 0)
-        return ref;
+    bzd_ref edited = bzd_shard_begin_edit(piece->shard, ref);
+    if (edited == 0) {
+        bzd_shard_add_deadlines(piece->shard, ref);
+        piece->has_failed = true;
+        return;
+    }
     uint64_t count = bzd_value_count(&value);
     unsigned pages = 0;
     while (pages < PAGES_PER_PIECE && (piece->core->is_agreed ? expire_logged(piece, ref, &value)
                                                               : bzd_tree_expire(value.trees, piece->now_ms)))
         pages++;
-    piece->is_unfinished = pages == PAGES_PER_PIECE;
-    piece->pages += pages;
+    piece->cost += COST_PAGE * pages;
+    piece->has_failed |= pages == 0;
     ref = bzd_shard_end_edit(piece->shard, ref, edited, &value);
     uint64_t left = bzd_value_count(&value);
     atomic_fetch_add_explicit(&piece->shard->expired_elements, count - left, memory_order_relaxed);
-    return left < count && note_expired_elements(piece, ref, left == 0) ? 0 : ref;
+    if (left < count)
+        note_expired_elements(piece, ref, left == 0);
 }
 
-/** Removes an entry that has expired. Others may be moved. */
-static void sweep_entry(struct piece *piece, bzd_ref ref) {
+static void expire_key(struct piece *piece, bzd_ref ref) {
+    const struct bzd_store *store = &piece->core->store;
     struct bzd_shard *shard = piece->shard;
-    const uint8_t *block = bzd_arena_at(shard->arena, ref);
-    bool is_live = bzd_entry_is_live(bzd_entry_expire_at(block), piece->now_ms);
-    if (is_live && !bzd_entry_is_string(block) && shard->has_deadlines)
-        ref = sweep_elements(piece, ref);
-    if (ref == 0 || (is_live && !piece->may_move))
-        return;
-    block = bzd_arena_at(shard->arena, ref);
-    size_t size = bzd_entry_block_size(block);
-    if (is_live && !bzd_arena_should_move(shard->arena, ref, size))
-        return;
     struct bzd_entry entry;
-    bzd_entry_decode(block, &entry);
-    uint64_t hash = bzd_store_hash(&piece->core->store, entry.keyspace, entry.key);
-    if (is_live) {
-        if (!bzd_shard_tidy(shard, hash, ref))
-            return;
-        piece->moved++;
-    } else {
-        if (piece->core->is_agreed && bzd_journal_append_removal(piece->core, &entry) != BLITZDB_OK)
-            return;
-        if (entry.collection != 0) /* what is beyond a piece is dropped, not freed */
-            size = bzd_shard_memory_of(shard, ref) < BYTES_MAX ? bzd_shard_memory_of(shard, ref) : BYTES_MAX;
-        if (bzd_key_events_wanted(shard))
-            bzd_key_events_tell(&piece->core->store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EXPIRED);
-        bzd_shard_remove(shard, hash, ref);
-        bzd_shard_count_expired(shard);
-        piece->removed++;
+    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+    if (piece->core->is_agreed && bzd_journal_append_removal(piece->core, &entry) != BLITZDB_OK) {
+        bzd_shard_add_deadlines(shard, ref);
+        piece->has_failed = true;
+        return;
     }
-    piece->bytes += size;
+    uint64_t bytes_cost = bzd_shard_memory_of(shard, ref) / BYTES_PER_COST;
+    piece->cost += COST_REMOVAL + (bytes_cost < PIECE_COST_MAX ? (uint32_t)bytes_cost : PIECE_COST_MAX);
+    if (bzd_key_events_wanted(shard))
+        bzd_key_events_tell(store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EXPIRED);
+    bzd_shard_remove(shard, bzd_store_hash(store, entry.keyspace, entry.key), ref);
+    bzd_shard_count_expired(shard);
+    piece->removed++;
 }
 
-/** Whether a piece took long enough without having seen everything it collected. */
-static bool is_long_enough(struct piece *piece) {
-    piece->mapped = (uint32_t)(bzd_arena_mappings(piece->shard->arena) - piece->mappings);
-    return piece->bytes >= BYTES_MAX || piece->mapped > 0;
+/** Returns true if the piece has taken long enough. Unmapping a region costs more than anything else here. */
+static bool is_over(struct piece *piece) {
+    uint64_t mappings = bzd_arena_mappings(piece->shard->arena);
+    piece->cost += mappings != piece->mappings ? COST_MAPPING : 0;
+    piece->mappings = mappings;
+    return piece->cost >= PIECE_COST_MAX;
 }
 
-/** Sweeps what was collected; returns the bucket to go on below. Stops early after something slow. */
-static uint32_t sweep_entries(struct piece *piece, uint32_t next) {
-    for (size_t i = 0; i < piece->count; i++) {
-        sweep_entry(piece, piece->entries[i].ref);
-        if (piece->is_unfinished) {
-            piece->count = i + 1;
-            return piece->entries[i].bucket + 1;
+/** Removes what is due in a range. What the piece has no time for goes back into the index. */
+static void visit_range(struct piece *piece, enum bzd_deadline_kind kind, uint32_t range) {
+    struct bzd_shard *shard = piece->shard;
+    struct bzd_due_entries due;
+    bzd_shard_take_due(shard, kind, range, piece->now_ms, &due);
+    for (size_t i = 0; i < due.count; i++)
+        if (i > 0 && is_over(piece))
+            bzd_shard_add_deadlines(shard, due.refs[i]);
+        else if (bzd_entry_is_live(bzd_entry_expire_at(bzd_arena_at(shard->arena, due.refs[i])),
+                                   piece->now_ms))
+            expire_elements(piece, due.refs[i]);
+        else
+            expire_key(piece, due.refs[i]);
+    piece->cost += COST_RANGE;
+}
+
+/** Visits the ranges in which reads have met expired keys. They come before all others that are due. */
+static void visit_reported(struct piece *piece) {
+    for (unsigned i = 0; i < BZD_REPORTED_MAX; i++) {
+        uint32_t hash = atomic_exchange(&piece->shard->reported[i], 0);
+        for (unsigned kind = 0; hash != 0 && kind < BZD_DEADLINE_KINDS; kind++) {
+            const struct bzd_deadlines *index = &piece->shard->deadlines[kind];
+            if (bzd_deadlines_earliest(index) <= piece->now_ms)
+                visit_range(piece, kind, bzd_deadlines_range_of(index, hash));
         }
-        if (is_long_enough(piece) && i + 1 < piece->count) {
-            piece->count = i + 1;
-            return piece->entries[i + 1].bucket + 1;
-        }
     }
-    return next;
 }
 
-/** Lets the table follow what was removed; returns whether there is more to do. */
-static bool maintain(struct bzd_shard *shard) {
-    bool has_more = true;
-    for (unsigned i = 0; i < BUCKETS_PER_PIECE && has_more; i++)
-        has_more = bzd_shard_maintain(shard);
-    return has_more;
+/** Visits the earliest range if it is due, or else an unchecked one. Returns false if there is neither. */
+static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
+    struct bzd_deadlines *index = &piece->shard->deadlines[kind];
+    uint32_t range;
+    if (bzd_deadlines_earliest(index) <= piece->now_ms)
+        range = bzd_deadlines_find_earliest(index);
+    else if (!bzd_deadlines_take_unchecked(index, &range))
+        return false;
+    visit_range(piece, kind, range);
+    return true;
 }
 
-static bool is_fruitful(const struct bzd_shard *shard) {
-    return shard->sweep_changed > 0 && (uint64_t)shard->sweep_changed * CHANGED_SHARE >= shard->sweep_seen;
-}
-
-static void begin_pass(struct bzd_shard *shard) {
-    shard->sweep_bucket = shard->table.bucket_count;
-    shard->sweep_seen = 0;
-    shard->sweep_changed = 0;
-    shard->sweep_drain = bzd_arena_drain(shard->arena);
-}
-
-static void end_pass(struct bzd_shard *shard) {
-    shard->sweep_repeats = is_fruitful(shard);
-    if (shard->sweep_drain != 0)
-        atomic_store_explicit(&shard->drain_done, shard->sweep_drain, memory_order_relaxed);
-}
-
-/** Notes what a piece did and whether there should be another one soon; returns whether the pass is over. */
-static bool note_piece(struct bzd_shard *shard, const struct piece *piece, bool is_draining, bool is_behind) {
-    shard->sweep_seen += (uint32_t)piece->count;
-    /* What a drain moves is no sign that there is more of it: it ends when everything was looked at. */
-    shard->sweep_changed += piece->removed + (is_draining ? 0 : piece->moved);
-    bool is_busy = is_fruitful(shard);
-    bool is_over = shard->sweep_bucket == 0;
-    if (is_over) {
-        end_pass(shard);
-        is_busy = false;
-    }
-    atomic_store_explicit(&shard->sweep_is_busy, is_busy || shard->sweep_repeats || is_behind,
-                          memory_order_relaxed);
-    return is_over;
-}
-
-static void start_piece(struct piece *piece, struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms) {
-    piece->core = core;
-    piece->shard = shard;
-    piece->now_ms = now_ms;
-    piece->bytes = 0;
-    piece->mappings = bzd_arena_mappings(shard->arena);
-    piece->mapped = 0;
-    piece->removed = 0;
-    piece->moved = 0;
-    piece->pages = 0;
-    piece->is_unfinished = false;
-    piece->count = 0;
-}
-
-static uint32_t cost_of(const struct piece *piece) {
-    uint32_t mapped = piece->mapped < 2 ? piece->mapped : 2; /* others may have mapped some as well */
-    return COST_PIECE + (uint32_t)piece->count + COST_CHANGE * (piece->removed + piece->moved) +
-           (uint32_t)(piece->bytes / BYTES_PER_COST) + COST_MAPPING * mapped + COST_PAGE * piece->pages;
-}
-
-/** Sweeps the next few buckets of a shard, adding to what the round has cost; returns whether the pass is
- * over.
- */
-static bool sweep_piece(struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms, uint32_t *cost) {
-    if (bzd_arena_prepare(shard->arena))
-        *cost += COST_MAX; /* that was slow enough for one round */
-    struct piece piece;    /* not cleared: most of it is entries */
-    start_piece(&piece, core, shard, now_ms);
+static void begin_piece(struct piece *piece, struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms) {
     bzd_rwlock_write_acquire(&shard->lock);
-    if (core->is_copy) /* by its own clock it would remove what a change on its way keeps alive */
-        piece.now_ms = core->copy.sweep_ms;
-    if (shard->sweep_bucket == 0)
-        begin_pass(shard);
-    else if (shard->sweep_bucket > shard->table.bucket_count)
-        shard->sweep_bucket = shard->table.bucket_count;
-    bool is_draining = bzd_arena_drain(shard->arena) != 0;
-    piece.may_move = is_draining || bzd_arena_wants_tidying(shard->arena);
-    uint32_t next = collect_buckets(&piece, shard->sweep_bucket);
-    shard->sweep_bucket = sweep_entries(&piece, next);
-    bool is_over = note_piece(shard, &piece, is_draining, maintain(shard) || piece.is_unfinished);
+    /* By its own clock a copy would remove what a change on its way keeps alive. */
+    *piece = (struct piece){.core = core,
+                            .shard = shard,
+                            .now_ms = core->is_copy ? core->copy.sweep_ms : now_ms,
+                            .mappings = bzd_arena_mappings(shard->arena)};
+}
+
+static void end_piece(struct piece *piece) {
+    struct bzd_shard *shard = piece->shard;
+    for (uint32_t i = 0; i < piece->removed && bzd_shard_maintain(shard); i++)
+        continue;
+    bzd_shard_fit_deadlines(shard);
     bzd_rwlock_write_release(&shard->lock);
-    *cost += cost_of(&piece);
-    return is_over;
 }
 
-/* -- All shards ------------------------------------------------------------------------------------- */
-
-static bool has_signs(const struct bzd_shard *shard) {
-    return atomic_load_explicit(&shard->sweep_is_busy, memory_order_relaxed);
-}
-
-/** True if the sweep should go on in this shard at once. */
-static bool is_busy(const struct bzd_shard *shard) {
-    uint32_t drain = bzd_arena_drain(shard->arena);
-    return has_signs(shard) ||
-           (drain != 0 && atomic_load_explicit(&shard->drain_done, memory_order_relaxed) != drain);
-}
-
-static bool any_is_busy(const struct bzd_store *store) {
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        if (is_busy(&store->shards[i]))
-            return true;
-    return false;
-}
-
-static struct bzd_shard *next_shard(struct bzd_core *core) {
-    uint32_t index = atomic_fetch_add_explicit(&core->sweep_shard, 1, memory_order_relaxed);
-    return &core->store.shards[index % core->store.shard_count];
-}
-
-/** Looks into some shards where nothing is known to be done. */
-static void look_around(struct bzd_core *core, int64_t now_ms, unsigned looks, uint32_t *cost) {
-    for (unsigned i = 0; i < looks; i++) {
-        struct bzd_shard *shard = next_shard(core);
-        if (!bzd_shard_has_expiring(shard) && !shard->has_deadlines && !bzd_arena_wants_tidying(shard->arena))
-            continue;
-        bool is_over = false;
-        for (unsigned k = 0; k < PIECES_PER_LOOK && !is_over && !is_busy(shard); k++)
-            is_over = sweep_piece(core, shard, now_ms, cost);
+/** Does one piece and adds its cost to the round. Returns false if it could not remove what is due. */
+static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms, uint32_t *cost) {
+    struct piece piece;
+    begin_piece(&piece, core, shard, now_ms);
+    atomic_store(&shard->has_ranges_to_visit, false);
+    visit_reported(&piece);
+    for (bool has_more = true; has_more && !piece.has_failed && !is_over(&piece);) {
+        has_more = visit_next(&piece, BZD_KEY_DEADLINES);
+        has_more |= visit_next(&piece, BZD_ELEMENT_DEADLINES);
     }
+    end_piece(&piece);
+    *cost += COST_RANGE + piece.cost;
+    return !piece.has_failed;
 }
 
-static unsigned looks_due(struct bzd_core *core, int64_t now_ms) {
-    int64_t beat = now_ms / LOOK_EVERY_MS;
-    if (any_is_busy(&core->store))
-        return LOOKS_IF_BUSY;
-    return core->compaction.has_more ? atomic_exchange(&core->sweep_beat, beat) != beat : LOOKS;
-}
-
-/** Gives each busy shard a piece in turn. */
-static void work(struct bzd_core *core, int64_t now_ms, uint32_t *cost) {
-    uint32_t idle = 0; /* shards in a row with nothing to do */
-    while (*cost < COST_MAX && idle < core->store.shard_count) {
-        struct bzd_shard *shard = next_shard(core);
-        bool has_work = is_busy(shard);
-        idle = has_work ? 0 : idle + 1;
-        if (has_work)
-            (void)sweep_piece(core, shard, now_ms, cost);
-    }
-}
-
-/** Ends the drain of an arena when all its shards are through with it, and begins one when it is worth it and
- * not too much is about to be removed anyway. Otherwise gives idle pages back; true: there may be more. */
-static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena) {
-    uint32_t drain = bzd_arena_drain(arena);
-    uint32_t shards = 0, with_signs = 0, not_done = 0;
-    for (uint32_t i = 0; i < store->shard_count; i++) {
-        const struct bzd_shard *shard = &store->shards[i];
-        if (shard->arena != arena)
-            continue;
-        shards++;
-        with_signs += has_signs(shard);
-        not_done += atomic_load_explicit(&shard->drain_done, memory_order_relaxed) != drain;
-    }
-    if (drain != 0 && not_done == 0)
-        bzd_arena_end_drain(arena, drain);
-    if (with_signs * 4 <= shards)
-        (void)bzd_arena_begin_drain(arena);
-    return with_signs == 0 && bzd_arena_drain(arena) == 0 && bzd_arena_trim(arena);
-}
-
-bool bzd_expire_sweep(struct bzd_core *core) {
-    struct bzd_store *store = &core->store;
-    int64_t now_ms = bzd_now_ms(core);
+bool bzd_expire_round(struct bzd_core *core) {
+    const struct bzd_store *store = &core->store;
+    int64_t now_ms = core->is_copy ? core->copy.sweep_ms : bzd_now_ms(core);
     uint32_t cost = 0;
-    bool trimmed = false;
-    for (unsigned i = 0; i < BZD_ARENAS; i++)
-        bzd_arena_begin_sweep(&store->arenas[i]);
-    look_around(core, now_ms, looks_due(core, now_ms), &cost);
-    work(core, now_ms, &cost);
-    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
-        trimmed |= manage_arena(store, &store->arenas[i]);
-    bool compacts = bzd_compact(&core->compaction, store, !any_is_busy(store));
-    for (unsigned i = 0; i < BZD_ARENAS; i++)
-        bzd_arena_end_sweep(&store->arenas[i]);
-    return trimmed || compacts || any_is_busy(store);
+    bool has_failed = false;
+    uint32_t index = atomic_load_explicit(&core->expire_shard, memory_order_relaxed);
+    for (uint32_t idle = 0; idle < store->shard_count && cost < ROUND_COST_MAX;) {
+        struct bzd_shard *shard = &store->shards[index++ % store->shard_count];
+        bool has_work = bzd_shard_due_ms(shard) <= now_ms || atomic_load(&shard->has_ranges_to_visit);
+        has_failed |= has_work && !expire_in_shard(core, shard, now_ms, &cost);
+        idle = has_work && !has_failed ? 0 : idle + 1;
+    }
+    atomic_store_explicit(&core->expire_shard, index, memory_order_relaxed);
+    return cost >= ROUND_COST_MAX && !has_failed;
+}
+
+int64_t bzd_expire_next_ms(const struct bzd_core *core) {
+    int64_t earliest_ms = BZD_NEVER;
+    for (uint32_t i = 0; i < core->store.shard_count && !core->is_copy; i++) {
+        int64_t due_ms = bzd_shard_due_ms(&core->store.shards[i]);
+        earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
+    }
+    return earliest_ms;
 }
 
 void bzd_expire_elements(struct bzd_core *core) {
+    int64_t now_ms = bzd_now_ms(core);
     for (uint32_t i = 0; i < core->store.shard_count; i++) {
-        struct bzd_shard *shard = &core->store.shards[i];
-        for (uint32_t cost = 0; shard->has_deadlines && !sweep_piece(core, shard, bzd_now_ms(core), &cost);)
-            continue;
+        struct piece piece;
+        begin_piece(&piece, core, &core->store.shards[i], now_ms);
+        while (!piece.has_failed && visit_next(&piece, BZD_ELEMENT_DEADLINES))
+            piece.cost = 0; /* Nobody else uses the database yet, so a piece may be long. */
+        end_piece(&piece);
     }
 }

@@ -1,18 +1,22 @@
 /**
  * @file
- * @brief The sweep: gives back the memory of expired entries and moves others together.
+ * @brief Removes keys and elements of collections when their deadlines have come.
+ *
+ * No lock is held by the callers, and several threads may call at once.
  */
 #ifndef BZD_EXPIRE_H
 #define BZD_EXPIRE_H
 
 #include "write/core.h"
 
-/** Sweeps some buckets, for half a millisecond or so; returns true if more should follow at once. No lock is
- * held. */
-bool bzd_expire_sweep(struct bzd_core *core);
+/** Removes what is due, for about half a millisecond. Returns true if another round should follow at once. */
+bool bzd_expire_round(struct bzd_core *core);
 
-/** Sweeps all shards where elements may have expired to their ends, behind a recovery: that has brought them
- * back, and with them a large collection that has no others. */
+/** Returns the Unix time before which a round would remove nothing, or ::BZD_NEVER. */
+int64_t bzd_expire_next_ms(const struct bzd_core *core);
+
+/** Removes all expired elements after a recovery. The recovery has brought them back, and with them any large
+ * collection that has no other elements. */
 void bzd_expire_elements(struct bzd_core *core);
 
 #endif

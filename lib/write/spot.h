@@ -39,11 +39,13 @@ bzd_spot_lock(const blitzdb *db, struct bzd_slice key, void (*acquire)(struct bz
 /** Looks a key up in its locked shard; 0: it is absent, or has expired. */
 static inline bzd_ref bzd_spot_find(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                                     const uint8_t **block_out) {
-    const struct bzd_shard *shard = spot->shard;
+    struct bzd_shard *shard = spot->shard;
     bzd_ref ref = bzd_table_look_up(&shard->table, spot->hash, spot->keyspace, key, block_out);
     if (ref != 0 && bzd_shard_may_expire(shard, *block_out) &&
-        bzd_shard_has_expired(shard, *block_out, bzd_clock_ms(db)))
+        bzd_shard_has_expired(shard, *block_out, bzd_clock_ms(db))) {
+        bzd_core_report_expired(db->core, shard, spot->hash);
         return 0;
+    }
     return ref;
 }
 

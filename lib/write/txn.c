@@ -96,6 +96,8 @@ static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
     bzd_entry_decode(draft->old_block, &draft->now);
     draft->present = !bzd_shard_may_expire(draft->shard, draft->old_block) ||
                      !bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn));
+    if (!draft->present)
+        bzd_core_report_expired(txn->core, draft->shard, draft->hash);
     bzd_touch(txn->core, draft->shard, draft->hash, draft->old_ref);
 }
 

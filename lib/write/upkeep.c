@@ -2,9 +2,11 @@
 
 #include "write/expire.h"
 #include "write/journal.h"
+#include "write/sweep.h"
 
 enum {
     PUMP_INTERVAL_MS = 100, /* longest pause between two rounds */
+    EXPIRY_PAUSE_MS = 10,   /* Keys that expire within this time of each other are removed in one round. */
     RETRY_MS = 60000,       /* between two attempts at a snapshot that fails, or repairs */
 };
 
@@ -57,6 +59,7 @@ static bool snapshot_is_due(struct bzd_core *core) {
 struct long_work {
     struct bzd_core *core;
     uint64_t swept_ns;
+    uint64_t expired_ns; /**< when nothing was left to expire */
 };
 
 /** What must not wait for the end of a snapshot that the pump itself writes. */
@@ -64,30 +67,41 @@ static void do_due_work(void *user) {
     struct long_work *work = user;
     prepare_memory(work->core);
     (void)bzd_journal_sync_if_due(work->core); /* its status is the log's */
+    if (bzd_ms_since(work->core, work->expired_ns) >= EXPIRY_PAUSE_MS && !bzd_expire_round(work->core))
+        work->expired_ns = work->core->env.monotonic_ns(work->core->env.user);
     if (bzd_ms_since(work->core, work->swept_ns) < PUMP_INTERVAL_MS)
         return;
-    (void)bzd_expire_sweep(work->core);
+    (void)bzd_sweep_round(work->core);
     work->swept_ns = work->core->env.monotonic_ns(work->core->env.user);
 }
 
 static void take_snapshot(struct bzd_core *core) {
-    struct long_work work = {core, core->env.monotonic_ns(core->env.user)};
+    uint64_t now_ns = core->env.monotonic_ns(core->env.user);
+    struct long_work work = {core, now_ns, now_ns};
     struct bzd_checkpoint_request request = {.pause = do_due_work, .user = &work};
     (void)bzd_checkpoint_run(&core->checkpoint, &request, NULL); /* its status is kept, and was logged */
+}
+
+/** Returns how long the upkeep can rest: until the next sync or the next deadline. */
+static uint32_t pause_ms(const struct bzd_core *core) {
+    uint32_t pause = core->has_log && core->sync_interval_ms < PUMP_INTERVAL_MS ? core->sync_interval_ms
+                                                                                : PUMP_INTERVAL_MS;
+    int64_t now_ms = bzd_now_ms(core), due_ms = bzd_expire_next_ms(core);
+    if (due_ms < now_ms + EXPIRY_PAUSE_MS)
+        due_ms = now_ms + EXPIRY_PAUSE_MS;
+    return due_ms < now_ms + pause ? (uint32_t)(due_ms - now_ms) : pause;
 }
 
 blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     prepare_memory(core);
     blitzdb_status status = bzd_journal_sync_if_due(core);
-    bool busy = bzd_expire_sweep(core);
+    bool busy = bzd_sweep_round(core);
     busy |= bzd_orders_upkeep(&core->orders);
     struct bzd_guard *indexes = core->indexes;
     busy |= indexes != NULL && indexes->work(indexes);
     if (snapshot_is_due(core))
         take_snapshot(core);
-    uint32_t next_ms = core->has_log && core->sync_interval_ms < PUMP_INTERVAL_MS ? core->sync_interval_ms
-                                                                                  : PUMP_INTERVAL_MS;
-    *next_ms_out = busy ? 0 : next_ms;
+    *next_ms_out = busy ? 0 : pause_ms(core);
     return status;
 }
 

@@ -41,8 +41,7 @@ static void read_keys(char letter, int count) {
 
 static struct bzd_victims search(unsigned eviction, size_t wanted) {
     static uint64_t dice = 1;
-    struct bzd_victims made = {
-        .eviction = eviction, .buckets_left = 1000000, .dice = dice++ << 40, .wanted = wanted};
+    struct bzd_victims made = {.eviction = eviction, .dice = dice++ << 40, .wanted = wanted};
     bzd_rwlock_write_acquire(&the_shard()->lock);
     bzd_victim_search(&made, the_shard());
     bzd_rwlock_write_release(&the_shard()->lock);
@@ -107,7 +106,7 @@ Test(victim, no_entry_twice) {
 Test(victim, empty_shard) {
     struct bzd_victims made = search(BLITZDB_EVICTION_ALLKEYS_LRU, 1);
     cr_assert_eq(made.count, 0);
-    cr_assert_eq(made.buckets_left, 1000000);
+    cr_assert_eq(made.buckets_read, 0);
 }
 
 /* What was not used goes before what was; the hand goes on where it stopped, so that every entry has its
@@ -152,7 +151,7 @@ Test(victim, all_in_use) {
     read_keys('a', 5000);
     struct bzd_victims made = search(BLITZDB_EVICTION_ALLKEYS_LFU, 4);
     cr_assert_eq(made.count, 1);
-    cr_assert_geq(made.buckets_left, 1000000 - 64);
+    cr_assert_leq(made.buckets_read, 64);
 }
 
 /* If everything is in use, what was not used since the last round goes, wherever it stands. Five entries: a
@@ -201,12 +200,9 @@ Test(victim, volatile_finds_the_needle) {
         cr_assert_gt(count_found(evictions[i], 100, 'b'), 0, "policy %u", evictions[i]);
         cr_assert_eq(count_found(evictions[i], 100, 'a'), 0, "policy %u", evictions[i]);
     }
-    struct bzd_victims made = {
-        .eviction = BLITZDB_EVICTION_VOLATILE_TTL, .buckets_left = 3, .dice = 1, .wanted = 1};
-    bzd_rwlock_write_acquire(&the_shard()->lock);
-    bzd_victim_search(&made, the_shard());
-    bzd_rwlock_write_release(&the_shard()->lock);
-    cr_assert_eq(made.buckets_left, 0, "no more buckets than allowed");
+    struct bzd_victims made = search(BLITZDB_EVICTION_VOLATILE_TTL, 1);
+    cr_assert_eq(made.count, 1);
+    cr_assert_leq(made.buckets_read, 2, "only the range of that key is read");
 }
 
 /* Of a sample, those that expire first, in order. */

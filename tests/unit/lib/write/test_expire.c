@@ -144,17 +144,133 @@ Test(expire, later_deadlines_leave_it_idle) {
     cr_assert_eq(count_keys(db), KEYS);
 }
 
-/* A few keys among many are no reason for haste, but they are found in the end. */
-Test(expire, few_keys_are_found_without_haste) {
-    unsigned busy_rounds = 0;
+/* A few keys among many are removed by the first round after their deadline. They were set when the tables
+ * were small, so the index has grown many times since. */
+Test(expire, few_keys_are_removed_at_once) {
     for (int i = 0; i < 4 * KEYS; i++)
-        set_one(i, 10, i % KEYS == 0 ? 1000 : 1000000);
+        set_one(i, 10, i < 20 ? 1000 : i % 10 == 0 ? 1000000 : 0);
     (void)pump_until_idle();
     mem_env_advance_ms(disk, 1000);
-    for (unsigned rounds = 0; rounds < SLOW_PASS_ROUNDS; rounds++)
-        busy_rounds += pump() == 0;
-    cr_assert_eq(count_keys(db), 4 * KEYS - 4);
-    cr_assert_eq(busy_rounds, 0);
+
+    cr_assert_gt(pump(), 0);
+
+    cr_assert_eq(count_keys(db), 4 * KEYS - 20);
+}
+
+/* The caller is asked to come back at the next deadline, but not for each of many that are close together. */
+Test(expire, the_pump_knows_the_next_deadline) {
+    cr_assert_eq(pump(), 100);
+    set_one(1, 10, 130);
+    cr_assert_eq(pump(), 100);
+    mem_env_advance_ms(disk, 100);
+    cr_assert_eq(pump(), 30);
+    mem_env_advance_ms(disk, 29);
+    cr_assert_eq(pump(), 10);
+    mem_env_advance_ms(disk, 1);
+    cr_assert_eq(pump(), 100);
+    cr_assert_eq(count_keys(db), 0);
+}
+
+/* A key whose deadline was postponed stays, and is removed at its new deadline. */
+Test(expire, postponed_deadline) {
+    for (int i = 0; i < KEYS; i++)
+        set_one(i, 10, i < 100 ? 1000 : 0);
+    for (int i = 0; i < 100; i++)
+        set_one(i, 10, 5000);
+
+    mem_env_advance_ms(disk, 1000);
+    (void)pump_until_idle();
+    cr_assert_eq(count_keys(db), KEYS);
+    mem_env_advance_ms(disk, 4000);
+    (void)pump_until_idle();
+    cr_assert_eq(count_keys(db), KEYS - 100);
+}
+
+static void note_last_key(void *is_removed, unsigned keyspace, const void *key, size_t size, unsigned event) {
+    (void)keyspace;
+    *(bool *)is_removed |= event == BLITZDB_KEY_EXPIRED && size == 4 && memcmp(key, "last", 4) == 0;
+}
+
+/* A key that a read has met is removed in the next round, although many others have been due for longer. */
+Test(expire, a_read_key_goes_first) {
+    bool is_removed = false;
+    size_t size;
+    reopen_with_shards(1);
+    for (int i = 0; i < KEYS; i++)
+        set_one(i, 10, 1 + i % 1000);
+    cr_assert_eq(blitzdb_set(db, "last", 4, "", 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_expire(db, "last", 4, 2000), BLITZDB_OK);
+    cr_assert_eq(blitzdb_watch_keys(db, note_last_key, &is_removed), BLITZDB_OK);
+    mem_env_advance_ms(disk, 2000);
+
+    cr_assert_eq(blitzdb_get(db, "last", 4, NULL, 0, &size), BLITZDB_NOT_FOUND);
+    cr_assert_eq(pump(), 0);
+
+    cr_assert(is_removed);
+    cr_assert_gt(count_keys(db), KEYS / 2);
+}
+
+static void set_field(int i, const char *name, int64_t ttl_ms) {
+    char key[16];
+    size_t size = make_key(key, sizeof key, i);
+    const blitzdb_element field = {.data = name, .size = strlen(name)};
+    cr_assert_eq(blitzdb_hash_set(db, key, size, field.data, field.size, "", 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_hash_expire_at(db, key, size, 1, &field, MEM_ENV_START_MS + ttl_ms, 0, NULL, NULL),
+                 BLITZDB_OK);
+}
+
+/* Fields are removed when they are due, among many hashes whose fields are not. */
+Test(expire, few_fields_are_removed_at_once) {
+    for (int i = 0; i < KEYS; i++)
+        set_field(i, "late", i < 10 ? 2000 : 1000000);
+    for (int i = 0; i < 20; i++)
+        set_field(i, "early", 1000);
+    (void)pump_until_idle();
+
+    mem_env_advance_ms(disk, 1000);
+    cr_assert_gt(pump(), 0);
+    cr_assert_eq(stats_now().expired_fields, 20);
+    mem_env_advance_ms(disk, 1000);
+    cr_assert_gt(pump(), 0);
+    cr_assert_eq(count_keys(db), KEYS - 10);
+}
+
+/* Without memory for the index every key is still removed when it is due. */
+Test(expire, no_memory_for_the_index) {
+    reopen_with_shards(1);
+    for (int i = 0; i < KEYS / 10; i++)
+        set_one(i, 10, 0);
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ALLOC, .nth = 1, .for_good = true});
+    for (int i = 0; i < 200; i++)
+        set_one(i, 10, 1000);
+    mem_env_advance_ms(disk, 1000);
+
+    (void)pump_until_idle();
+
+    mem_env_disarm(disk);
+    cr_assert_eq(count_keys(db), KEYS / 10 - 200);
+}
+
+/* The volatile policies find the last key with an expiry among many without one, also after most deadlines in
+ * the index have gone stale. */
+Test(expire, eviction_finds_every_key_with_an_expiry) {
+    const unsigned policies[] = {BLITZDB_EVICTION_VOLATILE_LRU, BLITZDB_EVICTION_VOLATILE_LFU,
+                                 BLITZDB_EVICTION_VOLATILE_RANDOM, BLITZDB_EVICTION_VOLATILE_TTL};
+    for (int i = 0; i < 4 * KEYS; i++)
+        set_one(i, 10, 1000000);
+    for (int i = 0; i < 4 * KEYS; i++)
+        set_one(i, 10, 0);
+    for (size_t k = 0; k < sizeof policies / sizeof *policies; k++) {
+        cr_assert_eq(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+        for (int i = 1; i <= 20; i++)
+            set_one(-i, 10, 1000000);
+        cr_assert_eq(blitzdb_set_memory_limit(db, 1 << 20, policies[k]), BLITZDB_OK);
+
+        cr_assert_eq(blitzdb_set(db, "new", 3, "", 0), BLITZDB_MEMORY_LIMIT);
+
+        cr_assert_eq(stats_now().keys_with_expiry, 0, "policy %u", policies[k]);
+        cr_assert_eq(count_keys(db), 4 * KEYS);
+    }
 }
 
 /* A deadline that comes while a pass is half-way: the next pass, at once, finds what lies behind the sweep.

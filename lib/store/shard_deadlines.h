@@ -1,0 +1,44 @@
+/**
+ * @file
+ * @brief Connects the entries of a shard with its indexes of deadlines (deadlines.h).
+ *
+ * The shard is locked for writing unless a function says otherwise.
+ */
+#ifndef BZD_SHARD_DEADLINES_H
+#define BZD_SHARD_DEADLINES_H
+
+#include "store/shard.h"
+
+enum { BZD_DUE_MAX = 64 };
+
+/** The entries of a range that are due. */
+struct bzd_due_entries {
+    size_t count;
+    bzd_ref refs[BZD_DUE_MAX];
+};
+
+/** Returns a time before which nothing in the shard is due, or ::BZD_NEVER. It needs no lock. */
+static inline int64_t bzd_shard_due_ms(const struct bzd_shard *shard) {
+    return atomic_load_explicit(&shard->due_ms, memory_order_relaxed);
+}
+
+/**
+ * Lists entries of a range whose deadlines of this kind have come, and sets the time of the range from all
+ * other entries. The caller must remove each listed entry, change its collection, or add its deadlines again.
+ */
+void bzd_shard_take_due(struct bzd_shard *shard, enum bzd_deadline_kind kind, uint32_t range, int64_t now_ms,
+                        struct bzd_due_entries *due_out);
+
+/**
+ * Returns the distance from a bucket to the next one that may hold a key with an expiry, going round the end
+ * of the table. The result is at least the number of buckets if there is no such key.
+ */
+uint32_t bzd_shard_distance_to_expiring(const struct bzd_shard *shard, uint32_t bucket);
+/** Corrects the index after a bucket turned out to hold no key with an expiry. */
+void bzd_shard_recheck_bucket(struct bzd_shard *shard, uint32_t bucket);
+
+/** Remembers an expired key that a read has met. Returns false if it was remembered already. A read lock is
+ * enough. */
+bool bzd_shard_report_expired(struct bzd_shard *shard, uint64_t hash);
+
+#endif
