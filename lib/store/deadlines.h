@@ -46,6 +46,11 @@ static inline uint32_t bzd_deadlines_range_of(const struct bzd_deadlines *index,
     return (uint32_t)hash & (index->range_count - 1);
 }
 
+/** Starts loading what bzd_deadlines_add() reads for this hash. */
+static inline void bzd_deadlines_prefetch(const struct bzd_deadlines *index, uint64_t hash) {
+    __builtin_prefetch(&index->nodes[(size_t)index->range_count + bzd_deadlines_range_of(index, hash)]);
+}
+
 /** Returns whether the index has nodes or deadlines, so that it has to follow the size of its table. */
 static inline bool bzd_deadlines_is_in_use(const struct bzd_deadlines *index) {
     return index->range_count > 1 || index->single[1] != BZD_NEVER;

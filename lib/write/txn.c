@@ -102,6 +102,7 @@ static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
 }
 
 static void look_up_one(struct bzd_txn *txn, struct bzd_draft *draft) {
+    bzd_deadlines_prefetch(&draft->shard->deadlines[BZD_KEY_DEADLINES], draft->hash);
     draft->old_ref =
         bzd_table_look_up(&draft->shard->table, draft->hash, draft->keyspace, draft->key, &draft->old_block);
     show(txn, draft);

@@ -32,7 +32,7 @@ static int note_element(void *user, const blitzdb_element *element) {
     return 0;
 }
 
-/** Looks at all elements, unless they are more than `length_max`: false then. */
+/** Reads all elements. Returns false if there are more than `length_max`, or if they cannot be read. */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
                  struct survey *survey_out) {
     *survey_out = (struct survey){0};
