@@ -93,6 +93,19 @@ install_redis_py() {
     micromamba create -y -q -p "$PWD/build/redis-py" -c conda-forge --no-deps redis-py=7.4 </dev/null
 }
 
+# The server of release 0.1.1, for the tests of an upgrade. They are skipped where the history lacks its commit.
+build_released_server() (
+    folder=build/released-0.1.1
+    [ ! -x $folder/bin/blitzdb-server ] && git cat-file -e 'b03ebc2^{commit}' 2>/dev/null || return 0
+    echo "== building the server of release 0.1.1"
+    mkdir -p $folder/source && git archive b03ebc2 | tar -x -C $folder/source || return 1
+    {
+        cmake -S $folder/source -B $folder -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG=-O0 \
+            -DBLITZDB_BUILD_TESTS=OFF -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF &&
+            cmake --build $folder --target blitzdb-server --parallel "$jobs"
+    } >"$scratch/released.log" 2>&1 </dev/null || { tail -n 80 "$scratch/released.log" && return 1; }
+)
+
 # note PRESET PASSED FAILED [TEXT]: one line of the summary.
 note() {
     echo "$1: $2 passed, $3 failed${4:-}" >>"$scratch/summary"
@@ -184,6 +197,7 @@ install_libraft || exit 1
 install_redis 7.4 || exit 1 # the version that the server reports
 install_redis 8.8 || exit 1
 install_redis_py || exit 1
+build_released_server || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do
     finish "$preset" "$status"

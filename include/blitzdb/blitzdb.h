@@ -67,18 +67,19 @@
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
 
 /* Now and then: more than one key, more than one moment. */
-#include <blitzdb/attachment.h>  /* named bytes outside the keyspaces */
-#include <blitzdb/batch.h>       /* changes done together or not at all */
-#include <blitzdb/expiry.h>      /* keys that end by themselves */
-#include <blitzdb/index.h>       /* indexes over structs and hashes */
-#include <blitzdb/keyspace.h>    /* count, empty or exchange keyspaces */
-#include <blitzdb/order.h>       /* keys in order: ranges and prefixes */
-#include <blitzdb/packed.h>      /* many keys and values in one piece of memory, for bindings */
-#include <blitzdb/question.h>    /* filters, orders, groups and sums */
-#include <blitzdb/scan.h>        /* walk over the keys, glob patterns */
-#include <blitzdb/section.h>     /* many calls as one, watched keys */
-#include <blitzdb/tentative.h>   /* sections that pause, and can be taken back */
-#include <blitzdb/transaction.h> /* read and change named keys in one step */
+#include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */
+#include <blitzdb/batch.h>        /* changes done together or not at all */
+#include <blitzdb/expiry.h>       /* keys that end by themselves */
+#include <blitzdb/index.h>        /* indexes over structs and hashes */
+#include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
+#include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
+#include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
+#include <blitzdb/question.h>     /* filters, orders, groups and sums */
+#include <blitzdb/scan.h>         /* walk over the keys, glob patterns */
+#include <blitzdb/section.h>      /* many calls as one, watched keys */
+#include <blitzdb/string_range.h> /* read and write a part of a string */
+#include <blitzdb/tentative.h>    /* sections that pause, and can be taken back */
+#include <blitzdb/transaction.h>  /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */
 #include <blitzdb/agreed.h>     /* a log that several machines agree on */
@@ -88,6 +89,7 @@
 #include <blitzdb/env.h>        /* your own allocator, clock or files */
 #include <blitzdb/events.h>     /* be told of created, expired and evicted keys */
 #include <blitzdb/eviction.h>   /* the memory limit */
+#include <blitzdb/format.h>     /* the format of the log, for older readers */
 #include <blitzdb/snapshot.h>   /* snapshots, copies of a running database */
 #include <blitzdb/stats.h>      /* sizes and counters */
 #include <blitzdb/types.h>      /* the handle and the limits */

@@ -19,6 +19,7 @@ target_sources(
             db_keyspace.c
             db_index.c
             db_upkeep.c
+            db_format.c
             db_changes.c
             db_copy.c
             db_agreed.c

@@ -11,6 +11,7 @@ enum operation_kind {
     OPERATION_DEL,
     OPERATION_INCREMENT,
     OPERATION_APPEND,
+    OPERATION_SET_RANGE,
     OPERATION_EXPIRE_AT,
     OPERATION_CHECK_PRESENT,
     OPERATION_CHECK_ABSENT,
@@ -26,7 +27,7 @@ struct operation {
     size_t value_at, value_size;
     size_t expected_at;
     blitzdb_set_options set; /**< of a set; `expected` is filled in at commit */
-    int64_t number;          /**< increment or expiry */
+    int64_t number;          /**< increment, expiry or offset */
     void *kept;              /**< owned: the request or the call */
 };
 
@@ -157,6 +158,14 @@ blitzdb_status blitzdb_batch_increment(blitzdb_batch *batch, const void *key, si
 blitzdb_status blitzdb_batch_append(blitzdb_batch *batch, const void *key, size_t key_size, const void *data,
                                     size_t data_size) {
     struct operation operation = {.kind = OPERATION_APPEND};
+    return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(data, data_size));
+}
+
+blitzdb_status blitzdb_batch_set_range(blitzdb_batch *batch, const void *key, size_t key_size, size_t offset,
+                                       const void *data, size_t data_size) {
+    if (data_size > 0 && (data_size > BLITZDB_SIZE_MAX || offset > BLITZDB_SIZE_MAX - data_size))
+        return BLITZDB_TOO_LARGE;
+    struct operation operation = {.kind = OPERATION_SET_RANGE, .number = data_size > 0 ? (int64_t)offset : 0};
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(data, data_size));
 }
 
@@ -305,6 +314,11 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, st
     case OPERATION_APPEND:
         return bzd_change_append(txn, draft, bytes_at(batch, operation->value_at, operation->value_size),
                                  &value_size);
+    case OPERATION_SET_RANGE:
+        return bzd_change_set_range(
+            txn, draft,
+            (struct bzd_patch){(size_t)operation->number,
+                               bytes_at(batch, operation->value_at, operation->value_size)});
     case OPERATION_EXPIRE_AT:
         return run_expire_at(operation, txn, draft);
     case OPERATION_REQUEST:
@@ -347,7 +361,8 @@ static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *d
         if (operation->kind == OPERATION_CALL)
             growth += ((const struct bzd_call *)operation->kept)->growth;
         bool counts = operation->kind == OPERATION_INCREMENT;
-        if (!counts && operation->kind != OPERATION_SET && operation->kind != OPERATION_APPEND)
+        if (!counts && operation->kind != OPERATION_SET && operation->kind != OPERATION_APPEND &&
+            operation->kind != OPERATION_SET_RANGE)
             continue;
         size_t size = operation->value_size;
         if (!draft->present)

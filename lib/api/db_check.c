@@ -11,10 +11,6 @@
 #include "os/env_table.h"
 #include "os/lock.h"
 #include "os/path.h"
-#include "store/apply.h"
-
-/** Shards of the store a salvage fills; one thread uses it. */
-enum { SALVAGE_SHARDS = 16 };
 
 /** A check and what it holds for its time. */
 struct inspection {
@@ -123,21 +119,17 @@ blitzdb_status blitzdb_verify(const char *path, const blitzdb_check_options *opt
     return bzd_error_complete(error, verify(path, options, result));
 }
 
-static blitzdb_status apply(void *user, const struct bzd_record *record) {
-    return bzd_store_apply(user, record);
-}
-
 /** Reads what is sound into a store. */
-static blitzdb_status collect(struct inspection *inspection, struct bzd_store *store) {
+static blitzdb_status collect(struct inspection *inspection, struct bzd_salvage *salvage) {
     struct bzd_check *check = &inspection->check;
-    check->take = apply;
-    check->user = store;
+    check->take = bzd_salvage_take;
+    check->user = salvage;
     blitzdb_status status = bzd_check_directory(check);
     if (status == BLITZDB_NO_MEMORY)
         return bzd_error_set(check->options.error, status, 0, "no memory for the entries");
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         uint64_t expiring;
-        check->result.keys += bzd_store_count(store, keyspace, &expiring);
+        check->result.keys += bzd_store_count(&salvage->store, keyspace, &expiring);
     }
     return status;
 }
@@ -145,21 +137,21 @@ static blitzdb_status collect(struct inspection *inspection, struct bzd_store *s
 /** Reads the one directory and writes the other. */
 static blitzdb_status copy(struct inspection *inspection, const char *out_path) {
     blitzdb_error *error = inspection->check.options.error;
-    struct bzd_store *store = bzd_alloc_zeroed(&inspection->env, sizeof *store);
-    if (store == NULL)
+    struct bzd_salvage *salvage = bzd_alloc_zeroed(&inspection->env, sizeof *salvage);
+    if (salvage == NULL)
         return bzd_error_set(error, BLITZDB_NO_MEMORY, 0, "allocating a store");
-    blitzdb_status status = bzd_store_init(store, &inspection->env, SALVAGE_SHARDS);
+    blitzdb_status status = bzd_salvage_init(salvage, &inspection->check);
     if (status != BLITZDB_OK) {
-        bzd_free(&inspection->env, store);
+        bzd_free(&inspection->env, salvage);
         return bzd_error_set(error, status, 0, "making tables");
     }
-    status = collect(inspection, store);
+    status = collect(inspection, salvage);
     if (status == BLITZDB_OK) {
         bzd_error_clear(error); /* that was about reading; from here on it is about writing */
-        status = bzd_salvage_write(store, out_path, error);
+        status = bzd_salvage_write(&salvage->store, out_path, error);
     }
-    bzd_store_deinit(store);
-    bzd_free(&inspection->env, store);
+    bzd_salvage_deinit(salvage);
+    bzd_free(&inspection->env, salvage);
     return status;
 }
 

@@ -48,15 +48,33 @@ void bzd_copy_clear(struct bzd_core *core) {
     bzd_store_write_release_all(&core->store);
 }
 
-/** Whether a record builds on a key that is absent: the sweep has taken it, in spite of the delay. */
+/** Returns true if an edit changes the expiry of a field that the hash lacks. */
+static bool lacks_field(const struct bzd_shard *shard, bzd_ref ref, const struct bzd_record *record) {
+    struct bzd_cursor edits = bzd_cursor_over(record->value);
+    struct bzd_value value;
+    struct bzd_edit edit;
+    struct bzd_found found;
+    bzd_shard_value(shard, ref, &value);
+    while (value.type == &bzd_type_hash && value.version == record->version && bzd_edit_decode(&edits, &edit))
+        if (edit.kind == BZD_EDIT_EXPIRE &&
+            bzd_value_find(&value, bzd_element_name(&edit.element), 0, &found) == NULL)
+            return true;
+    return false;
+}
+
+/** Whether a record builds on a key or field that is absent: the sweep has taken it, in spite of the delay.
+ */
 static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
-    bool copies = record->type == BZD_RECORD_COPY;
-    if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_EXPIRE_AT)
+    bool copies = bzd_record_is_copy(record->type);
+    if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
+        record->type != BZD_RECORD_EXPIRE_AT)
         return false;
     unsigned keyspace = copies ? (unsigned)record->number : record->keyspace;
     struct bzd_slice key = copies ? record->value : record->key;
     uint64_t hash = bzd_store_hash(store, keyspace, key);
-    return bzd_table_find(&store->shards[bzd_store_shard_index(store, hash)].table, hash, keyspace, key) == 0;
+    const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
+    bzd_ref ref = bzd_table_find(&shard->table, hash, keyspace, key);
+    return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
 }
 
 /** The shards that it needs are locked. */
@@ -174,7 +192,7 @@ static void find_needs(const struct bzd_store *store, const struct bzd_wal_group
         (void)bzd_record_decode(&records, &record);
         if (!bzd_record_stands_alone(record.type)) {
             needs->is_intricate |= record.type != BZD_RECORD_BATCH;
-            needs->copies |= record.type == BZD_RECORD_COPY;
+            needs->copies |= bzd_record_is_copy(record.type);
         } else if (group->record_count <= RECORDS_AT_ONCE) {
             uint32_t index = bzd_store_shard_index(store, bzd_store_hash(store, record.keyspace, record.key));
             bzd_shard_set_add(&needs->shards, index);

@@ -177,6 +177,7 @@ static void choose_role(struct bzd_core *core, uint32_t flags) {
     if ((flags & BLITZDB_OPEN_AGREED) == 0)
         return;
     core->is_copy = core->is_agreed = core->has_log = core->logging = true;
+    core->logs_whole_values = true;
     bzd_agreement_resign(&core->log);
 }
 

@@ -102,6 +102,23 @@ blitzdb_status blitzdb_get_alloc(blitzdb *db, const void *key, size_t key_size, 
     }
 }
 
+blitzdb_status blitzdb_get_range(blitzdb *db, const void *key, size_t key_size, size_t offset, void *buffer,
+                                 size_t buffer_size, size_t *size_out) {
+    struct reading reading;
+    if (!bzd_size_is_valid(buffer, buffer_size) || size_out == NULL)
+        return BLITZDB_INVALID;
+    blitzdb_status status = read_string_begin(db, key, key_size, &reading);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_slice value = bzd_entry_value(reading.block);
+    size_t left = offset < value.size ? value.size - offset : 0;
+    *size_out = left < buffer_size ? left : buffer_size;
+    if (*size_out > 0)
+        memcpy(buffer, (const uint8_t *)value.data + offset, *size_out);
+    read_end(&reading);
+    return BLITZDB_OK;
+}
+
 struct blitzdb_pinned {
     blitzdb *db;
     struct bzd_arena *arena;
@@ -116,8 +133,9 @@ static blitzdb_status pin_or_copy(struct blitzdb_pinned *pinned, const struct re
                                   const void **value_out, size_t *value_size_out) {
     struct bzd_slice value = bzd_entry_value(reading->block);
     *value_size_out = value.size;
-    pinned->arena = reading->shard->arena;
-    pinned->region = bzd_arena_pin(pinned->arena, reading->ref, bzd_entry_block_size(reading->block));
+    const struct bzd_string_blob *blob = bzd_entry_blob(reading->block);
+    pinned->region =
+        blob != NULL ? bzd_string_blob_pin(reading->shard->home.heap, blob, &pinned->arena) : NULL;
     *value_out = pinned->region != NULL ? value.data : pinned->copy;
     return pinned->region != NULL ? BLITZDB_OK : bzd_copy_value(value, pinned->copy, pinned->room, NULL);
 }

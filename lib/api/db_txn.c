@@ -1,14 +1,12 @@
 /** Transactions over named keys: the public face of txn.h. */
 #include "collections/scope.h"
 #include "write/admit.h"
+#include "write/change.h"
 #include "write/distinct.h"
-#include "write/evict.h"
-#include "write/txn.h"
 
 struct blitzdb_txn {
     struct bzd_txn txn;
     struct bzd_distinct distinct;
-    bool may_grow; /**< there was room at begin, or it could be made */
     struct bzd_scope scope;
     struct blitzdb handles[BLITZDB_KEYSPACES]; /**< filled in when they are asked for */
 };
@@ -37,10 +35,7 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
     status = bzd_distinct_init(&txn->distinct, &core->store, count);
     if (status == BLITZDB_OK)
         status = add_keys(txn, keys, count);
-    if (status == BLITZDB_OK)
-        txn->may_grow = db->section != NULL
-                            ? db->section->may_grow
-                            : bzd_evict_make_room(core, 0) == BLITZDB_OK; /* by how much: at commit */
+    bool may_grow = status == BLITZDB_OK && bzd_admit_may_grow(db); /* by how much: at commit */
     if (status == BLITZDB_OK)
         status = bzd_txn_begin(&txn->txn, db, txn->distinct.drafts, txn->distinct.draft_count, 0);
     if (status != BLITZDB_OK) {
@@ -48,6 +43,7 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
         bzd_free(&core->env, txn);
         return status;
     }
+    txn->txn.may_grow = may_grow;
     if (bzd_thread_end_is_mine(&core->owner))
         core->own_txn = txn;
     *txn_out = txn;
@@ -102,6 +98,17 @@ blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, size_t index, const void *value
     return bzd_txn_set(&txn->txn, draft, bzd_slice_of(value, value_size), expire_at_ms);
 }
 
+blitzdb_status blitzdb_txn_set_range(blitzdb_txn *txn, size_t index, size_t offset, const void *data,
+                                     size_t data_size) {
+    struct bzd_draft *draft;
+    blitzdb_status status = enter(txn, index, &draft);
+    if (status == BLITZDB_OK)
+        status = bzd_check_bytes(data, data_size);
+    if (status != BLITZDB_OK)
+        return status;
+    return bzd_change_set_range(&txn->txn, draft, (struct bzd_patch){offset, {data, data_size}});
+}
+
 blitzdb_status blitzdb_txn_expire_at(blitzdb_txn *txn, size_t index, int64_t expire_at_ms) {
     struct bzd_draft *draft;
     blitzdb_status status = enter(txn, index, &draft);
@@ -141,7 +148,7 @@ blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability) {
         return status;
     if (durability > BLITZDB_DURABILITY_ALWAYS)
         status = BLITZDB_INVALID;
-    else if (!bzd_txn_fits(&txn->txn, txn->may_grow))
+    else if (!bzd_txn_fits(&txn->txn, txn->txn.may_grow))
         status = BLITZDB_MEMORY_LIMIT;
     if (status == BLITZDB_OK)
         status = bzd_txn_commit(&txn->txn, durability);

@@ -1,6 +1,7 @@
 /** Values without a key, and whole values from key to key. */
 #include "collections/reading.h"
 #include "write/admit.h"
+#include "write/patch.h"
 #include "write/whole.h"
 
 blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out) {
@@ -83,9 +84,8 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole *whole, u
         whole->number = 0;
     whole->source = from;
     whole->expire_at_ms = from->now.expire_at_ms;
-    blitzdb_status status = bzd_draft_is_collection(from)
-                                ? bzd_whole_stage(whole, txn, to)
-                                : bzd_txn_set(txn, to, from->now.value, whole->expire_at_ms);
+    blitzdb_status status =
+        bzd_draft_is_collection(from) ? bzd_whole_stage(whole, txn, to) : bzd_patch_stage_copy(txn, from, to);
     if ((flags & BLITZDB_COPY_MOVE) != 0)
         bzd_txn_del(from);
     return status;

@@ -149,7 +149,8 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
     if (ref != 0)
         bzd_touch(db->core, shard, spot->hash, ref);
     bool fits = ref != 0 && bzd_entry_can_take(block, value.size) &&
-                !bzd_arena_is_pinned(shard->arena, ref, BZD_ENTRY_HEADER_MAX + key.size + value.size);
+                (value.size <= BZD_INLINE_STRING_MAX ||
+                 bzd_string_blob_is_private(shard->home.heap, bzd_entry_blob(block), 1));
     if (!fits)
         return may_grow && !bzd_key_events_wanted(shard) ? put_at(db, spot, ref, key, value, position_out)
                                                          : BLITZDB_NOT_FOUND;
@@ -184,7 +185,13 @@ static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_s
     blitzdb_status status = bzd_section_find_spot(db, key, &spot);
     if (status == BLITZDB_OK && bzd_is_tentative(db))
         status = bzd_tentative_save(db->section, &spot, key);
-    return status == BLITZDB_OK ? set_at(db, &spot, key, value, false, position_out) : status;
+    if (status != BLITZDB_OK)
+        return status;
+    /* The rollback state shares a large string, so a value of the same size replaces it. */
+    const uint8_t *block;
+    bool replaces = bzd_is_tentative(db) && value.size > BZD_INLINE_STRING_MAX &&
+                    bzd_spot_find(db, &spot, key, &block) != 0 && bzd_entry_can_take(block, value.size);
+    return set_at(db, &spot, key, value, replaces, position_out);
 }
 
 /** There is no room for another value, but one of the same size needs none. */
@@ -332,6 +339,31 @@ blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, con
     status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
     if (writing.txn.published && value_size_out != NULL)
         *value_size_out = value_size;
+    if (writing.txn.published)
+        bzd_admit_behind(db); /* a string that was copied has taken more than the bytes appended */
+    return status;
+}
+
+blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size, size_t offset,
+                                 const void *data, size_t data_size, size_t *value_size_out) {
+    struct writing writing;
+    blitzdb_status status = bzd_enter(db);
+    if (status == BLITZDB_OK)
+        status = bzd_check_bytes(data, data_size);
+    bool may_grow = status == BLITZDB_OK && bzd_admit_may_grow(db);
+    if (status == BLITZDB_OK)
+        status = write_begin(db, key, key_size, 0, &writing);
+    if (status != BLITZDB_OK)
+        return status;
+    writing.txn.may_grow = may_grow;
+    status =
+        bzd_change_set_range(&writing.txn, &writing.draft, (struct bzd_patch){offset, {data, data_size}});
+    size_t value_size = writing.draft.present ? writing.draft.now.value.size : 0;
+    status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
+    if ((status == BLITZDB_OK || writing.txn.published) && value_size_out != NULL)
+        *value_size_out = value_size;
+    if (writing.txn.published)
+        bzd_admit_behind(db);
     return status;
 }
 

@@ -34,7 +34,9 @@ struct bzd_check {
     void *user;
     blitzdb_check_result result;
     blitzdb_status status; /**< of the first damage, OK: none */
-    uint64_t bytes_total;  /**< of the files that will be read */
+    uint64_t log_gaps;  /**< places so far at which the records of the log have not continued those before */
+    uint64_t log_taken; /**< position behind the last records of the log that were handed out */
+    uint64_t bytes_total; /**< of the files that will be read */
     uint64_t bytes_done;
     uint64_t bytes_shown; /**< to the progress callback */
 };

@@ -85,6 +85,9 @@ static blitzdb_status take_group(struct walk *walk, const struct bzd_wal_group *
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->segment.file.name, offset, 0,
                          "the position to read from is inside this group; it is used as a whole");
     }
+    struct bzd_check *check = walk->check;
+    check->log_gaps += group->position != (check->log_taken != 0 ? check->log_taken : walk->plan->log_start);
+    check->log_taken = end;
     walk->check->result.records += group->record_count;
     return bzd_check_take_all(walk->check, group->payload);
 }

@@ -6,9 +6,58 @@
 #include "base/error.h"
 #include "snapshot/backup.h"
 #include "snapshot/collect.h"
+#include "store/apply.h"
 
 /** The snapshot of a new database. */
 enum { FIRST_SERIAL = 1 };
+
+enum { SHARDS = 16 }; /* one thread uses the stores */
+
+blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check) {
+    salvage->check = check;
+    blitzdb_status status = bzd_store_init(&salvage->store, check->env, SHARDS);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_store_init(&salvage->intact, check->env, SHARDS);
+    if (status != BLITZDB_OK)
+        bzd_store_deinit(&salvage->store);
+    return status;
+}
+
+void bzd_salvage_deinit(struct bzd_salvage *salvage) {
+    bzd_store_deinit(&salvage->intact);
+    bzd_store_deinit(&salvage->store);
+}
+
+static bool is_intact(const struct bzd_store *intact, const struct bzd_record *record) {
+    uint64_t hash = bzd_store_hash(intact, record->keyspace, record->key);
+    const struct bzd_shard *shard = &intact->shards[bzd_store_shard_index(intact, hash)];
+    return bzd_table_find(&shard->table, hash, record->keyspace, record->key) != 0;
+}
+
+static blitzdb_status note_intact(struct bzd_salvage *salvage, const struct bzd_record *record) {
+    const struct bzd_record mark = {.type = BZD_RECORD_SET, .keyspace = record->keyspace, .key = record->key};
+    if (record->type <= BZD_RECORD_SET_EXPIRING || record->type == BZD_RECORD_PATCH_NEW)
+        return bzd_store_apply(&salvage->intact, &mark);
+    /* A copy is intact if its source is. */
+    return record->type == BZD_RECORD_COPY_STRING ? bzd_store_apply(&salvage->intact, record) : BLITZDB_OK;
+}
+
+blitzdb_status bzd_salvage_take(void *user, const struct bzd_record *record) {
+    static const struct bzd_record flush = {.type = BZD_RECORD_FLUSH,
+                                            .number = (1u << BLITZDB_KEYSPACES) - 1};
+    struct bzd_salvage *salvage = user;
+    blitzdb_status status = BLITZDB_OK;
+    if (salvage->gaps != salvage->check->log_gaps)
+        status = bzd_store_apply(&salvage->intact, &flush);
+    salvage->gaps = salvage->check->log_gaps;
+    if (status == BLITZDB_OK && salvage->gaps > 0) {
+        if (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record))
+            return BLITZDB_OK;
+        status = note_intact(salvage, record);
+    }
+    return status == BLITZDB_OK ? bzd_store_apply(&salvage->store, record) : status;
+}
 
 static int refuse_any_file(void *caller, const char *name) {
     (void)caller;

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Writes what is in memory as a new database: a snapshot, and a MANIFEST that names it.
+ * @brief Applies the sound records of a damaged database, and writes the result as a new one: a snapshot, and
+ * a MANIFEST that names it.
  *
  * The MANIFEST comes last: before it is there, nothing in the directory can be opened. One thread; nobody
  * else uses the store.
@@ -8,7 +9,24 @@
 #ifndef BZD_SALVAGE_H
 #define BZD_SALVAGE_H
 
+#include "check/check.h"
 #include "store/store.h"
+
+/** The data that a salvage has collected. It is large, and belongs on the heap. */
+struct bzd_salvage {
+    struct bzd_store store;
+    /** The strings that were written whole since the last damage in the log, with empty values. */
+    struct bzd_store intact;
+    const struct bzd_check *check;
+    uint64_t gaps; /**< in the log, as of the last record */
+};
+
+/** Prepares a zeroed structure. NO_MEMORY. */
+blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check);
+void bzd_salvage_deinit(struct bzd_salvage *salvage);
+/** A ::bzd_check_record_fn. It skips a PATCH if an earlier record of its key may be lost, because the result
+ * would be a value that nobody has written. */
+blitzdb_status bzd_salvage_take(void *salvage, const struct bzd_record *record);
 
 /** CONDITION_FAILED: there is something in the directory. An absent one is fine. */
 blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, blitzdb_error *error);

@@ -2,6 +2,7 @@
 #include "collections/db_collection_write.h"
 #include "collections/reading.h"
 #include "types/string.h"
+#include "types/type_hash.h"
 #include "write/change.h"
 
 blitzdb_status blitzdb_hash_set(blitzdb *db, const void *key, size_t key_size, const void *field,
@@ -99,6 +100,21 @@ static int32_t judge(struct bzd_editing *editing, const blitzdb_element *old, in
     return at_ms > bzd_editing_now_ms(editing) ? BLITZDB_FIELD_CHANGED : BLITZDB_FIELD_REMOVED;
 }
 
+/** Returns true if the expiry of a field is changed by an edit that does not repeat its value. */
+static bool leaves_value(const struct bzd_editing *editing, const blitzdb_element *field) {
+    const struct bzd_txn *txn = editing->subject.txn;
+    return field->value_size >= BZD_HASH_LARGE_VALUE && (txn == NULL || !txn->core->logs_whole_values);
+}
+
+static blitzdb_status put_expiry(struct bzd_editing *editing, const blitzdb_element *field,
+                                 struct bzd_found *found, bool is_last) {
+    const struct bzd_edit edit = bzd_edit_of_expiry(field);
+    if (editing->subject.txn != NULL)
+        bzd_txn_need_format(editing->subject.txn, BLITZDB_FORMAT_PARTIAL_WRITES);
+    editing->outcome.updated++;
+    return bzd_editing_apply(editing, &edit, found, is_last);
+}
+
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
     int32_t *results = request->results.user;
     int64_t at_ms = deadline_of(editing, request);
@@ -114,7 +130,10 @@ static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bz
             continue;
         blitzdb_element element = found.it.element;
         element.expire_at_ms = at_ms;
-        status = bzd_put_element(editing, &element, old, &found, i + 1 == request->count);
+        const bool is_last = i + 1 == request->count;
+        status = result == BLITZDB_FIELD_CHANGED && leaves_value(editing, &element)
+                     ? put_expiry(editing, &element, &found, is_last)
+                     : bzd_put_element(editing, &element, old, &found, is_last);
     }
     return status;
 }

@@ -21,6 +21,7 @@ void bzd_agreement_resign(struct bzd_log *log) {
     bzd_buffer_deinit(&log->group);
     log->collecting_records = 0;
     log->is_fresh = true;
+    log->format = 1;
     bzd_condition_signal_all(&log->changed);
     bzd_mutex_release(&log->mutex);
 }
@@ -71,6 +72,7 @@ static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal
     struct label label;
     memcpy(&label, group->data, sizeof label);
     const struct bzd_frame frame = {.kind = BZD_FRAME_GROUP,
+                                    .format = atomic_load(&log->format),
                                     .previous_link = label.previous_link,
                                     .database_id = log->writer.database_id,
                                     .group = {label.position, 0, label.record_count,

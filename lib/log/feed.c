@@ -28,7 +28,8 @@ blitzdb_status bzd_feed_put(struct bzd_feed *feed, enum bzd_frame_kind kind, str
 
 static blitzdb_status put_groups(struct bzd_feed *feed, struct bzd_wal_segment *segment, uint64_t end,
                                  const char **fault_out, blitzdb_error *error) {
-    struct bzd_frame frame = {.kind = BZD_FRAME_GROUP, .link = (uint32_t)segment->id};
+    struct bzd_frame frame = {
+        .kind = BZD_FRAME_GROUP, .format = segment->format, .link = (uint32_t)segment->id};
     uint64_t size = BZD_WAL_SEGMENT_HEADER_SIZE + (end - segment->start);
     if (size > segment->file.size ||
         memcmp(segment->database_id, feed->database_id, BZD_DATABASE_ID_SIZE) != 0)

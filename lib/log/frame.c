@@ -3,6 +3,8 @@
 #include "base/crc32c.h"
 #include "log/wal_reader.h"
 
+enum { OLDEST_FORMAT = 4 }; /* there were no frames before it */
+
 static const uint8_t frame_magic[] = {'B', 'L', 'I', 'T', 'Z', 'C', 'H', 'G'};
 
 static uint32_t header_checksum(const uint8_t *header) {
@@ -12,7 +14,7 @@ static uint32_t header_checksum(const uint8_t *header) {
 void bzd_frame_encode_header(uint8_t *header, const struct bzd_frame *frame) {
     struct bzd_slice payload = frame->group.payload;
     memcpy(header, frame_magic, sizeof frame_magic);
-    bzd_put_u32(header + 8, BZD_WAL_VERSION);
+    bzd_put_u32(header + 8, frame->format > OLDEST_FORMAT ? frame->format : OLDEST_FORMAT);
     memcpy(header + 16, frame->database_id, BZD_DATABASE_ID_SIZE);
     bzd_put_u64(header + 32, frame->group.position);
     bzd_put_u32(header + 40, frame->previous_link);

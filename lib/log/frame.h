@@ -25,6 +25,7 @@ enum bzd_frame_kind {
 
 struct bzd_frame {
     uint32_t kind;
+    uint32_t format; /**< that its records may need; not set by decoding */
     uint32_t previous_link;
     uint32_t link;
     const uint8_t *database_id;

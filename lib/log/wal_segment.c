@@ -30,6 +30,7 @@ static blitzdb_status check_header(struct bzd_wal_segment *segment, const uint8_
         *fault_out = "checksum of the segment's header does not fit";
         return BLITZDB_OK;
     }
+    segment->format = version;
     segment->id = bzd_load_u64(header + 16);
     if (bzd_load_u64(header + 24) != segment->start)
         return bzd_file_reader_corrupt(&segment->file, 24,

@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE heap.c
+            heap_spare.c
             page.c
             place.c
             tree.c

@@ -17,6 +17,7 @@ blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
     *heap = (struct bzd_heap){.arenas = arenas, .hash_key = hash_key};
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_HASH, 0, 0);
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, 0, 0);
+    bzd_heap_limit_spares(heap, 0);
     return bzd_mutex_init(&heap->mutex);
 }
 

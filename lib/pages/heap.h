@@ -15,7 +15,14 @@
 #include "base/hash.h"
 #include "pages/layout.h"
 
-enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40 };
+enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40, BZD_HEAP_SPARES = 4 };
+
+/** A large block without an owner that is kept for reuse. */
+struct bzd_spare {
+    bzd_ref ref; /**< 0: there is none */
+    size_t size;
+    unsigned age;
+};
 
 /** The size up to which a hashed tree stays compact (place.h). It may be changed at any time. */
 struct bzd_compact_limit {
@@ -33,6 +40,9 @@ struct bzd_heap {
     uint64_t dropped_count;         /**< nodes that are in that list or are being freed */
     _Atomic uint64_t pending_trees; /**< trees that have dropped nodes since `dropped_count` was last 0 */
     _Atomic uint64_t freed_trees;   /**< trees that were pending before */
+    struct bzd_spare spares[BZD_HEAP_SPARES];
+    _Atomic uint64_t spare_bytes;
+    _Atomic uint64_t spare_bytes_max;
     /* atomic */
     struct bzd_compact_limit hash_limit, set_limit;
 };
@@ -93,5 +103,22 @@ static inline bool bzd_heap_has_dropped(const struct bzd_heap *heap) {
 uint64_t bzd_heap_collect(struct bzd_heap *heap);
 /** Goes on with that until so many bytes are free, or nothing waits. */
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
+
+/** Replaces `block` with a spare of its size or a little more. Returns false if there is none. */
+bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
+/** Keeps a block as a spare, or frees it. */
+void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
+/** Frees all spares, or ages them by one round of upkeep and frees the old ones. */
+void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
+/** Limits spares to a small share of the memory limit; 0: there is no such limit. */
+static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit) {
+    const uint64_t most = 64 << 20, share = memory_limit / 64;
+    heap->spare_bytes_max = memory_limit != 0 && share < most ? share : most;
+}
+
+/** Returns the bytes of the spares, which their arenas count as used. */
+static inline uint64_t bzd_heap_spare_bytes(const struct bzd_heap *heap) {
+    return atomic_load_explicit(&heap->spare_bytes, memory_order_relaxed);
+}
 
 #endif

@@ -120,6 +120,20 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
     return status;
 }
 
+uint8_t *bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place, int64_t deadline_ms) {
+    if (bzd_place_is_shared(place) || bzd_page_sizes(place->page)[place->index] != BZD_BLOB_MARK)
+        return NULL;
+    struct bzd_head *blob =
+        bzd_heap_head(place->heap, bzd_stub_ref(bzd_page_body(place->page, place->index)));
+    if (bzd_head_is_shared(blob))
+        return NULL;
+    if (deadline_ms != 0) {
+        bzd_heap_head(place->heap, *bzd_tree_link(tree, place, place->depth))->flags |= BZD_HAS_DEADLINES;
+        note_deadline(place, deadline_ms);
+    }
+    return (uint8_t *)(blob + 1);
+}
+
 /** Inserts a copy of an item of another tree into a hashed tree. */
 static blitzdb_status insert_copy(struct bzd_tree *tree, struct bzd_slice bytes) {
     const struct bzd_shape *shape = tree->shape;

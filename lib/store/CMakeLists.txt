@@ -7,6 +7,7 @@ target_sources(
             store.c
             follower.c
             kept.c
+            patched.c
             apply.c
             compact.c
             key_events.c

@@ -1,6 +1,7 @@
 #include "store/apply.h"
 
 #include "base/alloc.h"
+#include "store/patched.h"
 
 /** A key in its shard, which is locked and has room for it. */
 struct target {
@@ -23,15 +24,20 @@ static blitzdb_status remove_entry(struct target target) {
     return BLITZDB_OK;
 }
 
+/** Returns the entry that gives the key of a record a string, or the anchor of a collection. */
+static struct bzd_entry entry_of(const struct bzd_record *record, struct bzd_slice value,
+                                 unsigned collection) {
+    return (struct bzd_entry){record->keyspace, record->key, value, record->expire_at_ms, collection, NULL};
+}
+
 /** Gives the key of a record a collection, or removes it for an empty one. */
 static blitzdb_status put_value(struct target target, const struct bzd_record *record,
                                 const struct bzd_value *value) {
     uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
     if (bzd_value_count(value) == 0)
         return remove_entry(target);
-    return put_entry(target,
-                     &(struct bzd_entry){record->keyspace, record->key, bzd_value_anchor(value, anchor),
-                                         record->expire_at_ms, value->type->number});
+    const struct bzd_entry entry = entry_of(record, bzd_value_anchor(value, anchor), value->type->number);
+    return put_entry(target, &entry);
 }
 
 static blitzdb_status put_expiry(struct target target, int64_t expire_at_ms) {
@@ -71,12 +77,50 @@ static struct target target_of(struct bzd_shard *shard, uint64_t hash, const str
     return (struct target){shard, hash, bzd_table_find(&shard->table, hash, record->keyspace, record->key)};
 }
 
+/** Writes one range into a string, which is that of the target or an empty one. */
+static blitzdb_status put_range(struct target target, const struct bzd_entry *entry, struct bzd_patch patch) {
+    struct bzd_shard *shard = target.shard;
+    if (entry->blob != NULL && bzd_patch_end(patch) <= entry->blob->capacity &&
+        bzd_string_blob_is_private(shard->home.heap, entry->blob, 1) &&
+        !bzd_shard_guards(shard, target.ref)) {
+        bzd_string_blob_write(entry->blob, patch);
+        bzd_shard_note_put(shard, target.hash);
+        return BLITZDB_OK;
+    }
+    size_t capacity = bzd_patched_capacity(entry->value.size, bzd_patched_size(entry->value.size, patch));
+    bzd_ref ref;
+    blitzdb_status status = bzd_patched_make_entry(shard, entry, patch, capacity, &ref);
+    if (status == BLITZDB_OK)
+        bzd_shard_put(shard, target.hash, target.ref, ref);
+    return status;
+}
+
+static blitzdb_status put_ranges(struct bzd_shard *shard, uint64_t hash, const struct bzd_record *record) {
+    struct bzd_cursor ranges = bzd_cursor_over(record->value);
+    struct bzd_patch patch;
+    blitzdb_status status = BLITZDB_OK;
+    for (bool is_new = record->type == BZD_RECORD_PATCH_NEW;
+         status == BLITZDB_OK && bzd_record_next_range(&ranges, &patch); is_new = false) {
+        const struct target target = target_of(shard, hash, record);
+        struct bzd_entry entry = {.keyspace = record->keyspace, .key = record->key};
+        if (!is_new && (target.ref == 0 || !bzd_entry_is_string(bzd_arena_at(shard->arena, target.ref))))
+            break; /* the snapshot has seen the key later */
+        if (!is_new)
+            bzd_entry_decode(bzd_arena_at(shard->arena, target.ref), &entry);
+        status = put_range(target, &entry, patch);
+    }
+    return status;
+}
+
 blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
                                         const struct bzd_record *record) {
+    if (bzd_record_is_patch(record->type))
+        return put_ranges(shard, hash, record);
     struct target target = target_of(shard, hash, record);
-    if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING)
-        return put_entry(target, &(struct bzd_entry){record->keyspace, record->key, record->value,
-                                                     record->expire_at_ms, 0});
+    if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING) {
+        const struct bzd_entry entry = entry_of(record, record->value, 0);
+        return put_entry(target, &entry);
+    }
     if (record->type == BZD_RECORD_MAKE)
         return make(target, record);
     if (target.ref == 0 || record->type == BZD_RECORD_DEL) /* the others do nothing to an absent key */
@@ -84,16 +128,16 @@ blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
     return record->type == BZD_RECORD_EDIT ? edit(target, record) : put_expiry(target, record->expire_at_ms);
 }
 
-/** Applies a record to its key, or gives the key a value in its name. */
+/** Applies a record to its key, or gives the key an entry in its name. */
 static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_record *record,
-                                   const struct bzd_value *value, bool locks) {
+                                   const struct bzd_entry *entry, bool locks) {
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
     struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
     if (locks)
         bzd_rwlock_write_acquire(&shard->lock);
     blitzdb_status status = bzd_table_reserve(&shard->table, 1);
     if (status == BLITZDB_OK)
-        status = value != NULL ? put_value(target_of(shard, hash, record), record, value)
+        status = entry != NULL ? put_entry(target_of(shard, hash, record), entry)
                                : bzd_store_apply_to_shard(shard, hash, record);
     bzd_shard_maintain(shard);
     if (locks)
@@ -102,6 +146,12 @@ static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_rec
 }
 
 /* -- Large collections. What they are made of is missing only where damage was left out. -------------- */
+
+static blitzdb_status remove_key(struct bzd_store *store, const struct bzd_record *record, bool locks) {
+    const struct bzd_record removal = {
+        .type = BZD_RECORD_DEL, .keyspace = record->keyspace, .key = record->key};
+    return apply_to_key(store, &removal, NULL, locks);
+}
 
 /** Where the parts with a number are, or would be, in the list. */
 static struct bzd_parts **parts_link(struct bzd_store *store, uint64_t number) {
@@ -131,11 +181,17 @@ static blitzdb_status add_part(struct bzd_store *store, const struct bzd_record 
 
 static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     struct bzd_parts **link = parts_link(store, record->number);
-    struct bzd_value value = {0};
-    if (*link != NULL && bzd_value_count(&(*link)->value) == record->count)
-        value = (*link)->value;
-    value.version = record->version;
-    blitzdb_status status = apply_to_key(store, record, &value, locks);
+    blitzdb_status status;
+    if (*link != NULL && bzd_value_count(&(*link)->value) == record->count) {
+        uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
+        struct bzd_value *value = &(*link)->value;
+        value->version = record->version;
+        const struct bzd_entry entry = entry_of(record, bzd_value_anchor(value, anchor), value->type->number);
+        status =
+            record->count > 0 ? apply_to_key(store, record, &entry, locks) : remove_key(store, record, locks);
+    } else {
+        status = remove_key(store, record, locks);
+    }
     bzd_store_drop_parts(store, link);
     return status;
 }
@@ -146,10 +202,15 @@ static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *rec
     uint64_t hash = bzd_store_hash(store, keyspace, record->value);
     const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
     bzd_ref ref = bzd_table_find(&shard->table, hash, keyspace, record->value);
-    struct bzd_value value = {0};
-    if (ref != 0)
-        bzd_shard_value(shard, ref, &value);
-    return apply_to_key(store, record, &value, locks);
+    if (ref == 0 ||
+        bzd_entry_is_string(bzd_arena_at(shard->arena, ref)) != (record->type == BZD_RECORD_COPY_STRING))
+        return remove_key(store, record, locks);
+    struct bzd_entry entry;
+    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+    entry.keyspace = record->keyspace;
+    entry.key = record->key;
+    entry.expire_at_ms = record->expire_at_ms;
+    return apply_to_key(store, record, &entry, locks);
 }
 
 static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_record *record, bool locks) {
@@ -189,6 +250,7 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
         bzd_store_drop_parts(store, parts_link(store, record->number));
         return BLITZDB_OK;
     case BZD_RECORD_COPY:
+    case BZD_RECORD_COPY_STRING:
         return copy(store, record, locks);
     case BZD_RECORD_ATTACH:
         return attach(store, record);

@@ -13,10 +13,30 @@ struct piece {
     size_t cost;
 };
 
-/** Goes on in a collection; returns whether it is through. */
+/** Moves the blob of a large string, if that helps. Lack of memory is harmless. */
+static bool tidy_string(struct piece *piece, uint8_t *block) {
+    const struct bzd_home home = piece->shard->home;
+    struct bzd_string_blob *blob = bzd_entry_blob(block);
+    if (piece->cost >= BZD_TIDY_BYTES)
+        return false;
+    if (!bzd_string_blob_should_move(home.heap, blob))
+        return true;
+    struct bzd_string_blob *moved = bzd_string_blob_create(home, bzd_string_blob_value(blob), blob->size);
+    piece->cost += blob->size;
+    if (moved != NULL) {
+        bzd_entry_set_blob(block, moved);
+        bzd_string_blob_release(home.heap, blob);
+    }
+    return true;
+}
+
+/** Goes on in a collection or a large string; returns whether it is through. */
 static bool tidy_value(struct piece *piece, bzd_ref ref) {
     struct bzd_compaction *at = piece->at;
     struct bzd_value value;
+    uint8_t *block = bzd_arena_at(piece->shard->arena, ref);
+    if (bzd_entry_is_string(block))
+        return tidy_string(piece, block);
     bzd_shard_value(piece->shard, ref, &value);
     while (at->tree < BZD_TREES_MAX && piece->cost < BZD_TIDY_BYTES) {
         struct bzd_tree *tree = &value.trees[at->tree];
@@ -47,7 +67,7 @@ static void visit(void *user, bzd_ref ref) {
     if (piece->entries_seen++ != piece->at->entries_done)
         return;
     piece->cost += COST_ENTRY;
-    if (bzd_entry_is_string(bzd_arena_at(piece->shard->arena, ref)) || tidy_unread(piece, ref)) {
+    if (!bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) || tidy_unread(piece, ref)) {
         piece->at->entries_done++;
         piece->at->tree = 0;
         piece->at->rank = 0;
@@ -120,6 +140,7 @@ static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
 static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_quiet) {
     struct bzd_heap *heap = &store->heap;
     bool has_worked = bzd_heap_has_dropped(heap);
+    bzd_heap_free_spares(heap, true);
     for (unsigned i = 0; i < COLLECTS_MAX; i++)
         (void)bzd_heap_collect(heap);
     if (has_worked || (!is_quiet && !at->is_passing))

@@ -23,24 +23,16 @@ static void value_of(const struct bzd_kept *kept, const uint8_t *copy, struct bz
     bzd_value_of_entry(value_out, kept->spot.shard->home, &entry);
 }
 
-/** Retains or releases the collection of a copy, if it has one. */
-static void count_owner(const struct bzd_kept *kept, const uint8_t *copy,
-                        void (*count)(const struct bzd_value *)) {
-    struct bzd_value value;
-    if (copy == NULL || bzd_entry_is_string(copy))
-        return;
-    value_of(kept, copy, &value);
-    count(&value);
-}
-
 static void free_copy(const struct bzd_kept *kept, uint8_t *copy) {
-    count_owner(kept, copy, bzd_value_release);
+    if (copy != NULL && bzd_entry_has_anchor(copy))
+        bzd_value_release_anchor(kept->spot.shard->home, copy);
     bzd_free(kept->edits.env, copy);
 }
 
 void bzd_kept_destroy(struct bzd_kept *kept) {
     const blitzdb_env *env = kept->edits.env;
     free_copy(kept, kept->other);
+    bzd_undo_clear(&kept->undo, env);
     bzd_free(env, kept->edits.data);
     bzd_free(env, kept);
 }
@@ -64,7 +56,9 @@ static bool copy_entry(const struct bzd_kept *kept, uint8_t **copy_out) {
     *copy_out = bzd_alloc(kept->edits.env, size);
     if (*copy_out == NULL)
         return false;
-    count_owner(kept, memcpy(*copy_out, block, size), bzd_value_retain);
+    memcpy(*copy_out, block, size);
+    if (bzd_entry_has_anchor(block))
+        bzd_value_retain_anchor(kept->spot.shard->home, block);
     return true;
 }
 
@@ -88,6 +82,8 @@ static struct bzd_edit reverse_of(const struct bzd_value *value, const struct bz
         return (struct bzd_edit){.kind = BZD_EDIT_CUT,
                                  .rank = edit->kind == BZD_EDIT_PUT ? bzd_value_count(value) : edit->rank,
                                  .count = 1};
+    if (edit->kind == BZD_EDIT_EXPIRE)
+        return bzd_edit_of_expiry(&found->it.element);
     if (found->is_there)
         return (struct bzd_edit){.kind = BZD_EDIT_PUT, .element = found->it.element};
     return (struct bzd_edit){.kind = BZD_EDIT_REMOVE,
@@ -140,6 +136,22 @@ static blitzdb_status step_back(struct bzd_kept *kept) {
     return status;
 }
 
+/** Gives the other state a string of its own, without the patches that were made in place. */
+static blitzdb_status undo_patches(struct bzd_kept *kept) {
+    const struct bzd_home home = kept->spot.shard->home;
+    struct bzd_string_blob *patched = bzd_entry_blob(kept->other);
+    struct bzd_string_blob *original =
+        bzd_string_blob_create(home, bzd_string_blob_value(patched), patched->size);
+    if (original == NULL)
+        return BLITZDB_NO_MEMORY;
+    for (const struct bzd_undo *undo = kept->undo; undo != NULL; undo = undo->next)
+        bzd_undo_apply(undo, original);
+    bzd_undo_clear(&kept->undo, kept->edits.env);
+    bzd_entry_set_blob(kept->other, original);
+    bzd_string_blob_release(home.heap, patched);
+    return BLITZDB_OK;
+}
+
 /* -- Changing places --------------------------------------------------------------------------------- */
 
 /** Takes all the memory that an exchange needs. */
@@ -148,6 +160,8 @@ static blitzdb_status prepare(struct bzd_kept *kept) {
     blitzdb_status status = bzd_kept_save(kept);
     while (status == BLITZDB_OK && kept->edits.size > 0)
         status = step_back(kept);
+    if (status == BLITZDB_OK && kept->undo != NULL)
+        status = undo_patches(kept);
     if (status != BLITZDB_OK || !copy_entry(kept, &kept->leaving))
         return BLITZDB_NO_MEMORY;
     if (kept->other == NULL)

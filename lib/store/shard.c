@@ -60,8 +60,9 @@ uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
     if (ref == 0)
         return 0;
     bzd_shard_value(shard, ref, &value);
-    return bzd_arena_block_size(bzd_entry_block_size(bzd_arena_at(shard->arena, ref))) +
-           bzd_value_bytes(&value);
+    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+    return bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
+           bzd_string_blob_bytes(bzd_entry_blob(block));
 }
 
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms) {
@@ -83,20 +84,37 @@ static void retain_value(struct bzd_shard *shard, const struct bzd_entry *entry)
     note_deadlines(shard, &value);
 }
 
-static void release_value(void *shard, bzd_ref ref) {
-    struct bzd_value value;
-    bzd_shard_value(shard, ref, &value);
-    bzd_value_release(&value);
+static void release_value(void *user, bzd_ref ref) {
+    const struct bzd_shard *shard = user;
+    bzd_value_release_anchor(shard->home, bzd_arena_at(shard->arena, ref));
 }
 
 static inline void free_block(struct bzd_shard *shard, bzd_ref ref, const uint8_t *block, size_t size) {
-    if (!bzd_entry_is_string(block))
+    if (bzd_entry_has_anchor(block))
         release_value(shard, ref);
     bzd_arena_free(shard->arena, ref, size);
 }
 
+/** Makes the entry of a large string, which shares its blob or gets a new one. */
+static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
+    if (entry.blob != NULL)
+        bzd_string_blob_retain(entry.blob);
+    else
+        entry.blob = bzd_string_blob_create(shard->home, entry.value, entry.value.size);
+    if (entry.blob == NULL)
+        return BLITZDB_NO_MEMORY;
+    blitzdb_status status = bzd_arena_alloc(shard->arena, bzd_entry_size(&entry), ref_out);
+    if (status == BLITZDB_OK)
+        bzd_entry_encode(bzd_arena_at(shard->arena, *ref_out), &entry);
+    else
+        bzd_string_blob_release(shard->home.heap, entry.blob);
+    return status;
+}
+
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry,
                                     bzd_ref *ref_out) {
+    if (entry->value.size > BZD_INLINE_STRING_MAX)
+        return make_large_string(shard, *entry, ref_out);
     bzd_ref ref;
     blitzdb_status status = bzd_arena_alloc(shard->arena, bzd_entry_size(entry), &ref);
     if (status != BLITZDB_OK)
@@ -130,7 +148,7 @@ static void count_entry(struct bzd_shard *shard, const uint8_t *block, size_t si
         uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
         add(&shard->expiry_sum[keyspace], sign * (expiry - shard->expiry_epoch));
     }
-    if (!bzd_entry_is_string(block)) {
+    if (bzd_entry_has_anchor(block)) {
         shard->collections += sign;
         if ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)
             add(&shard->with_deadlines[keyspace], sign);
@@ -197,6 +215,16 @@ static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
     size_t size = bzd_entry_block_size(block);
     count_entry(shard, block, size, (uint64_t)-1);
     free_block(shard, ref, block, size);
+}
+
+/** The same for an entry that a large string has replaced: the next such write can reuse its blob. */
+static void free_replaced_entry(struct bzd_shard *shard, bzd_ref ref) {
+    struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
+    if (blob != NULL)
+        bzd_string_blob_retain(blob);
+    free_entry(shard, ref);
+    if (blob != NULL)
+        bzd_string_blob_recycle(shard->home.heap, blob);
 }
 
 static inline bool is_followed(const struct bzd_shard *shard, bzd_ref ref) {
@@ -292,7 +320,10 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         return;
     }
     bzd_table_replace(&shard->table, hash, old_ref, new_ref);
-    free_entry(shard, old_ref);
+    if (bzd_entry_has_anchor(block) && bzd_entry_is_string(block))
+        free_replaced_entry(shard, old_ref);
+    else
+        free_entry(shard, old_ref);
 }
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {

@@ -48,7 +48,7 @@ struct bzd_shard {
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_followers *followers; /**< of the store; NULL: it has none */
     struct bzd_home home;                  /**< of the pages that writes to its collections make */
-    uint64_t collections;                  /**< entries that are no strings */
+    uint64_t collections;                  /**< entries with an anchor: collections and large strings */
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;                   /**< entries it has seen */
@@ -90,7 +90,7 @@ blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, s
 void bzd_shard_deinit(struct bzd_shard *shard);
 
 /** Allocates and fills the block of an entry that is not in the table yet; it is one more owner of a
- * collection. */
+ * collection or of a blob. A large string without a blob is copied into a new one. */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */
 void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);

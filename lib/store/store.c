@@ -137,6 +137,7 @@ void bzd_store_drop_all_parts(struct bzd_store *store) {
 void bzd_store_clear_away(struct bzd_store *store) {
     bzd_store_drop_all_parts(store);
     bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
+    bzd_heap_free_spares(&store->heap, false);
 }
 
 void bzd_store_expect(struct bzd_store *store, uint64_t entries) {
@@ -199,6 +200,7 @@ void bzd_store_flush(struct bzd_store *store, uint64_t keyspaces) {
             flush_shard(store, &store->shards[i], keyspaces);
     for (unsigned i = 0; others == 0 && i < BZD_ENTRY_ARENAS; i++)
         bzd_arena_reset(&store->arenas[i]);
+    bzd_heap_free_spares(&store->heap, false);
 }
 
 void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned second) {
@@ -226,7 +228,8 @@ uint64_t bzd_store_data_bytes(const struct bzd_store *store) {
         bytes += atomic_load_explicit(&store->shards[i].entry_bytes, memory_order_relaxed);
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         bytes += atomic_load_explicit(&store->heap.arenas[i].used_bytes, memory_order_relaxed);
-    return bytes;
+    uint64_t spare = bzd_heap_spare_bytes(&store->heap);
+    return bytes > spare ? bytes - spare : 0;
 }
 
 uint64_t bzd_store_count_writes(const struct bzd_store *store) {
@@ -240,6 +243,7 @@ uint64_t bzd_store_claimed_bytes(const struct bzd_store *store) {
     uint64_t bytes = atomic_load_explicit(&store->table_claim, memory_order_relaxed);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bytes += atomic_load_explicit(&store->arenas[i].used_bytes, memory_order_relaxed);
-    uint64_t retired = atomic_load_explicit(&store->retired_bytes, memory_order_relaxed);
-    return bytes > retired ? bytes - retired : 0;
+    uint64_t unclaimed = atomic_load_explicit(&store->retired_bytes, memory_order_relaxed) +
+                         bzd_heap_spare_bytes(&store->heap);
+    return bytes > unclaimed ? bytes - unclaimed : 0;
 }

@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE entry.c
+            string_blob.c
             edit.c
             type_hash.c
             type_list.c

@@ -20,7 +20,7 @@ blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *
     unsigned parts = bzd_element_parts(element);
     uint8_t *to = edits->data + edits->size;
     *to++ = (uint8_t)(edit->kind | parts);
-    if (edit->kind >= BZD_EDIT_INSERT)
+    if (bzd_edit_has_rank(edit->kind))
         to = bzd_put_varint(to, edit->rank);
     to = edit->kind == BZD_EDIT_CUT ? bzd_put_varint(to, edit->count)
                                     : bzd_put_sized(to, bzd_element_name(element));
@@ -50,10 +50,11 @@ bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out) {
     unsigned byte = bzd_cursor_u8(cursor);
     unsigned kind = byte & KIND_MASK;
     bool has_element = kind == BZD_EDIT_PUT || kind == BZD_EDIT_INSERT || kind == BZD_EDIT_REPLACE;
-    if (!has_element && byte != BZD_EDIT_REMOVE && byte != BZD_EDIT_CUT)
+    if (!has_element && byte != BZD_EDIT_REMOVE && byte != BZD_EDIT_CUT &&
+        (byte & ~(unsigned)BZD_PART_EXPIRY) != BZD_EDIT_EXPIRE)
         return false;
     *edit_out = (struct bzd_edit){.kind = (enum bzd_edit_kind)kind};
-    if (kind >= BZD_EDIT_INSERT)
+    if (bzd_edit_has_rank(kind))
         edit_out->rank = bzd_cursor_varint(cursor);
     if (kind != BZD_EDIT_CUT)
         return decode_element(cursor, byte, &edit_out->element);

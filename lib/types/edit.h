@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Edits: the five changes that every write to a collection comes down to, and their bytes in files.
+ * @brief Edits: the six changes that every write to a collection comes down to, and their bytes in files.
  *
  * A byte, then by kind (v = varint):
  *
@@ -9,6 +9,7 @@
  *     3 INSERT   v rank  element
  *     4 REPLACE  v rank  element
  *     5 CUT      v rank  v count
+ *     6 EXPIRE   element             a name and its new expiry, without a value; since format 7
  *
  *     element:   v size  name, then what the byte's upper bits announce:
  *                0x10 v size  value     0x20 score, IEEE 754, 8 bytes     0x40 v expiry (Unix ms)
@@ -31,7 +32,12 @@ enum bzd_edit_kind {
     BZD_EDIT_INSERT = 3,
     BZD_EDIT_REPLACE = 4,
     BZD_EDIT_CUT = 5,
+    BZD_EDIT_EXPIRE = 6,
 };
+
+static inline bool bzd_edit_has_rank(unsigned kind) {
+    return kind >= BZD_EDIT_INSERT && kind <= BZD_EDIT_CUT;
+}
 
 /** What an element may have beside its name. */
 enum bzd_element_parts {
@@ -50,6 +56,13 @@ struct bzd_edit {
 
 static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) {
     return bzd_slice_of(element->data, element->size);
+}
+
+/** Returns the edit that gives an existing element of this name the expiry of `element`. */
+static inline struct bzd_edit bzd_edit_of_expiry(const blitzdb_element *element) {
+    return (struct bzd_edit){
+        .kind = BZD_EDIT_EXPIRE,
+        .element = {.data = element->data, .size = element->size, .expire_at_ms = element->expire_at_ms}};
 }
 
 /** Those that are not zero. */

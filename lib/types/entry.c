@@ -8,10 +8,21 @@
 /** Bytes of the two sizes together, by width class. */
 static const uint8_t width_sizes[] = {2, 3, 5, 8};
 
+/** Returns what the block itself holds as the value. */
+static struct bzd_slice stored_value(const struct bzd_entry *entry) {
+    return entry->blob != NULL ? bzd_slice_of(&entry->blob, sizeof(void *)) : entry->value;
+}
+
+static bool has_anchor(const struct bzd_entry *entry) {
+    return entry->collection != 0 || entry->blob != NULL;
+}
+
 /** The narrowest class that holds both sizes. */
 static unsigned width_class(const struct bzd_entry *entry) {
     if (entry->key.size > UINT8_MAX)
         return 3;
+    if (entry->blob != NULL)
+        return 0;
     if (entry->value.size > UINT16_MAX)
         return 2;
     return entry->value.size > UINT8_MAX ? 1 : 0;
@@ -31,10 +42,10 @@ static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
 }
 
 size_t bzd_entry_size(const struct bzd_entry *entry) {
-    size_t header = 1u + (entry->collection != 0) + width_sizes[width_class(entry)];
+    size_t header = 1u + has_anchor(entry) + width_sizes[width_class(entry)];
     if (entry->expire_at_ms != 0)
         header += BZD_ENTRY_EXPIRY_SIZE;
-    return header + entry->key.size + entry->value.size;
+    return header + entry->key.size + stored_value(entry).size;
 }
 
 void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
@@ -56,14 +67,14 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     unsigned flags = entry->keyspace | width << BZD_ENTRY_WIDTH_SHIFT;
     if (entry->expire_at_ms != 0)
         flags |= BZD_ENTRY_HAS_EXPIRY;
-    *to++ = (uint8_t)(flags | (unsigned)(entry->collection != 0) << BZD_ENTRY_TYPE_SHIFT);
-    if (entry->collection != 0)
-        *to++ = (uint8_t)entry->collection;
+    *to++ = (uint8_t)(flags | (unsigned)has_anchor(entry) << BZD_ENTRY_TYPE_SHIFT);
+    if (has_anchor(entry))
+        *to++ = (uint8_t)bzd_entry_type(entry);
     to = put_number(to, entry->key.size, key_width);
-    to = put_number(to, entry->value.size, width_sizes[width] - key_width);
+    to = put_number(to, stored_value(entry).size, width_sizes[width] - key_width);
     if (entry->expire_at_ms != 0)
         to = put_number(to, (uint64_t)entry->expire_at_ms, BZD_ENTRY_EXPIRY_SIZE);
-    put_bytes(put_bytes(to, entry->key), entry->value);
+    put_bytes(put_bytes(to, entry->key), stored_value(entry));
 }
 
 /** Reads the two sizes and returns the address behind them, where the expiry or the key begins. */
@@ -99,10 +110,40 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     }
     entry_out->key = bzd_slice_of(at, key_size);
     entry_out->value = bzd_slice_of(at + key_size, value_size);
+    entry_out->blob = NULL;
+    if (bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_STRING) {
+        memcpy(&entry_out->blob, at + key_size, sizeof(void *));
+        entry_out->value = bzd_string_blob_value(entry_out->blob);
+    }
+}
+
+/** Returns where the key begins. */
+static const uint8_t *load_key(const uint8_t *block, size_t *key_size_out, size_t *value_size_out) {
+    const uint8_t *at = load_sizes(block, key_size_out, value_size_out);
+    return (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? at + BZD_ENTRY_EXPIRY_SIZE : at;
+}
+
+size_t bzd_entry_block_size_general(const uint8_t *block) {
+    size_t key_size, value_size;
+    const uint8_t *key = load_key(block, &key_size, &value_size);
+    return (size_t)(key - block) + key_size + value_size;
+}
+
+struct bzd_string_blob *bzd_entry_blob(const uint8_t *block) {
+    struct bzd_string_blob *blob = NULL;
+    if (bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_STRING)
+        memcpy(&blob, block + bzd_entry_block_size_general(block) - sizeof(void *), sizeof(void *));
+    return blob;
+}
+
+void bzd_entry_set_blob(uint8_t *block, struct bzd_string_blob *blob) {
+    BZD_ASSERT(bzd_entry_blob(block) != NULL);
+    memcpy(block + bzd_entry_block_size_general(block) - sizeof(void *), &blob, sizeof(void *));
 }
 
 bool bzd_entry_has_key_general(const uint8_t *block, unsigned keyspace, struct bzd_slice key) {
-    struct bzd_entry entry;
-    bzd_entry_decode_general(block, &entry);
-    return entry.keyspace == keyspace && bzd_slice_equal(entry.key, key);
+    size_t key_size, value_size;
+    const uint8_t *at = load_key(block, &key_size, &value_size);
+    return (block[0] & BZD_ENTRY_KEYSPACE_MASK) == keyspace &&
+           bzd_slice_equal(bzd_slice_of(at, key_size), key);
 }

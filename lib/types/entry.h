@@ -1,11 +1,13 @@
 /**
  * @file
  * @brief One key and its value in memory, byte by byte: a single block. After publication nothing of it
- * changes but the value, which another one of the same size may be written over under the write lock.
+ * changes but the value, which another one of the same size may be written over under the write lock. A
+ * large string is stored apart from its entry: see string_blob.h.
  *
  *     offset  size  what
  *     0       1     flags: bits 0-3 keyspace, bit 4 has expiry, bits 5-6 width class, bit 7 has type byte
- *     1       0..1  type of a collection, only if bit 7 is set; its value is an anchor (value.h).
+ *     1       0..1  type, only if bit 7 is set; then the value is an anchor: that of a collection
+ *                   (value.h), or the address of the blob of a large string.
  *                   Bit 7 of this byte is ::BZD_ENTRY_HAS_DEADLINES.
  *     ..      1..4  key size    by width class: 0: u8   1: u8    2: u8    3: u32
  *     ..      1..4  value size                  0: u8   1: u16   2: u32   3: u32
@@ -26,6 +28,7 @@
 
 #include "base/codec.h"
 #include "base/invariant.h"
+#include "types/string_blob.h"
 
 /** Parts of the flags byte. */
 enum {
@@ -45,16 +48,22 @@ struct bzd_entry {
     unsigned keyspace;
     struct bzd_slice key;
     struct bzd_slice value;
-    int64_t expire_at_ms; /**< 0: never */
-    unsigned collection;  /**< its ::blitzdb_type; 0: it is a string */
+    int64_t expire_at_ms;         /**< 0: never */
+    unsigned collection;          /**< its ::blitzdb_type; 0: it is a string */
+    struct bzd_string_blob *blob; /**< holds `value`; NULL: the entry does */
 };
 
 static inline unsigned bzd_entry_type(const struct bzd_entry *entry) {
     return entry->collection != 0 ? entry->collection : BLITZDB_TYPE_STRING;
 }
 
+/** Returns true if the entry owns blocks of the heap: it is a collection or a large string. */
+static inline bool bzd_entry_has_anchor(const uint8_t *block) {
+    return block[0] >> BZD_ENTRY_TYPE_SHIFT != 0;
+}
+
 static inline bool bzd_entry_is_string(const uint8_t *block) {
-    return block[0] >> BZD_ENTRY_TYPE_SHIFT == 0;
+    return !bzd_entry_has_anchor(block) || block[1] == BLITZDB_TYPE_STRING;
 }
 
 /** True if an entry with this expiry (0: never) is still there at a moment. */
@@ -70,6 +79,12 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry);
 bool bzd_entry_has_key_general(const uint8_t *block, unsigned keyspace, struct bzd_slice key);
 /** Takes a block of any kind apart. */
 void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out);
+/** Returns the bytes that a block of any kind occupies. */
+size_t bzd_entry_block_size_general(const uint8_t *block);
+/** Returns the blob of a large string, and NULL for any other entry. */
+struct bzd_string_blob *bzd_entry_blob(const uint8_t *block);
+/** Points the entry of a large string to another blob. The owners of both are the caller's to count. */
+void bzd_entry_set_blob(uint8_t *block, struct bzd_string_blob *blob);
 
 /* What follows runs for every look-up and is inline for that reason. Most entries are small strings: both
  * sizes have one byte, and the only part that may stand before the key is an expiry. */
@@ -98,6 +113,7 @@ static inline void bzd_entry_decode(const uint8_t *block, struct bzd_entry *entr
     const uint8_t *key = bzd_entry_small_key(block);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
     entry_out->collection = 0;
+    entry_out->blob = NULL;
     entry_out->key = bzd_slice_of(key, block[1]);
     entry_out->value = bzd_slice_of(key + block[1], block[2]);
     entry_out->expire_at_ms = (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? bzd_entry_load_expiry(block + 3) : 0;
@@ -128,12 +144,9 @@ static inline bool bzd_entry_has_key(const uint8_t *block, unsigned keyspace, st
 
 /** Bytes a block occupies. */
 static inline size_t bzd_entry_block_size(const uint8_t *block) {
-    struct bzd_entry entry;
     if (bzd_entry_is_small(block))
         return (size_t)(bzd_entry_small_key(block) - block) + block[1] + block[2];
-    bzd_entry_decode(block, &entry);
-    const uint8_t *value = (const uint8_t *)entry.value.data;
-    return (size_t)(value - block) + entry.value.size;
+    return bzd_entry_block_size_general(block);
 }
 
 /** The expiry alone, 0: never. */
@@ -145,11 +158,13 @@ static inline int64_t bzd_entry_expire_at(const uint8_t *block) {
     return entry.expire_at_ms;
 }
 
-/** Writes a value over the one of an entry, which has the same size. */
+/** Writes a value over the one of an entry, which has the same size. A blob must be private. */
 static inline void bzd_entry_overwrite(uint8_t *block, struct bzd_slice value) {
     struct bzd_slice present = bzd_entry_value(block);
     BZD_ASSERT(present.size == value.size);
-    if (value.size > 0) /* the bytes may be those of the present value */
+    if (value.size > BZD_INLINE_STRING_MAX)
+        bzd_string_blob_write(bzd_entry_blob(block), (struct bzd_patch){0, value});
+    else if (value.size > 0) /* the bytes may be those of the present value */
         memmove(block + ((const uint8_t *)present.data - block), value.data, value.size);
 }
 

@@ -13,7 +13,8 @@ enum {
     HAS_NUMBER = 8,
     HAS_COUNT = 16,
     HAS_VALUE = 32,
-    HAS_EXPIRY = 64
+    HAS_EXPIRY = 64,
+    HAS_RANGES = 128
 };
 
 static const uint8_t fields_of[] = {
@@ -31,6 +32,9 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_COPY] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
     [BZD_RECORD_FORGET] = HAS_NUMBER,
     [BZD_RECORD_ATTACH] = HAS_KEY | HAS_VALUE,
+    [BZD_RECORD_PATCH] = HAS_KEY | HAS_RANGES,
+    [BZD_RECORD_PATCH_NEW] = HAS_KEY | HAS_RANGES,
+    [BZD_RECORD_COPY_STRING] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {
@@ -48,7 +52,16 @@ size_t bzd_record_size(const struct bzd_record *record) {
         size += bzd_varint_size(record->value.size) + record->value.size;
     if ((fields & HAS_EXPIRY) != 0)
         size += bzd_varint_size((uint64_t)record->expire_at_ms);
+    if ((fields & HAS_RANGES) != 0)
+        size += record->value.size + 1;
     return size;
+}
+
+static uint8_t *put_ranges(uint8_t *to, struct bzd_slice ranges) {
+    if (ranges.size > 0)
+        memcpy(to, ranges.data, ranges.size);
+    to[ranges.size] = 0;
+    return to + ranges.size + 1;
 }
 
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
@@ -71,7 +84,33 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
         to = bzd_put_sized(to, record->value);
     if ((fields & HAS_EXPIRY) != 0)
         to = bzd_put_varint(to, (uint64_t)record->expire_at_ms);
-    return to;
+    return (fields & HAS_RANGES) != 0 ? put_ranges(to, record->value) : to;
+}
+
+uint8_t *bzd_record_add_range(uint8_t *end, struct bzd_patch patch) {
+    end = bzd_put_varint(bzd_put_sized(end - 1, patch.bytes), patch.offset);
+    *end = 0;
+    return end + 1;
+}
+
+bool bzd_record_next_range(struct bzd_cursor *cursor, struct bzd_patch *patch_out) {
+    patch_out->bytes = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+    if (cursor->failed || patch_out->bytes.size == 0)
+        return false;
+    uint64_t offset = bzd_cursor_varint(cursor);
+    cursor->failed |= offset > BLITZDB_SIZE_MAX - patch_out->bytes.size;
+    patch_out->offset = (size_t)offset;
+    return !cursor->failed;
+}
+
+/** Passes the ranges of a record and their final 0. Fails the cursor if there is no range. */
+static struct bzd_slice take_ranges(struct bzd_cursor *cursor) {
+    const uint8_t *begin = cursor->at, *end = begin;
+    struct bzd_patch patch;
+    while (bzd_record_next_range(cursor, &patch))
+        end = cursor->at;
+    cursor->failed |= end == begin;
+    return bzd_slice_of(begin, (size_t)(end - begin));
 }
 
 /** A number if the record has it; fails the cursor above the limit. */
@@ -84,7 +123,7 @@ static inline uint64_t take_number(struct bzd_cursor *cursor, unsigned has_it, u
 static uint64_t greatest_number(enum bzd_record_type type) {
     if (type == BZD_RECORD_FLUSH)
         return (1u << BLITZDB_KEYSPACES) - 1;
-    return type == BZD_RECORD_COPY ? BLITZDB_KEYSPACES - 1 : UINT64_MAX;
+    return bzd_record_is_copy(type) ? BLITZDB_KEYSPACES - 1 : UINT64_MAX;
 }
 
 static bool has_valid_edits(const struct bzd_record *record) {
@@ -110,6 +149,8 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     record.count = (uint32_t)take_number(cursor, fields & HAS_COUNT, UINT32_MAX);
     if ((fields & HAS_VALUE) != 0)
         record.value = bzd_cursor_sized(cursor, has_edits ? UINT32_MAX : BLITZDB_SIZE_MAX);
+    if ((fields & HAS_RANGES) != 0)
+        record.value = take_ranges(cursor);
     record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
     unsigned keyspaces = type == BZD_RECORD_ATTACH ? 1 : BLITZDB_KEYSPACES;
     if (cursor->failed || record.keyspace >= keyspaces || (has_edits && !has_valid_edits(&record)))

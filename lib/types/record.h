@@ -25,6 +25,19 @@
  *
  *     14 ATTACH       0  v name size  name  v value size  value (empty: removes it)
  *
+ * Format 7 adds the edit EXPIRE (edit.h), and:
+ *
+ *     15 PATCH        k  v key size  key  ranges  0
+ *     16 PATCH_NEW    as PATCH
+ *     17 COPY_STRING  as COPY
+ *
+ *     range:          v size (not 0)  bytes  v offset
+ *
+ * PATCH writes its ranges into the string of a key, fills gaps with zeros and keeps the expiry. It does
+ * nothing to a key that is absent or a collection. PATCH_NEW first replaces the key with an empty string that
+ * does not expire. A range holds resulting bytes at an absolute offset, so replaying all PATCHes in order
+ * gives the same string whichever of them a snapshot has already seen.
+ *
  * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
  * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
  * So replay may begin before a snapshot. PARTs build a collection without a key, which ADOPT gives to one.
@@ -46,6 +59,7 @@
 
 #include "base/bytes.h"
 #include "base/codec.h"
+#include "types/string_blob.h"
 
 enum bzd_record_type {
     BZD_RECORD_SET = 1,
@@ -62,6 +76,9 @@ enum bzd_record_type {
     BZD_RECORD_COPY = 12,
     BZD_RECORD_FORGET = 13,
     BZD_RECORD_ATTACH = 14,
+    BZD_RECORD_PATCH = 15,
+    BZD_RECORD_PATCH_NEW = 16,
+    BZD_RECORD_COPY_STRING = 17,
 };
 
 /** A record taken apart; the slices are borrowed. */
@@ -69,7 +86,7 @@ struct bzd_record {
     enum bzd_record_type type;
     unsigned keyspace;
     struct bzd_slice key;
-    struct bzd_slice value; /**< or edits, or the key that is copied */
+    struct bzd_slice value; /**< or edits, or ranges without their final 0, or the key that is copied */
     int64_t expire_at_ms;
     uint64_t number; /**< BATCH: count, FLUSH: bit set, MAP: map, COPY: keyspace; or that of parts */
     uint64_t version;
@@ -79,7 +96,7 @@ struct bzd_record {
 
 /** The oldest format that has a type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
-    return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : 4;
+    return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : type < BZD_RECORD_PATCH ? 4 : 7;
 }
 
 /** The same for a record, whose edits may be for a later type of collection. */
@@ -87,9 +104,19 @@ static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
     return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
 }
 
+static inline bool bzd_record_is_patch(enum bzd_record_type type) {
+    return type == BZD_RECORD_PATCH || type == BZD_RECORD_PATCH_NEW;
+}
+
+/** Returns true if the record reads another key. */
+static inline bool bzd_record_is_copy(enum bzd_record_type type) {
+    return type == BZD_RECORD_COPY || type == BZD_RECORD_COPY_STRING;
+}
+
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */
 static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
-    return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT;
+    return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT ||
+           bzd_record_is_patch(type);
 }
 
 static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
@@ -103,6 +130,16 @@ size_t bzd_record_size(const struct bzd_record *record);
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 /** Reads the next record; false: not valid, the cursor is of no more use. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
+
+/** Returns the most bytes that a range adds to a record. */
+static inline size_t bzd_record_range_size_max(struct bzd_patch patch) {
+    return 2 * (size_t)BZD_VARINT_MAX + patch.bytes.size;
+}
+
+/** Adds a range, which is not empty, to the encoded PATCH that ends at `end`. Returns the new end. */
+uint8_t *bzd_record_add_range(uint8_t *end, struct bzd_patch patch);
+/** Reads the next range of a PATCH. Returns false after the last one, or if it is not valid. */
+bool bzd_record_next_range(struct bzd_cursor *cursor, struct bzd_patch *patch_out);
 
 /* These make the records of a collection that is not empty. Key, expiry and number are the caller's to fill
  * in; `edits` is where their bytes go. NO_MEMORY. */

@@ -30,15 +30,3 @@ blitzdb_status bzd_string_increment_double(const struct bzd_slice *value, double
     value_out->size = bzd_format_double(*sum_out, value_out->text);
     return BLITZDB_OK;
 }
-
-blitzdb_status bzd_string_append(const struct bzd_slice *value, struct bzd_slice data,
-                                 struct bzd_buffer *value_out) {
-    struct bzd_slice before = value != NULL ? *value : bzd_slice_of(NULL, 0);
-    if (before.size + data.size > BLITZDB_SIZE_MAX)
-        return BLITZDB_TOO_LARGE;
-    blitzdb_status status = bzd_buffer_reserve(value_out, before.size + data.size);
-    if (status != BLITZDB_OK)
-        return status;
-    (void)bzd_buffer_append(value_out, before.data, before.size); /* there is room for both */
-    return bzd_buffer_append(value_out, data.data, data.size);
-}

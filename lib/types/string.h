@@ -23,9 +23,5 @@ blitzdb_status bzd_string_increment(const struct bzd_slice *value, int64_t delta
 /** Adds to a decimal number, in the same way. */
 blitzdb_status bzd_string_increment_double(const struct bzd_slice *value, double delta,
                                            struct bzd_string_number *value_out, double *sum_out);
-/** Puts bytes behind a value; an absent one is empty. `value_out` is empty and the caller's to deinit.
- * TOO_LARGE, NO_MEMORY. */
-blitzdb_status bzd_string_append(const struct bzd_slice *value, struct bzd_slice data,
-                                 struct bzd_buffer *value_out);
 
 #endif

@@ -3,6 +3,8 @@
  *
  *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
  *     | 6 bytes: the expiry, if it has one | field | value |
+ *
+ * A field with a large value always has room for an expiry, which is 0 if it does not expire.
  */
 #include "types/type_hash.h"
 
@@ -80,13 +82,10 @@ static uint32_t room_for(const blitzdb_element fields[], size_t count) {
     return (uint32_t)room;
 }
 
-static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
-    if (edit->kind == BZD_EDIT_REMOVE)
-        return bzd_tree_remove(tree, found->places);
-    const blitzdb_element *element = &edit->element;
+static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
     uint8_t front[1 + 4 + 6] = {element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD};
     uint8_t *end = element->size < LONG_FIELD ? front + 1 : bzd_put_u32(front + 1, (uint32_t)element->size);
-    if (element->expire_at_ms != 0) {
+    if (element->expire_at_ms != 0 || element->value_size >= BZD_HASH_LARGE_VALUE) {
         front[0] |= EXPIRES;
         end = bzd_put_u48(end, (uint64_t)element->expire_at_ms);
     }
@@ -105,11 +104,32 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return status;
 }
 
+/** Changes the expiry of a field in place, unless a frozen view or another key shares its value. */
+static blitzdb_status put_expiry(struct bzd_tree *tree, int64_t expire_at_ms, struct bzd_found *found) {
+    blitzdb_element element = found->it.element;
+    uint8_t *item = element.value_size >= BZD_HASH_LARGE_VALUE
+                        ? bzd_tree_change_deadline(tree, found->places, expire_at_ms)
+                        : NULL;
+    element.expire_at_ms = expire_at_ms;
+    if (item == NULL)
+        return put(tree, &element, found);
+    (void)bzd_put_u48(item + (element.size < LONG_FIELD ? 1 : 1 + 4), (uint64_t)expire_at_ms);
+    return BLITZDB_OK;
+}
+
+static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
+    if (edit->kind == BZD_EDIT_REMOVE)
+        return bzd_tree_remove(tree, found->places);
+    if (edit->kind == BZD_EDIT_EXPIRE)
+        return put_expiry(tree, edit->element.expire_at_ms, found);
+    return put(tree, &edit->element, found);
+}
+
 const struct bzd_type bzd_type_hash = {
     .name = "hash",
     .number = BLITZDB_TYPE_HASH,
     .parts = BZD_PART_VALUE | BZD_PART_EXPIRY,
-    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE,
+    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE | 1 << BZD_EDIT_EXPIRE,
     .tree_count = 1,
     .shapes =
         {{.is_hashed = true, .starts_compact = true, .key = hash_of_item, .deadline = deadline_of_item}},

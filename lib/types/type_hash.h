@@ -8,7 +8,10 @@
 #include "types/entry.h"
 #include "types/type.h"
 
-enum { BZD_HASH_LONG_FIELD = 0x7F };
+enum {
+    BZD_HASH_LONG_FIELD = 0x7F,
+    BZD_HASH_LARGE_VALUE = 1024, /**< from this size on, the expiry of a field changes without its value */
+};
 
 /** The root in the anchor (value.h) of the entry of a hash. */
 static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {

@@ -59,6 +59,26 @@ void bzd_value_release(const struct bzd_value *value) {
         bzd_heap_release(value->trees[i].home.heap, value->trees[i].root);
 }
 
+void bzd_value_retain_anchor(struct bzd_home home, const uint8_t *block) {
+    struct bzd_entry entry;
+    struct bzd_value value;
+    bzd_entry_decode_general(block, &entry);
+    bzd_value_of_entry(&value, home, &entry);
+    bzd_value_retain(&value);
+    if (entry.blob != NULL)
+        bzd_string_blob_retain(entry.blob);
+}
+
+void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block) {
+    struct bzd_entry entry;
+    struct bzd_value value;
+    bzd_entry_decode_general(block, &entry);
+    bzd_value_of_entry(&value, home, &entry);
+    bzd_value_release(&value);
+    if (entry.blob != NULL)
+        bzd_string_blob_release(home.heap, entry.blob);
+}
+
 uint64_t bzd_value_bytes(const struct bzd_value *value) {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
@@ -90,7 +110,7 @@ void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decod
 static bool is_possible(const struct bzd_value *value, const struct bzd_edit *edit,
                         struct bzd_found *found_out) {
     uint64_t count = bzd_value_count(value);
-    if (edit->kind >= BZD_EDIT_INSERT)
+    if (bzd_edit_has_rank(edit->kind))
         return edit->rank <= count && edit->count + (edit->kind == BZD_EDIT_REPLACE) <= count - edit->rank;
     if (value->type->find == NULL)
         return true;

@@ -42,6 +42,9 @@ struct bzd_slice bzd_value_anchor(const struct bzd_value *value, uint8_t room[BZ
 
 void bzd_value_retain(const struct bzd_value *value);
 void bzd_value_release(const struct bzd_value *value);
+/* The same for the collection or the large string that an entry with an anchor owns. */
+void bzd_value_retain_anchor(struct bzd_home home, const uint8_t *block);
+void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block);
 
 /** Elements, expired ones included. */
 static inline uint64_t bzd_value_count(const struct bzd_value *value) {

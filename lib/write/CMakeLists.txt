@@ -10,6 +10,7 @@ target_sources(
             evict.c
             admit.c
             txn.c
+            patch.c
             whole.c
             distinct.c
             change.c

@@ -34,3 +34,7 @@ void bzd_admit_after_expiry(const blitzdb *db, uint64_t claim_before) {
     if (db->section == NULL && claim > claim_before && !bzd_evict_has_room(db->core, 0))
         (void)bzd_evict_make_room(db->core, (size_t)(claim - claim_before));
 }
+
+bool bzd_admit_may_grow(const blitzdb *db) {
+    return db->section != NULL ? db->section->may_grow : bzd_evict_make_room(db->core, 0) == BLITZDB_OK;
+}

@@ -18,4 +18,8 @@ void bzd_admit_behind(const blitzdb *db);
  * deadlines unannounced. `claim_before` is the store's `table_claim` before the write. */
 void bzd_admit_after_expiry(const blitzdb *db, uint64_t claim_before);
 
+/** Makes room, unless the handle is a section's, and returns true if a write may add memory. This is for a
+ * write that learns how much it adds only under its locks. */
+bool bzd_admit_may_grow(const blitzdb *db);
+
 #endif

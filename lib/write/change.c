@@ -2,6 +2,7 @@
 
 #include "base/struct_size.h"
 #include "types/string.h"
+#include "write/patch.h"
 
 static int64_t expiry_of(const struct bzd_draft *draft) {
     return draft->present ? draft->now.expire_at_ms : 0;
@@ -97,14 +98,20 @@ blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, s
                                  size_t *value_size_out) {
     if (bzd_draft_is_collection(draft))
         return BLITZDB_WRONG_TYPE;
-    struct bzd_buffer value;
-    bzd_buffer_init(&value, &txn->core->env);
-    blitzdb_status status = bzd_string_append(value_of(draft), data, &value);
-    if (status == BLITZDB_OK)
-        status = replace(txn, draft, value.data, value.size);
-    *value_size_out = value.size;
-    bzd_buffer_deinit(&value);
-    return status;
+    const size_t size = draft->present ? draft->now.value.size : 0;
+    *value_size_out = size + data.size;
+    if (data.size > 0)
+        return bzd_patch_stage(txn, draft, (struct bzd_patch){size, data});
+    if (!draft->present || draft->change == BZD_CHANGE_SET)
+        return draft->present ? BLITZDB_OK : replace(txn, draft, NULL, 0);
+    /* Appending nothing counts as a write. The cheapest record that says so repeats the expiry. */
+    return bzd_txn_stage_entry(draft, draft->now, BZD_CHANGE_EXPIRY);
+}
+
+blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch) {
+    if (patch.bytes.size > 0)
+        return bzd_patch_stage(txn, draft, patch);
+    return bzd_draft_is_collection(draft) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
 }
 
 bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags) {

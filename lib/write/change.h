@@ -27,6 +27,7 @@ blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_draft
                                            double *result_out);
 blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice data,
                                  size_t *value_size_out);
+blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch);
 blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms,
                                     unsigned flags);
 blitzdb_status bzd_change_persist(struct bzd_txn *txn, struct bzd_draft *draft);

@@ -87,7 +87,8 @@ struct bzd_core {
     struct bzd_checkpoint checkpoint;
     struct bzd_compaction compaction;
     /* guarded by all shards' write locks; read under any of them */
-    bool logging; /**< writes append records now */
+    bool logging;           /**< writes append records now */
+    bool logs_whole_values; /**< no record of format 7 may be written: see blitzdb_format_limit() */
     uint32_t unique_indexes_made;
     /* atomic */
     struct bzd_guard *_Atomic indexes;  /**< NULL until the first one is made */

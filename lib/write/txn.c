@@ -83,6 +83,8 @@ static inline void release(struct bzd_txn *txn) {
         txn->held_guard->release(txn->held_guard);
     if (txn->records.data != NULL)
         bzd_buffer_deinit(&txn->records);
+    if (txn->undo != NULL)
+        bzd_undo_clear(&txn->undo, &txn->core->env);
 }
 
 /** Shows a draft the entry of its key, which was looked up. */
@@ -136,6 +138,9 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->drafts = drafts;
     txn->count = count;
     txn->published = false;
+    txn->may_grow = true;
+    txn->last_patched = NULL;
+    txn->undo = NULL;
     txn->now_ms = 0;
     txn->records = (struct bzd_buffer){.env = &core->env};
     txn->record_count = txn->format = 0;
@@ -151,8 +156,7 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     return BLITZDB_OK;
 }
 
-/** Takes a block as what the draft will be. */
-static void stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change) {
+void bzd_txn_stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change) {
     bzd_shard_drop_entry(draft->shard, draft->staged);
     draft->staged = ref;
     draft->change = change;
@@ -160,14 +164,13 @@ static void stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change) 
     bzd_entry_decode(bzd_arena_at(draft->shard->arena, ref), &draft->now);
 }
 
-/** Makes the block of a draft with the value and expiry of an entry, and stages it. */
-static blitzdb_status stage_entry(struct bzd_draft *draft, struct bzd_entry entry, enum bzd_change change) {
+blitzdb_status bzd_txn_stage_entry(struct bzd_draft *draft, struct bzd_entry entry, enum bzd_change change) {
     entry.keyspace = draft->keyspace;
     entry.key = draft->key;
     bzd_ref ref;
     blitzdb_status status = bzd_shard_make_entry(draft->shard, &entry, &ref);
     if (status == BLITZDB_OK)
-        stage(draft, ref, change);
+        bzd_txn_stage(draft, ref, change);
     return status;
 }
 
@@ -189,8 +192,8 @@ blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct 
         return BLITZDB_OK;
     }
     if (expire_at_ms == 0 || expire_at_ms > bzd_txn_now_ms(txn))
-        return stage_entry(draft, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
-                           BZD_CHANGE_SET);
+        return bzd_txn_stage_entry(draft, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
+                                   BZD_CHANGE_SET);
     bzd_txn_del(draft);
     return BLITZDB_OK;
 }
@@ -206,7 +209,7 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, i
     enum bzd_change change = draft->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
     struct bzd_entry entry = draft->now;
     entry.expire_at_ms = expire_at_ms;
-    return stage_entry(draft, entry, change);
+    return bzd_txn_stage_entry(draft, entry, change);
 }
 
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
@@ -247,21 +250,30 @@ blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, 
     return status == BLITZDB_OK ? bzd_kept_edit(kept, value, edit, found) : status;
 }
 
+void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format) {
+    if (format <= txn->format)
+        return;
+    txn->format = format;
+    /* After a change of role during a pause, the format may no longer be allowed. */
+    if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && bzd_is_tentative(txn->db))
+        txn->db->section->tentative->needs_window = true;
+}
+
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record) {
     struct bzd_buffer *records = &txn->records;
     draft->has_records = true;
     if (draft->change != BZD_CHANGE_EXPIRY)
         draft->change = BZD_CHANGE_RECORDED;
-    if (draft->staged == 0)
+    if (draft->staged == 0 && draft->now.collection != 0)
         bzd_shard_note_put(draft->shard, draft->hash);
     if (!txn->core->logging)
         return;
-    if (bzd_is_tentative(txn->db) && (record->type == BZD_RECORD_ADOPT || record->type == BZD_RECORD_COPY))
+    if (bzd_is_tentative(txn->db) && (record->type == BZD_RECORD_ADOPT || bzd_record_is_copy(record->type)))
         txn->db->section->tentative->needs_window = true;
     records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
     txn->record_count++;
-    if (bzd_record_format_of(record) > txn->format)
-        txn->format = bzd_record_format_of(record);
+    txn->last_patched = NULL;
+    bzd_txn_need_format(txn, bzd_record_format_of(record));
 }
 
 blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
@@ -272,7 +284,7 @@ blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const s
                               .collection = value->type->number};
     blitzdb_status status = bzd_txn_reserve(txn, record, false);
     if (status == BLITZDB_OK)
-        status = stage_entry(draft, entry, draft->change);
+        status = bzd_txn_stage_entry(draft, entry, draft->change);
     if (status == BLITZDB_OK)
         bzd_txn_record(txn, draft, record);
     return status;
@@ -424,6 +436,8 @@ static void publish(struct bzd_txn *txn) {
             tell(txn, draft);
         if (draft->staged != 0)
             bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
+        else if (draft->present && draft->now.blob != NULL) /* it was patched in place */
+            bzd_shard_note_put(draft->shard, draft->hash);
         else if (draft->change == BZD_CHANGE_SET)
             bzd_shard_overwrite(draft->shard, draft->hash, draft->old_ref, draft->now.value);
         else if (!draft->present && draft->old_ref != 0)
@@ -442,7 +456,9 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
     for (size_t i = 0; i < txn->count; i++) {
         const struct bzd_draft *draft = &txn->drafts[i];
         taken += bzd_shard_memory_of(draft->shard, draft->staged);
-        freed += draft->change != BZD_CHANGE_NONE ? bzd_shard_memory_of(draft->shard, draft->old_ref) : 0;
+        bool replaces = draft->change != BZD_CHANGE_NONE &&
+                        (draft->staged != 0 || !draft->present || draft->now.blob == NULL);
+        freed += replaces ? bzd_shard_memory_of(draft->shard, draft->old_ref) : 0;
     }
     if (taken <= freed || (txn->db->section != NULL && txn->db->section->passes_limit) ||
         bzd_evict_has_room(txn->core, 0))
@@ -499,6 +515,8 @@ blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {
 }
 
 void bzd_txn_abort(struct bzd_txn *txn) {
+    for (const struct bzd_undo *undo = txn->undo; undo != NULL; undo = undo->next)
+        bzd_undo_apply(undo, undo->blob);
     for (size_t i = 0; i < txn->count; i++)
         bzd_shard_drop_entry(txn->drafts[i].shard, txn->drafts[i].staged);
     release(txn);

@@ -11,7 +11,7 @@
  *
  * A change of a collection is staged as an entry that shares all pages but the changed ones with the present
  * entry. Its record is written at once, behind those of earlier changes; what the drafts have come to in the
- * end follows at commit.
+ * end follows at commit. A write to a part of a string (patch.h) has its record written at once as well.
  *
  * One thread; the write locks of all drafts' shards are held from begin to commit or abort.
  */
@@ -67,13 +67,16 @@ struct bzd_txn {
     size_t count;
     int64_t now_ms; /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
     bool published; /**< the changes are visible, whatever commit answered */
+    bool may_grow;  /**< there was room at begin, or it could be made; true unless the caller clears it */
     struct bzd_buffer records; /**< of collections, encoded */
     uint32_t record_count;
-    uint32_t format;              /**< that they need */
-    size_t promised;              /**< by the journal */
-    struct bzd_guard *held_guard; /**< to be released at the end */
-    uint8_t short_value[24];      /**< of a SET that has no block staged */
-    struct bzd_shard_set shards;  /**< not used for a single draft, which knows its shard */
+    uint32_t format;                      /**< that they need */
+    const struct bzd_draft *last_patched; /**< the last of them is a PATCH of this draft; NULL: it is not */
+    struct bzd_undo *undo;                /**< of the strings in the tables that were patched in place */
+    size_t promised;                      /**< by the journal */
+    struct bzd_guard *held_guard;         /**< to be released at the end */
+    uint8_t short_value[24];              /**< of a SET that has no block staged */
+    struct bzd_shard_set shards;          /**< not used for a single draft, which knows its shard */
 };
 
 /** What a draft and the records were before changes that count only together. */
@@ -88,6 +91,16 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
                              size_t growth);
 /** The moment of the transaction: the clock is read once, and only if an expiry makes it matter. */
 int64_t bzd_txn_now_ms(struct bzd_txn *txn);
+/** Returns true if writes are logged, and may be logged in format 7. */
+static inline bool bzd_txn_may_log_parts(const struct bzd_txn *txn) {
+    return txn->core->logging && !txn->core->logs_whole_values;
+}
+/** Stages a block that holds an entry of the draft's key. */
+void bzd_txn_stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change);
+/** Makes the block of a draft with the value and expiry of an entry, and stages it. */
+blitzdb_status bzd_txn_stage_entry(struct bzd_draft *draft, struct bzd_entry entry, enum bzd_change change);
+/** Notes that the records of the transaction need a format. */
+void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format);
 /** Stages a value; it may overlap what the draft shows now. A past expiry stages a deletion. */
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                            int64_t expire_at_ms);

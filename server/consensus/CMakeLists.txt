@@ -11,4 +11,4 @@ endif()
 target_include_directories(blitzdb_consensus SYSTEM PUBLIC ${raft_INCLUDE_DIRS})
 target_link_libraries(blitzdb_consensus PUBLIC ${BLITZDB_RAFT})
 target_sources(blitzdb_consensus PRIVATE letter.c state.c replica.c outbox.c steps.c draft.c start.c roster.c orders.c
-                                         reserve.c inbox.c showing.c member.c)
+                                         reserve.c upgrade.c inbox.c showing.c member.c)

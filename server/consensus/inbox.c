@@ -6,6 +6,7 @@
 #include "consensus/member.h"
 #include "consensus/roster.h"
 #include "consensus/steps.h"
+#include "consensus/upgrade.h"
 
 enum { VOTE_VERSION = 2 }; /* from which on libraft tells trials from elections */
 
@@ -86,6 +87,9 @@ static void take_removal(struct bzs_member *member, const struct bzs_letter *let
 
 static void take_from_leader(struct bzs_member *member, const struct bzs_letter *letter) {
     struct raft_timeout_now take_over = {0, letter->term, letter->index, letter->index_term};
+    bzs_upgrade_hear_leader(member, letter);
+    if (!bzs_state_is_well(member))
+        return;
     if (letter->kind == BZS_LETTER_APPEND)
         take_append(member, letter);
     else if (letter->kind == BZS_LETTER_NEWS)
@@ -117,6 +121,7 @@ static void take_receipt(struct bzs_member *member, const struct bzs_letter *let
         return;
     }
     hear(member, follower, letter);
+    bzs_upgrade_hear_follower(member, letter);
     follower->is_ready = (letter->flags & BZS_LETTER_READY) != 0;
     if (echo_ms != 0 && promised_ms > follower->promised_ms)
         follower->promised_ms = promised_ms;

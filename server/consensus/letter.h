@@ -31,11 +31,13 @@ enum bzs_letter_kind {
 
 /** Flags of a letter. */
 enum {
-    BZS_LETTER_TRIAL = 1,     /**< an election that changes no term: Raft's pre-vote */
-    BZS_LETTER_HANDED = 2,    /**< one that the leader has asked for */
-    BZS_LETTER_GRANTED = 4,   /**< a vote */
-    BZS_LETTER_READY = 8,     /**< the sender's data are up to date */
-    BZS_LETTER_PASSED_ON = 16 /**< a HELLO, by a follower */
+    BZS_LETTER_TRIAL = 1,      /**< an election that changes no term: Raft's pre-vote */
+    BZS_LETTER_HANDED = 2,     /**< one that the leader has asked for */
+    BZS_LETTER_GRANTED = 4,    /**< a vote */
+    BZS_LETTER_READY = 8,      /**< the sender's data are up to date */
+    BZS_LETTER_PASSED_ON = 16, /**< a HELLO, by a follower */
+    BZS_LETTER_UPGRADED = 32,  /**< the sender can apply format 7; see upgrade.h */
+    BZS_LETTER_RAISED = 64,    /**< the sender may hold changes in that format */
 };
 
 /** Fields that a kind does not use are 0. */

@@ -13,6 +13,7 @@
 #include "consensus/showing.h"
 #include "consensus/start.h"
 #include "consensus/steps.h"
+#include "consensus/upgrade.h"
 
 enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, PIECES_UNDER_WAY = 4 };
 
@@ -175,6 +176,7 @@ static void propose(struct bzs_member *member) {
             (void)bzs_state_fail(member, "proposing changes", blitzdb_status_text(status));
         if (size == 0)
             return;
+        bzs_upgrade_note_writes(member);
         bzs_steps_submit(member,
                          (struct bzs_entry){0, position, (uint32_t)size,
                                             position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
@@ -192,6 +194,7 @@ static bool lingers(const struct bzs_member *member) {
 /** A reign begins behind a barrier: when that is applied, so is all that anybody has acknowledged. */
 static void lead(struct bzs_member *member) {
     uint64_t last = bzs_journal_last(member->journal);
+    bzs_upgrade_choose_format(member);
     if (member->barrier == 0) {
         member->barrier = last + 1;
         bzs_steps_submit(member, (struct bzs_entry){.kind = BZS_ENTRY_BARRIER}, "");

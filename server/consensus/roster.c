@@ -4,6 +4,7 @@
 
 #include "consensus/start.h"
 #include "consensus/steps.h"
+#include "consensus/upgrade.h"
 
 enum { CAUGHT_UP_ENTRIES = 32, LISTEN_BEATS = 3 * BZS_TIMEOUT_BEATS };
 
@@ -157,7 +158,7 @@ static void admit(struct bzs_member *member, const struct bzs_letter *hello) {
     char address[BZS_MEMBER_ADDRESS_SIZE];
     if (former != NULL) {
         displace(member, former->id, hello);
-    } else if (member->raft.configuration.n < BZS_MEMBERS_MAX) {
+    } else if (member->raft.configuration.n < BZS_MEMBERS_MAX && bzs_upgrade_admit(member, hello)) {
         snprintf(address, sizeof(address), "%s", hello->address);
         bzs_state_say(member, false, "adding %s", address);
         change(member, (struct raft_server){hello->from, address, RAFT_STANDBY});
@@ -166,7 +167,7 @@ static void admit(struct bzs_member *member, const struct bzs_letter *hello) {
 
 void bzs_roster_take_hello(struct bzs_member *member, const struct bzs_letter *hello) {
     struct bzs_letter passed = {.kind = BZS_LETTER_HELLO,
-                                .flags = BZS_LETTER_PASSED_ON,
+                                .flags = BZS_LETTER_PASSED_ON | (hello->flags & BZS_LETTER_UPGRADED),
                                 .from = hello->from,
                                 .address = hello->address};
     if (bzs_state_find(&member->raft.configuration, hello->from) != NULL)

@@ -125,6 +125,7 @@ void bzs_state_send(struct bzs_member *member, const char *address, struct bzs_l
     struct bzs_ballot ballot = bzs_journal_ballot(member->journal);
     letter.group_id = ballot.group_id;
     letter.from = ballot.id;
+    letter.flags |= BZS_LETTER_UPGRADED | (bzs_journal_is_raised(member->journal) ? BZS_LETTER_RAISED : 0);
     letter.term = ballot.term;
     letter.stamp_ms = member->origin_ms + (uint64_t)member->now_ms;
     letter.address = member->setup.address;

@@ -16,6 +16,9 @@
 #include "journal/image.h"
 #include "journal/journal.h"
 
+/** Whether a follower can apply format 7; see upgrade.h. */
+enum bzs_peer_version { BZS_PEER_UNKNOWN, BZS_PEER_OLD, BZS_PEER_UPGRADED };
+
 /** What was heard from another member in this term. */
 struct bzs_contact {
     uint64_t id;
@@ -25,6 +28,7 @@ struct bzs_contact {
     int64_t promised_ms; /**< it votes for nobody else before */
     uint64_t position;   /**< as the leader has told */
     uint32_t silent_ms;  /**< the same */
+    enum bzs_peer_version version;
     bool is_ready;
     bool has_removed; /**< this member, which hears of it only when it asks for votes */
 };
@@ -93,6 +97,7 @@ struct bzs_member {
     uint64_t origin_ms; /**< of its stamps: a clock may begin anew with the machine */
     unsigned beats;
     bool wants_image;
+    bool allows_partial_writes; /**< the format limit of its database; see upgrade.h */
 
     /* While it is empty */
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< of its contacts */

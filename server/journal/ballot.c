@@ -6,7 +6,7 @@
 #include "base/crc32c.h"
 #include "journal/files.h"
 
-enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096 };
+enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096, FIRST_FORMAT = 1, RAISED_FORMAT = 2 };
 
 static const char MAGIC[] = "BLITZBAL", DRAFT_NAME[] = BZS_BALLOT_NAME ".draft";
 
@@ -23,10 +23,11 @@ static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsig
     uint8_t copy[COPY_SIZE];
     int failure = bzs_file_read(env, root->file, copy, sizeof copy, (uint64_t)number * COPY_DISTANCE);
     if (failure == 0)
-        failure = bzs_file_check_stamp(copy, sizeof copy, MAGIC);
+        failure = bzs_file_check_stamp(copy, sizeof copy, MAGIC, RAISED_FORMAT);
     if (failure != 0)
         return failure;
     root->weaker_copy = 1 - number;
+    root->is_raised = bzs_file_format(copy) == RAISED_FORMAT;
     root->ballot.id = bzd_load_u64(copy + 16);
     root->ballot.group_id = bzd_load_u64(copy + 24);
     root->ballot.term = bzd_load_u64(copy + 32);
@@ -85,7 +86,7 @@ int bzs_ballot_store(struct bzs_ballot_file *root, const blitzdb_env *env) {
     uint8_t copy[COPY_SIZE + TRAILER_SIZE], *trailer = copy + COPY_SIZE;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         bzd_put_u64(copy + BZS_STAMP_SIZE + 8 * i, fields[i]);
-    bzs_file_stamp(copy, COPY_SIZE, MAGIC);
+    bzs_file_stamp(copy, COPY_SIZE, MAGIC, root->is_raised ? RAISED_FORMAT : FIRST_FORMAT);
     bzd_put_u32(trailer, root->promise_ms);
     bzd_put_u32(trailer + 4, bzd_crc32c(0, trailer, 4));
     int failure = write_copy(root, env, copy);

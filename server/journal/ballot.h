@@ -8,6 +8,8 @@
 #ifndef BLITZDB_SERVER_BALLOT_H
 #define BLITZDB_SERVER_BALLOT_H
 
+#include <stdbool.h>
+
 #include <blitzdb/env.h>
 
 /** Its name. */
@@ -30,6 +32,7 @@ struct bzs_ballot_file {
         limit; /**< place of the oldest segment, and one more than that of the newest; equal: none */
     /** See bzs_journal_promise_ms(). It follows each copy as a trailer, which version 0.1.1 does not read. */
     uint32_t promise_ms;
+    bool is_raised; /**< see bzs_journal_is_raised() */
 };
 
 /** Reads it; ENOENT if there is none. The caller closes `file`, also after a failure. */

@@ -6,7 +6,7 @@
 
 #include "base/crc32c.h"
 
-enum { MAGIC_SIZE = 8, FORMAT = 1 };
+enum { MAGIC_SIZE = 8 };
 
 static int of_write(int failure) {
     return failure == EDQUOT ? ENOSPC : failure;
@@ -67,16 +67,20 @@ static uint32_t checksum_of(const uint8_t *header, size_t size) {
     return bzd_crc32c(0, header + BZS_STAMP_SIZE, size - BZS_STAMP_SIZE);
 }
 
-void bzs_file_stamp(uint8_t *header, size_t size, const char *magic) {
+void bzs_file_stamp(uint8_t *header, size_t size, const char *magic, uint32_t format) {
     memcpy(header, magic, MAGIC_SIZE);
-    bzd_put_u32(bzd_put_u32(header + MAGIC_SIZE, FORMAT), checksum_of(header, size));
+    bzd_put_u32(bzd_put_u32(header + MAGIC_SIZE, format), checksum_of(header, size));
 }
 
-int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic) {
-    uint32_t format = bzd_load_u32(header + MAGIC_SIZE);
+uint32_t bzs_file_format(const uint8_t *header) {
+    return bzd_load_u32(header + MAGIC_SIZE);
+}
+
+int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
+    uint32_t format = bzs_file_format(header);
     if (memcmp(header, magic, MAGIC_SIZE) != 0 || !bzd_is_format(format))
         return EBADMSG;
-    if (format != FORMAT)
+    if (format > newest)
         return EPROTONOSUPPORT;
     return bzd_load_u32(header + MAGIC_SIZE + 4) == checksum_of(header, size) ? 0 : EBADMSG;
 }

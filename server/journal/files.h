@@ -41,9 +41,11 @@ int bzs_file_sync_names(const blitzdb_env *env, const char *dir);
 int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, const char *to);
 
 /** Completes a header that is filled in behind its stamp. `magic` has eight letters. */
-void bzs_file_stamp(uint8_t *header, size_t size, const char *magic);
-/** EBADMSG, or EPROTONOSUPPORT for a newer format. */
-int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic);
+void bzs_file_stamp(uint8_t *header, size_t size, const char *magic, uint32_t format);
+/** EBADMSG, or EPROTONOSUPPORT for a format above `newest`. */
+int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic, uint32_t newest);
+/** Returns the format that a stamp names. */
+uint32_t bzs_file_format(const uint8_t *header);
 
 /** Says why a directory cannot be opened, and what helps. `damage` is what EBADMSG is about. */
 void bzs_file_explain(int failure, const char *dir, const char *damage, blitzdb_error *error);

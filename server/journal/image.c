@@ -9,6 +9,8 @@
 enum { MEMBERS_OFFSET = 64, HEADER_SIZE = 4096, SYNC_EVERY_BYTES = 4 << 20 };
 _Static_assert(MEMBERS_OFFSET + BZS_MEMBERS_SIZE_MAX <= HEADER_SIZE, "the members fit the header");
 
+enum { FORMAT = 1 };
+
 static const char MAGIC[] = "BLITZIMG", NAME[] = "image", DRAFT_NAME[] = "image.draft";
 
 static int decode_header(struct bzs_image *image, const uint8_t *header) {
@@ -30,7 +32,7 @@ static int read_header(struct bzs_image *image) {
     uint64_t file_size = 0;
     int failure = bzs_file_read(env, image->file, header, sizeof header, 0);
     if (failure == 0)
-        failure = bzs_file_check_stamp(header, sizeof header, MAGIC);
+        failure = bzs_file_check_stamp(header, sizeof header, MAGIC, FORMAT);
     if (failure == 0)
         failure = decode_header(image, header);
     if (failure == 0)
@@ -120,7 +122,7 @@ int bzs_image_seal(struct bzs_image *draft) {
     at = bzd_put_u32(at, draft->checksum);
     at = bzd_put_u32(at, label->members_size);
     memcpy(at, label->members, label->members_size);
-    bzs_file_stamp(header, sizeof header, MAGIC);
+    bzs_file_stamp(header, sizeof header, MAGIC, FORMAT);
     int failure = bzs_file_write(draft->env, draft->file, header, sizeof header, 0);
     return failure != 0 ? failure : bzs_file_sync(draft->env, draft->file);
 }

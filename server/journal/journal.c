@@ -41,6 +41,15 @@ void bzs_journal_set_ballot(struct bzs_journal *journal, struct bzs_ballot ballo
     journal->root.ballot = ballot;
 }
 
+bool bzs_journal_is_raised(const struct bzs_journal *journal) {
+    return journal->root.is_raised;
+}
+
+void bzs_journal_raise(struct bzs_journal *journal) {
+    journal->has_new_root |= !journal->root.is_raised;
+    journal->root.is_raised = true;
+}
+
 uint32_t bzs_journal_promise_ms(const struct bzs_journal *journal) {
     return journal->root.promise_ms;
 }

@@ -37,6 +37,11 @@ uint32_t bzs_journal_promise_ms(const struct bzs_journal *journal);
 /** Replaces that time with one above 0. It becomes durable together with the ballot. */
 void bzs_journal_set_promise_ms(struct bzs_journal *journal, uint32_t promise_ms);
 
+/** Returns true if the member may hold changes in format 7. Version 0.1.1 refuses such a directory. */
+bool bzs_journal_is_raised(const struct bzs_journal *journal);
+/** Makes that true for good. It becomes durable together with the ballot. */
+void bzs_journal_raise(struct bzs_journal *journal);
+
 /** Index of the first entry; 1 in a new directory. */
 uint64_t bzs_journal_first(const struct bzs_journal *journal);
 /** Index of the last one; one less than the first if there is none. */

@@ -16,6 +16,7 @@
 
 #include "../support/reading.h"
 #include "call_sweep_collections.h"
+#include "call_sweep_ranges.h"
 
 /* Calls. Each gives back what it took, whatever happens, and answers the first status that is not OK. */
 
@@ -69,12 +70,6 @@ static blitzdb_status do_increment_double(struct probe *probe) {
     double result = 0;
     blitzdb_status status = blitzdb_increment_double(probe->db, "d", 1, 1.75, &result);
     return (result > 3) == (status == BLITZDB_OK) ? status : BLITZDB_CORRUPT;
-}
-
-static blitzdb_status do_append(struct probe *probe) {
-    size_t size = 0;
-    blitzdb_status status = blitzdb_append(probe->db, "a", 1, "more", 4, &size);
-    return size == (status == BLITZDB_OK ? 9 : 0) ? status : BLITZDB_CORRUPT;
 }
 
 static blitzdb_status do_expire(struct probe *probe) {
@@ -497,6 +492,8 @@ static const struct call calls[] = {
     {"increment of an expired key", do_increment_past},
     {"increment_double", do_increment_double},
     {"append", do_append},
+    {"set_range", do_set_range},
+    {"get_range", do_get_range},
     {"expire", do_expire},
     {"expire_at", do_expire_at},
     {"persist", do_persist},

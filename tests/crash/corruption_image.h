@@ -196,6 +196,8 @@ static struct operation operation_of(char letter, size_t number) {
         return operation_large(STEP_STORE, large_type);
     case 'r':
         return operation_large(STEP_RENAME, large_type);
+    case 'p': /* each patch leaves a mark of its own, so a lost one would show */
+        return operation_range("p", 40 + number, "x");
     case 'n':
         set.kind = OPERATION_SNAPSHOT;
         return set;

@@ -285,6 +285,7 @@ int main(int argc, char *argv[]) {
         {"crashed, several segments", 0, "SSSSnSSSSSSSSss"},
         {"without a log", BLITZDB_OPEN_NO_LOG, "ssbcn."},
         {"closed, large collections", 0, "CcnrCc."},
+        {"closed, partial writes", 0, "ppnppspp."},
     };
     wants_all = argc > 1 && strcmp(argv[1], "--all") == 0;
     uint64_t seed = rng_seed(argc > 2 ? argv[2] : NULL);

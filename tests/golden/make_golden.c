@@ -285,6 +285,35 @@ static blitzdb *make_streams(const char *path) {
     return db;
 }
 
+static blitzdb *make_ranges(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    run(db, operation_range("b", 300, "new"));
+    run(db, operation_joined(OPERATION_TXN, operation_range("b", 1, "x"), operation_range("b", 303, "yz")));
+    note(db);
+    return db;
+}
+
+static blitzdb *make_partial_writes(const char *path) {
+    struct operation field = operation_sized(operation_elements(STEP_ADD, BLITZDB_TYPE_HASH, 0, 2), 1024);
+    blitzdb *db = open_golden(path, 0);
+    run(db, operation_sized(operation_single(STEP_SET, 0, "large", "text"), 4200));
+    run(db, field);
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    run(db, operation_range("large", 4, "PATCHED"));
+    need_ok(blitzdb_expire(db, "large", 5, 60000), "expire");
+    run(db, operation_between(STEP_COPY, "large", "copy"));
+    run(db, operation_single(STEP_APPEND, 0, "copy", "APPENDED"));
+    run(db, operation_between(STEP_RENAME, "large", "renamed"));
+    field.steps[0].kind = STEP_EXPIRE_FIELDS;
+    field.steps[0].expire_at_ms = MEM_ENV_START_MS + 60000;
+    run(db, field);
+    field.steps[0].expire_at_ms = 0;
+    field.steps[0].count = 1;
+    run(db, field);
+    note(db);
+    return db;
+}
+
 /** Overwrites the middle of the last group with zeros, as if a sector had not been written. */
 static void tear(const char *dir) {
     static uint8_t bytes[8192];
@@ -347,6 +376,8 @@ static const struct {
     {"carried_on", make_carried_on, false, false},
     {"one_job", make_one_job, false, false},
     {"streams", make_streams, false, false},
+    {"ranges", make_ranges, false, false},
+    {"partial_writes", make_partial_writes, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

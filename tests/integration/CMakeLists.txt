@@ -116,6 +116,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server}
         --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
+    blitzdb_add_script(
+        integration 300 partial_writes ${BLITZDB_PYTHON} ${scripts}/partial_writes.py ${server}
+        --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
     blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
     blitzdb_add_script(integration 600 ordered_scan ${BLITZDB_PYTHON} ${scripts}/ordered_scan.py ${server})
     blitzdb_add_script(
@@ -136,6 +139,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 300 group_leases ${BLITZDB_PYTHON} ${scripts}/group_leases.py ${server}
             --suspend $<TARGET_FILE:suspend_clock>)
+        blitzdb_add_script(
+            integration 600 upgrade ${BLITZDB_PYTHON} ${scripts}/upgrade.py ${server}
+            --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
             integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}

@@ -117,7 +117,7 @@ def check_overhead_is_bounded(program):
         with stopped_at_end(ServerProcess(program, "--dir", directory, "--script-memory-limit", "1mb")) as server:
             client = Client(server)
             for script in (
-                "for i = 1, 100 do redis.call('setbit', 'bits', 800000 - i, 1) end",
+                "local part = ('x'):rep(100000) for i = 1, 100 do redis.call('setrange', 'text', i, part) end",
                 "for i = 1, 200000 do redis.call('exists', i) end",
             ):
                 expect_error(client.ask("EVAL", script, 0), "script-memory-limit")

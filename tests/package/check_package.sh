@@ -227,7 +227,7 @@ check_release() {
     strip -o "$scratch/stripped" "$scratch/release/lib/libblitzdb.so"
     size=$(stat -c %s "$scratch/stripped")
     echo "libblitzdb.so: $size bytes, stripped"
-    [ "$size" -le $((420 * 1024)) ]
+    [ "$size" -le $((700 * 1024)) ]
 
     DESTDIR=$scratch/root quietly "$cmake" --install "$scratch/release"
     test -f "$scratch/root$far/headers/blitzdb/blitzdb.h"

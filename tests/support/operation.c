@@ -25,6 +25,19 @@ struct operation operation_single(enum step_kind kind, unsigned keyspace, const 
     return operation;
 }
 
+struct operation operation_range(const char *key, size_t offset, const char *text) {
+    struct operation operation = operation_single(STEP_SET_RANGE, 0, key, text);
+    operation.steps[0].number = (int64_t)offset;
+    return operation;
+}
+
+struct operation operation_between(enum step_kind kind, const char *key, const char *other) {
+    struct operation operation = operation_elements(kind, BLITZDB_TYPE_SET, 0, 1);
+    (void)snprintf(operation.steps[0].key, OPERATION_TEXT_MAX, "%s", key);
+    (void)snprintf(operation.steps[0].other, OPERATION_TEXT_MAX, "%s", other);
+    return operation;
+}
+
 struct operation operation_sized(struct operation operation, size_t value_size) {
     operation.steps[0].value_size = value_size;
     return operation;
@@ -81,6 +94,10 @@ static blitzdb_status run_single(blitzdb *db, const struct operation *operation)
     case STEP_APPEND:
         status = blitzdb_append(handle, step->key, key_size, value, step->value_size, NULL);
         break;
+    case STEP_SET_RANGE:
+        status = blitzdb_set_range(handle, step->key, key_size, (size_t)step->number, value, step->value_size,
+                                   NULL);
+        break;
     case STEP_EXPIRE:
         status = blitzdb_expire(handle, step->key, key_size, step->number);
         break;
@@ -116,6 +133,9 @@ static blitzdb_status add_to_batch(blitzdb_batch *batch, const struct step *step
         return blitzdb_batch_increment(batch, step->key, key_size, step->number);
     case STEP_APPEND:
         return blitzdb_batch_append(batch, step->key, key_size, value, step->value_size);
+    case STEP_SET_RANGE:
+        return blitzdb_batch_set_range(batch, step->key, key_size, (size_t)step->number, value,
+                                       step->value_size);
     case STEP_EXPIRE_AT:
         return blitzdb_batch_expire_at(batch, step->key, key_size, step->expire_at_ms);
     case STEP_CHECK_PRESENT:
@@ -157,6 +177,9 @@ static blitzdb_status add_to_txn(blitzdb_txn *txn, size_t index, const struct st
     switch (step->kind) {
     case STEP_SET:
         return blitzdb_txn_set(txn, index, value, step->value_size, step->expire_at_ms);
+    case STEP_SET_RANGE:
+        status = blitzdb_txn_set_range(txn, index, (size_t)step->number, value, step->value_size);
+        break;
     case STEP_DEL:
         status = blitzdb_txn_del(txn, index);
         break;

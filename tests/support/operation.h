@@ -38,6 +38,7 @@ enum step_kind {
     STEP_INCREMENT,
     STEP_INCREMENT_DOUBLE,
     STEP_APPEND,
+    STEP_SET_RANGE, /**< `number` is the offset */
     STEP_EXPIRE,
     STEP_EXPIRE_AT,
     STEP_PERSIST,
@@ -109,6 +110,12 @@ struct operation {
 
 /** A call with one step, whose value is the text; an increment adds 7. Change what should be different. */
 struct operation operation_single(enum step_kind kind, unsigned keyspace, const char *key, const char *text);
+
+/** A write of a text at an offset of a string in keyspace 0. */
+struct operation operation_range(const char *key, size_t offset, const char *text);
+
+/** A copy or rename of a key of any type in keyspace 0. */
+struct operation operation_between(enum step_kind kind, const char *key, const char *other);
 
 /** The same call with a value of another size. */
 struct operation operation_sized(struct operation operation, size_t value_size);

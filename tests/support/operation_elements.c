@@ -38,8 +38,13 @@ struct operation operation_queue(enum operation_kind kind) {
 
 blitzdb_element *step_elements(const struct step *step) {
     size_t room = OPERATION_TEXT_MAX + step->first + step->count;
-    blitzdb_element *elements = calloc(step->count, sizeof *elements + room);
+    size_t text_size = strlen(step->text);
+    size_t value_size = step->value_size > text_size ? step->value_size : text_size;
+    blitzdb_element *elements = calloc(1, step->count * (sizeof *elements + room) + value_size);
     expect(elements != NULL, "memory for elements");
+    char *value = (char *)(elements + step->count) + step->count * room;
+    memset(value, '.', value_size);
+    memcpy(value, step->text, text_size);
     for (unsigned i = 0; i < step->count; i++) {
         char *name = (char *)(elements + step->count) + i * room;
         unsigned number = step->first + i;
@@ -49,8 +54,8 @@ blitzdb_element *step_elements(const struct step *step) {
         if (step->type == BLITZDB_TYPE_SORTED_SET)
             elements[i].score = (double)(step->number + i % 3) / 4;
         if (step->type == BLITZDB_TYPE_HASH || step->type == BLITZDB_TYPE_STREAM) {
-            elements[i].value = step->text;
-            elements[i].value_size = strlen(step->text);
+            elements[i].value = value;
+            elements[i].value_size = value_size;
             elements[i].expire_at_ms = step->expire_at_ms;
         }
     }

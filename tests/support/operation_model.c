@@ -46,6 +46,8 @@ static void text_of(const struct model_entry *entry, char text[64]) {
     size_t size = entry == NULL ? 1 : entry->value_size;
     size = size < 63 ? size : 63;
     memcpy(text, entry == NULL ? "0" : (const char *)entry->value, size);
+    for (size_t i = 0; i < size; i++) /* the zeros of a gap must not end the text */
+        text[i] = text[i] != '\0' ? text[i] : 'x';
     text[size] = '\0';
 }
 
@@ -83,11 +85,16 @@ static blitzdb_status apply_increment_double(struct model *model, const blitzdb_
     return BLITZDB_OK;
 }
 
-static blitzdb_status apply_append(struct model *model, const blitzdb_key *key, const struct step *step,
-                                   int64_t now_ms) {
+/** Makes an append, or a write at an offset. */
+static blitzdb_status apply_range(struct model *model, const blitzdb_key *key, const struct step *step,
+                                  int64_t now_ms) {
     const struct model_entry *entry = model_find(model, key, now_ms);
     size_t old_size = entry != NULL ? entry->value_size : 0;
-    uint8_t *value = malloc(old_size + step->value_size + 1);
+    if (step->kind == STEP_SET_RANGE && step->value_size == 0)
+        return BLITZDB_OK;
+    size_t offset = step->kind == STEP_APPEND ? old_size : (size_t)step->number;
+    size_t size = offset + step->value_size > old_size ? offset + step->value_size : old_size;
+    uint8_t *value = calloc(size + 1, 1);
     uint8_t *data = operation_value(step);
     if (value == NULL) {
         perror("operation");
@@ -95,8 +102,8 @@ static blitzdb_status apply_append(struct model *model, const blitzdb_key *key, 
     }
     if (entry != NULL)
         memcpy(value, entry->value, old_size);
-    memcpy(value + old_size, data, step->value_size);
-    model_set(model, key, value, old_size + step->value_size, entry != NULL ? entry->expire_at_ms : 0);
+    memcpy(value + offset, data, step->value_size);
+    model_set(model, key, value, size, entry != NULL ? entry->expire_at_ms : 0);
     free(value);
     free(data);
     return BLITZDB_OK;
@@ -136,7 +143,8 @@ static blitzdb_status apply_persist(struct model *model, const blitzdb_key *key,
 }
 
 static bool needs_string(const struct step *step) {
-    return (step->kind >= STEP_INCREMENT && step->kind <= STEP_APPEND) || step->condition == BLITZDB_IF_EQUAL;
+    return (step->kind >= STEP_INCREMENT && step->kind <= STEP_SET_RANGE) ||
+           step->condition == BLITZDB_IF_EQUAL;
 }
 
 static blitzdb_status apply_step(struct model *model, const struct step *step, int64_t now_ms) {
@@ -156,7 +164,8 @@ static blitzdb_status apply_step(struct model *model, const struct step *step, i
     case STEP_INCREMENT_DOUBLE:
         return apply_increment_double(model, &key, step, now_ms);
     case STEP_APPEND:
-        return apply_append(model, &key, step, now_ms);
+    case STEP_SET_RANGE:
+        return apply_range(model, &key, step, now_ms);
     case STEP_EXPIRE:
     case STEP_EXPIRE_AT:
         return apply_expiry(model, &key, step, now_ms);

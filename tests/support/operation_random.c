@@ -46,7 +46,8 @@ static void random_value(struct rng *rng, struct step *step) {
     }
     step->value_size = strlen(step->text);
     if (step->text[0] == 'x')
-        step->value_size = random_size(rng, step->value_size);
+        step->value_size =
+            step->key[0] == 'b' ? 4000 + rng_below(rng, 400) : random_size(rng, step->value_size);
 }
 
 static uint32_t random_type(struct rng *rng) {
@@ -77,6 +78,12 @@ static void random_elements(struct rng *rng, struct step *step) {
     }
 }
 
+/** One of the few keys whose strings are mostly too large to lie in their entries. Returns its keyspace. */
+static unsigned random_large_key(struct rng *rng, char key[OPERATION_TEXT_MAX]) {
+    (void)snprintf(key, OPERATION_TEXT_MAX, "b%u", (unsigned)rng_below(rng, 2));
+    return rng_below(rng, 8) == 0;
+}
+
 static void random_collection_step(struct rng *rng, enum operation_kind kind, struct step *step,
                                    int64_t now_ms) {
     unsigned end = kind == OPERATION_SINGLE || kind == OPERATION_SECTION ? STEP_KINDS : STEP_STORE;
@@ -94,12 +101,22 @@ static void random_collection_step(struct rng *rng, enum operation_kind kind, st
     (void)snprintf(step->text, sizeof(step->text), "%" PRIu64, rng_below(rng, 2000));
     if (rng_below(rng, 4) < (step->kind == STEP_EXPIRE_FIELDS ? 3u : 1u))
         step->expire_at_ms = random_expiry(rng, now_ms);
+    if (step->type == BLITZDB_TYPE_HASH && step->count <= 4 && rng_below(rng, 4) == 0)
+        step->value_size = 1100; /* the expiry of such a field has an edit of its own */
+    if ((step->kind == STEP_COPY || step->kind == STEP_RENAME) && rng_below(rng, 3) == 0) {
+        step->keyspace = random_large_key(rng, step->key);
+        step->other_keyspace = random_large_key(rng, step->other);
+    }
 }
 
 static void random_key(struct rng *rng, struct step *step) {
     static const char kinds[] = "kkkknnd";
     if (rng_below(rng, step->kind == STEP_DEL || step->kind >= STEP_EXPIRE ? 5 : 32) == 0) {
         step->keyspace = random_collection_key(rng, random_type(rng), step->key);
+        return;
+    }
+    if (rng_below(rng, step->kind == STEP_SET_RANGE ? 4 : 16) < 3) {
+        step->keyspace = random_large_key(rng, step->key);
         return;
     }
     step->keyspace = (unsigned)rng_below(rng, KEYSPACES);
@@ -156,6 +173,9 @@ static void random_step(struct rng *rng, enum operation_kind kind, struct step *
     case STEP_INCREMENT:
         random_increment(rng, step);
         break;
+    case STEP_SET_RANGE:
+        step->number = (int64_t)(step->key[0] == 'b' ? 3900 + rng_below(rng, 700) : rng_below(rng, 60));
+        __attribute__((fallthrough));
     case STEP_APPEND:
         (void)snprintf(step->text, sizeof(step->text), "x%" PRIx64, rng_below(rng, 4096));
         step->value_size = rng_below(rng, 8) == 0 ? rng_below(rng, 200) : strlen(step->text);
@@ -177,12 +197,14 @@ static void random_step(struct rng *rng, enum operation_kind kind, struct step *
 
 static enum step_kind random_step_kind(struct rng *rng, enum operation_kind kind) {
     static const enum step_kind in_single[] = {
-        STEP_SET,    STEP_SET,       STEP_SET,    STEP_DEL,     STEP_INCREMENT,    STEP_INCREMENT_DOUBLE,
-        STEP_APPEND, STEP_EXPIRE_AT, STEP_EXPIRE, STEP_PERSIST, STEP_CHECK_PRESENT};
-    static const enum step_kind in_batch[] = {STEP_SET,       STEP_SET,          STEP_SET,
-                                              STEP_DEL,       STEP_INCREMENT,    STEP_APPEND,
-                                              STEP_EXPIRE_AT, STEP_CHECK_ABSENT, STEP_CHECK_PRESENT};
-    static const enum step_kind in_txn[] = {STEP_SET, STEP_SET, STEP_DEL, STEP_EXPIRE_AT};
+        STEP_SET,      STEP_SET,       STEP_SET,    STEP_DEL,     STEP_INCREMENT,     STEP_INCREMENT_DOUBLE,
+        STEP_APPEND,   STEP_EXPIRE_AT, STEP_EXPIRE, STEP_PERSIST, STEP_CHECK_PRESENT, STEP_SET_RANGE,
+        STEP_SET_RANGE};
+    static const enum step_kind in_batch[] = {
+        STEP_SET,       STEP_SET,          STEP_SET,           STEP_DEL,       STEP_INCREMENT, STEP_APPEND,
+        STEP_EXPIRE_AT, STEP_CHECK_ABSENT, STEP_CHECK_PRESENT, STEP_SET_RANGE, STEP_SET_RANGE};
+    static const enum step_kind in_txn[] = {STEP_SET,       STEP_SET,       STEP_DEL,
+                                            STEP_EXPIRE_AT, STEP_SET_RANGE, STEP_SET_RANGE};
     switch (kind) {
     case OPERATION_SINGLE:
     case OPERATION_SECTION:
@@ -234,13 +256,13 @@ void operation_print(const struct operation *operation, FILE *out) {
     static const char *const kinds[] = {"single",      "batch",          "txn",       "section",
                                         "aborted txn", "flush keyspace", "flush all", "swap keyspaces",
                                         "snapshot",    "sync",           "write out", "pump"};
-    static const char *const steps[] = {"set",           "del",           "increment", "increment double",
-                                        "append",        "expire",        "expire at", "persist",
-                                        "check present", "check absent",  "add",       "remove",
-                                        "raise",         "expire fields", "push",      "replace",
-                                        "cut",           "group",         "deliver",   "claim",
-                                        "acknowledge",   "store",         "move",      "copy",
-                                        "rename",        "unite"};
+    static const char *const steps[] = {"set",     "del",           "increment",     "increment double",
+                                        "append",  "set range",     "expire",        "expire at",
+                                        "persist", "check present", "check absent",  "add",
+                                        "remove",  "raise",         "expire fields", "push",
+                                        "replace", "cut",           "group",         "deliver",
+                                        "claim",   "acknowledge",   "store",         "move",
+                                        "copy",    "rename",        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
     if (operation->is_tentative)
         (void)fprintf(out, " tentative, pauses %#x", operation->pauses);

@@ -87,6 +87,12 @@ static blitzdb_status put_back(struct model *model, blitzdb_key key, struct mode
     return BLITZDB_OK;
 }
 
+/** Returns true if the field of this name has a value that was filled up with dots. */
+static bool has_long_value(const struct model_entry *entry, struct model_row row) {
+    size_t i = find(entry, &row);
+    return i < entry->row_count && entry->rows[i].value.size > OPERATION_TEXT_MAX;
+}
+
 static blitzdb_status change(struct work *work, struct model *model) {
     const struct step *step = work->step;
     if (step->kind == STEP_STORE)
@@ -99,6 +105,8 @@ static blitzdb_status change(struct work *work, struct model *model) {
     }
     if (step->kind == STEP_REPLACE && step->count > work->own.row_count)
         return work->own.row_count == 0 ? BLITZDB_NOT_FOUND : BLITZDB_OUT_OF_RANGE;
+    if (step->kind == STEP_RAISE && has_long_value(&work->own, model_row_of(work->elements)))
+        return BLITZDB_NOT_A_NUMBER;
     for (unsigned i = 0; i < step->count; i++)
         change_one(&work->own, step, i, model_row_of(&work->elements[i]));
     return put_back(model, step_key(step), &work->own);

@@ -19,11 +19,11 @@ const struct power_mode power_modes[POWER_MODES] = {
 
 /* Without a thread the pump syncs after one interval of a second, and after two the next write does. */
 const struct power_letter power_letters[POWER_LETTERS] = {
-    {"set", 0, false},         {"del", 0, false},     {"batch", 0, false},    {"set-ttl", 0, false},
-    {"snapshot", 0, false},    {"rotate", 0, false},  {"sync", 0, false},     {"reopen", 0, true},
-    {"late-set", 2000, false}, {"pump", 1000, false}, {"append", 0, false},   {"increment", 0, false},
-    {"flush-all", 0, false},   {"txn", 0, false},     {"elements", 0, false}, {"store", 0, false},
-    {"rename", 0, false},
+    {"set", 0, false},         {"del", 0, false},       {"batch", 0, false},       {"set-ttl", 0, false},
+    {"snapshot", 0, false},    {"rotate", 0, false},    {"sync", 0, false},        {"reopen", 0, true},
+    {"late-set", 2000, false}, {"pump", 1000, false},   {"append", 0, false},      {"increment", 0, false},
+    {"flush-all", 0, false},   {"txn", 0, false},       {"elements", 0, false},    {"store", 0, false},
+    {"rename", 0, false},      {"set-range", 0, false}, {"copy-string", 0, false},
 };
 
 /** A single operation whose value tells the position. */
@@ -81,8 +81,16 @@ static struct operation of_letter(unsigned letter, size_t position, uint64_t see
         operation = operation_large(STEP_STORE, type);
         operation.steps[0].first += (unsigned)position;
         return operation;
-    default:
+    case 16:
         return operation_large(STEP_RENAME, type);
+    case 17:
+        return operation_joined((enum operation_kind)(OPERATION_BATCH + (seed + position) % 3),
+                                operation_range("a", 2 * (size_t)LARGE_SIZE + position, "end"),
+                                operation_range("a", position, "start"));
+    default:
+        return operation_joined(OPERATION_SECTION,
+                                operation_range("a", 2 * (size_t)LARGE_SIZE - position, "copied"),
+                                operation_between(STEP_COPY, "a", "b"));
     }
 }
 

@@ -372,6 +372,10 @@ class batch {
     blitzdbpp::status append(std::string_view key, std::string_view data) {
         return blitzdb_batch_append(batch_.get(), key.data(), key.size(), data.data(), data.size());
     }
+    blitzdbpp::status set_range(std::string_view key, std::size_t offset, std::string_view data) {
+        return blitzdb_batch_set_range(batch_.get(), key.data(), key.size(), offset, data.data(),
+                                       data.size());
+    }
     blitzdbpp::status expire_at(std::string_view key, std::int64_t expire_at_ms) {
         return blitzdb_batch_expire_at(batch_.get(), key.data(), key.size(), expire_at_ms);
     }
@@ -426,6 +430,9 @@ class transaction {
     }
     blitzdbpp::status set(std::size_t index, std::string_view value, std::int64_t expire_at_ms = 0) {
         return blitzdb_txn_set(txn_.get(), index, value.data(), value.size(), expire_at_ms);
+    }
+    blitzdbpp::status set_range(std::size_t index, std::size_t offset, std::string_view data) {
+        return blitzdb_txn_set_range(txn_.get(), index, offset, data.data(), data.size());
     }
     blitzdbpp::status expire_at(std::size_t index, std::int64_t expire_at_ms) {
         return blitzdb_txn_expire_at(txn_.get(), index, expire_at_ms);
@@ -554,6 +561,23 @@ class keyspace {
         blitzdbpp::status done =
             blitzdb_append(handle_, key.data(), key.size(), data.data(), data.size(), &size);
         return detail::given(done, size);
+    }
+    /** Writes into a value at an offset, fills a gap with zeros, and returns the new size. */
+    result<std::size_t> set_range(std::string_view key, std::size_t offset, std::string_view data) {
+        std::size_t size = 0;
+        blitzdbpp::status done =
+            blitzdb_set_range(handle_, key.data(), key.size(), offset, data.data(), data.size(), &size);
+        return detail::given(done, size);
+    }
+    /** Returns at most `size` bytes of a value, from an offset on. */
+    result<std::string> get_range(std::string_view key, std::size_t offset, std::size_t size) const {
+        std::string part(size < BLITZDB_SIZE_MAX ? size : BLITZDB_SIZE_MAX, '\0');
+        blitzdbpp::status found =
+            blitzdb_get_range(handle_, key.data(), key.size(), offset, part.data(), part.size(), &size);
+        if (!found.ok())
+            return found;
+        part.resize(size);
+        return part;
     }
 
     blitzdbpp::status expire(std::string_view key, milliseconds ttl) {

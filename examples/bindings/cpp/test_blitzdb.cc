@@ -56,6 +56,8 @@ static void conditions_and_numbers() {
     EXPECT(db.expire("k", std::chrono::seconds(5)).ok() && db.persist("k").ok());
     EXPECT(db.expire_at("k", std::int64_t(1) << 42).ok());
     EXPECT(*db.increment("k", 3) == 5 && *db.increment_double("k", 0.5) == 5.5 && *db.append("k", "x") == 4);
+    EXPECT(*db.set_range("part", 2, "ab") == 4 && *db.get_range("part", 1, 9) == "\0ab"s);
+    EXPECT(db.del("part").ok() && !db.get_range("part", 0, 1));
     EXPECT_STATUS(db.increment("k").status(), BLITZDB_NOT_A_NUMBER);
     EXPECT(*db.random_key() == "k");
     EXPECT(db.expire("k", blitzdbpp::milliseconds(0)).ok());
@@ -86,7 +88,8 @@ static void batch_is_all_or_nothing() {
     auto batch = db.begin_batch();
     EXPECT(batch && batch->set("a", "1").ok() && batch->increment("a", 4).ok());
     EXPECT(batch->set("b", "2", blitzdbpp::set_options().ttl(std::chrono::seconds(9))).ok());
-    EXPECT(batch->append("b", "\0"s).ok() && batch->expire_at("a", std::int64_t(1) << 42).ok());
+    EXPECT(batch->append("b", "y").ok() && batch->set_range("b", 1, "\0"s).ok() &&
+           batch->expire_at("a", std::int64_t(1) << 42).ok());
     EXPECT(batch->check_present("a").ok() && batch->check_absent("x").ok() && batch->del("c").ok());
     EXPECT(batch->size() == 8 && *db.count() == 0);
     EXPECT(batch->commit().ok() && *db.get("a") == "5" && *db.get("b") == "2\0"s);

@@ -279,6 +279,24 @@ function Database:append(key, data)
   return tonumber(core.size[0])
 end
 
+-- Writes into a value at an offset that counts from 0, fills a gap with zeros, and returns the new size.
+function Database:set_range(key, offset, data)
+  local lib, handle, core = enter(self)
+  key, offset, data = bytes(key), in_range("offset", offset, "uint32_t"), bytes(data)
+  check(lib, lib.blitzdb_set_range(handle, key, #key, offset, data, #data, core.size))
+  return tonumber(core.size[0])
+end
+
+-- Returns at most `size` bytes of a value from an offset that counts from 0; nil if there is no such key.
+function Database:get_range(key, offset, size)
+  local lib, handle, core = enter(self)
+  key, offset = bytes(key), in_range("offset", offset, "uint32_t")
+  size = math.min(tonumber(in_range("size", size, "uint32_t")), 2 ^ 29)
+  local buffer = size <= core.room and core.buffer or ffi.new("char[?]", size)
+  return found(lib, lib.blitzdb_get_range(handle, key, #key, offset, buffer, size, core.size))
+    and ffi.string(buffer, core.size[0]) or nil
+end
+
 -- Lets a key end in some milliseconds; false if there is no such key.
 function Database:expire(key, ttl_ms)
   local lib, handle = enter(self)
@@ -453,6 +471,11 @@ function Batch:append(key, data)
   add(self, function(lib, batch) return lib.blitzdb_batch_append(batch, key, #key, data, #data) end)
 end
 
+function Batch:set_range(key, offset, data)
+  key, offset, data = bytes(key), in_range("offset", offset, "uint32_t"), bytes(data)
+  add(self, function(lib, batch) return lib.blitzdb_batch_set_range(batch, key, #key, offset, data, #data) end)
+end
+
 -- Lets a key end at a Unix time, 0: never; an absent key fails the batch.
 function Batch:expire_at(key, expire_at_ms)
   key, expire_at_ms = bytes(key), in_range("expire_at_ms", expire_at_ms, "int64_t")
@@ -529,6 +552,11 @@ end
 function Transaction:set(key, value, expire_at_ms)
   value, expire_at_ms = bytes(value), in_range("expire_at_ms", expire_at_ms or 0, "int64_t")
   check(self.lib, self.lib.blitzdb_txn_set(self.pointer, index_of(self, key), value, #value, expire_at_ms))
+end
+
+function Transaction:set_range(key, offset, data)
+  offset, data = in_range("offset", offset, "uint32_t"), bytes(data)
+  check(self.lib, self.lib.blitzdb_txn_set_range(self.pointer, index_of(self, key), offset, data, #data))
 end
 
 function Transaction:delete(key)

@@ -360,6 +360,25 @@ class Database extends Queries {
     return low[0];
   }
 
+  setRange(key, offset, data) {
+    const library = this.#enter();
+    const at = inRange('offset', offset, 32n);
+    const givenKey = keyScratch.put(key);
+    const givenData = valueScratch.put(data);
+    this.#check(library.set_range(this.#handle, givenKey, keyScratch.size, at, givenData, valueScratch.size, word));
+    return low[0];
+  }
+
+  getRange(key, offset, size) {
+    const library = this.#enter();
+    const at = inRange('offset', offset, 32n);
+    const part = Buffer.allocUnsafe(Math.min(Number(inRange('size', size, 32n)), 2 ** 29));
+    const given = keyScratch.put(key);
+    const status = library.get_range(this.#handle, given, keyScratch.size, at, part, part.length, word);
+    if (!this.#found(status)) return undefined;
+    return low[0] === part.length ? part : Buffer.from(part.subarray(0, low[0]));
+  }
+
   expire(key, ttlMs) {
     const library = this.#enter();
     const given = keyScratch.put(key);
@@ -755,6 +774,11 @@ class Batch extends Holder {
     this.#add('batch_append', key, bytes, bytes.length);
   }
 
+  setRange(key, offset, data) {
+    const bytes = toBytes(data);
+    this.#add('batch_set_range', key, inRange('offset', offset, 32n), bytes, bytes.length);
+  }
+
   expireAt(key, expireAtMs) {
     this.#add('batch_expire_at', key, inRange('expireAtMs', expireAtMs, 63n));
   }
@@ -809,6 +833,12 @@ class Transaction extends Holder {
     const bytes = toBytes(value);
     const time = inRange('expireAtMs', expireAtMs, 63n);
     this.#check(this.#core.library.txn_set(this.handle, this.#index(key), bytes, bytes.length, time));
+  }
+
+  setRange(key, offset, data) {
+    const bytes = toBytes(data);
+    const at = inRange('offset', offset, 32n);
+    this.#check(this.#core.library.txn_set_range(this.handle, this.#index(key), at, bytes, bytes.length));
   }
 
   delete(key) {

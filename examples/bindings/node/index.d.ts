@@ -90,6 +90,7 @@ export class Batch {
   delete(key: Bytes): void;
   increment(key: Bytes, delta?: Integer): void;
   append(key: Bytes, data: Bytes): void;
+  setRange(key: Bytes, offset: Integer, data: Bytes): void;
   /** 0: never. An absent key fails the batch. */
   expireAt(key: Bytes, expireAtMs: Integer): void;
   checkPresent(key: Bytes): void;
@@ -109,6 +110,7 @@ export class Transaction {
   get(key: Bytes): Buffer | undefined;
   /** expireAtMs 0: never. */
   set(key: Bytes, value: Bytes, expireAtMs?: Integer): void;
+  setRange(key: Bytes, offset: Integer, data: Bytes): void;
   /** False if there was none. */
   delete(key: Bytes): boolean;
 }
@@ -134,6 +136,10 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   incrementDouble(key: Bytes, delta: number): number;
   /** Gives the new size. */
   append(key: Bytes, data: Bytes): number;
+  /** Writes into a value at an offset, fills a gap with zeros, and returns the new size. */
+  setRange(key: Bytes, offset: Integer, data: Bytes): number;
+  /** Returns at most `size` bytes of a value, from an offset on. */
+  getRange(key: Bytes, offset: Integer, size: Integer): Buffer | undefined;
   /** Of any type, with the expiry; false if the key is absent, or `to` is there and not to be replaced. */
   copy(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
   rename(key: Bytes, to: Bytes, options?: CopyOptions): boolean;

@@ -30,6 +30,8 @@ int blitzdb_del(void *db, void *key, size_t key_size);
 int blitzdb_increment(void *db, void *key, size_t key_size, int64_t delta, void *result_out);
 int blitzdb_increment_double(void *db, void *key, size_t key_size, double delta, void *result_out);
 int blitzdb_append(void *db, void *key, size_t key_size, void *data, size_t data_size, void *value_size_out);
+int blitzdb_get_range(void *db, void *key, size_t key_size, size_t offset, void *buffer, size_t buffer_size, void *size_out);
+int blitzdb_set_range(void *db, void *key, size_t key_size, size_t offset, void *data, size_t data_size, void *value_size_out);
 int blitzdb_expire(void *db, void *key, size_t key_size, int64_t ttl_ms);
 int blitzdb_expire_at(void *db, void *key, size_t key_size, int64_t expire_at_ms, unsigned int flags);
 int blitzdb_persist(void *db, void *key, size_t key_size);
@@ -42,6 +44,7 @@ int blitzdb_batch_set(void *batch, void *key, size_t key_size, void *value, size
 int blitzdb_batch_del(void *batch, void *key, size_t key_size);
 int blitzdb_batch_increment(void *batch, void *key, size_t key_size, int64_t delta);
 int blitzdb_batch_append(void *batch, void *key, size_t key_size, void *data, size_t data_size);
+int blitzdb_batch_set_range(void *batch, void *key, size_t key_size, size_t offset, void *data, size_t data_size);
 int blitzdb_batch_expire_at(void *batch, void *key, size_t key_size, int64_t expire_at_ms);
 int blitzdb_batch_check_present(void *batch, void *key, size_t key_size);
 int blitzdb_batch_check_absent(void *batch, void *key, size_t key_size);
@@ -51,6 +54,7 @@ int blitzdb_batch_commit(void *batch, unsigned int durability, void *failed_inde
 int blitzdb_txn_begin(void *db, void *keys, size_t count, void *txn_out);
 int blitzdb_txn_get(void *txn, size_t index, void *value_out, void *value_size_out, void *expire_at_ms_out);
 int blitzdb_txn_set(void *txn, size_t index, void *value, size_t value_size, int64_t expire_at_ms);
+int blitzdb_txn_set_range(void *txn, size_t index, size_t offset, void *data, size_t data_size);
 int blitzdb_txn_del(void *txn, size_t index);
 int blitzdb_txn_commit(void *txn, unsigned int durability);
 void blitzdb_txn_abort(void *txn);

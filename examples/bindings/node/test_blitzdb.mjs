@@ -165,6 +165,12 @@ onMemory('conditions and numbers', (db) => {
   assert.deepEqual([db.swap('new', ''), db.swap('new', 'n')], [undefined, Buffer.alloc(0)]);
   assert.deepEqual([db.increment('n'), db.increment('n', -11), db.incrementDouble('n', 0.5)], [1, -10, -9.5]);
   assert.equal(db.append('n', '\0x'), 6);
+  assert.equal(db.setRange('part', 2, 'ab'), 4);
+  db.batch((batch) => batch.setRange('part', 0, 'x'));
+  db.transaction(['part'], (step) => step.setRange('part', 4, 'c'));
+  assert.equal(db.getRange('part', 0, 9).toString(), 'x\0abc');
+  db.delete('part');
+  assert.equal(db.getRange('part', 0, 1), undefined);
   assert.throws(() => db.increment('n'), is('NOT_A_NUMBER'));
   db.set('n', '9223372036854775806');
   assert.equal(db.increment('n'), 9223372036854775807n);

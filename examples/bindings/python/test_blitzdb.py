@@ -187,6 +187,14 @@ class OneKey(Memory):
         self.assertEqual(self.db.increment(b"n", -11), -10)
         self.assertEqual(self.db.increment_double(b"n", 0.5), -9.5)
         self.assertEqual(self.db.append(b"n", b"x"), 5)
+        self.assertEqual(self.db.set_range(b"part", 2, b"ab"), 4)
+        with self.db.batch() as batch:
+            batch.set_range(b"part", 0, b"x")
+        with self.db.transaction(b"part") as step:
+            step.set_range(b"part", 4, b"c")
+        self.assertEqual(self.db.get_range(b"part", 0, 9), b"x\0abc")
+        del self.db[b"part"]
+        self.assertIsNone(self.db.get_range(b"part", 0, 1))
         self.assertRaises(blitzdb.NotANumberError, self.db.increment, b"n")
         self.db[b"n"] = b"9223372036854775807"
         self.assertRaises(blitzdb.OutOfRangeError, self.db.increment, b"n")

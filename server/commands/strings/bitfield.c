@@ -102,19 +102,18 @@ static bool parse_program(struct bzs_call *call, struct program *program) {
     return true;
 }
 
-/** Runs a step that writes and answers it; true if the number is another one now. */
-static bool run_write(struct bzs_call *call, const struct step *step, struct bzs_bitmap *bitmap) {
+/** Runs a step that writes and answers it. */
+static blitzdb_status run_write(struct bzs_call *call, const struct step *step, struct bzs_bitmap *bitmap) {
     int64_t before = bzs_bits_read(bitmap->data, bitmap->size, step->offset, step->type);
     bool adds = step->kind == STEP_INCREMENT;
     int64_t value = adds ? before : step->number;
     int64_t after = 0;
     if (!bzs_bits_add(step->type, value, adds ? step->number : 0, step->overflow, &after)) {
         bzs_reply_null(call->reply);
-        return false;
+        return BLITZDB_OK;
     }
-    bzs_bits_write(bitmap->data, step->offset, step->type, after);
     bzs_reply_integer(call->reply, adds ? after : before);
-    return after != before;
+    return bzs_bitmap_write(bitmap, step->offset, step->type, after);
 }
 
 static void reply_get(struct bzs_call *call, const struct step *step, const void *data, size_t size) {
@@ -125,18 +124,17 @@ static void reply_get(struct bzs_call *call, const struct step *step, const void
 static blitzdb_status stage_program(struct bzs_call *call, const struct program *program, blitzdb_txn *txn,
                                     bool *changes_out) {
     struct bzs_bitmap bitmap;
-    bool has_changed = false;
     blitzdb_status status = bzs_bitmap_open(txn, (size_t)((program->bits_written + 7) / 8), &bitmap);
     if (status != BLITZDB_OK)
         return status;
     bzs_reply_array(call->reply, program->count);
-    for (size_t i = 0; i < program->count; i++)
+    for (size_t i = 0; i < program->count && status == BLITZDB_OK; i++)
         if (program->steps[i].kind == STEP_GET)
             reply_get(call, &program->steps[i], bitmap.data, bitmap.size);
         else
-            has_changed |= run_write(call, &program->steps[i], &bitmap);
-    *changes_out = has_changed || bitmap.size != bitmap.size_before;
-    return bzs_bitmap_close(txn, &bitmap, *changes_out);
+            status = run_write(call, &program->steps[i], &bitmap);
+    *changes_out = bitmap.has_changed;
+    return status;
 }
 
 static void write_and_read(struct bzs_call *call, const struct program *program) {

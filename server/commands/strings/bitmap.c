@@ -27,29 +27,36 @@ bool bzs_bitmap_offset(struct bzs_call *call, struct bzs_slice text, unsigned mu
     return true;
 }
 
-blitzdb_status bzs_bitmap_open(blitzdb_txn *txn, size_t size_min, struct bzs_bitmap *bitmap_out) {
+/** Shows the value as the transaction has it now. An absent one is empty. */
+static blitzdb_status look(struct bzs_bitmap *bitmap) {
     const void *value = NULL;
-    struct bzs_bitmap bitmap = {NULL, 0, 0, 0};
-    blitzdb_status status = blitzdb_txn_get(txn, 0, &value, &bitmap.size_before, &bitmap.expire_at_ms);
-    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
-        return status;
-    bitmap.size = bitmap.size_before > size_min ? bitmap.size_before : size_min;
-    bitmap.data = malloc(bitmap.size + 1);
-    if (bitmap.data == NULL)
-        return BLITZDB_NO_MEMORY;
-    if (bitmap.size_before > 0)
-        memcpy(bitmap.data, value, bitmap.size_before);
-    memset(bitmap.data + bitmap.size_before, 0, bitmap.size - bitmap.size_before);
-    *bitmap_out = bitmap;
-    return BLITZDB_OK;
+    blitzdb_status status = blitzdb_txn_get(bitmap->txn, 0, &value, &bitmap->size, NULL);
+    bitmap->data = value;
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 
-blitzdb_status bzs_bitmap_close(blitzdb_txn *txn, struct bzs_bitmap *bitmap, bool has_changed) {
-    blitzdb_status status = BLITZDB_OK;
-    if (has_changed || bitmap->size != bitmap->size_before)
-        status = blitzdb_txn_set(txn, 0, bitmap->data, bitmap->size, bitmap->expire_at_ms);
-    free(bitmap->data);
-    return status;
+static blitzdb_status write_bytes(struct bzs_bitmap *bitmap, size_t offset, const void *bytes, size_t size) {
+    blitzdb_status status = blitzdb_txn_set_range(bitmap->txn, 0, offset, bytes, size);
+    bitmap->has_changed = true;
+    return status == BLITZDB_OK ? look(bitmap) : status;
+}
+
+blitzdb_status bzs_bitmap_open(blitzdb_txn *txn, size_t size_min, struct bzs_bitmap *bitmap_out) {
+    *bitmap_out = (struct bzs_bitmap){.txn = txn};
+    blitzdb_status status = look(bitmap_out);
+    if (status != BLITZDB_OK || bitmap_out->size >= size_min)
+        return status;
+    return write_bytes(bitmap_out, size_min - 1, "", 1);
+}
+
+blitzdb_status bzs_bitmap_write(struct bzs_bitmap *bitmap, uint64_t at, struct bzs_bits_type type,
+                                int64_t value) {
+    uint8_t bytes[1 + sizeof(value)];
+    size_t offset = (size_t)(at / 8), size = (size_t)(at % 8 + type.width + 7) / 8;
+    memcpy(bytes, bitmap->data + offset, size);
+    bzs_bits_write(bytes, at % 8, type, value);
+    return memcmp(bytes, bitmap->data + offset, size) == 0 ? BLITZDB_OK
+                                                           : write_bytes(bitmap, offset, bytes, size);
 }
 
 /** One bit being set. */
@@ -66,9 +73,9 @@ static blitzdb_status stage_bit(blitzdb_txn *txn, struct bit_change *change) {
     if (status != BLITZDB_OK)
         return status;
     change->before = bzs_bits_get(bitmap.data, change->offset);
-    bzs_bits_write(bitmap.data, change->offset, (struct bzs_bits_type){1, false}, change->bit);
-    change->changes = change->before != change->bit || bitmap.size != bitmap.size_before;
-    return bzs_bitmap_close(txn, &bitmap, change->changes);
+    status = bzs_bitmap_write(&bitmap, change->offset, (struct bzs_bits_type){1, false}, change->bit);
+    change->changes = bitmap.has_changed;
+    return status;
 }
 
 static void run_setbit(struct bzs_call *call) {

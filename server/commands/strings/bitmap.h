@@ -6,13 +6,14 @@
 #define BLITZDB_SERVER_COMMAND_BITMAP_H
 
 #include "commands/data.h"
+#include "commands/strings/bits.h"
 
-/** A copy of a value, long enough for the bits to be written. */
+/** The value of a transaction's first key, while bits are written to it. */
 struct bzs_bitmap {
-    uint8_t *data;
+    blitzdb_txn *txn;
+    const uint8_t *data; /**< borrowed until the next write */
     size_t size;
-    size_t size_before; /**< of the value; 0: there was none */
-    int64_t expire_at_ms;
+    bool has_changed;
 };
 
 /**
@@ -21,10 +22,11 @@ struct bzs_bitmap {
  */
 bool bzs_bitmap_offset(struct bzs_call *call, struct bzs_slice text, unsigned multiple, uint64_t *offset_out);
 
-/** Copies the value of a transaction's first key, with zeros behind it up to `size_min` bytes. NO_MEMORY. */
+/** Shows the value, after extending it with zeros to at least `size_min` bytes, which is not 0. */
 blitzdb_status bzs_bitmap_open(blitzdb_txn *txn, size_t size_min, struct bzs_bitmap *bitmap_out);
 
-/** Stages the copy, unless it is what the value was, and releases it. */
-blitzdb_status bzs_bitmap_close(blitzdb_txn *txn, struct bzs_bitmap *bitmap, bool has_changed);
+/** Stages an integer that lies within the value, unless the value has these bits already. */
+blitzdb_status bzs_bitmap_write(struct bzs_bitmap *bitmap, uint64_t at, struct bzs_bits_type type,
+                                int64_t value);
 
 #endif

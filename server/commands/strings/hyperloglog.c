@@ -66,12 +66,49 @@ static bool read_locked(struct reading *reading, blitzdb_txn *txn, size_t index)
     return false;
 }
 
+/** Returns the first position from `at` on at which two rows of bytes differ, or `end`. */
+static size_t find_difference(const uint8_t *one, const uint8_t *other, size_t at, size_t end) {
+    for (size_t step = 1024; step > 0; step /= 32)
+        while (at + step <= end && memcmp(one + at, other + at, step) == 0)
+            at += step;
+    return at;
+}
+
+/** Returns where the differences that begin at `at` end. A range of its own costs more than a few equal
+ * bytes. */
+static size_t find_end_of_difference(const uint8_t *one, const uint8_t *other, size_t at, size_t end) {
+    enum { GAP_MAX = 4 };
+    size_t last = at;
+    for (; at < end && at - last <= GAP_MAX; at++)
+        last = one[at] != other[at] ? at : last;
+    return last + 1;
+}
+
+/** Stages the bytes in which a HyperLogLog differs from the value of the transaction's first key. */
+static blitzdb_status stage_differences(blitzdb_txn *txn, const struct bzs_hll *hll, int64_t expire_at_ms) {
+    const void *stored = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_txn_get(txn, 0, &stored, &size, NULL);
+    if (status != BLITZDB_OK || size > hll->size)
+        return blitzdb_txn_set(txn, 0, hll->bytes, hll->size, expire_at_ms);
+    /* An unchanged value is still written, so that WATCH notices the command. */
+    size_t at = find_difference(stored, hll->bytes, 0, size);
+    for (at = at == hll->size ? 0 : at; at < hll->size && status == BLITZDB_OK;) {
+        size_t end = at < size ? find_end_of_difference(stored, hll->bytes, at, size) : hll->size;
+        status = blitzdb_txn_set_range(txn, 0, at, hll->bytes + at, end - at);
+        if (status == BLITZDB_OK)
+            status = blitzdb_txn_get(txn, 0, &stored, &size, NULL);
+        at = status == BLITZDB_OK ? find_difference(stored, hll->bytes, end, size) : end;
+    }
+    return status;
+}
+
 /** Ends a transaction whose first key was read last; false: the error reply has been written. */
 static bool write_back(const struct reading *reading, blitzdb_txn *txn, bool has_changed) {
     blitzdb_status status = BLITZDB_OK;
 
     if (has_changed)
-        status = blitzdb_txn_set(txn, 0, reading->hll.bytes, reading->hll.size, reading->expire_at_ms);
+        status = stage_differences(txn, &reading->hll, reading->expire_at_ms);
     return bzs_data_succeeded(reading->call, bzs_data_end(txn, status));
 }
 
@@ -137,7 +174,7 @@ static void keep_estimate(struct bzs_call *call, struct bzs_hll *hll, int64_t es
         return;
     }
     bzs_hll_remember(hll, estimate);
-    if (bzs_data_end(txn, blitzdb_txn_set(txn, 0, hll->bytes, size, expire_at_ms)) == BLITZDB_OK)
+    if (bzs_data_end(txn, stage_differences(txn, hll, expire_at_ms)) == BLITZDB_OK)
         bzs_call_changed(call, 0, "", call->argv[1]); /* for caches; there is no event */
 }
 

@@ -2,11 +2,9 @@
  * @file
  * @brief APPEND, STRLEN, GETRANGE and SETRANGE: commands on a part of a value.
  */
-#include "commands/strings/bitmap.h"
+#include "commands/data.h"
 #include "engine/shared.h"
 #include "session/changes.h"
-
-#include <string.h>
 
 /** View callback that keeps the size of the value, 0 if there is none. */
 static void keep_size(void *user, const blitzdb_view_entry *entry) {
@@ -83,26 +81,14 @@ static void run_getrange(struct bzs_call *call) {
         bzs_data_view_string(call, reply_range, &range);
 }
 
-/** Writes the patch over a copy of the value and stages that. */
-static blitzdb_status stage_patch(blitzdb_txn *txn, size_t offset, struct bzs_slice patch, size_t *size_out) {
-    struct bzs_bitmap copy;
-    blitzdb_status status = bzs_bitmap_open(txn, offset + patch.size, &copy);
-    if (status != BLITZDB_OK)
-        return status;
-    memcpy(copy.data + offset, patch.data, patch.size);
-    *size_out = copy.size;
-    return bzs_bitmap_close(txn, &copy, true);
-}
-
 /** Overwrites a part of the value with a patch that is not empty. */
 static void patch_value(struct bzs_call *call, size_t offset, struct bzs_slice patch) {
-    blitzdb_txn *txn = NULL;
+    const struct bzs_slice key = call->argv[1];
     size_t size = 0;
 
-    if (!bzs_data_begin(call, 1, &txn))
-        return;
-    if (bzs_data_succeeded(call, bzs_data_end(txn, stage_patch(txn, offset, patch, &size)))) {
-        bzs_call_changed(call, BZS_EVENTS_STRING, "setrange", call->argv[1]);
+    if (bzs_data_succeeded(
+            call, blitzdb_set_range(call->db, key.data, key.size, offset, patch.data, patch.size, &size))) {
+        bzs_call_changed(call, BZS_EVENTS_STRING, "setrange", key);
         bzs_reply_integer(call->reply, (int64_t)size);
     }
 }
@@ -138,7 +124,7 @@ const struct bzs_command bzs_commands_range[] = {
      .group = BZS_GROUP_STRING,
      .since = "2.0.0",
      .summary = "Appends bytes to a value; an absent key counts as empty.",
-     .complexity = "O(N) for N bytes of the new value",
+     .complexity = "O(N) for N bytes appended",
      .arguments = "key:key value"},
     {.name = "strlen",
      .handler = run_strlen,
@@ -178,7 +164,7 @@ const struct bzs_command bzs_commands_range[] = {
      .group = BZS_GROUP_STRING,
      .since = "2.2.0",
      .summary = "Overwrites a part of a value, filling a gap with zero bytes.",
-     .complexity = "O(N) for N bytes of the longer value",
+     .complexity = "O(N) for N bytes written",
      .arguments = "key:key offset:integer value"},
     {.name = NULL},
 };

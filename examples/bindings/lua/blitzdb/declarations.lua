@@ -66,6 +66,10 @@ blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key
     double *result_out);
 blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, const void *data,
     size_t data_size, size_t *value_size_out);
+blitzdb_status blitzdb_get_range(blitzdb *db, const void *key, size_t key_size, size_t offset, void *buffer,
+    size_t buffer_size, size_t *size_out);
+blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size, size_t offset, const void *data,
+    size_t data_size, size_t *value_size_out);
 blitzdb_status blitzdb_expire(blitzdb *db, const void *key, size_t key_size, int64_t ttl_ms);
 blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
     unsigned flags);
@@ -82,6 +86,8 @@ blitzdb_status blitzdb_batch_del(blitzdb_batch *batch, const void *key, size_t k
 blitzdb_status blitzdb_batch_increment(blitzdb_batch *batch, const void *key, size_t key_size, int64_t delta);
 blitzdb_status blitzdb_batch_append(blitzdb_batch *batch, const void *key, size_t key_size, const void *data,
     size_t data_size);
+blitzdb_status blitzdb_batch_set_range(blitzdb_batch *batch, const void *key, size_t key_size, size_t offset,
+    const void *data, size_t data_size);
 blitzdb_status blitzdb_batch_expire_at(blitzdb_batch *batch, const void *key, size_t key_size,
     int64_t expire_at_ms);
 blitzdb_status blitzdb_batch_check_present(blitzdb_batch *batch, const void *key, size_t key_size);
@@ -97,6 +103,8 @@ blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **valu
     int64_t *expire_at_ms_out);
 blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, size_t index, const void *value, size_t value_size,
     int64_t expire_at_ms);
+blitzdb_status blitzdb_txn_set_range(blitzdb_txn *txn, size_t index, size_t offset, const void *data,
+    size_t data_size);
 blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index);
 blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability);
 void blitzdb_txn_abort(blitzdb_txn *txn);

@@ -249,6 +249,22 @@ class Database(Queries, MutableMapping[bytes, bytes]):
         self._do(self._lib.append, key, len(key), data, len(data), byref(size))
         return size.value
 
+    def set_range(self, key: Bytes, offset: int, data: Bytes) -> int:
+        """Writes into a value at an offset, fills a gap with zeros, and returns the new size."""
+        key, data = to_bytes(key), to_bytes(data)
+        size = ctypes.c_size_t()
+        self._do(self._lib.set_range, key, len(key), in_bits(offset, 32), data, len(data), byref(size))
+        return size.value
+
+    def get_range(self, key: Bytes, offset: int, size: int) -> bytes | None:
+        """Returns at most `size` bytes of a value from an offset on, or None if there is no such key."""
+        key = to_bytes(key)
+        part = ctypes.create_string_buffer(min(in_bits(size, 32), 1 << 29))
+        copied = ctypes.c_size_t()
+        if not self._found(self._lib.get_range, key, len(key), in_bits(offset, 32), part, len(part), byref(copied)):
+            return None
+        return ctypes.string_at(part, copied.value)
+
     def copy(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
         """Copies a key of any type with its expiry; False if it is absent, or `to` is there and not to be replaced."""
         return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace))

@@ -70,6 +70,10 @@ class Batch(Place):
         key, data = to_bytes(key), to_bytes(data)
         self._change("batch_append", key, len(key), data, len(data))
 
+    def set_range(self, key: Bytes, offset: int, data: Bytes) -> None:
+        key, data = to_bytes(key), to_bytes(data)
+        self._change("batch_set_range", key, len(key), in_bits(offset, 32), data, len(data))
+
     def expire_at(self, key: Bytes, expire_at_ms: int) -> None:
         """Lets a key end at a Unix time, 0: never; an absent key fails the batch."""
         key = to_bytes(key)
@@ -226,6 +230,10 @@ class Transaction(_Step, Place):
     def set(self, key: Bytes, value: Bytes, expire_at_ms: int = 0) -> None:
         value = to_bytes(value)
         self._do(self._db._lib.txn_set, key, value, len(value), in_bits(expire_at_ms))
+
+    def set_range(self, key: Bytes, offset: int, data: Bytes) -> None:
+        data = to_bytes(data)
+        self._do(self._db._lib.txn_set_range, key, in_bits(offset, 32), data, len(data))
 
     def __setitem__(self, key: Bytes, value: Bytes) -> None:
         self.set(key, value)

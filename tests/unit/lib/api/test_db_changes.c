@@ -290,7 +290,7 @@ Test(db_changes, damaged_bytes) {
     void *value;
     OK(blitzdb_attachment_get(copy, "a", &value, &size));
     blitzdb_free(copy, value);
-    tape[8] = 7;
+    tape[8] = 8;
     IS(deliver(NULL, tape, taped), VERSION);
 }
 

@@ -170,12 +170,12 @@ Test(wal_segment, refuses_another_database) {
 Test(wal_segment, refuses_a_newer_version) {
     struct small_log log;
     small_log_init(&log);
-    bzd_put_u32(log.file.bytes + 8, 7);
+    bzd_put_u32(log.file.bytes + 8, 8);
 
     struct log_seen seen;
     struct bzd_wal_tail tail;
     cr_assert_eq(small_log_read(&log, log.file.bytes, log.file.size, &seen, &tail), BLITZDB_VERSION);
-    cr_assert_not_null(strstr(log.fixture.error.text, "version 7"));
+    cr_assert_not_null(strstr(log.fixture.error.text, "version 8"));
     fixture_deinit(&log.fixture);
 }
 

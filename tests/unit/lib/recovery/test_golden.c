@@ -134,6 +134,7 @@ Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
     cr_assert_geq(check_version("v2"), 4);
     cr_assert_geq(check_version("v4"), 2);
+    cr_assert_geq(check_version("v7"), 2);
 }
 
 /** The newest format among the segments and snapshots of a directory. */
@@ -203,6 +204,29 @@ Test(golden, streams_need_format_4) {
     tmpdir_remove(&work);
 }
 
+/* The same for format 7 and a write that leaves most of a string alone. No snapshot needs that format. */
+Test(golden, partial_writes_need_format_7) {
+    struct operation aborted = operation_range("large", 100, "x");
+    struct tmpdir work;
+    char path[PATH_ROOM / 2], saved[PATH_ROOM / 2];
+    aborted.kind = OPERATION_ABORTED_TXN;
+    tmpdir_create(&work);
+    tmpdir_join(&work, "db", path, sizeof path);
+    tmpdir_join(&work, "saved", saved, sizeof saved);
+    copy_directory(BLITZDB_GOLDEN "/v1/snapshot_and_log", path);
+
+    cr_assert_eq(format_after(path, operation_sized(operation_single(STEP_APPEND, 0, "large", "x"), 5000)),
+                 1);
+    cr_assert_eq(format_after(path, operation_single(STEP_APPEND, 0, "large", "")), 1);
+    cr_assert_eq(format_after(path, operation_range("short", 8, "x")), 1);
+    cr_assert_eq(format_after(path, operation_between(STEP_RENAME, "short", "other")), 1);
+    cr_assert_eq(format_after(path, aborted), 1);
+    cr_assert_eq(format_after(path, operation_range("large", 100, "x")), 7);
+    cr_assert_eq(blitzdb_salvage(path, saved, NULL, NULL), BLITZDB_OK);
+    cr_assert_eq(format_of(saved), 1);
+    tmpdir_remove(&work);
+}
+
 /** Makes a file of a copy one of a later version and opens it: refused, with the file's name, unchanged. */
 static void expect_too_new(const char *name, size_t offset, uint8_t byte) {
     static uint8_t before[FILE_MAX];
@@ -235,6 +259,6 @@ static void expect_too_new(const char *name, size_t offset, uint8_t byte) {
 /* The version is looked at before anything else that may have changed with it, in each of the formats. */
 Test(golden, later_versions_are_refused) {
     expect_too_new("MANIFEST", strlen("blitzdb manifest "), '2');
-    expect_too_new("log-0000000000000000", 8, 7);
+    expect_too_new("log-0000000000000000", 8, 8);
     expect_too_new("snapshot-0000000000000001", 8, 7);
 }

@@ -49,22 +49,3 @@ Test(string, increment_double) {
     cr_assert_eq(bzd_string_increment_double(&large, 1e308, &value, &sum), BLITZDB_OUT_OF_RANGE);
     cr_assert_eq(bzd_string_increment_double(&word, 1, &value, &sum), BLITZDB_NOT_A_NUMBER);
 }
-
-/* Bytes go behind a value, and behind nothing; one that would be too large is refused before it is made. */
-Test(string, append) {
-    const blitzdb_env *env = blitzdb_env_default();
-    struct bzd_slice before = text("ab");
-    struct bzd_slice huge = {before.data, BLITZDB_SIZE_MAX - 1};
-    struct bzd_buffer value;
-    bzd_buffer_init(&value, env);
-
-    cr_assert_eq(bzd_string_append(&huge, text("cd"), &value), BLITZDB_TOO_LARGE);
-    cr_assert_eq(bzd_string_append(&before, text("cd"), &value), BLITZDB_OK);
-    cr_assert_eq(value.size, 4);
-    cr_assert_arr_eq(value.data, "abcd", 4);
-
-    bzd_buffer_clear(&value, 0);
-    cr_assert_eq(bzd_string_append(NULL, text("cd"), &value), BLITZDB_OK);
-    cr_assert_eq(value.size, 2);
-    bzd_buffer_deinit(&value);
-}

@@ -226,9 +226,9 @@ Test(member_files, damaged_image) {
 Test(member_files, newer_format) {
     store_example();
     for (int file = BALLOT; file <= IMAGE; file++) {
-        flip(file, 8, 3);
+        flip(file, 8, 5);
         cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
-        flip(file, 8, 3);
+        flip(file, 8, 5);
     }
 }
 

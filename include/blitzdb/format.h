@@ -1,0 +1,60 @@
+/**
+ * @file
+ * @brief Which format of the log a database writes, for as long as programs of an older version must read it.
+ *
+ * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
+ * limited to format 4 gives the same results, but logs a whole value for each of these writes.
+ */
+#ifndef BLITZDB_FORMAT_H
+#define BLITZDB_FORMAT_H
+
+#include <stdint.h>
+
+#include <blitzdb/types.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The formats to which a database can be limited. */
+enum blitzdb_format {
+    BLITZDB_FORMAT_WHOLE_VALUES = 4,   /**< the newest format that version 0.1.1 reads */
+    BLITZDB_FORMAT_PARTIAL_WRITES = 7, /**< since version 0.1.2 */
+};
+
+/**
+ * @brief Sets the newest format that the database may log from now on.
+ *
+ * The limit is not stored. A database starts with ::BLITZDB_FORMAT_PARTIAL_WRITES. One that was opened with
+ * ::BLITZDB_OPEN_AGREED starts with ::BLITZDB_FORMAT_WHOLE_VALUES, because its peers may be older.
+ * The limit does not affect what the database reads, or applies as a replica.
+ *
+ * @param[in] db handle; not that of a section.
+ * @param[in] format a ::blitzdb_format.
+ * @retval BLITZDB_OK the limit is set. What was logged before stays as it is: see blitzdb_format_used().
+ * @common_call
+ * @any_thread
+ * @par Complexity
+ * constant, once it has the lock of every shard.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_format_limit(blitzdb *db, uint32_t format);
+
+/**
+ * @brief Returns the newest format that a write has needed since the database was opened.
+ *
+ * An agreed database starts anew each time that it stops leading.
+ *
+ * @param[in] db handle.
+ * @return 1, 2, 4 or 7; 0 if the handle is not valid.
+ * @any_thread
+ * @constant_time
+ * @since 0.1.2
+ */
+BLITZDB_API uint32_t blitzdb_format_used(blitzdb *db);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,120 @@
+/**
+ * @file
+ * @brief Reads and writes a part of a string.
+ *
+ * These calls, and blitzdb_append(), cost time, memory and log bytes in proportion to the part, however large
+ * the string is. A write copies a large string once if another key shares it after blitzdb_copy(), if
+ * blitzdb_get_pinned() holds it, or if it outgrows its spare room. A string that an index covers is copied by
+ * every write. The log gets only the changed bytes in all these cases; see format.h.
+ */
+#ifndef BLITZDB_STRING_RANGE_H
+#define BLITZDB_STRING_RANGE_H
+
+#include <stddef.h>
+
+#include <blitzdb/batch.h>
+#include <blitzdb/transaction.h>
+#include <blitzdb/types.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/**
+ * @brief Copies a part of a string into a buffer.
+ *
+ * @param[in] db handle.
+ * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
+ * @param[in] offset of the first byte to read.
+ * @param[out] buffer,buffer_size receives at most `buffer_size` bytes; NULL only with 0.
+ * @param[out] size_out the bytes copied: fewer than `buffer_size`, or 0, if the string ends earlier.
+ * @retval BLITZDB_OK copied.
+ * @retval BLITZDB_NOT_FOUND no such key.
+ * @common_type
+ * @common_key
+ * @any_thread
+ * @par Complexity
+ * O(key_size + bytes copied).
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_range(blitzdb *db, const void *key, size_t key_size,
+                                                               size_t offset, void *buffer,
+                                                               size_t buffer_size, size_t *size_out);
+
+/**
+ * @brief Writes bytes into a string at an offset, and keeps its expiry.
+ *
+ * An absent key counts as an empty string. A gap between the end of the string and the offset is filled with
+ * zero bytes. Writing no bytes changes nothing and creates no key.
+ *
+ * @param[in] db handle.
+ * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
+ * @param[in] offset of the first byte to write. If the bytes would end beyond 512 MiB, the call returns
+ * ::BLITZDB_TOO_LARGE and changes nothing.
+ * @param[in] data,data_size the bytes; copied; NULL only with 0.
+ * @param[out] value_size_out the size of the string afterwards; may be NULL.
+ * @retval BLITZDB_OK written.
+ * @common_type
+ * @common_growth
+ * @any_thread
+ * @par Durability
+ * that of the handle.
+ * @par Complexity
+ * O(key_size + data_size + gap), amortized.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size,
+                                                               size_t offset, const void *data,
+                                                               size_t data_size, size_t *value_size_out);
+
+/**
+ * @brief Does blitzdb_set_range() in a transaction. An abort restores the bytes.
+ *
+ * What blitzdb_txn_get() has shown of this key may be passed as `data`, and is not valid after the call.
+ *
+ * @param[in] txn the transaction.
+ * @param[in] index which of its keys.
+ * @param[in] offset of the first byte to write.
+ * @param[in] data,data_size the bytes; copied; NULL only with 0.
+ * @retval BLITZDB_OK staged.
+ * @retval BLITZDB_TOO_LARGE the bytes would end beyond 512 MiB; nothing was staged.
+ * @retval BLITZDB_MEMORY_LIMIT the string would outgrow the memory limit; nothing was staged.
+ * @common_type
+ * @common_txn
+ * @par Threads
+ * that of the transaction.
+ * @par Durability
+ * none yet: blitzdb_txn_commit() logs it.
+ * @par Complexity
+ * O(data_size + gap), amortized.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set_range(blitzdb_txn *txn, size_t index,
+                                                                   size_t offset, const void *data,
+                                                                   size_t data_size);
+
+/**
+ * @brief Adds a blitzdb_set_range() to a batch. A key that holds no string rolls the batch back.
+ *
+ * @param[in] batch the batch.
+ * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
+ * @param[in] offset of the first byte to write. If the bytes would end beyond 512 MiB, the call returns
+ * ::BLITZDB_TOO_LARGE and adds nothing.
+ * @param[in] data,data_size the bytes; copied; NULL only with 0.
+ * @retval BLITZDB_OK added.
+ * @common_added
+ * @par Threads
+ * that of the batch.
+ * @par Complexity
+ * O(key_size + data_size).
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_set_range(blitzdb_batch *batch, const void *key,
+                                                                     size_t key_size, size_t offset,
+                                                                     const void *data, size_t data_size);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,99 @@
+#include "types/string_blob.h"
+
+#include "base/alloc.h"
+#include "base/invariant.h"
+
+void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch) {
+    if (patch.offset > size)
+        memset(string + size, 0, patch.offset - size);
+    memmove(string + patch.offset, patch.bytes.data, patch.bytes.size);
+}
+
+static bzd_ref ref_of(const struct bzd_string_blob *blob) {
+    return bzd_load_u64(blob->ref);
+}
+
+static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string_blob *blob) {
+    return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
+}
+
+struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value,
+                                               size_t capacity) {
+    struct bzd_string_blob *blob;
+    struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
+    BZD_ASSERT(value.size <= capacity);
+    if (!bzd_heap_take_spare(home.heap, &block) &&
+        bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
+        return NULL;
+    blob = bzd_heap_at(home.heap, block.ref);
+    blob->head = (struct bzd_head){.owners = 1};
+    blob->size = (uint32_t)value.size;
+    blob->capacity = (uint32_t)(block.size - sizeof *blob);
+    (void)bzd_put_u64(blob->ref, block.ref);
+    if (value.size > 0)
+        memcpy(blob->bytes, value.data, value.size);
+    return blob;
+}
+
+void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob) {
+    if (atomic_fetch_sub_explicit(&blob->head.owners, 1, memory_order_acq_rel) == 1)
+        bzd_heap_free(heap, ref_of(blob), bzd_string_blob_bytes(blob));
+}
+
+void bzd_string_blob_recycle(struct bzd_heap *heap, struct bzd_string_blob *blob) {
+    if (bzd_string_blob_is_private(heap, blob, 1))
+        bzd_heap_keep_spare(heap,
+                            (struct bzd_spare){.ref = ref_of(blob), .size = bzd_string_blob_bytes(blob)});
+    else
+        bzd_string_blob_release(heap, blob);
+}
+
+bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners) {
+    return atomic_load_explicit(&blob->head.owners, memory_order_acquire) == owners &&
+           !bzd_arena_is_pinned(arena_of(heap, blob), bzd_heap_in_arena(ref_of(blob)),
+                                bzd_string_blob_bytes(blob));
+}
+
+void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch) {
+    BZD_ASSERT(bzd_patch_end(patch) <= blob->capacity);
+    bzd_patch_write(blob->bytes, blob->size, patch);
+    blob->size = (uint32_t)bzd_patched_size(blob->size, patch);
+}
+
+struct bzd_region *bzd_string_blob_pin(struct bzd_heap *heap, const struct bzd_string_blob *blob,
+                                       struct bzd_arena **arena_out) {
+    *arena_out = arena_of(heap, blob);
+    return bzd_arena_pin(*arena_out, bzd_heap_in_arena(ref_of(blob)), bzd_string_blob_bytes(blob));
+}
+
+bool bzd_string_blob_should_move(struct bzd_heap *heap, const struct bzd_string_blob *blob) {
+    return !bzd_head_is_shared(&blob->head) &&
+           bzd_arena_should_move(arena_of(heap, blob), bzd_heap_in_arena(ref_of(blob)),
+                                 bzd_string_blob_bytes(blob));
+}
+
+blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env, struct bzd_string_blob *blob,
+                             struct bzd_patch patch) {
+    size_t begin = patch.offset < blob->size ? patch.offset : blob->size;
+    size_t end = bzd_patch_end(patch) < blob->size ? bzd_patch_end(patch) : blob->size;
+    struct bzd_undo *undo = bzd_alloc(env, sizeof *undo + (end - begin));
+    if (undo == NULL)
+        return BLITZDB_NO_MEMORY;
+    *undo = (struct bzd_undo){*log, blob, blob->size, (uint32_t)begin, (uint32_t)(end - begin)};
+    memcpy(undo->bytes, blob->bytes + begin, end - begin);
+    *log = undo;
+    return BLITZDB_OK;
+}
+
+void bzd_undo_apply(const struct bzd_undo *undo, struct bzd_string_blob *blob) {
+    memcpy(blob->bytes + undo->offset, undo->bytes, undo->size);
+    blob->size = undo->blob_size;
+}
+
+void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env) {
+    while (*log != NULL) {
+        struct bzd_undo *undo = *log;
+        *log = undo->next;
+        bzd_free(env, undo);
+    }
+}

@@ -1,0 +1,91 @@
+/**
+ * @file
+ * @brief The bytes of a large string: a reference-counted block of the heap, which entries point to.
+ *
+ * Changing the expiry or the key of a large string makes a new entry that shares the blob. The bytes are
+ * changed in place only under the write lock of the one key that owns the blob, and never while a reader has
+ * pinned it. Any other writer makes a copy first (copy-on-write).
+ */
+#ifndef BZD_STRING_BLOB_H
+#define BZD_STRING_BLOB_H
+
+#include "pages/page.h"
+
+/** A longer string is stored in a blob. */
+enum { BZD_INLINE_STRING_MAX = 4096 };
+
+struct bzd_string_blob {
+    struct bzd_head head;
+    uint32_t size;
+    uint32_t capacity;
+    uint8_t ref[8]; /**< of this block, as bytes because blocks are aligned to 4 only */
+    uint8_t bytes[];
+};
+
+/** Bytes that are written into a string. */
+struct bzd_patch {
+    size_t offset;
+    struct bzd_slice bytes;
+};
+
+static inline size_t bzd_patch_end(struct bzd_patch patch) {
+    return patch.offset + patch.bytes.size;
+}
+
+/** Returns the size that a string of `size` bytes has after a patch. */
+static inline size_t bzd_patched_size(size_t size, struct bzd_patch patch) {
+    return bzd_patch_end(patch) > size ? bzd_patch_end(patch) : size;
+}
+
+/** Patches a string of `size` bytes that has room for it. The patch may overlap the string. */
+void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
+
+/** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
+struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value, size_t capacity);
+
+static inline void bzd_string_blob_retain(struct bzd_string_blob *blob) {
+    atomic_fetch_add_explicit(&blob->head.owners, 1, memory_order_relaxed);
+}
+
+void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob);
+/** Releases a blob that another one has replaced. Its memory may be kept for the next replacement. */
+void bzd_string_blob_recycle(struct bzd_heap *heap, struct bzd_string_blob *blob);
+
+static inline struct bzd_slice bzd_string_blob_value(const struct bzd_string_blob *blob) {
+    return bzd_slice_of(blob->bytes, blob->size);
+}
+
+/** Returns the memory that a blob takes. NULL is allowed. */
+static inline size_t bzd_string_blob_bytes(const struct bzd_string_blob *blob) {
+    return blob != NULL ? sizeof *blob + blob->capacity : 0;
+}
+
+/** Returns true if the blob has exactly the `owners` that the caller knows of, and is not pinned. */
+bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners);
+/** Patches a private blob that has the capacity for it. */
+void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch);
+
+/** Pins the blob as bzd_arena_pin() does, and returns the arena that unpins it in `arena_out`. */
+struct bzd_region *bzd_string_blob_pin(struct bzd_heap *heap, const struct bzd_string_blob *blob,
+                                       struct bzd_arena **arena_out);
+/** Returns true if moving the blob helps its arena to give memory back. */
+bool bzd_string_blob_should_move(struct bzd_heap *heap, const struct bzd_string_blob *blob);
+
+/** What one patch has overwritten in a blob. A list of these, newest first, is an undo log. */
+struct bzd_undo {
+    struct bzd_undo *next;
+    struct bzd_string_blob *blob; /**< borrowed */
+    uint32_t blob_size;           /**< before the patch */
+    uint32_t offset, size;
+    uint8_t bytes[];
+};
+
+/** Adds to an undo log what a patch is about to overwrite. NO_MEMORY. */
+blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env, struct bzd_string_blob *blob,
+                             struct bzd_patch patch);
+/** Reverts one patch, in the blob that it was made to or in a copy of that blob. */
+void bzd_undo_apply(const struct bzd_undo *undo, struct bzd_string_blob *blob);
+/** Empties an undo log without applying it. */
+void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env);
+
+#endif

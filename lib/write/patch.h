@@ -1,0 +1,21 @@
+/**
+ * @file
+ * @brief Stages a write to a part of a string, and a copy of a string, at a cost that ignores its size.
+ *
+ * A large string is patched in place, which nobody sees because the transaction holds the write lock. The
+ * transaction keeps the overwritten bytes in an undo log for its abort, and so does a tentative section for
+ * its rollback. A string that is small, shared, pinned, indexed or out of room is copied first.
+ */
+#ifndef BZD_PATCH_H
+#define BZD_PATCH_H
+
+#include "write/txn.h"
+
+/** Stages a patch that is not empty; an absent key counts as an empty string. WRONG_TYPE, TOO_LARGE,
+ * MEMORY_LIMIT and NO_MEMORY stage nothing. */
+blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch);
+
+/** Stages the string and the expiry of `from`, which the transaction has not changed, under another key. */
+blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_draft *from, struct bzd_draft *to);
+
+#endif

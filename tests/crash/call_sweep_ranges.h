@@ -1,0 +1,30 @@
+/**
+ * @file
+ * @brief The calls on a part of a string that call_sweep.c sweeps.
+ */
+#ifndef BLITZDB_TESTS_CALL_SWEEP_RANGES_H
+#define BLITZDB_TESTS_CALL_SWEEP_RANGES_H
+
+#include "call_sweep_collections.h"
+
+static blitzdb_status do_append(struct probe *probe) {
+    size_t size = 0;
+    blitzdb_status status = blitzdb_append(probe->db, "a", 1, "more", 4, &size);
+    return size == (status == BLITZDB_OK ? 9 : 0) ? status : BLITZDB_CORRUPT;
+}
+
+static blitzdb_status do_set_range(struct probe *probe) {
+    bool has_limit = probe->world->eviction != BLITZDB_EVICTION_NONE;
+    return blitzdb_set_range(probe->db, "a", 1, has_limit ? 1 : 5000, "more", 4, NULL);
+}
+
+static blitzdb_status do_get_range(struct probe *probe) {
+    char part[2];
+    size_t size;
+    blitzdb_status status = blitzdb_format_limit(probe->db, BLITZDB_FORMAT_PARTIAL_WRITES);
+    if (status == BLITZDB_OK && blitzdb_format_used(probe->db) == 0)
+        return BLITZDB_CORRUPT;
+    return status == BLITZDB_OK ? blitzdb_get_range(probe->db, "a", 1, 1, part, sizeof part, &size) : status;
+}
+
+#endif

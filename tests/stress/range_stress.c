@@ -1,0 +1,144 @@
+/* Threads read and write slots of one large string, by every kind of call, while others pin it, copy it, roll
+ * patches back and write snapshots. The history of the slots must be linearizable, and what the database
+ * shows in the end, it must show again when it is opened.
+ *
+ * Arguments: rounds (default 6), seed. */
+#include <inttypes.h>
+
+#include "crowd.h"
+#include "linear.h"
+#include "tmpdir.h"
+
+enum { SLOTS = 4, CALLS = 300, STRING_SIZE = 600 * 1024 };
+
+static const blitzdb_key string = {"k", 1, 0};
+static struct linear_call calls[WRITERS * CALLS];
+static _Atomic uint64_t moments;
+static _Atomic unsigned threads_started;
+
+static uint64_t next_moment(void) {
+    return atomic_fetch_add(&moments, 1);
+}
+
+static void note_read(struct linear_call *call, const void *slots) {
+    for (unsigned i = 0; i < SLOTS; i++) {
+        call->steps[i] = (struct linear_step){.kind = LINEAR_GET, .outcome = LINEAR_DONE, .key = i};
+        memcpy(&call->steps[i].result, (const char *)slots + i * sizeof(int64_t), sizeof(int64_t));
+    }
+    call->step_count = SLOTS;
+}
+
+static void read_range(struct linear_call *call, const char *key) {
+    int64_t slots[SLOTS];
+    size_t size;
+    check(blitzdb_get_range(db, key, 1, 0, slots, sizeof slots, &size), "read a range");
+    note_read(call, slots);
+}
+
+/** The bytes are looked at after others have had time to write. */
+static void read_pinned(struct linear_call *call) {
+    blitzdb_pinned *pinned;
+    const void *value;
+    size_t size;
+    check(blitzdb_get_pinned(db, "k", 1, &pinned, &value, &size), "pin");
+    call->returned = next_moment();
+    sched_yield();
+    note_read(call, value);
+    blitzdb_unpin(pinned);
+}
+
+static void read_copy(struct linear_call *call) {
+    const char key = (char)('0' + call->thread);
+    check(blitzdb_copy(db, &string, &(blitzdb_key){&key, 1, 0}, BLITZDB_COPY_REPLACE), "copy");
+    call->returned = next_moment();
+    sched_yield();
+    read_range(call, &key);
+}
+
+static const struct linear_step *add_write(struct linear_call *call, struct rng *rng) {
+    struct linear_step *step = &call->steps[call->step_count++];
+    *step = (struct linear_step){.kind = LINEAR_SET,
+                                 .outcome = LINEAR_DONE,
+                                 .key = (unsigned)rng_below(rng, SLOTS),
+                                 .argument = (int64_t)next_moment()};
+    return step;
+}
+
+static void write_range(struct linear_call *call, struct rng *rng) {
+    const struct linear_step *step = add_write(call, rng);
+    check(blitzdb_set_range(db, "k", 1, step->key * sizeof(int64_t), &step->argument, sizeof(int64_t), NULL),
+          "write");
+}
+
+/** After an abort the call reads instead, so that every call is a part of the history. */
+static void write_two(struct linear_call *call, struct rng *rng, bool aborts) {
+    blitzdb_txn *txn;
+    check(blitzdb_txn_begin(db, &string, 1, &txn), "begin");
+    for (unsigned i = 0; i < 2; i++) {
+        const struct linear_step *step = add_write(call, rng);
+        check(blitzdb_txn_set_range(txn, 0, step->key * sizeof(int64_t), &step->argument, sizeof(int64_t)),
+              "stage");
+    }
+    if (!aborts) {
+        check(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT), "commit");
+        return;
+    }
+    blitzdb_txn_abort(txn);
+    read_range(call, "k");
+}
+
+static void make_call(struct linear_call *call, struct rng *rng) {
+    uint64_t chance = rng_below(rng, 32);
+    call->invoked = next_moment();
+    if (chance == 0)
+        read_pinned(call);
+    else if (chance == 1)
+        read_copy(call);
+    else if (chance < 12)
+        read_range(call, "k");
+    else if (chance < 22)
+        write_range(call, rng);
+    else
+        write_two(call, rng, chance < 26);
+    if (call->returned == 0)
+        call->returned = next_moment();
+}
+
+static void *work(void *rng) {
+    const unsigned thread = atomic_fetch_add(&threads_started, 1) % WRITERS;
+    for (unsigned i = 0; i < CALLS; i++) {
+        struct linear_call *call = &calls[thread * CALLS + i];
+        *call = (struct linear_call){.thread = thread};
+        make_call(call, rng);
+        pass_time();
+        check(blitzdb_append(db, "k", 1, &thread, sizeof thread, NULL), "append");
+        if (thread == 0 && i == CALLS / 2)
+            check(blitzdb_snapshot(db, NULL), "snapshot");
+    }
+    return NULL;
+}
+
+int main(int argc, char **argv) {
+    uint64_t rounds = argc > 1 ? strtoull(argv[1], NULL, 10) : 6;
+    struct rng seeds = {rng_seed(argc > 2 ? argv[2] : NULL)};
+    struct tmpdir dir;
+    char path[TMPDIR_PATH_MAX];
+    printf("seed %" PRIu64 "\n", seeds.state);
+    tmpdir_create(&dir);
+    tmpdir_join(&dir, "db", path, sizeof path);
+    open_database(path, 0);
+    for (uint64_t round = 0; round < rounds; round++) {
+        const struct linear_history history = {calls, sizeof calls / sizeof *calls, {0}};
+        struct linear_verdict verdict;
+        check(blitzdb_flush_all(db), "flush");
+        check(blitzdb_set_range(db, "k", 1, STRING_SIZE, "x", 1, NULL), "create");
+        run_writers(&seeds, work);
+        if (!linear_check(&history, &verdict))
+            linear_print(stderr, &history, verdict.stuck);
+        expect(verdict.is_linearizable, "the history is linearizable");
+        reopen_and_compare(path, 0);
+    }
+    check(blitzdb_close(db), "close");
+    tmpdir_remove(&dir);
+    return 0;
+}

@@ -1,0 +1,133 @@
+/* The records of partial writes: their bytes, and their replay over a snapshot that may have seen them. Each
+ * scenario runs at every moment of a snapshot, with a log and without; then the database is opened again. */
+#include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include "db_fixture.h"
+#include "operation.h"
+
+enum { LARGE = 5000 };
+
+static struct model model;
+static void (*scenario)(void);
+static int countdown; /* moments until the scenario runs */
+
+static void perform(struct operation operation) {
+    blitzdb_status expected = operation_apply(&model, &operation, mem_env_now_ms(disk));
+    cr_assert_eq(operation_run(db, &operation), expected);
+}
+
+/** Without a log, what is written after the snapshot's end is not kept. */
+static void pass_pause(void *user) {
+    (void)user;
+    if (db->core->logging && countdown-- == 0)
+        scenario();
+}
+
+/** The first calls are on the log, before any key was collected. */
+static void pass_file_call(void *user, enum mem_env_call call, const char *path) {
+    (void)call;
+    if (strstr(path, "snapshot-") != NULL)
+        mem_env_before_change(disk, NULL, NULL);
+    pass_pause(user);
+}
+
+/** Returns false if the snapshot has no such moment. The seed decides which shards the keys are in. */
+static bool run_at(int moment, uint64_t seed, uint32_t flags) {
+    disk = mem_env_create(seed);
+    blitzdb_options options = fixture_options();
+    options.flags = flags;
+    db = fixture_open_with(&options);
+    perform(operation_sized(operation_single(STEP_SET, 0, "a", "old "), LARGE));
+    countdown = moment;
+    mem_env_before_change(disk, pass_file_call, NULL);
+    const struct bzd_checkpoint_request request = {.pause = pass_pause};
+    cr_assert_eq(bzd_checkpoint_run(&db->core->checkpoint, &request, NULL), BLITZDB_OK);
+
+    options.flags = 0;
+    fixture_reopen(&options);
+    cr_assert(model_matches(&model, db, mem_env_now_ms(disk)), "flags %u, moment %d", flags, moment);
+    model_deinit(&model);
+    fixture_close();
+    return countdown < 0;
+}
+
+static void run_everywhere(void (*chosen)(void)) {
+    scenario = chosen;
+    mem_env_keep_mappings();
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        int moment = 0;
+        while (run_at(moment, seed, seed % 2 == 0 ? BLITZDB_OPEN_NO_LOG : 0))
+            moment++;
+        cr_assert_geq(moment, 4);
+    }
+}
+
+static void append_and_overwrite(void) {
+    perform(operation_single(STEP_APPEND, 0, "a", "first"));
+    perform(operation_range("a", LARGE + 2, "second"));
+    perform(operation_range("a", LARGE + 20, "after a gap"));
+}
+
+Test(patch_replay, an_append_is_not_made_twice) {
+    run_everywhere(append_and_overwrite);
+}
+
+static void expire_and_create(void) {
+    struct operation expire = operation_single(STEP_EXPIRE, 0, "a", "");
+    expire.steps[0].number = 10;
+    perform(expire);
+    perform(operation_range("a", 100, "soon gone"));
+    mem_env_advance_ms(disk, 20);
+    perform(operation_range("a", 200, "new"));
+}
+
+/* Expiry has no record, so the patch itself has to say that the old bytes and their deadline are gone. */
+Test(patch_replay, a_patch_after_expiry_starts_anew) {
+    run_everywhere(expire_and_create);
+}
+
+static void rename_and_copy(void) {
+    perform(operation_between(STEP_RENAME, "a", "b"));
+    perform(operation_between(STEP_COPY, "b", "c"));
+    perform(operation_range("b", 100, "only in b"));
+}
+
+Test(patch_replay, a_copy_is_of_the_source_as_it_was) {
+    run_everywhere(rename_and_copy);
+}
+
+static void change_type(void) {
+    perform(operation_range("a", 100, "string"));
+    perform(operation_elements(STEP_ADD, BLITZDB_TYPE_SET, 0, 2));
+    perform(operation_between(STEP_RENAME, "s0", "a"));
+}
+
+Test(patch_replay, a_later_collection_is_not_patched) {
+    run_everywhere(change_type);
+}
+
+static bool decodes(const char *bytes, size_t size) {
+    struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(bytes, size));
+    struct bzd_record record;
+    uint8_t again[32];
+    if (!bzd_record_decode(&cursor, &record))
+        return false;
+    cr_assert_eq(bzd_record_size(&record), size);
+    cr_assert_eq(bzd_record_encode(again, &record), again + size);
+    cr_assert_arr_eq(again, bytes, size);
+    return true;
+}
+
+Test(patch_replay, records_are_checked) {
+    static const char two_ranges[] = "\x0f\x00\x01k\x01x\x01\x02yz\xaf\x02";
+    cr_assert(decodes(two_ranges, sizeof two_ranges));
+    for (size_t size = 0; size < sizeof two_ranges; size++)
+        cr_assert_not(decodes(two_ranges, size));
+    cr_assert_not(decodes("\x0f\x00\x01k", 5), "no range");
+    cr_assert(decodes("\x10\x00\x01k\x01x\xff\xff\xff\xff\x01", 12), "ends at 512 MiB");
+    cr_assert_not(decodes("\x10\x00\x01k\x01x\x80\x80\x80\x80\x02", 12), "ends beyond 512 MiB");
+    cr_assert_not(decodes("\x11\x00\x01k\x10\x01s", 8), "a source in keyspace 16");
+    cr_assert(decodes("\x09\x00\x01h\x02\x00\x04\x46\x01x\x05", 11), "EXPIRE of a field");
+    cr_assert_not(decodes("\x09\x00\x01h\x02\x00\x05\x16\x01x\x01v", 12), "EXPIRE with a value");
+    cr_assert_not(decodes("\x09\x00\x01h\x03\x00\x03\x06\x01x", 10), "EXPIRE in a set");
+}
