@@ -91,7 +91,7 @@ class OneKey(Memory):
 
     def test_wrong_types(self):
         db = self.db
-        for wrong in ("text", 5, None, 1.5, [b"x"]):
+        for wrong in (5, None, 1.5, [b"x"]):
             for call in (
                 lambda: db.get(wrong),
                 lambda: db.set(wrong, b"v"),
@@ -104,9 +104,8 @@ class OneKey(Memory):
                 lambda: db.delete_many([wrong]),
                 lambda: db.increment(wrong),
             ):
-                self.assertRaisesRegex(TypeError, "bytes, not", call)
-        self.assertRaisesRegex(TypeError, "encode it", db.get, "text")
-        self.assertRaises(TypeError, db.update, a=b"1")
+                self.assertRaisesRegex(TypeError, "bytes or str, not", call)
+        self.assertRaises(TypeError, db.update, a=1)
         self.assertRaises(TypeError, db.increment, b"k", "5")
         self.assertRaises(OverflowError, blitzdb.open, shard_count=1 << 32)
         self.assertRaises(OverflowError, db.increment, b"k", 1 << 63)
@@ -264,7 +263,7 @@ class ManyKeys(Memory):
                 batch[b"a"] = b"1"
                 raise ZeroDivisionError
         self.assertEqual(len(self.db), 0)
-        self.assertRaises(TypeError, self.db.mset, [(b"a", b"1"), (b"b", "2")])
+        self.assertRaises(TypeError, self.db.mset, [(b"a", b"1"), (b"b", 2)])
         self.assertEqual(len(self.db), 0)
 
     def test_transaction(self):

@@ -54,7 +54,7 @@ class Hashes(Beside):
         self.assertRaises(blitzdb.NotANumberError, fields.increment, B)
         self.assertEqual(fields.mset({A: A, C: C}, only="new"), (1, 0, 0, 3))
         self.assertEqual(fields.mset({A: B, D: D}, only=Only.EXISTING), (0, 1, 0, 3))
-        self.assertRaises(TypeError, fields.update, {D: D, A: "text"})
+        self.assertRaises(TypeError, fields.update, {D: D, A: 5})
         self.assertEqual(fields, {A: B, B: b"0.5", C: C})
 
     def test_fields_expire(self):

@@ -94,7 +94,7 @@ class Queries(Memory):
         self.assertRaisesRegex(blitzdb.InvalidError, "agee", self.db.ask, "users", where("agee"))
         self.assertRaises(blitzdb.InvalidError, self.db.ask, "users", where("age", equal=None))
         self.assertRaises(blitzdb.TooLargeError, self.db.ask, "users", effort=1)
-        for test in ({"equals": 1}, {"equal": 1, "min": 1}, {"min": 1, "above": 1}, {"equal": "text"}):
+        for test in ({"equals": 1}, {"equal": 1, "min": 1}, {"min": 1, "above": 1}, {"equal": [1]}):
             self.assertRaises(TypeError, where, "age", **test)
         self.assertRaises(OverflowError, where, "age", equal=1 << 64)
         self.assertRaises(TypeError, lambda: where("age") and where("mail"))

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from . import library as lib
 from .errors import INVALID, NOT_FOUND, OK, InvalidError
-from .terms import ABSENT, Bytes, in_bits, to_bytes
+from .terms import ABSENT, Bytes, in_bits, several, to_bytes
 
 if TYPE_CHECKING:
     from .place import Place
@@ -56,7 +56,7 @@ def elements(rows: Iterable[tuple]) -> tuple[int, Any]:
 
 
 def names(items: Iterable[Bytes]) -> tuple[int, Any]:
-    return elements(map(sized, items))
+    return elements(map(sized, several(items)))
 
 
 def stretch(reverse: bool = False, offset: int = 0, limit: int | None = None, **fields: Any) -> lib.Range:

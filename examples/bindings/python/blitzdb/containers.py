@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import abc
 import ctypes
-import itertools
 import math
-from collections.abc import ItemsView, Iterable, Iterator, Mapping, MutableMapping, MutableSet, ValuesView
-from typing import Any, TypeVar, Union
+from collections.abc import ItemsView, Iterable, Iterator, MutableMapping, MutableSet, ValuesView
+from collections.abc import Set as AbstractSet
+from typing import Any, Generic, TypeVar, Union
 
 from . import library as lib
 from .collection import RANGE_FLAGS, RANGE_KINDS, TYPES, Collection, Element, Outcome, elements, names, ranks, sized
 from .collection import stretch
 from .errors import CONDITION_FAILED
-from .terms import Aggregate, Bytes, Combination, FieldResult, Only, in_bits, term, to_bytes
+from .terms import Aggregate, Bytes, Combination, FieldResult, Only, Pairs, if_text, in_bits, pairs_of, several, term
+from .terms import to_bytes
 
-V = TypeVar("V")
+V = TypeVar("V")  # a value that is returned
+W = TypeVar("W")  # a value that is accepted
 Source = Union[Collection, Bytes]  #: a collection of the same keyspace, or its key
 KEEP_EXPIRY = 16
 EXPIRE_FROM_NOW = 16
@@ -47,6 +49,10 @@ class _Items(ItemsView):
     def __iter__(self) -> Iterator[Any]:
         return map(self._mapping._item, self._mapping._walk())
 
+    def __contains__(self, item: Any) -> bool:
+        name, value = item
+        return super().__contains__((name, if_text(value)))
+
 
 class _Values(ValuesView):
     _mapping: _Map
@@ -55,10 +61,10 @@ class _Values(ValuesView):
         return (value for _, value in self._mapping.items())
 
     def __contains__(self, value: object) -> bool:
-        return value in iter(self)
+        return if_text(value) in iter(self)
 
 
-class _Map(_Named, MutableMapping[bytes, V]):
+class _Map(_Named, MutableMapping[bytes, V], Generic[V, W]):
     """What MutableMapping would make of several calls is one step here."""
 
     @abc.abstractmethod
@@ -66,12 +72,11 @@ class _Map(_Named, MutableMapping[bytes, V]):
         """What comes out."""
 
     @abc.abstractmethod
-    def _row(self, name: Bytes, value: V) -> tuple:
+    def _row(self, name: Bytes, value: W) -> tuple:
         """What goes in: the fields of a blitzdb_element but the expiry."""
 
     def _put(self, items: Any, flags: int = 0, expire_at_ms: int = 0) -> Outcome:
-        pairs = items.items() if isinstance(items, Mapping) else items
-        rows = elements((*self._row(name, value), expire_at_ms) for name, value in pairs)
+        rows = elements((*self._row(name, value), expire_at_ms) for name, value in pairs_of(items))
         return self._write("collection_add", self._TYPE, *rows, flags)
 
     def __getitem__(self, name: Bytes) -> V:
@@ -80,7 +85,7 @@ class _Map(_Named, MutableMapping[bytes, V]):
             raise KeyError(name)
         return self._item(found)[1]
 
-    def __setitem__(self, name: Bytes, value: V) -> None:
+    def __setitem__(self, name: Bytes, value: W) -> None:  # type: ignore[override]
         self._put([(name, value)])
 
     def __delitem__(self, name: Bytes) -> None:
@@ -90,7 +95,7 @@ class _Map(_Named, MutableMapping[bytes, V]):
         """Many, all of one moment; None where there is none."""
         return [None if one is None else self._item(one)[1] for one in self._find(items)]
 
-    def update(self, items: Mapping[bytes, V] | Iterable[tuple[Bytes, V]] = ()) -> None:  # type: ignore[override]
+    def update(self, items: Pairs[W] = ()) -> None:  # type: ignore[override]
         self._put(items)
 
     def items(self) -> ItemsView[bytes, V]:
@@ -103,7 +108,7 @@ class _Map(_Named, MutableMapping[bytes, V]):
         """All of it, of one moment."""
         return dict(map(self._item, self._range(None)))
 
-    def setdefault(self, name: Bytes, default: V) -> V:  # type: ignore[override]
+    def setdefault(self, name: Bytes, default: W) -> V:  # type: ignore[override]
         row = self._row(name, default)
         with self._alone() as alone:
             if row[0] not in alone:
@@ -127,7 +132,7 @@ class _Map(_Named, MutableMapping[bytes, V]):
         raise KeyError(f"{self!r} is empty")
 
 
-class Hash(_Map[bytes]):
+class Hash(_Map[bytes, Bytes]):
     """Fields with values, each of which may expire."""
 
     _TYPE = TYPES["hash"]
@@ -140,7 +145,7 @@ class Hash(_Map[bytes]):
 
     def mset(
         self,
-        items: Mapping[bytes, bytes] | Iterable[tuple[Bytes, Bytes]],
+        items: Pairs[Bytes],
         *,
         only: Only | str = Only(0),
         expire_at_ms: int = 0,
@@ -214,6 +219,13 @@ class _Members(_Named):
         return len(keys), (lib.Key * len(keys))(*keys), options
 
 
+def _encoded(operand: Any) -> Any:
+    """Returns the other operand of a set operator with its text encoded, so that "a" and b"a" are one member."""
+    if isinstance(operand, Collection) or not isinstance(operand, Iterable):
+        return operand
+    return set(map(if_text, several(operand)))
+
+
 class Set(_Members, MutableSet[bytes]):
     """Different members. Operators give a set of Python."""
 
@@ -231,7 +243,7 @@ class Set(_Members, MutableSet[bytes]):
 
     def update(self, *members: Iterable[Bytes]) -> int:
         """Gives how many of them are new."""
-        return self._write("collection_add", self._TYPE, *names(itertools.chain(*members)), 0).added
+        return self._write("collection_add", self._TYPE, *names(one for many in members for one in several(many)), 0).added
 
     def pop(self) -> bytes:
         for member in self.pop_many(1):
@@ -263,13 +275,18 @@ class Set(_Members, MutableSet[bytes]):
         return isinstance(other, Set) and self._is_beside(other) and self._place._what == "database"
 
     def __or__(self, other: Any) -> Any:
-        return self.union(other) if self._can_combine(other) else super().__or__(other)
+        return self.union(other) if self._can_combine(other) else super().__or__(_encoded(other))
 
     def __and__(self, other: Any) -> Any:
-        return self.intersection(other) if self._can_combine(other) else super().__and__(other)
+        return self.intersection(other) if self._can_combine(other) else super().__and__(_encoded(other))
 
     def __sub__(self, other: Any) -> Any:
-        return self.difference(other) if self._can_combine(other) else super().__sub__(other)
+        return self.difference(other) if self._can_combine(other) else super().__sub__(_encoded(other))
+
+    def __rsub__(self, other: Any) -> Any:
+        return AbstractSet.__rsub__(self, _encoded(other))  # type: ignore[attr-defined]
+
+    __ror__, __rand__ = __or__, __and__
 
     def __ior__(self, members: Any) -> Set:  # type: ignore[override]
         self.update(members)
@@ -280,7 +297,7 @@ class Set(_Members, MutableSet[bytes]):
         return self
 
 
-class SortedSet(_Members, _Map[float]):
+class SortedSet(_Members, _Map[float, float]):
     """Members and their scores, in the order of these, then of their bytes."""
 
     _TYPE = TYPES["sorted_set"]
@@ -297,7 +314,7 @@ class SortedSet(_Members, _Map[float]):
     def __reversed__(self) -> Iterator[bytes]:
         return (one.data for one in self._range(stretch(reverse=True)))
 
-    def mset(self, items: Mapping[bytes, float] | Iterable[tuple[Bytes, float]], *, only: Only | str = Only(0)) -> Outcome:
+    def mset(self, items: Pairs[float], *, only: Only | str = Only(0)) -> Outcome:
         """Sets each score for which `only` holds."""
         return self._put(items, term(Only, only))
 

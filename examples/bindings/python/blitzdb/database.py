@@ -7,7 +7,7 @@ import os
 import sys
 import weakref
 from array import array
-from collections.abc import Iterable, Iterator, Mapping, MutableMapping
+from collections.abc import Iterable, Iterator, MutableMapping
 from ctypes import byref
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -17,8 +17,8 @@ from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, INVALID, NOT_FOUND, OK, 
 from .library import KeyInfo, Options, ScanOptions, StatsInfo
 from .queries import Queries
 from .server import Server
-from .terms import Bytes, Condition, Durability, Eviction, address, in_bits, no_such_option, pack, set_options, term
-from .terms import to_bytes, unpack, unpack_entries
+from .terms import Bytes, Condition, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
+from .terms import set_options, term, to_bytes, unpack, unpack_entries
 
 if TYPE_CHECKING:
     from .together import Batch, Section, Transaction
@@ -33,8 +33,9 @@ COPY_REPLACE, COPY_MOVE = 1, 2
 class Database(Queries, MutableMapping[bytes, bytes]):
     """A database, or one of its keyspaces. Every method may be called from any thread.
 
-    Keys and values are bytes; bytearray and memoryview are accepted and copied, text is not. Times are integers in
-    milliseconds. What does not work raises an Error; the end of the last object closes an open database.
+    Keys and values are bytes. A str is accepted as its UTF-8, and a bytearray or memoryview is copied; results are
+    always bytes. Times are integers in milliseconds. What does not work raises an Error; the end of the last object
+    closes an open database.
     """
 
     __hash__ = object.__hash__  # a handle is itself, not its contents
@@ -334,9 +335,9 @@ class Database(Queries, MutableMapping[bytes, bytes]):
             self._leave(state)
         return unpack(values, value_sizes)
 
-    def mset(self, items: Mapping[bytes, bytes] | Iterable[tuple[Bytes, Bytes]], *, ttl_ms: int | None = None) -> None:
+    def mset(self, items: Pairs[Bytes], *, ttl_ms: int | None = None) -> None:
         """Sets many keys, all of them or none, for readers, for errors and for crashes."""
-        pairs = list(items.items() if isinstance(items, Mapping) else items)
+        pairs = pairs_of(items)
         keys, key_sizes = pack(key for key, _ in pairs)
         values, value_sizes = pack(value for _, value in pairs)
         options = byref(set_options(ttl_ms)) if ttl_ms is not None else None
@@ -345,12 +346,9 @@ class Database(Queries, MutableMapping[bytes, bytes]):
             len(key_sizes), keys, address(key_sizes), values, address(value_sizes), options,
         )
 
-    def update(self, *others: Any, **keywords: Any) -> None:  # type: ignore[override]
-        """As of dict, but all of it at once. There are no keywords, because keys are bytes."""
-        if keywords or len(others) > 1:
-            raise TypeError("update() takes one mapping, or pairs of a key and a value")
-        if others:
-            self.mset(others[0])
+    def update(self, items: Pairs[Bytes] = (), /, **keywords: Bytes) -> None:  # type: ignore[override]
+        """Works like dict.update(), but sets all keys atomically."""
+        self.mset([*pairs_of(items), *keywords.items()])
 
     def delete_many(self, keys: Iterable[Bytes]) -> None:
         """Deletes many keys at once; absent ones are no error."""
@@ -408,14 +406,14 @@ class Database(Queries, MutableMapping[bytes, bytes]):
     def values(self) -> Iterator[bytes]:  # type: ignore[override]
         return (value for _, value, _ in self.scan())
 
-    def scan(self, pattern: Bytes | str | None = None, *, keys_only: bool = False) -> Iterator[tuple[bytes, bytes, int]]:
+    def scan(self, pattern: Bytes | None = None, *, keys_only: bool = False) -> Iterator[tuple[bytes, bytes, int]]:
         """Walks over the keys: key, value, Unix time of its end in milliseconds or 0. The pattern is a glob.
 
         Keys there from the first to the last step are seen, and may be seen twice; the database may be changed
         meanwhile. Nothing is held between two steps, so a walk that is given up costs nothing. Collections are
         left out, unless `keys_only`.
         """
-        text = pattern.encode() if isinstance(pattern, str) else None if pattern is None else to_bytes(pattern)
+        text = None if pattern is None else to_bytes(pattern)
         options = ScanOptions(struct_size=ctypes.sizeof(ScanOptions), pattern=text)
         options.flags = SCAN_KEYS_ONLY if keys_only else SCAN_STRINGS_ONLY
         options.pattern_size = len(text) if text is not None else 0

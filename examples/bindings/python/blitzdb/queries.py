@@ -1,4 +1,4 @@
-"""Keys in order, indexes, and questions to these. Names are text; keys and words are bytes."""
+"""Keys in order, indexes, and questions to these. Names are text; keys and words are returned as bytes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from . import library as lib
 from .collection import TYPES, WALK_STEP, Element, gather, sized
 from .errors import CONDITION_FAILED, NOT_FOUND, OK
 from .place import Place
-from .terms import Bytes, in_bits, number_of
+from .terms import Bytes, in_bits, number_of, several, to_bytes
 
 KEY_FLAGS = {"reverse": 1, "without_low": 2, "without_high": 4, "with_values": 8}
 FIELD_KINDS = {"word": 1, "number": 2, "text": 3, "point": 4, "vector": 5}
@@ -26,7 +26,8 @@ TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 
 FILTER_FLAGS = {"above": 1, "below": 2}
 COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "least": 6, "greatest": 7, "mean": 8}
 
-Datum = Union[int, float, Bytes, array, None]
+Point = tuple[float, float]  #: longitude and latitude, in degrees
+Datum = Union[int, float, Bytes, array, Point, None]
 
 
 class Field(NamedTuple):
@@ -39,7 +40,7 @@ class Field(NamedTuple):
     unique: bool = False
     ignore_case: bool = False
     unsorted: bool = False
-    separator: bytes = b"\0"
+    separator: Bytes = b"\0"
     source: str | None = None
 
 
@@ -126,7 +127,11 @@ def _text(shown: Element) -> str:
     return shown.data.decode(errors="surrogateescape")
 
 
-def _slice(data: Bytes | array) -> lib.Slice:
+def _slice(data: Bytes | array | Point) -> lib.Slice:
+    if isinstance(data, tuple):
+        if len(data) != 2:
+            raise TypeError(f"a point is (longitude, latitude), not {data!r}; a vector is an array('f', ...)")
+        data = array("d", data)
     return lib.Slice(*sized(data.tobytes() if isinstance(data, array) else data))
 
 
@@ -149,7 +154,7 @@ def _field(name: str, it: Field) -> lib.Field:
     format = number_of(METRICS if it.kind == "vector" else FORMATS, it.format, "format") if it.format else 0
     return lib.Field(
         _name(name), number_of(FIELD_KINDS, it.kind, "kind"), format, in_bits(it.offset or 0, 32), in_bits(it.size, 32),
-        _flags(FIELD_FLAGS, **it._asdict()), ord(it.separator), _name(it.source),
+        _flags(FIELD_FLAGS, **it._asdict()), ord(to_bytes(it.separator)), _name(it.source),
     )
 
 
@@ -196,7 +201,7 @@ class Queries(Place):
         held = TYPES["hash" if all(it.offset is None for it in whole.values()) else "string"]
         index = lib.Index(
             ctypes.sizeof(lib.Index), _name(name), held, _flags(INDEX_FLAGS, replace=replace, background=background),
-            *_array(lib.Slice, map(_slice, prefixes)), *_array(lib.Field, map(_field, whole, whole.values())),
+            *_array(lib.Slice, map(_slice, several(prefixes))), *_array(lib.Field, map(_field, whole, whole.values())),
         )
         detail = lib.ErrorDetail()
         return self._is_done(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail)
@@ -217,7 +222,7 @@ class Queries(Place):
 
     def ask(
         self, index: str, where: Filter | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
-        limit: int | None = None, total: bool = False, near: Bytes | array = b"", near_field: str | None = None,
+        limit: int | None = None, total: bool = False, near: Bytes | array | Point = b"", near_field: str | None = None,
         nearest: int = 0, timeout_ms: int = 0, effort: int = 0,
     ) -> Rows:
         """Answers a blitzdb_question, as of one moment. A column may be given by the name of its field alone."""

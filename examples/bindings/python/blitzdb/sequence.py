@@ -10,7 +10,7 @@ from typing import Any, SupportsIndex, overload
 from .collection import TYPES, Collection, names, ranks, sized, stretch
 from .errors import CONDITION_FAILED, NOT_FOUND, OUT_OF_RANGE
 from .library import Range
-from .terms import Bytes, End, Only, in_bits, term, to_bytes
+from .terms import Bytes, End, Only, if_text, in_bits, several, term, to_bytes
 
 
 def _index(index: SupportsIndex) -> int:
@@ -66,7 +66,7 @@ class List(Collection, MutableSequence[bytes]):
 
     def __setitem__(self, index: int | slice, value: Any) -> None:
         if isinstance(index, slice):
-            self._replace(index, [to_bytes(one) for one in value])
+            self._replace(index, [to_bytes(one) for one in several(value)])
         elif not self._is_ok(self._try("list_set", _index(index), *sized(value)), NOT_FOUND, OUT_OF_RANGE):
             raise IndexError("list index out of range")
 
@@ -100,7 +100,13 @@ class List(Collection, MutableSequence[bytes]):
         return self[:]
 
     def index(self, item: Any, start: int = 0, stop: int = sys.maxsize) -> int:
-        return self[:].index(item, start, stop)
+        return self[:].index(if_text(item), start, stop)
+
+    def count(self, item: Any) -> int:
+        return self[:].count(if_text(item))
+
+    def __contains__(self, item: object) -> bool:
+        return if_text(item) in self[:]
 
     def append(self, item: Bytes) -> None:
         self.push([item])

@@ -8,13 +8,15 @@ import enum
 import inspect
 import struct
 from array import array
-from collections.abc import Callable, Iterable, Iterator
-from typing import Union
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, TypeVar, Union
 
 from .errors import INVALID, InvalidError
 from .library import SetOptions
 
-Bytes = Union[bytes, bytearray, memoryview]
+T = TypeVar("T")
+Bytes = Union[bytes, bytearray, memoryview, str]  #: a str stands for its UTF-8
+Pairs = Union[Mapping[Any, T], Iterable[tuple[Bytes, T]]]  #: keys or names, each with a value
 ABSENT = 0xFFFFFFFF  # the size of a value that is not there
 _HEAD = struct.Struct("=IIq")  # of an entry that a scan found: key size, value size, expiry
 
@@ -117,13 +119,36 @@ def no_such_option(call: Callable[..., object], name: str, more: Iterable[str]) 
 
 
 def to_bytes(data: Bytes) -> bytes:
-    """Bytes as they are, or a copy of something like bytes. Text is refused: its encoding is yours to choose."""
+    """Returns bytes unchanged, text as UTF-8, and a copy of a bytearray or memoryview."""
     if isinstance(data, bytes):
         return data
+    if isinstance(data, str):
+        return data.encode()
     if isinstance(data, (bytearray, memoryview)):
         return bytes(data)
-    hint = "; encode it, as in text.encode()" if isinstance(data, str) else ""
-    raise TypeError(f"keys and values are bytes, not {type(data).__name__}{hint}")
+    raise TypeError(f"keys and values are bytes or str, not {type(data).__name__}")
+
+
+def if_text(item: Any) -> Any:
+    """Encodes a str that will be compared with stored bytes. Any other object is returned unchanged."""
+    return item.encode() if isinstance(item, str) else item
+
+
+def several(items: Iterable[T]) -> Iterable[T]:
+    """Refuses a single str where a list is needed, because it would be taken for a list of its characters."""
+    if isinstance(items, str):
+        raise TypeError(f"a list is needed here, as in [{items!r:.40}], not a single str")
+    return items
+
+
+def pairs_of(items: Pairs[T]) -> list[tuple[Bytes, T]]:
+    """Returns the items of a mapping, or the given pairs as a list."""
+    if isinstance(items, Mapping):
+        return list(items.items())
+    pairs = list(items)
+    if str in map(type, pairs):
+        raise TypeError("a mapping or a list of (key, value) pairs is needed here, not a list of str")
+    return pairs
 
 
 def in_bits(number: int, bits: int = 63) -> int:
@@ -136,7 +161,7 @@ def in_bits(number: int, bits: int = 63) -> int:
 
 def pack(items: Iterable[Bytes]) -> tuple[bytes, array]:
     """The bytes of all one behind the other, and their sizes."""
-    parts = [item if type(item) is bytes else to_bytes(item) for item in items]
+    parts = [item if type(item) is bytes else to_bytes(item) for item in several(items)]
     return b"".join(parts), array("I", map(len, parts))
 
 
