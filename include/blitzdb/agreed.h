@@ -6,6 +6,8 @@
  * writes are visible at once, and durable when you say that they are agreed on. See docs/changes.md.
  *
  * These go one at a time: leading, following, clearing, proposing, and blitzdb_changes_apply().
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_AGREED_H
 #define BLITZDB_AGREED_H
@@ -26,7 +28,8 @@ extern "C" {
  * @retval BLITZDB_CONDITION_FAILED the snapshot that it takes is not complete.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
  * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * one at a time, beside readers and writers.
  * @par Complexity
@@ -46,7 +49,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_lead(blitzdb *db);
  * @retval BLITZDB_OK it follows, or did so before.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
  * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * one at a time, beside readers and writers.
  * @par Complexity
@@ -63,7 +67,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_follow(blitzdb *db);
  * @retval BLITZDB_CONDITION_FAILED it leads.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
  * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * one at a time, beside readers and writers.
  * @par Complexity
@@ -85,7 +90,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_clear(blitzdb *db);
  * @retval BLITZDB_NO_MEMORY nothing was copied or lost; try again.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
  * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * one at a time, beside readers and writers.
  * @par Complexity
@@ -103,9 +109,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_propose(blitzdb *db,
  * One behind every frame that was given out is ::BLITZDB_INVALID.
  * @retval BLITZDB_OK noted.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
- * @common_call
- * @any_thread
- * @constant_time
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_commit(blitzdb *db, uint64_t position);
@@ -126,8 +133,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_agreed_commit(blitzdb *db, 
  * @retval BLITZDB_CANCELED by `fn`, blitzdb_snapshot_cancel(), a change of role, or because it was emptied.
  * @retval BLITZDB_NO_MEMORY memory was refused.
  * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_AGREED.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the data; memory as of blitzdb_snapshot_to().
  * @since 0.1.1

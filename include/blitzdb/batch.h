@@ -2,7 +2,8 @@
  * @file
  * @brief Atomic batch: changes collected first and applied together.
  *
- * All of them are done or none, for readers, for crashes and for errors.
+ * All of them are done or none, for readers, for crashes and for errors. With blitzdb_batch_handle() of
+ * collection.h a batch takes the same writes as a database.
  */
 #ifndef BLITZDB_BATCH_H
 #define BLITZDB_BATCH_H
@@ -27,12 +28,14 @@ typedef struct blitzdb_batch blitzdb_batch;
  * @param[out] batch_out the batch.
  * @retval BLITZDB_OK created.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_batch_destroy().
  * @par Threads
  * one thread at a time per batch.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out);
@@ -43,7 +46,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_create(blitzdb *db, b
  * @param[in] batch the batch; NULL is allowed.
  * @par Threads
  * that of the batch.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_batch_destroy(blitzdb_batch *batch);
@@ -54,7 +58,8 @@ BLITZDB_API void blitzdb_batch_destroy(blitzdb_batch *batch);
  * @param[in] batch the batch; NULL is allowed.
  * @par Threads
  * that of the batch.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_batch_clear(blitzdb_batch *batch);
@@ -68,7 +73,8 @@ BLITZDB_API void blitzdb_batch_clear(blitzdb_batch *batch);
  * @retval BLITZDB_INVALID no such keyspace, or the batch is NULL; nothing was changed.
  * @par Threads
  * that of the batch.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_select(blitzdb_batch *batch, unsigned keyspace);
@@ -80,7 +86,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_select(blitzdb_batch 
  * @return changes added since it was made or cleared; 0 for NULL.
  * @par Threads
  * that of the batch.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API size_t blitzdb_batch_count(const blitzdb_batch *batch);
@@ -95,7 +102,8 @@ BLITZDB_API size_t blitzdb_batch_count(const blitzdb_batch *batch);
  * hold rolls the whole batch back.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -113,7 +121,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_set(blitzdb_batch *ba
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -130,7 +139,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_del(blitzdb_batch *ba
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] delta what to add, may be negative.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -147,7 +157,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_increment(blitzdb_bat
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] data,data_size what to append: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -166,7 +177,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_append(blitzdb_batch 
  * @param[in] expire_at_ms Unix time in milliseconds, 0: none any more; a past time deletes the key.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -182,7 +194,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_expire_at(blitzdb_bat
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -198,7 +211,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_present(blitzdb
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -220,11 +234,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_absent(blitzdb_
  * @retval BLITZDB_OK everything is done.
  * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NOT_FOUND, BLITZDB_NOT_A_NUMBER, BLITZDB_OUT_OF_RANGE as the
  * single call would; nothing was changed.
- * @common_type
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_TOO_LARGE the batch's log record would exceed 2 GiB; nothing was changed, make two of it.
- * @common_room
- * @common_log
- * @common_call
+ * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * that of the batch.
  * @par Durability

@@ -24,21 +24,7 @@
  * **Ownership.** What you pass in is copied or used during the call only. What you get is copied into your
  * memory, allocated for you (release it with blitzdb_free()), or visible only inside a callback.
  *
- * **Statuses.** Each call lists what it may answer and what to do then. What many have in common has a name:
- * - common_call: ::BLITZDB_INVALID (a NULL where none may be, an option out of range, a key that its section
- *   did not name: fix the call) and common_fork, which is ::BLITZDB_FORKED (the handle belongs to the parent
- *   process: open again).
- * - common_key: these, and ::BLITZDB_TOO_LARGE (a key above 512 MiB).
- * - common_log: ::BLITZDB_NO_MEMORY (memory, or a descriptor for a log file, was refused; nothing was
- *   changed: try again later); ::BLITZDB_NO_SPACE and ::BLITZDB_IO (the log could not be written; a write
- *   that waits for the disk, mode always, may answer this after its change became visible: whether it is
- *   durable is unknown then); ::BLITZDB_LOG_FAILED (it could not be written earlier; reads go on, writes are
- *   refused until a snapshot has put all data into new files, automatic or by blitzdb_snapshot(), or a
- *   reopen).
- * - common_room: ::BLITZDB_MEMORY_LIMIT (delete something, allow eviction or raise the limit).
- * - common_write: common_key, also for a value, and common_log. common_growth: these, and common_room.
- * - What goes into a batch, common_added, or a transaction, common_txn, meets the log only at its end,
- *   common_end.
+ * **Statuses.** Each function lists the statuses that it returns, and status.h says what to do about them.
  *
  * **Durability.** A write without an option is as durable as the database was opened for. By default, mode
  * interval, it is in the log's buffer when the call returns, and on disk within a second **if somebody does
@@ -85,6 +71,7 @@
 #include <blitzdb/agreed.h>     /* a log that several machines agree on */
 #include <blitzdb/changes.h>    /* a copy that follows a running database */
 #include <blitzdb/check.h>      /* verify and salvage a directory */
+#include <blitzdb/checksum.h>   /* CRC-32C and SipHash */
 #include <blitzdb/durability.h> /* when a write is safe, sync, pump */
 #include <blitzdb/env.h>        /* your own allocator, clock or files */
 #include <blitzdb/events.h>     /* be told of created, expired and evicted keys */

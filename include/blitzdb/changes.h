@@ -4,6 +4,8 @@
  *
  * The source, a database with a log, gives a snapshot and then its durable changes. You carry the bytes, in
  * their order, to a database that was opened with ::BLITZDB_OPEN_COPY. See docs/changes.md.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_CHANGES_H
 #define BLITZDB_CHANGES_H
@@ -40,8 +42,8 @@ typedef int (*blitzdb_changes_fn)(void *user, const void *bytes, size_t size);
  * @retval BLITZDB_CANCELED by `fn` or blitzdb_snapshot_cancel().
  * @retval BLITZDB_LOG_FAILED repair the log with blitzdb_snapshot() first.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CORRUPT it failed; the logger is told why.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * the log is synced before the last bytes are given out.
  * @par Complexity
@@ -66,8 +68,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_snapshot(blitzdb *d
  * @retval BLITZDB_CANCELED by `fn`.
  * @retval BLITZDB_LOG_FAILED the log has failed, and all that is durable was given out.
  * @retval BLITZDB_IO, BLITZDB_NO_MEMORY it failed; try again.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * it syncs nothing, and gives out nothing that a crash can lose.
  * @par Complexity
@@ -97,7 +99,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @retval BLITZDB_BUSY another thread applies or takes over; nothing was taken or dropped. Or a frame has
  * to wait for the end of blitzdb_agreed_snapshot(): this call's bytes of it, and those behind, were not
  * taken.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * one at a time. Once the snapshot is complete, readers see each batch, transaction and section whole.
  * @par Durability
@@ -114,8 +117,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_apply(blitzdb *db, 
  *
  * @param[in] db handle.
  * @return the position; 0 if it is no copy, or has no complete snapshot: what is read then means nothing.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API uint64_t blitzdb_changes_position(blitzdb *db);
@@ -130,8 +133,8 @@ BLITZDB_API uint64_t blitzdb_changes_position(blitzdb *db);
  * @retval BLITZDB_BUSY another thread applies or takes over.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CANCELED as blitzdb_snapshot(); it stays a
  * copy.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * with a directory that of blitzdb_snapshot(), otherwise constant.
  * @since 0.1.1

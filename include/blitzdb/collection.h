@@ -8,6 +8,9 @@
  *
  * Every call is atomic: one that fails has changed nothing. Several become one through the handle of a
  * section, of a transaction (blitzdb_txn_handle()) or of a batch (blitzdb_batch_handle()).
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_COLLECTION_H
 #define BLITZDB_COLLECTION_H
@@ -91,11 +94,11 @@ typedef struct blitzdb_range {
 /**
  * @brief Tells what a key holds; that does not count as a use of it.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[out] type_out a ::blitzdb_type; ::BLITZDB_TYPE_NONE if the key is absent.
  * @retval BLITZDB_OK told.
- * @common_key
- * @any_thread
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -108,7 +111,6 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_type_of(blitzdb *db, const 
  *
  * @param[in] type any number.
  * @return a static string; NULL if there is no such type.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -120,11 +122,13 @@ BLITZDB_API const char *blitzdb_type_name(uint32_t type);
  *
  * In a hash of more than 1024 fields, expired ones count until the upkeep has removed them.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[out] length_out their number; 0 if the key is absent.
  * @retval BLITZDB_OK counted.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -139,13 +143,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_length(blitzdb *
  * A long range is read from a frozen view, without a lock: writers go on. A hash or set is shown in insertion
  * order if it is compact (blitzdb_set_compact_limit()) or never had more than 128 elements or 16 KiB.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in] range which; NULL: all.
  * @param[in] see,user called for each; NULL: they are only counted.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if there was none.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, and linear in what is shown.
  * @since 0.1.1
@@ -159,12 +165,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *d
 /**
  * @brief Shows some fields of a hash, or members of a set or sorted set, all as of one moment.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in] count,names what is looked for: `data` and `size` of each.
  * @param[in] see,user called for each in this order, with NULL for one that is absent.
  * @retval BLITZDB_OK shown.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -181,13 +189,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
  * Every field or member that is there from the first call to the last is shown exactly once. The cursor of
  * a list is an index. What `see` returns is not looked at.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in,out] cursor 0 at first; 0 again when the walk is over. Valid until the database is closed.
  * @param[in] count about how many; it may be a hundred more, or none. A compact hash or set is shown whole.
  * @param[in] see,user called for each.
  * @retval BLITZDB_OK shown.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, and linear in what is shown.
  * @since 0.1.1
@@ -200,13 +210,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_walk(blitzdb *db
 /**
  * @brief Shows elements that are drawn at random, each with the same chance.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in] count so many different ones, or all there are; below 0: exactly so many, which may repeat.
  * @param[in] see,user called for each.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if there was none.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -221,7 +233,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *
  *
  * One after the other, each if the conditions allow it. A field whose expiry is past is removed.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key holds, or gets.
  * @param[in] count,elements what is added; copied.
  * @param[in] flags ::blitzdb_element_flags; none for a list.
@@ -229,7 +241,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *
  * @retval BLITZDB_OK done, even if the conditions allowed nothing.
  * @retval BLITZDB_NOT_A_NUMBER a score is NaN.
  * @retval BLITZDB_OUT_OF_RANGE an expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -241,12 +257,16 @@ blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t t
 /**
  * @brief Removes fields of a hash, or members of a set or sorted set.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in] count,names which: `data` and `size` of each.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if none was there.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -260,13 +280,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *
 /**
  * @brief Removes a range of a list or sorted set; with a `limit` and nothing else, that is a pop.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in] range which; NULL: all.
  * @param[in] see,user called for each when they are gone, and `outcome_out` is written; may be NULL.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if there was none.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length: for each member of a sorted set, once for a list.
  * @since 0.1.1
@@ -291,8 +315,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db
  * @param[in] size_max most bytes of each field, value or member; 0 selects the default, 64.
  * @retval BLITZDB_OK in force for the next write.
  * @retval BLITZDB_INVALID the type is another one, or `db` is NULL; fix the call.
- * @common_fork
- * @any_thread
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant. A search in a compact collection reads one byte of each element, and the conversion copies all.
  * @since 0.1.2
@@ -302,17 +325,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_compact_limit(blitzdb *
                                                                        uint32_t size_max);
 
 /**
- * @brief Gives a handle through which calls on collections are part of a transaction.
+ * @brief Returns a handle through which calls on keys are part of a transaction.
  *
- * They see what was staged, and stage what they change. The handle takes the calls on keys of this header,
- * hash.h, set.h, sorted_set.h, list.h and stream.h, and blitzdb_value_freeze(), blitzdb_derive() and
- * blitzdb_combine(), if the transaction has named all their keys; all else answers ::BLITZDB_INVALID.
+ * The calls see what was staged, and stage what they change. The transaction must have named all of their
+ * keys. Before version 0.1.2 the handle took only calls on collections.
+ *
+ * A call that concerns the whole database (a scan, a count, a query, a flush, a snapshot, a setting) or
+ * another key returns ::BLITZDB_INVALID, and blitzdb_handle_error() says why. The memory limit and the log
+ * are met at blitzdb_txn_commit(), which also chooses the durability. A call that fails stages nothing. If it
+ * ran out of memory with a part of its change staged, the commit fails with the same status.
  *
  * @param[in] txn the transaction.
  * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
  * @param[out] handle_out the handle; not to be closed.
  * @retval BLITZDB_OK found.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * none; the handle ends with the transaction.
  * @par Threads
@@ -325,18 +353,21 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
                                                                 blitzdb **handle_out);
 
 /**
- * @brief Gives a handle through which writes to collections are added to a batch.
+ * @brief Returns a handle through which writes to keys are added to a batch.
  *
- * Each is one change of the batch, in the keyspace that the batch has selected then. It hands nothing out:
- * results are not written, callbacks not called. What it would answer, but for ::BLITZDB_OK, fails the
- * commit. Removing an absent field or member does not. The handle takes the writes of this header, hash.h,
- * set.h, sorted_set.h, list.h and stream.h, and blitzdb_combine() with a target, whose keys say their own
- * keyspaces; all else answers ::BLITZDB_INVALID.
+ * Each write is one change of the batch, in the keyspace that the batch has selected then, unless its keys
+ * name their own. It is evaluated at the commit, so it writes no results and calls no callbacks. Any status
+ * other than ::BLITZDB_OK that it would return makes the commit fail, but removing an absent key, field,
+ * member or expiry does not. Before version 0.1.2 the handle took only writes to collections.
+ *
+ * A read, blitzdb_derive() and a call that concerns the whole database return ::BLITZDB_INVALID, and
+ * blitzdb_handle_error() says why.
  *
  * @param[in] batch the batch.
  * @param[out] handle_out the handle; not to be closed.
  * @retval BLITZDB_OK found.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * none; the handle ends with the batch.
  * @par Threads

@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief When a write is safe: the modes, waiting for the disk, and the work that falls due with time.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_DURABILITY_H
 #define BLITZDB_DURABILITY_H
@@ -35,7 +37,8 @@ enum blitzdb_durability {
  * @retval BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY it may not be; writing works again when there is room.
  * @retval BLITZDB_IO, BLITZDB_LOG_FAILED it may not be; writes are refused from now on until a snapshot has
  * put all data into new files (automatic, or blitzdb_snapshot()), or a reopen.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * concurrent callers share one sync.
  * @par Durability
@@ -54,8 +57,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sync(blitzdb *db);
  * @param[in] db handle.
  * @retval BLITZDB_OK handed over; at once for a database without a log.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_LOG_FAILED it was not.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * what was acknowledged before the call survives the death of the process, not a power failure.
  * @par Complexity
@@ -71,8 +74,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_write_out(blitzdb *db);
  *
  * @param[in] db handle.
  * @return bytes since the database was created; 0 without a log or in a forked child.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API uint64_t blitzdb_log_position(blitzdb *db);
@@ -82,8 +85,8 @@ BLITZDB_API uint64_t blitzdb_log_position(blitzdb *db);
  *
  * @param[in] db handle.
  * @return bytes since the database was created; 0 without a log or in a forked child.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API uint64_t blitzdb_durable_position(blitzdb *db);
@@ -102,7 +105,8 @@ BLITZDB_API uint64_t blitzdb_durable_position(blitzdb *db);
  * @param[out] next_ms_out after how many milliseconds to call again, 0: at once; may be NULL.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log could not be synced.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread; a snapshot that is due is written by one of them.
  * @par Durability

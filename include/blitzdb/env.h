@@ -120,7 +120,8 @@ typedef struct blitzdb_env {
  * @return a constant table that lives as long as the library.
  * @par Threads
  * safe from any thread.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API const blitzdb_env *blitzdb_env_default(void);

@@ -45,7 +45,8 @@ typedef void (*blitzdb_key_fn)(void *user, unsigned keyspace, const void *key, s
  * @param[in] key_fn called under the lock of the key's shard; see ::blitzdb_key_fn. NULL: nobody is told.
  * @param[in] user handed to `key_fn`; must stay valid until another choice is made or the database is closed.
  * @retval BLITZDB_OK chosen. No call of the function before is under way any more, and none will come.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * any, but not from within a ::blitzdb_key_fn. The function is called by whatever thread changes the key, by
  * several at once for different keys.

@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief The memory limit, what is removed when it is reached, and what is known about a key for that.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_EVICTION_H
 #define BLITZDB_EVICTION_H
@@ -50,8 +52,7 @@ enum blitzdb_eviction {
  * @param[in] eviction ::blitzdb_eviction.
  * @retval BLITZDB_OK in force for the next write.
  * @retval BLITZDB_INVALID no such eviction, or `db` is NULL; the limit is as before, fix the call.
- * @common_fork
- * @any_thread
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * of a write at the limit: the entries that make up for its bytes, with one or two buckets looked at for each
  * as a rule, and at most 4096 in all with the policies for keys with an expiry. A hit writes at most one bit.
@@ -91,8 +92,7 @@ typedef struct blitzdb_key_info {
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_INVALID a NULL pointer or a wrong `struct_size`.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB; there can be none.
- * @common_fork
- * @any_thread
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_exists().
  * @since 0.1.0

@@ -3,6 +3,8 @@
  * @brief Short ways to write the data and filters of question.h, in C and C++.
  *
  * blitzdb.h does not include this header, as generators of bindings cannot read functions with bodies.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_FILTERS_H
 #define BLITZDB_FILTERS_H
@@ -14,7 +16,6 @@
 /**
  * @brief Makes the open end of a range.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -28,7 +29,6 @@ static inline blitzdb_datum blitzdb_datum_none(void) {
  * @brief Makes a signed integer.
  * @param[in] number any.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -42,7 +42,6 @@ static inline blitzdb_datum blitzdb_datum_integer(int64_t number) {
  * @brief Makes an unsigned integer.
  * @param[in] number any.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -58,7 +57,6 @@ static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
  * @brief Makes a double.
  * @param[in] number no question takes a NaN.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -72,7 +70,6 @@ static inline blitzdb_datum blitzdb_datum_real(double number) {
  * @brief Makes bytes.
  * @param[in] data,size borrowed as long as the datum is used.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -86,7 +83,6 @@ static inline blitzdb_datum blitzdb_datum_bytes(const void *data, size_t size) {
  * @brief Makes the bytes of a C string.
  * @param[in] text borrowed as long as the datum is used.
  * @return the datum.
- * @any_thread
  * @par Complexity
  * linear in the text.
  * @since 0.1.1
@@ -100,7 +96,6 @@ static inline blitzdb_datum blitzdb_datum_text(const char *text) {
  * @param[in] field of the index; borrowed.
  * @param[in] low,high both are included.
  * @return the filter.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -115,7 +110,6 @@ static inline blitzdb_filter blitzdb_filter_range(const char *field, blitzdb_dat
  * @param[in] field of the index; borrowed.
  * @param[in] value a number, a word or a phrase.
  * @return the filter.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -130,7 +124,6 @@ static inline blitzdb_filter blitzdb_filter_equal(const char *field, blitzdb_dat
  * @param[in] test ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT.
  * @param[in] parts,count borrowed as long as the filter is used.
  * @return the filter.
- * @any_thread
  * @par Complexity
  * constant.
  * @since 0.1.1

@@ -4,6 +4,8 @@
  *
  * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
  * limited to format 4 gives the same results, but logs a whole value for each of these writes.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_FORMAT_H
 #define BLITZDB_FORMAT_H
@@ -32,8 +34,8 @@ enum blitzdb_format {
  * @param[in] db handle; not that of a section.
  * @param[in] format a ::blitzdb_format.
  * @retval BLITZDB_OK the limit is set. What was logged before stays as it is: see blitzdb_format_used().
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant, once it has the lock of every shard.
  * @since 0.1.2
@@ -47,8 +49,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_format_limit(blitzdb *db, u
  *
  * @param[in] db handle.
  * @return 1, 2, 4 or 7; 0 if the handle is not valid.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.2
  */
 BLITZDB_API uint32_t blitzdb_format_used(blitzdb *db);

@@ -3,6 +3,9 @@
  * @brief Hashes: fields with values under one key, each of which may expire.
  *
  * Many fields at once, conditions, all fields and their number are in collection.h.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_HASH_H
 #define BLITZDB_HASH_H
@@ -17,11 +20,15 @@ extern "C" {
 /**
  * @brief Sets a field; an expiry that it had is gone.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] field,field_size the field.
  * @param[in] value,value_size its value; copied.
  * @retval BLITZDB_OK set.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -33,7 +40,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set(blitzdb *db, const
 /**
  * @brief Copies the value of a field.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] field,field_size the field.
  * @param[out] buffer receives the bytes; may be NULL if its size is 0.
  * @param[in] buffer_size its size.
@@ -41,7 +48,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set(blitzdb *db, const
  * @retval BLITZDB_OK copied.
  * @retval BLITZDB_NOT_FOUND no such key or field.
  * @retval BLITZDB_BUFFER_TOO_SMALL the first bytes were copied; ask again with the size.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -54,11 +63,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get(blitzdb *db, const
 /**
  * @brief Removes a field.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] field,field_size the field.
  * @retval BLITZDB_OK removed.
  * @retval BLITZDB_NOT_FOUND no such key or field.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -69,14 +82,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_del(blitzdb *db, const
 /**
  * @brief Adds to a field that is a whole number as text; an absent one is 0, and an expiry stays.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] field,field_size the field.
  * @param[in] delta what is added.
  * @param[out] result_out the sum; may be NULL.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_NOT_A_NUMBER the value is none.
  * @retval BLITZDB_OUT_OF_RANGE the sum does not fit 64 bits.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -89,14 +106,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_increment(blitzdb *db,
 /**
  * @brief Adds to a field that is a decimal number as text; an absent one is 0, and an expiry stays.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] field,field_size the field.
  * @param[in] delta what is added.
  * @param[out] result_out the sum; may be NULL.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_NOT_A_NUMBER the value or `delta` is no finite number.
  * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -118,7 +139,7 @@ enum blitzdb_field_result {
 /**
  * @brief Gives fields an expiry, or takes it away; blitzdb_collection_find() tells it.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] count,fields which: `data` and `size` of each.
  * @param[in] expire_at_ms Unix time in milliseconds; 0 without flags: never.
  * @param[in] flags as of blitzdb_expire_at().
@@ -126,7 +147,11 @@ enum blitzdb_field_result {
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if no field was there.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1

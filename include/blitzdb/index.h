@@ -9,6 +9,9 @@
  * A unique field is checked on what a call, batch or transaction leads to; in a section, call by call. What
  * has expired does not count, and a copy refuses no change of its source. A tentative section that reaches
  * for a key under the prefixes of such an index reaches for all keys.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_INDEX_H
 #define BLITZDB_INDEX_H
@@ -122,9 +125,10 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @retval BLITZDB_OK declared.
  * @retval BLITZDB_CONDITION_FAILED the name is taken.
  * @retval BLITZDB_DUPLICATE two keys have the same value in a unique field.
- * @common_write
- * @any_thread
- * @durability_of_handle
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * n log n for the n keys of the database, in pieces of about a hundred.
  * @since 0.1.1
@@ -139,9 +143,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_create(blitzdb *db, c
  * @param[in] name a text; used during the call only.
  * @retval BLITZDB_OK dropped.
  * @retval BLITZDB_NOT_FOUND the keyspace has none of this name.
- * @common_write
- * @any_thread
- * @durability_of_handle
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * a block is freed for some fifty entries; every shard is locked meanwhile.
  * @since 0.1.1
@@ -157,8 +162,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_drop(blitzdb *db, con
  * @param[in] user handed to it.
  * @retval BLITZDB_OK shown.
  * @retval BLITZDB_NOT_FOUND the keyspace has none of this name.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the number of indexes and fields.
  * @since 0.1.1

@@ -3,6 +3,9 @@
  * @brief Lists: elements in a row under one key, with both ends and every index in reach.
  *
  * Ranges, the length, and pops of many or without a copy are in collection.h.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_LIST_H
 #define BLITZDB_LIST_H
@@ -22,11 +25,15 @@ enum blitzdb_list_end {
 /**
  * @brief Adds an element at one end.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[in] data,size the element; copied.
  * @retval BLITZDB_OK added.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -37,7 +44,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, cons
 /**
  * @brief Takes the element at one end out, and copies it.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[out] buffer receives the bytes; may be NULL if its size is 0.
  * @param[in] buffer_size its size.
@@ -45,7 +52,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, cons
  * @retval BLITZDB_OK taken.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_BUFFER_TOO_SMALL it stays in the list; ask again with the size.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -57,13 +68,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const
 /**
  * @brief Adds elements at one end, one after the other.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[in] count,elements what is added; copied.
  * @param[in] flags 0, or ::BLITZDB_ONLY_EXISTING: nothing is added to an absent key.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -75,7 +90,7 @@ blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned e
 /**
  * @brief Copies the element at an index.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] index from 0; -1 is the last element.
  * @param[out] buffer receives the bytes; may be NULL if its size is 0.
  * @param[in] buffer_size its size.
@@ -83,7 +98,9 @@ blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned e
  * @retval BLITZDB_OK copied.
  * @retval BLITZDB_NOT_FOUND no such key or index.
  * @retval BLITZDB_BUFFER_TOO_SMALL the first bytes were copied; ask again with the size.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -95,13 +112,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_get(blitzdb *db, const
 /**
  * @brief Replaces the element at an index.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] index from 0; -1 is the last element.
  * @param[in] data,size the element; copied.
  * @retval BLITZDB_OK replaced.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_OUT_OF_RANGE no such index.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -112,13 +133,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const
 /**
  * @brief Puts elements in the place of a stretch, either of which may be empty.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] start,stop the first index of the stretch, and the one behind it; below 0 they count from the
  * end. One that is beyond an end means that end, and a `stop` before `start` means `start`.
  * @param[in] count,elements what is put there; copied.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each that is put there.
  * @since 0.1.1
@@ -132,7 +157,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, co
 /**
  * @brief Puts an element beside the first one that is equal to a pivot.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] side a ::blitzdb_list_end: towards the head, or towards the tail.
  * @param[in] pivot,pivot_size what is looked for.
  * @param[in] data,size the element; copied.
@@ -140,7 +165,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, co
  * @retval BLITZDB_OK put there.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_CONDITION_FAILED no such pivot.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the elements before the pivot.
  * @since 0.1.1
@@ -154,12 +183,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_insert(blitzdb *db, co
 /**
  * @brief Removes elements that are equal to one.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] count the first so many; below 0: the last so many; 0: all.
  * @param[in] data,size what is looked for.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if there was none.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the elements that are passed.
  * @since 0.1.1
@@ -172,11 +205,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, co
 /**
  * @brief Removes all but a range.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] first,last the indexes of what stays, both included; -1 is the last element.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if the key is absent.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -188,7 +225,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, cons
 /**
  * @brief Takes the element at one end out and adds it to another list, or to the same, in one step.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[in] to,to_size the key of that list.
  * @param[in] to_end where it is added.
@@ -196,7 +233,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, cons
  * @param[out] outcome_out its `length` is that of the list it came from; may be NULL.
  * @retval BLITZDB_OK moved.
  * @retval BLITZDB_NOT_FOUND there is nothing to take.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1

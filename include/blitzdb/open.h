@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Open and close a database, choose a keyspace or a durability, and free what a call allocated.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_OPEN_H
 #define BLITZDB_OPEN_H
@@ -39,7 +41,6 @@ extern "C" {
  * @retval BLITZDB_NO_MEMORY, BLITZDB_IO, BLITZDB_NO_SPACE the system refused; `options->error` has the errno.
  * @par Ownership
  * close the handle with blitzdb_close().
- * @any_thread
  * @par Durability
  * when the call returns, a new database and everything recovered are on disk.
  * @par Complexity
@@ -73,8 +74,8 @@ BLITZDB_API blitzdb_status blitzdb_close(blitzdb *db);
  *
  * @param[in] db any handle of the database it came from; NULL does nothing.
  * @param[in] memory what the call gave you; NULL is allowed.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_free(blitzdb *db, void *memory);
@@ -89,11 +90,11 @@ BLITZDB_API void blitzdb_free(blitzdb *db, void *memory);
  * @param[out] keyspace_out the handle.
  * @retval BLITZDB_OK found; costs nothing.
  * @retval BLITZDB_INVALID no such keyspace, or a NULL; fix the call.
- * @common_fork
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * none; the handle ends with the database.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace,
@@ -111,13 +112,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_keyspace(blitzdb *db, unsig
  * @param[out] handle_out the handle.
  * @retval BLITZDB_OK found; costs nothing.
  * @retval BLITZDB_INVALID no such durability, a NULL, or the handle of a section; fix the call.
- * @common_fork
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * none; the handle ends with the database.
- * @any_thread
  * @par Durability
  * this is the call that chooses it.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_with_durability(blitzdb *db, uint32_t durability,

@@ -3,6 +3,8 @@
  * @brief Keys in order: ranges and prefixes of a keyspace, forward and backward.
  *
  * The order is that of memcmp(); a key stands before those that begin with it. See docs/order.md.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_ORDER_H
 #define BLITZDB_ORDER_H
@@ -57,8 +59,8 @@ typedef struct blitzdb_key_range {
  * @param[in] mode ::blitzdb_order_mode.
  * @retval BLITZDB_OK done, or it was so.
  * @retval BLITZDB_NO_MEMORY memory was refused: call again to go on, or switch it off.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(N log N) to sort N keys.
  * @since 0.1.1
@@ -77,7 +79,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint
  * @retval BLITZDB_UNSUPPORTED the order is off: see blitzdb_order_set().
  * @retval BLITZDB_NO_MEMORY keys have yet to be sorted, and memory was refused; none was visited.
  * @retval BLITZDB_BUSY keys have yet to be sorted, and ::BLITZDB_KEYS_NO_WAIT is given.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * as blitzdb_scan(). Writers may have to wait for the call: walk over a large range with a limit and `after`.
  * @par Complexity
@@ -101,7 +104,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_scan(blitzdb *db, con
  * @param[out] iterator_out the iterator, before the first entry.
  * @retval BLITZDB_OK created.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_iterator_destroy() before the database is closed.
  * @par Threads

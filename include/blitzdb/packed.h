@@ -13,6 +13,8 @@
  *     size_t size;
  *     blitzdb_status status =
  *         blitzdb_mget_packed(db, 2, "applepear", sizes, values, sizeof values, value_sizes, &size);
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_PACKED_H
 #define BLITZDB_PACKED_H
@@ -48,8 +50,8 @@ extern "C" {
  * @retval BLITZDB_OK all keys were looked up.
  * @retval BLITZDB_BUFFER_TOO_SMALL only the sizes were filled in; call again with at least `*size_out` bytes.
  * @retval BLITZDB_NO_MEMORY no room for a list of the keys (only with more than 64 keys).
- * @common_key
- * @any_thread
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_mget().
  * @since 0.1.0
@@ -70,7 +72,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_mget_packed(blitzdb *db, si
  * @param[in] options for each of the sets; NULL: plain. As for blitzdb_batch_set().
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -88,7 +91,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_set_packed(
  * @param[in] count number of keys.
  * @param[in] keys,key_sizes the packed keys; copied.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -139,8 +143,8 @@ typedef struct blitzdb_scan_options {
  * @param[out] size_out bytes filled, 0 if nothing was found this time.
  * @retval BLITZDB_OK go on while `*cursor` is not 0.
  * @retval BLITZDB_BUFFER_TOO_SMALL not even the next step fits: call again with at least `*size_out` bytes.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_scan(), and the copies.
  * @since 0.1.0

@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Questions to an index: which keys, in which order, and what they add up to, as of one moment.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_QUESTION_H
 #define BLITZDB_QUESTION_H
@@ -138,8 +140,8 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * Or `max_memory_bytes` do not; the first rows may have been shown
  * @retval BLITZDB_CANCELED `timeout_ms` have passed, or `cancel` said so; the first rows may have been shown
  * @retval BLITZDB_NO_MEMORY the first rows may have been shown
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic for each test, then linear in the keys that are looked at; docs/queries.md says which.
  * @since 0.1.1

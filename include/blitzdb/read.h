@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Read the value of one key or of many: copied, allocated, in place, or pinned.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_READ_H
 #define BLITZDB_READ_H
@@ -26,9 +28,9 @@ extern "C" {
  * @retval BLITZDB_OK the whole value was copied.
  * @retval BLITZDB_BUFFER_TOO_SMALL a part was copied; call again with at least `*value_size_out` bytes.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @common_type
- * @common_key
- * @any_thread
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * two dependent memory accesses and the copy.
  * @since 0.1.0
@@ -44,8 +46,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get(blitzdb *db, const void
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @retval BLITZDB_OK it does.
  * @retval BLITZDB_NOT_FOUND it does not.
- * @common_key
- * @any_thread
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_get(), without a copy.
  * @since 0.1.0
@@ -62,11 +64,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_exists(blitzdb *db, const v
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
- * @common_type
- * @common_key
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*value_out` with blitzdb_free().
- * @any_thread
  * @par Complexity
  * that of blitzdb_get(), one allocation, and one look-up more.
  * @since 0.1.0
@@ -87,8 +89,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_alloc(blitzdb *db, cons
  * ::BLITZDB_WRONG_TYPE.
  * @retval BLITZDB_OK all keys were looked up; see `statuses_out`.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys).
- * @common_key
- * @any_thread
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in count; the memory of up to 64 keys is waited for at once, so a key costs less than a
  * blitzdb_get().
@@ -127,7 +129,8 @@ typedef void (*blitzdb_view_fn)(void *user, const blitzdb_view_entry *entry);
  * @retval BLITZDB_OK every key was shown.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys); nothing was
  * shown.
- * @common_key
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread. `view` is called by the calling thread, under read locks: it must be short, must not
  * call the database and must not wait for a thread that does.
@@ -159,8 +162,9 @@ typedef struct blitzdb_pinned blitzdb_pinned;
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
- * @common_type
- * @common_key
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*pinned_out` with blitzdb_unpin() before the database is closed; from any thread.
  * @par Threads
@@ -180,7 +184,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
  * @param[in] pinned what keeps the value; NULL is allowed.
  * @par Threads
  * safe from any thread, also from another than the one that got it.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_unpin(blitzdb_pinned *pinned);
@@ -197,7 +202,6 @@ BLITZDB_API void blitzdb_unpin(blitzdb_pinned *pinned);
  * @param[in] db handle.
  * @param[in] count number of keys; those beyond the first 64 are left out.
  * @param[in] keys,key_sizes the keys, borrowed during the call.
- * @any_thread
  * @par Complexity
  * linear in count; hashes the keys, and waits for no value.
  * @since 0.1.0
@@ -222,7 +226,8 @@ BLITZDB_API void blitzdb_prefetch(blitzdb *db, size_t count, const void *const k
  * @retval BLITZDB_OK the keys were shown.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys); nothing was
  * shown.
- * @common_key
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread; of `view` the same is asked as by blitzdb_view().
  * @par Without a callback

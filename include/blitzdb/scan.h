@@ -4,6 +4,8 @@
  *
  * Every key present from the first to the last call is seen at least once; a key may be seen twice; keys that
  * come or go meanwhile may be seen or not. Nothing is locked between the calls.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_SCAN_H
 #define BLITZDB_SCAN_H
@@ -37,7 +39,8 @@ typedef struct blitzdb_scan_entry {
  * @param[out] iterator_out the iterator, before the first entry.
  * @retval BLITZDB_OK created.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_iterator_destroy() before the database is closed.
  * @par Threads
@@ -58,7 +61,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_iterator_create(blitzdb *db
  * @retval BLITZDB_OK there is one.
  * @retval BLITZDB_NOT_FOUND the walk is over.
  * @retval BLITZDB_NO_MEMORY no room for the copies; call again to go on.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * the bytes stay the iterator's.
  * @par Threads
@@ -76,7 +80,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_iterator_next(blitzdb_itera
  * @param[in] iterator the iterator; NULL is allowed.
  * @par Threads
  * that of the iterator.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_iterator_destroy(blitzdb_iterator *iterator);
@@ -95,7 +100,8 @@ typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
  * @param[in] scan called for each match.
  * @param[in] user handed to `scan`.
  * @retval BLITZDB_OK go on while `*cursor` is not 0.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread. `scan` is called by the calling thread, under a read lock: it must be short, must not
  * call the database and must not wait for a thread that does.
@@ -146,10 +152,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_glob_match(const void *patt
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND the keyspace is empty.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*key_out` with blitzdb_free().
- * @any_thread
  * @par Complexity
  * constant as a rule; linear in the database if the keyspace has next to nothing of it.
  * @since 0.1.0

@@ -33,7 +33,8 @@ typedef struct blitzdb_watch blitzdb_watch;
  * @retval BLITZDB_OK watched.
  * @retval BLITZDB_NO_MEMORY no room for it.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_watch_destroy() before the database is closed.
  * @par Threads
@@ -72,10 +73,11 @@ typedef void (*blitzdb_watch_fn)(void *user);
  * @param[in] user handed to `watch_fn`, which is not called after blitzdb_watch_destroy().
  * @retval BLITZDB_OK arranged.
  * @retval BLITZDB_INVALID no watch; fix the call.
- * @common_fork
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * any that is in no section. The function is called by the thread that writes.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_notify(blitzdb_watch *watch,
@@ -128,7 +130,8 @@ typedef struct blitzdb_section_options {
  * @retval BLITZDB_LOG_FAILED, BLITZDB_IO, BLITZDB_NO_SPACE it may write, and the log takes no records.
  * @retval BLITZDB_NO_MEMORY no room for it; nothing began.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_section_end() releases it.
  * @par Threads
@@ -157,7 +160,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin(blitzdb *db,
  * none; the handle ends with the section.
  * @par Threads
  * that of the section.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_handle(blitzdb_section *section,
@@ -171,7 +175,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_handle(blitzdb_sect
  * @param[in] section the section; NULL is allowed.
  * @par Threads
  * that of the section.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API void blitzdb_section_lift_limit(blitzdb_section *section);

@@ -5,6 +5,8 @@
  * These functions are in a library of their own, libblitzdb-serve, and blitzdb.h does not include them.
  *
  * @snippet serve.c serve
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_SERVE_H
 #define BLITZDB_SERVE_H
@@ -55,10 +57,9 @@ typedef struct blitzdb_serve_options {
  * @retval BLITZDB_INVALID an argument or a setting is wrong; the text of `error` says which.
  * @retval BLITZDB_IO an address or a file that the settings name cannot be used; the text says why.
  * @retval BLITZDB_NO_MEMORY the system refused memory, a descriptor or a thread.
- * @common_fork
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * end the server with blitzdb_serve_stop() before the database is closed.
- * @any_thread
  * @par Durability
  * clients write as durably as `db` does, unless `appendfsync` says otherwise.
  * @par Complexity
@@ -74,8 +75,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_serve(blitzdb *db, const ch
  *
  * @param[in] server may be NULL.
  * @return the port without TLS; 0 if there is none.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API int blitzdb_serve_port(const blitzdb_server *server);

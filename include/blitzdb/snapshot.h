@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Snapshots, and copies of a running database in another directory.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_SNAPSHOT_H
 #define BLITZDB_SNAPSHOT_H
@@ -25,8 +27,8 @@ extern "C" {
  * @retval BLITZDB_CANCELED blitzdb_snapshot_cancel() was called; the old snapshot and log stay valid.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY it failed; the old snapshot and log stay valid, and
  * a log that has failed stays so.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * everything acknowledged before the call is on disk when it returns ::BLITZDB_OK.
  * @par Complexity
@@ -56,8 +58,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_snapshot(blitzdb *db, blitz
  * @retval BLITZDB_NOT_FOUND the directory's parent does not exist.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY it failed. After these, as after
  * ::BLITZDB_CANCELED, the directory holds no database; the copied one is not affected.
- * @common_fork
- * @any_thread
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * the copy has everything acknowledged before the call, whatever its durability. A crash during the call
  * leaves a directory that blitzdb_open() refuses as ::BLITZDB_NOT_A_DATABASE, or accepts as complete.
@@ -78,9 +79,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_snapshot_to(blitzdb *db, co
  *
  * @param[in] db handle.
  * @retval BLITZDB_OK it was asked, or none is being written.
- * @common_call
- * @any_thread
- * @constant_time
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_snapshot_cancel(blitzdb *db);
@@ -97,9 +99,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_snapshot_cancel(blitzdb *db
  * @param[in] percent 1 to 100; 0: the default, 10. 100: no pauses.
  * @retval BLITZDB_OK in force.
  * @retval BLITZDB_INVALID more than 100, or `db` is NULL; fix the call.
- * @common_fork
- * @any_thread
- * @constant_time
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_snapshot_share(blitzdb *db, unsigned percent);

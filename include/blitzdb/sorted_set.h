@@ -4,6 +4,9 @@
  *
  * Many members at once, conditions, ranges and pops are in collection.h; unions, intersections and
  * differences in value.h. A score is any double but NaN; -0 is kept as 0.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_SORTED_SET_H
 #define BLITZDB_SORTED_SET_H
@@ -17,12 +20,16 @@ extern "C" {
 /**
  * @brief Adds a member, or gives it another score.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] member,member_size the member.
  * @param[in] score its score.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_A_NUMBER the score is NaN.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -34,12 +41,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_add(blitzdb *db,
 /**
  * @brief Tells the score of a member.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] member,member_size the member.
  * @param[out] score_out its score.
  * @retval BLITZDB_OK told.
  * @retval BLITZDB_NOT_FOUND no such key or member.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -51,14 +60,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_score(blitzdb *d
 /**
  * @brief Tells how many members stand before one.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] member,member_size the member.
  * @param[in] flags 0, or ::BLITZDB_RANGE_REVERSE: behind it.
  * @param[out] rank_out their number.
  * @param[out] score_out its score; may be NULL.
  * @retval BLITZDB_OK told.
  * @retval BLITZDB_NOT_FOUND no such key or member.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -71,11 +82,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_rank(blitzdb *db
 /**
  * @brief Removes a member.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] member,member_size the member.
  * @retval BLITZDB_OK removed.
  * @retval BLITZDB_NOT_FOUND no such key or member.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -87,7 +102,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_remove(blitzdb *
 /**
  * @brief Adds to the score of a member; that of an absent one is 0.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] member,member_size the member.
  * @param[in] delta what is added.
  * @param[in] flags the conditions of ::blitzdb_element_flags.
@@ -96,7 +111,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_remove(blitzdb *
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_CONDITION_FAILED a condition did not hold.
  * @retval BLITZDB_NOT_A_NUMBER the sum is NaN.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1

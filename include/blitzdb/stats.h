@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Sizes and counters of a database.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_STATS_H
 #define BLITZDB_STATS_H
@@ -67,8 +69,8 @@ typedef struct blitzdb_stats_info {
  * @param[in] db handle.
  * @param[in,out] stats `struct_size` must be set; the rest is filled.
  * @retval BLITZDB_OK filled; the numbers are not taken at one moment.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards; takes none of their locks, but that of the log's buffer for a moment.
  * @since 0.1.0
@@ -85,8 +87,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_
  * none. It is up to 256 ms too low.
  * @param[out] hashes_out the number of hashes in which at least one field has an expiry.
  * @retval BLITZDB_OK both numbers were written; they are not taken at one moment.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards; takes no lock.
  * @since 0.1.2
@@ -112,9 +114,10 @@ typedef struct blitzdb_settings_info {
  * @param[in] db handle.
  * @param[in,out] settings `struct_size` must be set; the rest is filled.
  * @retval BLITZDB_OK filled.
- * @common_call
- * @any_thread
- * @constant_time
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_settings(blitzdb *db, blitzdb_settings_info *settings);

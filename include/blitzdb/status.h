@@ -4,6 +4,23 @@
  *
  * Zero is success, every other code is negative. ::BLITZDB_NOT_FOUND, ::BLITZDB_CONDITION_FAILED and
  * ::BLITZDB_BUFFER_TOO_SMALL are answers, not failures: nothing was logged and nothing is wrong.
+ *
+ * Each function lists its statuses. These are the ones that many functions share:
+ * - ::BLITZDB_INVALID: a pointer is NULL, an option is out of range, or the handle of a section, a
+ *   transaction or a batch cannot take the call. In the last case blitzdb_handle_error() says why.
+ * - ::BLITZDB_TOO_LARGE: a key or a value is larger than 512 MiB.
+ * - ::BLITZDB_FORKED: the handle belongs to the parent process. Open the database again.
+ * - ::BLITZDB_NO_MEMORY: memory, or a descriptor for a log file, was refused. Try again later.
+ * - ::BLITZDB_MEMORY_LIMIT: delete something, allow eviction or raise the limit.
+ * - ::BLITZDB_NO_SPACE and ::BLITZDB_IO: the log could not be written. After the first, writing works again
+ *   when the disk has room.
+ * - ::BLITZDB_LOG_FAILED: the log could not be written earlier. Reads go on. Writes are refused until the
+ *   database is reopened, or until a snapshot (automatic or by blitzdb_snapshot()) has put all data into new
+ *   files.
+ *
+ * A write that fails changes nothing, with one exception. A write that waits for the disk (mode always) may
+ * return ::BLITZDB_NO_SPACE or ::BLITZDB_IO after its change became visible. It is then unknown whether the
+ * change is durable.
  */
 #ifndef BLITZDB_STATUS_H
 #define BLITZDB_STATUS_H
@@ -60,7 +77,8 @@ enum blitzdb_status_code {
  * @return a static string, never NULL, not to be freed.
  * @par Threads
  * safe from any thread.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API const char *blitzdb_status_text(blitzdb_status status);
@@ -72,7 +90,8 @@ BLITZDB_API const char *blitzdb_status_text(blitzdb_status status);
  * @return a static string, never NULL, not to be freed.
  * @par Threads
  * safe from any thread.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API const char *blitzdb_status_name(blitzdb_status status);

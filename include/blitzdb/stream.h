@@ -8,6 +8,8 @@
  * A stream stays when its last entry goes. Every call is atomic, and takes the handles of sections,
  * transactions, batches (writes only) and values. Of collection.h only blitzdb_collection_length() takes a
  * stream. Callbacks are bound as ::blitzdb_element_fn is; those of writes run when the write is done.
+ * Unless a function says otherwise, any thread may call it.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_STREAM_H
 #define BLITZDB_STREAM_H
@@ -178,7 +180,7 @@ enum blitzdb_stream_result {
 /**
  * @brief Appends an entry, and then trims the stream if the options say so.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] count,fields at least one, with `data` and `value`; copied. All together have less than
  * ::BLITZDB_SIZE_MAX bytes.
  * @param[in] options NULL: the defaults.
@@ -187,7 +189,11 @@ enum blitzdb_stream_result {
  * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
  * @retval BLITZDB_CONDITION_FAILED the id is not greater than the last one.
  * @retval BLITZDB_OUT_OF_RANGE the last id is the greatest of all.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -200,12 +206,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_add(blitzdb *db, con
 /**
  * @brief Shows or counts entries, all as of one moment; many of them without a lock.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] span which; NULL: all.
  * @param[in] see,user called for each; NULL: they are only counted.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if the key is absent.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, and linear in what is shown.
  * @since 0.1.1
@@ -222,8 +230,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_range(blitzdb *db, c
  * @param[in,out] entry the entry, or a copy of it.
  * @param[out] field_out its `data` and `value`, valid until the callback returns.
  * @return 1, or 0 if there is none left.
- * @any_thread
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.1
  */
 BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_element *field_out);
@@ -231,11 +239,15 @@ BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_e
 /**
  * @brief Removes the oldest entries.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] options which.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if the key is absent.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length; with DROP_PENDING or ONLY_ACKED that for each group and each entry that goes or
  * is passed over.
@@ -249,13 +261,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, co
 /**
  * @brief Removes entries by their ids.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] count,ids which.
  * @param[in] flags 0, ::BLITZDB_STREAM_DROP_PENDING or ::BLITZDB_STREAM_ONLY_ACKED.
  * @param[out] results_out a ::blitzdb_stream_result for each, of no meaning after a failure; may be NULL.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if the key is absent.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each; with a flag also for each group.
  * @since 0.1.1
@@ -269,13 +285,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove(blitzdb *db, 
 /**
  * @brief Makes a group, and the stream if it is absent.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] group its `name`, `last_id` and `entries_read`, which is capped at the entries ever added.
  * @param[in] flags ::BLITZDB_STREAM_EXISTING, ::BLITZDB_STREAM_AT_END.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
  * @retval BLITZDB_CONDITION_FAILED the group is there.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -288,14 +308,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_create_group(blitzdb
 /**
  * @brief Gives a consumer entries that are new to its group, and makes them pending (XREADGROUP).
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] reader who; an absent consumer is made.
  * @param[in] delivery its `limit`, ::BLITZDB_STREAM_NO_ACK and ::BLITZDB_STREAM_AGAIN; NULL: the defaults.
  * @param[in] see,user called for each when `outcome_out` is written; may be NULL.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if there was none.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -310,15 +334,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_deliver(blitzdb *db,
 /**
  * @brief Says that entries are dealt with: they are no longer pending in a group.
  *
- * @collection_key
- * @param[in] group,group_size its name.
+ * @param[in] db,key,key_size,group,group_size the handle, the key and the name of the group.
  * @param[in] count,ids which.
  * @param[in] flags 0, or ::BLITZDB_STREAM_REMOVE and those of blitzdb_stream_remove().
  * @param[out] results_out a ::blitzdb_stream_result for each, of no meaning after a failure; may be NULL.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if none was pending.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -335,7 +362,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_acknowledge(blitzdb 
  *
  * Those that were removed from the stream are settled instead, and shown last, without fields.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] reader who; an absent consumer is made.
  * @param[in] count,ids which. With NULL, ten times `limit` pending entries are searched, from `start` on.
  * @param[in] delivery with the flags from FORCE to GIVEN_DELIVERIES; NULL: the defaults.
@@ -343,7 +370,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_acknowledge(blitzdb 
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done, even if there was none.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -356,11 +387,13 @@ blitzdb_stream_claim(blitzdb *db, const void *key, size_t key_size, const blitzd
 /**
  * @brief Tells the length, ids and counters of a stream.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[out] info_out all that.
  * @retval BLITZDB_OK told.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -372,13 +405,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_describe(blitzdb *db
 /**
  * @brief Shows the groups in the order of their names, or one of them.
  *
- * @collection_key
- * @param[in] group,group_size which; NULL: all.
+ * @param[in] db,key,key_size,group,group_size the handle, the key and the name of a group (NULL: all).
  * @param[in] see,user called for each; NULL: they are only counted.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if there was none.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -392,13 +426,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_groups(blitzdb 
 /**
  * @brief Shows the consumers of a group in the order of their names, or one of them.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] reader which; without a consumer: all.
  * @param[in] see,user called for each; NULL: they are only counted.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if there was none.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each.
  * @since 0.1.1
@@ -410,14 +446,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_consumers(
 /**
  * @brief Shows the pending entries of a group, or of one consumer, in the order of their ids.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] reader whose; without a consumer: all.
  * @param[in] span which; NULL: all.
  * @param[in] see,user called for each; NULL: they are only counted.
  * @param[out] count_out their number, written before the first is shown; may be NULL.
  * @retval BLITZDB_OK shown, even if there was none.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each that is looked at; many are looked at without a lock.
  * @since 0.1.1
@@ -429,14 +467,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_pending(
 /**
  * @brief Sets the last id and the counters of a stream, and makes it if it is absent (XSETID).
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] info its `last_id`, `added` and `max_removed_id`.
  * @param[in] flags 0 or ::BLITZDB_STREAM_EXISTING.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
  * @retval BLITZDB_CONDITION_FAILED an entry has a greater id than `last_id`.
  * @retval BLITZDB_OUT_OF_RANGE there are more entries than `added`.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -449,12 +491,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_set_ids(blitzdb *db,
 /**
  * @brief Sets where a group reads on.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] group its `name`, `last_id` and `entries_read`, which is capped at the entries ever added.
  * @param[in] flags 0 or ::BLITZDB_STREAM_AT_END.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -467,11 +513,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_set_group(blitzdb *d
 /**
  * @brief Removes a group with its consumers and what it has pending.
  *
- * @collection_key
- * @param[in] group,group_size its name.
+ * @param[in] db,key,key_size,group,group_size the handle, the key and the name of the group.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -483,13 +532,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove_group(blitzdb
 /**
  * @brief Makes a consumer.
  *
- * @collection_key
- * @param[in] group,group_size the name of its group.
+ * @param[in] db,key,key_size,group,group_size the handle, the key and the name of its group.
  * @param[in] consumer its `name`, `seen_ms` and `active_ms`; if both are 0: now, and never.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.
  * @retval BLITZDB_CONDITION_FAILED the consumer is there.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1
@@ -501,13 +553,17 @@ blitzdb_stream_create_consumer(blitzdb *db, const void *key, size_t key_size, co
 /**
  * @brief Removes a consumer, and settles what it has pending.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] reader which.
  * @param[out] outcome_out what was done; may be NULL.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.
  * @retval BLITZDB_CONDITION_FAILED no such consumer.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length, for each that it has pending.
  * @since 0.1.1
@@ -519,13 +575,16 @@ blitzdb_stream_remove_consumer(blitzdb *db, const void *key, size_t key_size,
 /**
  * @brief Makes an id pending just as told, whether it was or not, and whether there is such an entry or not.
  *
- * @collection_key
- * @param[in] group,group_size its name.
+ * @param[in] db,key,key_size,group,group_size the handle, the key and the name of the group.
  * @param[in] pending all of it.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key or group.
  * @retval BLITZDB_CONDITION_FAILED no such consumer.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
  * @since 0.1.1

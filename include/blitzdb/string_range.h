@@ -6,6 +6,8 @@
  * the string is. A write copies a large string once if another key shares it after blitzdb_copy(), if
  * blitzdb_get_pinned() holds it, or if it outgrows its spare room. A string that an index covers is copied by
  * every write. The log gets only the changed bytes in all these cases; see format.h.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_STRING_RANGE_H
 #define BLITZDB_STRING_RANGE_H
@@ -30,9 +32,9 @@ extern "C" {
  * @param[out] size_out the bytes copied: fewer than `buffer_size`, or 0, if the string ends earlier.
  * @retval BLITZDB_OK copied.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @common_type
- * @common_key
- * @any_thread
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes copied).
  * @since 0.1.2
@@ -54,9 +56,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_range(blitzdb *db, cons
  * @param[in] data,data_size the bytes; copied; NULL only with 0.
  * @param[out] value_size_out the size of the string afterwards; may be NULL.
  * @retval BLITZDB_OK written.
- * @common_type
- * @common_growth
- * @any_thread
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * that of the handle.
  * @par Complexity
@@ -79,8 +83,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_range(blitzdb *db, cons
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_TOO_LARGE the bytes would end beyond 512 MiB; nothing was staged.
  * @retval BLITZDB_MEMORY_LIMIT the string would outgrow the memory limit; nothing was staged.
- * @common_type
- * @common_txn
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
+ * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
  * that of the transaction.
  * @par Durability
@@ -102,7 +108,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set_range(blitzdb_txn *
  * ::BLITZDB_TOO_LARGE and adds nothing.
  * @param[in] data,data_size the bytes; copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @common_added
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity

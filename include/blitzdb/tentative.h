@@ -32,7 +32,8 @@ extern "C" {
  * @param[in] options the keys that it reaches for at once, which may be none; borrowed for the call.
  * @param[out] section_out the section.
  * @retval BLITZDB_OK begun. The failures are those of blitzdb_section_begin().
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_section_end() or blitzdb_section_abort() releases it, before the database is closed.
  * @par Threads
@@ -56,7 +57,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_tentative(
  * @retval BLITZDB_CONDITION_FAILED it has lost; abort it.
  * @retval BLITZDB_NO_MEMORY the keys are not available; what it has done stands.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * that of the section; after a pause any, which becomes that of the section.
  * @par Complexity
@@ -93,7 +95,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_secti
  * @param[in] section the section. For an ordinary one nothing is done.
  * @retval BLITZDB_OK confirmed.
  * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NO_MEMORY it has lost, or could not go on; abort it.
- * @common_call
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * as blitzdb_section_reach().
  * @par Complexity

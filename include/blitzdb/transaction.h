@@ -3,7 +3,7 @@
  * @brief Transaction over named keys: reads and writes a few keys as one step.
  *
  * Begin locks the keys, commit or abort unlocks them. For changes that depend on what is there: rename, copy,
- * your own arithmetic.
+ * your own arithmetic. With blitzdb_txn_handle() of collection.h it takes the same calls as a database.
  */
 #ifndef BLITZDB_TRANSACTION_H
 #define BLITZDB_TRANSACTION_H
@@ -29,7 +29,8 @@ typedef struct blitzdb_txn blitzdb_txn;
  * @retval BLITZDB_OK locked; end it soon with blitzdb_txn_commit() or blitzdb_txn_abort().
  * @retval BLITZDB_NO_MEMORY no room for it; nothing is locked.
  * @retval BLITZDB_LOG_FAILED, BLITZDB_IO, BLITZDB_NO_SPACE the log takes no records; nothing is locked.
- * @common_key
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_txn_commit() or blitzdb_txn_abort() releases it.
  * @par Threads
@@ -55,13 +56,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_begin(blitzdb *db, cons
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND absent.
  * @retval BLITZDB_INVALID no such index, or a NULL; fix the call.
- * @common_type
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_FORKED the transaction belongs to the parent process; leave it alone.
  * @par Ownership
  * the bytes stay the transaction's.
  * @par Threads
  * that of the transaction.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index,
@@ -78,7 +80,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, s
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_TOO_LARGE a value above 512 MiB; nothing was staged.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was staged.
- * @common_txn
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
+ * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
  * that of the transaction.
  * @par Durability
@@ -100,7 +104,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, s
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_NOT_FOUND the key is absent; nothing was staged.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was staged.
- * @common_txn
+ * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
+ * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
  * that of the transaction.
  * @par Durability
@@ -125,7 +131,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_expire_at(blitzdb_txn *
  * that of the transaction.
  * @par Durability
  * none yet: blitzdb_txn_commit() logs it.
- * @constant_time
+ * @par Complexity
+ * constant.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index);
@@ -140,7 +147,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, s
  * @retval BLITZDB_MEMORY_LIMIT the changes would pass the limit, nothing may be evicted, and they take more
  * memory than they free; nothing was changed.
  * @retval BLITZDB_TOO_LARGE the log record would exceed 2 GiB; nothing was changed.
- * @common_end
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID there is no such durability, or a pointer is NULL; nothing was changed.
+ * @retval BLITZDB_FORKED it belongs to the parent process; nothing was released.
  * @par Threads
  * the one that began it.
  * @par Durability
@@ -163,6 +173,23 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn
  * @since 0.1.0
  */
 BLITZDB_API void blitzdb_txn_abort(blitzdb_txn *txn);
+
+/**
+ * @brief Says why the handle of a transaction, a batch or a section has refused a call.
+ *
+ * A call that cannot work through such a handle returns ::BLITZDB_INVALID, and the handle remembers the
+ * reason until this function has returned it. So call it directly after each ::BLITZDB_INVALID.
+ *
+ * @param[in] handle any handle, or NULL.
+ * @return a static English sentence without a full stop. NULL if the handle has refused nothing since the
+ * last time: then an argument was wrong. Always NULL for the handle of a database or of a value.
+ * @par Threads
+ * that of the transaction, the batch or the section.
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API const char *blitzdb_handle_error(blitzdb *handle);
 
 #ifdef __cplusplus
 }

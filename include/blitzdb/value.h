@@ -6,6 +6,9 @@
  * its pages with the key, and whoever changes a shared page copies it. So a value is read, or built, for as
  * long as it takes, while nobody waits. Its memory counts towards the limit; adding to it is refused once
  * there could be no room to store it.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_VALUE_H
 #define BLITZDB_VALUE_H
@@ -34,10 +37,11 @@ enum blitzdb_copy_flags {
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND there is no source.
  * @retval BLITZDB_CONDITION_FAILED the target is there and may not be replaced.
- * @common_room
- * @common_write
- * @any_thread
- * @durability_of_handle
+ * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in a string. Constant for a collection; while a snapshot is written, linear, as blitzdb_derive().
  * @since 0.1.1
@@ -52,8 +56,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const bli
  * @param[out] value_out the value.
  * @retval BLITZDB_OK made.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @common_call
- * @any_thread
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_value_destroy() before the database is closed.
  * @par Complexity
@@ -67,12 +71,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_create(blitzdb *db, b
  *
  * Time stands still in it: no more of its fields expire.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[out] value_out the value.
  * @retval BLITZDB_OK made.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @collection_read
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_value_destroy() before the database is closed.
  * @par Complexity
@@ -102,17 +108,18 @@ BLITZDB_API blitzdb *blitzdb_value_handle(blitzdb_value *value);
 /**
  * @brief Gives a key what a value holds now; an empty one removes the key.
  *
- * @collection_key
+ * @param[in] db,key,key_size the handle and the key.
  * @param[in] value of the same database; stays the caller's.
  * @param[in] expire_at_ms Unix time in milliseconds, 0: never.
  * @param[in] flags 0 or ::BLITZDB_COPY_REPLACE.
  * @retval BLITZDB_OK stored.
  * @retval BLITZDB_CONDITION_FAILED the key is there and may not be replaced.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @common_room
- * @common_write
- * @any_thread
- * @durability_of_handle
+ * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant without a log; with one linear, before the key is locked.
  * @since 0.1.1
@@ -156,7 +163,11 @@ typedef blitzdb_status (*blitzdb_derive_fn)(void *user, size_t count, blitzdb *c
  * call.
  * @param[out] outcome_out the `length` of the result; `removed` is 1 if the target was there. May be NULL.
  * @retval BLITZDB_OK done.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of `derive`; with a log also linear in the result.
  * @since 0.1.1
@@ -207,7 +218,11 @@ typedef struct blitzdb_combine_options {
  * @param[in] see,user without a target, called for each member when `outcome_out` is written; may be NULL.
  * @param[out] outcome_out as of blitzdb_derive(); may be NULL.
  * @retval BLITZDB_OK done.
- * @collection_write
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.
  * @since 0.1.1

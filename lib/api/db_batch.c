@@ -38,6 +38,7 @@ struct blitzdb_batch {
     struct bzd_buffer bytes;      /**< keys and values */
     struct bzd_scope scope;       /**< its `batch` is NULL until the handle is asked for */
     struct blitzdb handle;        /**< its keyspace is the selected one */
+    const char *refusal;          /**< for blitzdb_handle_error() */
 };
 
 static const struct operation *operation_at(const blitzdb_batch *batch, size_t index) {
@@ -215,7 +216,8 @@ static blitzdb_status add_call(blitzdb_batch *batch, const struct bzd_call *call
 blitzdb_status blitzdb_batch_handle(blitzdb_batch *batch, blitzdb **handle_out) {
     if (batch == NULL || handle_out == NULL)
         return BLITZDB_INVALID;
-    batch->scope = (struct bzd_scope){.batch = batch, .keep = add_request, .keep_call = add_call};
+    batch->scope = (struct bzd_scope){
+        .batch = batch, .keep = add_request, .keep_call = add_call, .refusal = &batch->refusal};
     *handle_out = bzd_scope_handle(&batch->handle, batch->db->core, batch->handle.keyspace, &batch->scope);
     return bzd_enter_any(*handle_out);
 }
@@ -290,13 +292,6 @@ static blitzdb_status run_expire_at(const struct operation *operation, struct bz
     return status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status; /* it had none: as wanted */
 }
 
-static blitzdb_status run_call(const struct bzd_call *call, struct bzd_txn *txn,
-                               const struct bzd_distinct *distinct) {
-    const struct bzd_scope scope = {.txn = txn, .keys = distinct};
-    blitzdb inside;
-    return call->run(call, bzd_scope_handle(&inside, txn->core, call->target.keyspace, &scope));
-}
-
 static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, struct bzd_txn *txn,
                                     const struct bzd_distinct *distinct) {
     const struct operation *operation = operation_at(batch, index);
@@ -324,7 +319,7 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, st
     case OPERATION_REQUEST:
         return bzd_request_stage(operation->kept, txn, draft);
     case OPERATION_CALL:
-        return run_call(operation->kept, txn, distinct);
+        return bzd_call_run(operation->kept, txn->core, &(struct bzd_scope){.txn = txn, .keys = distinct});
     case OPERATION_CHECK_PRESENT:
         return draft->present ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     case OPERATION_CHECK_ABSENT:

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/struct_size.h"
-#include "collections/scope.h"
+#include "collections/call.h"
 #include "collections/stretch.h"
 
 enum { ENOUGH = 1 }; /* ends a walk, and is no status */

@@ -169,7 +169,7 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     bzd_evict_set_limit(core, options->memory_limit_bytes, options->eviction);
     for (unsigned i = 0; i < BZD_DURABILITIES; i++)
         for (unsigned k = 0; k < BLITZDB_KEYSPACES; k++)
-            core->handles[i][k] = (struct blitzdb){core, k, i, NULL, NULL, NULL};
+            core->handles[i][k] = (struct blitzdb){.core = core, .keyspace = k, .durability = i};
 }
 
 static void choose_role(struct bzd_core *core, uint32_t flags) {

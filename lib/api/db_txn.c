@@ -8,6 +8,8 @@ struct blitzdb_txn {
     struct bzd_txn txn;
     struct bzd_distinct distinct;
     struct bzd_scope scope;
+    const char *refusal;                       /**< for blitzdb_handle_error() */
+    blitzdb_status failure;                    /**< of a call that has staged only a part of its change */
     struct blitzdb handles[BLITZDB_KEYSPACES]; /**< filled in when they are asked for */
 };
 
@@ -61,9 +63,18 @@ static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_draft **d
 blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn, unsigned keyspace, blitzdb **handle_out) {
     if (txn == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
         return BLITZDB_INVALID;
-    txn->scope = (struct bzd_scope){.txn = &txn->txn, .keys = &txn->distinct};
+    txn->scope = (struct bzd_scope){
+        .txn = &txn->txn, .keys = &txn->distinct, .failure = &txn->failure, .refusal = &txn->refusal};
     *handle_out = bzd_scope_handle(&txn->handles[keyspace], txn->txn.core, keyspace, &txn->scope);
     return bzd_enter_any(*handle_out);
+}
+
+const char *blitzdb_handle_error(blitzdb *handle) {
+    if (handle == NULL || handle->refusal == NULL)
+        return NULL;
+    const char *reason = *handle->refusal;
+    *handle->refusal = NULL;
+    return reason;
 }
 
 blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
@@ -148,6 +159,8 @@ blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability) {
         return status;
     if (durability > BLITZDB_DURABILITY_ALWAYS)
         status = BLITZDB_INVALID;
+    else if (txn->failure != BLITZDB_OK)
+        status = txn->failure;
     else if (!bzd_txn_fits(&txn->txn, txn->txn.may_grow))
         status = BLITZDB_MEMORY_LIMIT;
     if (status == BLITZDB_OK)

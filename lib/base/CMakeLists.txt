@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE status.c
             bytes.c
+            checksum.c
             codec.c
             crc32c.c
             siphash.c

@@ -5,6 +5,7 @@ target_sources(
             stretch.c
             editing.c
             request.c
+            call.c
             db_collection_read.c
             db_collection_write.c
             db_hash.c

@@ -11,7 +11,7 @@ static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb 
     }
     const struct bzd_draft *draft = bzd_scope_draft(scope, db->keyspace, key);
     if (draft == NULL)
-        return BLITZDB_INVALID;
+        return bzd_scope_refuse_key(db);
     bzd_draft_value(draft, &reading->value);
     reading->now_ms = bzd_value_has_deadlines(&reading->value) ? bzd_txn_now_ms(scope->txn) : 0;
     return BLITZDB_OK;

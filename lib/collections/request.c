@@ -65,17 +65,28 @@ struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *e
     size_t bytes = call->arguments.size + call->more.size + call->target.size;
     for (size_t i = 0; i < call->count; i++)
         bytes += sizeof *call->sources + call->sources[i].size;
+    for (size_t i = 0; i < call->element_count; i++)
+        bytes += sizeof *call->elements + call->elements[i].size;
     copy = bzd_alloc(env, sizeof *copy + bytes);
     if (copy == NULL)
         return NULL;
-    uint8_t *to = (uint8_t *)(copy->sources + call->count);
+    blitzdb_element *elements = (void *)(copy->sources + call->count);
+    uint8_t *to = (uint8_t *)(elements + call->element_count);
     copy->call = *call;
-    copy->call.sources = memcpy(copy->sources, call->sources, call->count * sizeof *call->sources);
+    copy->call.sources = copy->sources;
+    copy->call.elements = elements;
+    copy->call.results = NULL;
     copy->call.arguments.data = copy_bytes(&to, call->arguments.data, call->arguments.size);
     copy->call.more.data = copy_bytes(&to, call->more.data, call->more.size);
     copy->call.target.data = copy_bytes(&to, call->target.data, call->target.size);
-    for (size_t i = 0; i < call->count; i++)
+    for (size_t i = 0; i < call->count; i++) {
+        copy->sources[i] = call->sources[i];
         copy->sources[i].data = copy_bytes(&to, call->sources[i].data, call->sources[i].size);
+    }
+    for (size_t i = 0; i < call->element_count; i++) {
+        elements[i] = call->elements[i];
+        elements[i].data = copy_bytes(&to, elements[i].data, elements[i].size);
+    }
     return &copy->call;
 }
 
@@ -145,8 +156,8 @@ static blitzdb_status submit_in_scope(const struct bzd_request *request, const b
         return BLITZDB_MEMORY_LIMIT;
     if (scope->value != NULL)
         return run_and_deliver(request, (struct bzd_subject){.keyless = scope->value});
-    struct bzd_draft *draft = bzd_distinct_find(scope->keys, db->keyspace, key);
-    return draft != NULL ? bzd_request_stage(request, scope->txn, draft) : BLITZDB_INVALID;
+    struct bzd_draft *draft = bzd_scope_draft(scope, db->keyspace, key);
+    return draft != NULL ? bzd_request_stage(request, scope->txn, draft) : bzd_scope_refuse_key(db);
 }
 
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
@@ -237,7 +248,7 @@ static blitzdb_status move_in_scope(const struct bzd_request *take, const struct
     struct bzd_draft *target = bzd_scope_draft(db->scope, db->keyspace, to);
     struct bzd_editing taking;
     if (from.draft == NULL || target == NULL)
-        return BLITZDB_INVALID;
+        return bzd_scope_refuse_key(db);
     return deliver(take, &taking, stage_move(take, put, &taking, from, target));
 }
 

@@ -8,6 +8,7 @@
 #ifndef BZD_REQUEST_H
 #define BZD_REQUEST_H
 
+#include "collections/call.h"
 #include "collections/editing.h"
 
 /** Where the results of a request go; each may be NULL. */

@@ -9,27 +9,19 @@
 
 #include "write/distinct.h"
 
+struct bzd_call;
 struct bzd_request;
-
-/** A write that names several keys, as a batch keeps it. The commit runs it through the handle of its
- * transaction, in the keyspace of the target. */
-struct bzd_call {
-    blitzdb_status (*run)(const struct bzd_call *call, blitzdb *inside);
-    size_t count;
-    const blitzdb_key *sources;
-    blitzdb_key target;
-    size_t growth;                    /**< bytes that it is known to add; 0: it is never refused */
-    struct bzd_slice arguments, more; /**< for `run`: a structure, and what is copied right behind it */
-};
 
 /** One of the three is set. */
 struct bzd_scope {
     struct bzd_txn *txn;
-    const struct bzd_distinct *keys; /**< of that */
+    const struct bzd_distinct *keys; /**< of that; NULL: it has a single draft */
+    blitzdb_status *failure;         /**< why its commit must fail; NULL: a failed call ends it anyway */
     blitzdb_batch *batch;
     blitzdb_status (*keep)(blitzdb_batch *batch, struct bzd_slice key, const struct bzd_request *request);
     blitzdb_status (*keep_call)(blitzdb_batch *batch, const struct bzd_call *call);
     struct blitzdb_value *value;
+    const char **refusal; /**< of its handles */
 };
 
 struct blitzdb_value {
@@ -42,14 +34,29 @@ struct blitzdb_value {
 /** Fills a handle in, and returns it. */
 static inline blitzdb *bzd_scope_handle(blitzdb *handle, struct bzd_core *core, unsigned keyspace,
                                         const struct bzd_scope *scope) {
-    *handle = (struct blitzdb){.core = core, .keyspace = keyspace, .lane = &bzd_lane_closed, .scope = scope};
+    *handle = (struct blitzdb){.core = core,
+                               .keyspace = keyspace,
+                               .lane = &bzd_lane_closed,
+                               .scope = scope,
+                               .refusal = scope->refusal};
     return handle;
 }
 
 /** The draft of a key; NULL: this is no transaction, or it has not named the key. */
 static inline struct bzd_draft *bzd_scope_draft(const struct bzd_scope *scope, unsigned keyspace,
                                                 struct bzd_slice key) {
-    return scope->txn != NULL ? bzd_distinct_find(scope->keys, keyspace, key) : NULL;
+    if (scope->keys != NULL)
+        return bzd_distinct_find(scope->keys, keyspace, key);
+    struct bzd_draft *only = scope->txn != NULL ? scope->txn->drafts : NULL;
+    return only != NULL && only->selected == keyspace && bzd_slice_equal(only->key, key) ? only : NULL;
+}
+
+/** Refuses a call because bzd_scope_draft() has no draft for one of its keys. */
+static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
+    if (db->scope->batch != NULL)
+        return bzd_refuse(db, "a batch cannot read, because it runs only at its commit; use a transaction");
+    return bzd_refuse(db, "the transaction has not locked this key in this keyspace; name it in "
+                          "blitzdb_txn_begin()");
 }
 
 /** Checks the keys of a call that reads some, and may write one. */

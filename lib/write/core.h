@@ -39,7 +39,8 @@ struct blitzdb {
     unsigned durability;                 /**< of writes that do not say; default: the database's */
     struct bzd_section *section;         /**< that calls through it are part of; NULL: none. See section.h. */
     const struct bzd_lane *_Atomic lane; /**< closed for those */
-    const struct bzd_scope *scope;       /**< only calls on collections come through it; NULL: all do */
+    const struct bzd_scope *scope;       /**< of a transaction, a batch or a value; NULL: none */
+    const char **refusal;                /**< for blitzdb_handle_error(); NULL: threads may share it */
 };
 
 /** How far a copy has followed its source. */
@@ -131,9 +132,19 @@ static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     return db->core->lanes->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
 }
 
-/** The same for a call that no scope takes. */
+/** Returns INVALID for a call that this handle cannot take, and keeps the reason, which is a static text. */
+static inline blitzdb_status bzd_refuse(const blitzdb *db, const char *reason) {
+    if (db->refusal != NULL)
+        *db->refusal = reason;
+    return BLITZDB_INVALID;
+}
+
+/** As bzd_enter_any(), for a call that no scope takes. */
 static inline blitzdb_status bzd_enter(const blitzdb *db) {
-    return db != NULL && db->scope != NULL ? BLITZDB_INVALID : bzd_enter_any(db);
+    if (db != NULL && db->scope != NULL)
+        return bzd_refuse(db, "a transaction or a batch only takes calls on keys, and this call concerns the "
+                              "database; make it on the database's handle, outside of the transaction");
+    return bzd_enter_any(db);
 }
 
 static inline bool bzd_size_is_valid(const void *data, size_t size) {

@@ -35,12 +35,16 @@ struct bzd_section {
     size_t promised;                 /**< bytes that the log keeps free for them; 0: nothing was logged */
     struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
     struct bzd_guard *held_guard;    /**< to be released at the end */
+    const char *refusal;             /**< for blitzdb_handle_error() */
     struct blitzdb handles[BLITZDB_KEYSPACES]; /**< the first, and those that were asked for, are filled in */
 };
 
 static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned keyspace) {
-    section->handles[keyspace] = (struct blitzdb){section->core, keyspace,         BLITZDB_DURABILITY_DEFAULT,
-                                                  section,       &bzd_lane_closed, NULL};
+    section->handles[keyspace] = (struct blitzdb){.core = section->core,
+                                                  .keyspace = keyspace,
+                                                  .section = section,
+                                                  .lane = &bzd_lane_closed,
+                                                  .refusal = &section->refusal};
     return &section->handles[keyspace];
 }
 
@@ -64,7 +68,10 @@ static inline bool bzd_may_use_all(const blitzdb *db, bool writes) {
 /** As bzd_enter(), for calls that a section has no place for: they wait for the disk or for all locks. */
 static inline blitzdb_status bzd_enter_outside(const blitzdb *db) {
     blitzdb_status status = bzd_enter(db);
-    return status == BLITZDB_OK && db->section != NULL ? BLITZDB_INVALID : status;
+    if (status == BLITZDB_OK && db->section != NULL)
+        return bzd_refuse(db,
+                          "this call waits for the disk or for all locks; make it outside of the section");
+    return status;
 }
 
 /** Opens the section's records for `size` more bytes. TOO_LARGE, NO_MEMORY, LOG_FAILED: nothing was changed.

@@ -1,5 +1,4 @@
-# Bytes, text, numbers, lists and maps. A library of its own, for the tools. It knows nothing of databases, but takes what the
-# library has of the kind and does not export: SHARED_HEADERS of tests/style/check_style.py names it.
+# Bytes, text, numbers, lists and maps. A library of its own, for the tools. It knows nothing of databases.
 add_library(
     blitzdb_server_base STATIC
     slice.c
@@ -14,7 +13,7 @@ add_library(
     map.c
     shared_library.c
     utf8.c)
-target_include_directories(blitzdb_server_base PUBLIC .. PRIVATE ${PROJECT_SOURCE_DIR}/lib)
+target_include_directories(blitzdb_server_base PUBLIC ..)
 target_link_libraries(
     blitzdb_server_base
     PUBLIC blitzdb::blitzdb_static Threads::Threads

@@ -3,7 +3,7 @@
 #include <sys/random.h>
 #include <time.h>
 
-#include "base/siphash.h"
+#include <blitzdb/checksum.h>
 
 void bzs_hash_key_init(struct bzs_hash_key *key) {
     struct timespec now;
@@ -15,6 +15,5 @@ void bzs_hash_key_init(struct bzs_hash_key *key) {
 }
 
 uint64_t bzs_hash(const struct bzs_hash_key *key, const void *data, size_t size) {
-    const struct bzd_siphash_key secret = {{key->words[0], key->words[1]}};
-    return bzd_siphash(&secret, 0, bzd_slice_of(data, size));
+    return blitzdb_siphash(key->words[0], key->words[1], data, size);
 }

@@ -2,7 +2,7 @@
  * @file
  * @brief Hash of bytes that others choose, with a secret key: nobody can make them collide on purpose.
  *
- * SipHash-1-3, that of the library (lib/base/siphash.h). Pure; any thread.
+ * SipHash-1-3, that of the library (blitzdb_siphash()). Pure; any thread.
  */
 #ifndef BLITZDB_SERVER_KEYED_HASH_H
 #define BLITZDB_SERVER_KEYED_HASH_H

@@ -300,6 +300,7 @@ static void count_entry(void *user, const blitzdb_scan_entry *entry) {
 
 static blitzdb_status do_scan(struct probe *probe) {
     expect(probe, blitzdb_glob_match("[ade]", 5, "d", 1, 0), "compare with a pattern");
+    (void)blitzdb_siphash(blitzdb_crc32c(0, "d", 1), blitzdb_handle_error(probe->db) != NULL, "d", 1);
     uint64_t cursor = 0;
     size_t count = 0;
     blitzdb_status status;

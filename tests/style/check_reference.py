@@ -12,6 +12,8 @@ result      any other answer is explained
 Ownership   wherever a call hands out a pointer
 Threads, Complexity, since   everywhere
 Durability  wherever a call can meet the log
+
+The comment at the top of a header may state the threads and the durability for all of its functions.
 """
 
 import subprocess
@@ -25,8 +27,10 @@ OBJECTS = {"blitzdb", "blitzdb_batch", "blitzdb_txn", "blitzdb_section", "blitzd
 WITHOUT_FORKED = {"blitzdb_open", "blitzdb_verify", "blitzdb_salvage", "blitzdb_glob_match"}
 # What only adds to memory of its own.
 BATCH_PARTS = {"select", "set", "del", "increment", "append", "expire_at", "check_present", "check_absent"}
-BATCH_PARTS |= {"set_packed", "del_packed"}
+BATCH_PARTS |= {"set_range", "set_packed", "del_packed"}
 WITHOUT_FORKED |= {f"blitzdb_batch_{part}" for part in BATCH_PARTS}
+# Sentences at the top of a header that take the place of a paragraph in each of its functions.
+DEFAULTS = {"Threads": "any thread may call it", "Durability": "A write is as durable as its handle"}
 
 
 def text_of(element):
@@ -36,7 +40,7 @@ def text_of(element):
 class Function:
     """What doxygen knows of one function."""
 
-    def __init__(self, member):
+    def __init__(self, member, header):
         self.name = member.findtext("name")
         self.returns = text_of(member.find("type"))
         self.arguments = {text_of(p.find("declname")): text_of(p.find("type")) for p in member.findall("param")}
@@ -55,6 +59,7 @@ class Function:
                         self.statuses[status.strip()] = text
         sections = list(detail.iter("simplesect"))
         self.paragraphs = {s.findtext("title"): text_of(s.find("para")) for s in sections if s.get("kind") == "par"}
+        self.paragraphs = {title: text for title, text in DEFAULTS.items() if text in header} | self.paragraphs
         self.others = {s.get("kind"): text_of(s) for s in sections}
 
     def hands_out(self):
@@ -105,7 +110,10 @@ def read(doxygen, doxyfile):
             raise SystemExit(done.stdout)
         trees = [ElementTree.parse(path) for path in Path(folder, "xml").glob("*_8h*.xml")]
     members = [member for tree in trees for member in tree.iter("memberdef")]
-    functions = {m.findtext("name"): Function(m) for m in members if m.get("kind") == "function"}
+    functions = {}
+    for tree in trees:
+        header = text_of(tree.find("compounddef/detaileddescription"))
+        functions |= {m.findtext("name"): Function(m, header) for m in tree.iter("memberdef") if m.get("kind") == "function"}
     codes = [m for m in members if m.get("kind") == "enum" and m.findtext("name") == "blitzdb_status_code"]
     return functions, {value.findtext("name") for value in codes[0].findall("enumvalue")}
 

@@ -42,8 +42,7 @@ add_library(
     transfer_info.c
     transfer_check.c
     transfer.c)
-# Numbers and checksums stand in a dump as in the library's own files: codec.h and crc32c.h of lib/base say how.
-target_include_directories(blitzdb_transfer PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${PROJECT_SOURCE_DIR}/lib)
+target_include_directories(blitzdb_transfer PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(
     blitzdb_transfer
     PUBLIC blitzdb_tools_common blitzdb::blitzdb_static

@@ -6,9 +6,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 #include "bzt_interrupt.h"
 #include "dump_format.h"
+#include "varint.h"
 
 static bool fail_damaged(const struct bzx_dump_reader *reader, uint64_t offset, const char *what,
                          struct bzx_failure *failure) {
@@ -37,38 +40,38 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
     const uint8_t *header = reader->payload.data;
     if (got < 8 || memcmp(header, BZX_DUMP_MAGIC, 8) != 0)
         return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not a dump of blitzdb-cli", in->name);
-    if (got >= 12 && bzd_load_u32(header + 8) > BZX_DUMP_VERSION)
+    if (got >= 12 && bzs_load_u32(header + 8) > BZX_DUMP_VERSION)
         return bzx_fail(failure, BZX_EXIT_DAMAGED,
                         "%s: a dump of version %" PRIu32 ", written by a newer blitzdb-cli; use that one",
-                        in->name, bzd_load_u32(header + 8));
+                        in->name, bzs_load_u32(header + 8));
     if (got < BZX_DUMP_HEADER_SIZE)
         return fail_damaged(reader, in->offset, "the dump is cut off in its header", failure);
-    if (bzd_load_u32(header + 8) == 0 || bzd_load_u32(header + 12) != bzd_crc32c(0, header + 16, 16))
+    if (bzs_load_u32(header + 8) == 0 || bzs_load_u32(header + 12) != blitzdb_crc32c(0, header + 16, 16))
         return fail_damaged(reader, 0, "the checksum of the header does not fit", failure);
     memcpy(reader->id, header + 16, sizeof reader->id);
-    reader->started_ms = (int64_t)bzd_load_u64(header + 24);
+    reader->started_ms = (int64_t)bzs_load_u64(header + 24);
     reader->payload.size = 0;
     return true;
 }
 
 /* Takes an entry out of a payload; false: these are not the bytes of one. */
-static bool parse_entry(struct bzd_cursor *from, struct bzx_entry *entry_out) {
-    uint64_t first = bzd_cursor_varint(from);
+static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
+    uint64_t first = bzx_cursor_varint(from);
     uint64_t type = BLITZDB_TYPE_STRING + (first >> BZX_DUMP_TYPE_SHIFT);
-    uint64_t expire_at_ms = bzd_cursor_varint(from);
-    uint64_t key_size = bzd_cursor_varint(from);
-    uint64_t value_size = bzd_cursor_varint(from);
+    uint64_t expire_at_ms = bzx_cursor_varint(from);
+    uint64_t key_size = bzx_cursor_varint(from);
+    uint64_t value_size = bzx_cursor_varint(from);
     bool is_library =
         type == BZX_TYPE_LIBRARY && ((first & BZX_DUMP_KEYSPACE_MAX) | expire_at_ms | key_size) == 0;
     if ((type > BLITZDB_TYPE_STREAM && !is_library) || expire_at_ms > INT64_MAX ||
         key_size > BZX_DUMP_TEXT_MAX)
         return false;
-    struct bzd_slice key = bzd_cursor_bytes(from, key_size);
-    struct bzd_slice value = bzd_cursor_bytes(from, value_size);
-    *entry_out = (struct bzx_entry){key.data,
-                                    key.size,
-                                    value.data,
-                                    value.size,
+    const uint8_t *key = bzx_cursor_bytes(from, key_size);
+    const uint8_t *value = bzx_cursor_bytes(from, value_size);
+    *entry_out = (struct bzx_entry){key,
+                                    (size_t)key_size,
+                                    value,
+                                    (size_t)value_size,
                                     (int64_t)expire_at_ms,
                                     (unsigned)(first & BZX_DUMP_KEYSPACE_MAX),
                                     (uint32_t)type};
@@ -76,24 +79,23 @@ static bool parse_entry(struct bzd_cursor *from, struct bzx_entry *entry_out) {
 }
 
 /* What is left of the payload. */
-static struct bzd_cursor rest_of(const struct bzx_dump_reader *reader) {
-    return bzd_cursor_over(
-        bzd_slice_of(reader->payload.data + reader->at, reader->payload.size - reader->at));
+static struct bzx_cursor rest_of(const struct bzx_dump_reader *reader) {
+    return (struct bzx_cursor){reader->payload.data + reader->at, reader->payload.size - reader->at, false};
 }
 
 /* Whether the payload is just so many entries. */
 static bool is_entries(const struct bzx_dump_reader *reader, uint32_t count) {
-    struct bzd_cursor from = rest_of(reader);
+    struct bzx_cursor from = rest_of(reader);
     struct bzx_entry entry;
     for (uint32_t i = 0; i < count; i++)
         if (!parse_entry(&from, &entry) || !bzx_entry_measure(&entry).is_valid)
             return false;
-    return bzd_cursor_left(&from) == 0;
+    return from.left == 0;
 }
 
 /* The end block is right, and nothing follows. */
 static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bzx_failure *failure) {
-    if (reader->payload.size != BZX_DUMP_END_SIZE || bzd_load_u64(reader->payload.data) != reader->entries)
+    if (reader->payload.size != BZX_DUMP_END_SIZE || bzs_load_u64(reader->payload.data) != reader->entries)
         return fail_damaged(reader, offset, "the number of entries at the end is another one", failure);
     uint64_t end = reader->in->offset;
     size_t got = 0;
@@ -114,18 +116,18 @@ static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, st
         return false;
     memcpy(header, reader->payload.data + before, sizeof header);
     reader->payload.size = before;
-    uint32_t seed = bzd_crc32c(0, reader->id, sizeof reader->id);
-    uint32_t size = bzd_load_u32(header + 8);
-    uint32_t count = bzd_load_u32(header + 16);
-    if (bzd_load_u32(header) != bzd_crc32c(seed, header + 4, sizeof header - 4))
+    uint32_t seed = blitzdb_crc32c(0, reader->id, sizeof reader->id);
+    uint32_t size = bzs_load_u32(header + 8);
+    uint32_t count = bzs_load_u32(header + 16);
+    if (bzs_load_u32(header) != blitzdb_crc32c(seed, header + 4, sizeof header - 4))
         return fail_damaged(reader, offset, "the checksum of a block's header does not fit", failure);
-    if (bzd_load_u32(header + 12) != reader->block)
+    if (bzs_load_u32(header + 12) != reader->block)
         return fail_damaged(reader, offset, "a block is missing or stands in the wrong place", failure);
     if (size > BZX_DUMP_PAYLOAD_MAX || (size > BZX_DUMP_BLOCK_MAX && count != 1))
         return fail_damaged(reader, offset, "a block is too large", failure);
     if (!read_exactly(reader, size, failure))
         return false;
-    if (bzd_load_u32(header + 4) != bzd_crc32c(0, reader->payload.data + before, size))
+    if (bzs_load_u32(header + 4) != blitzdb_crc32c(0, reader->payload.data + before, size))
         return fail_damaged(reader, offset, "the checksum of a block does not fit", failure);
     reader->block++;
     *count_out = count;
@@ -157,7 +159,7 @@ enum bzx_step bzx_dump_reader_next(struct bzx_dump_reader *reader, struct bzx_en
         return BZX_STEP_FAILED;
     if (reader->is_ended)
         return BZX_STEP_END;
-    struct bzd_cursor from = rest_of(reader);
+    struct bzx_cursor from = rest_of(reader);
     (void)parse_entry(&from, entry_out); /* it was checked */
     reader->at = (size_t)(from.at - reader->payload.data);
     reader->block_entries--;
@@ -195,14 +197,14 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     const struct bzx_dump_reader *reader = &((const struct dump_source *)source)->reader;
     (void)snprintf(text_out, BZX_POSITION_SIZE, "dump %016" PRIx64 " block %" PRIu32,
-                   bzd_load_u64(reader->id), reader->first_block);
+                   bzs_load_u64(reader->id), reader->first_block);
 }
 
 static bool seek(struct bzx_source *source, const char *text, struct bzx_failure *failure) {
     struct bzx_dump_reader *reader = &((struct dump_source *)source)->reader;
     uint64_t id = 0;
     uint32_t block = 0;
-    if (sscanf(text, "dump %" SCNx64 " block %" SCNu32, &id, &block) != 2 || id != bzd_load_u64(reader->id))
+    if (sscanf(text, "dump %" SCNx64 " block %" SCNu32, &id, &block) != 2 || id != bzs_load_u64(reader->id))
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "%s: not the dump whose restore was begun; remove the state file to begin with this one",

@@ -6,8 +6,11 @@
 #include <sys/random.h>
 
 #include "base/clock.h"
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 #include "dump_format.h"
+#include "varint.h"
 
 bool bzx_dump_writer_begin(struct bzx_dump_writer *writer, struct bzx_file_out *out, const uint8_t id[8],
                            int64_t now_ms, struct bzx_failure *failure) {
@@ -15,25 +18,25 @@ bool bzx_dump_writer_begin(struct bzx_dump_writer *writer, struct bzx_file_out *
     memcpy(writer->id, id, sizeof writer->id);
     uint8_t header[BZX_DUMP_HEADER_SIZE];
     memcpy(header, BZX_DUMP_MAGIC, 8);
-    bzd_put_u32(header + 8, BZX_DUMP_VERSION);
+    bzs_put_u32(header + 8, BZX_DUMP_VERSION);
     memcpy(header + 16, id, 8);
-    bzd_put_u64(header + 24, (uint64_t)now_ms);
-    bzd_put_u32(header + 12, bzd_crc32c(0, header + 16, 16));
+    bzs_put_u64(header + 24, (uint64_t)now_ms);
+    bzs_put_u32(header + 12, blitzdb_crc32c(0, header + 16, 16));
     return bzx_file_out_write(out, header, sizeof header, failure);
 }
 
 /* Writes one block; `entries` is what stands in its header. */
-static bool write_piece(struct bzx_dump_writer *writer, struct bzd_slice payload, uint32_t entries,
+static bool write_piece(struct bzx_dump_writer *writer, const uint8_t *payload, size_t size, uint32_t entries,
                         struct bzx_failure *failure) {
     uint8_t header[BZX_DUMP_BLOCK_HEADER_SIZE];
-    bzd_put_u32(header + 4, bzd_crc32c(0, payload.data, payload.size));
-    bzd_put_u32(header + 8, (uint32_t)payload.size);
-    bzd_put_u32(header + 12, writer->block++);
-    bzd_put_u32(header + 16, entries);
-    uint32_t seed = bzd_crc32c(0, writer->id, sizeof writer->id);
-    bzd_put_u32(header, bzd_crc32c(seed, header + 4, sizeof header - 4));
+    bzs_put_u32(header + 4, blitzdb_crc32c(0, payload, size));
+    bzs_put_u32(header + 8, (uint32_t)size);
+    bzs_put_u32(header + 12, writer->block++);
+    bzs_put_u32(header + 16, entries);
+    uint32_t seed = blitzdb_crc32c(0, writer->id, sizeof writer->id);
+    bzs_put_u32(header, blitzdb_crc32c(seed, header + 4, sizeof header - 4));
     return bzx_file_out_write(writer->out, header, sizeof header, failure) &&
-           bzx_file_out_write(writer->out, payload.data, payload.size, failure);
+           bzx_file_out_write(writer->out, payload, size, failure);
 }
 
 /* Writes the payload, in several blocks if it is too large for one. */
@@ -41,10 +44,9 @@ static bool write_block(struct bzx_dump_writer *writer, uint32_t entries, struct
     struct bzx_byte_buffer *payload = &writer->payload;
     size_t at = 0;
     for (; payload->size - at > BZX_DUMP_BLOCK_MAX; at += BZX_DUMP_BLOCK_MAX)
-        if (!write_piece(writer, bzd_slice_of(payload->data + at, BZX_DUMP_BLOCK_MAX), 0, failure))
+        if (!write_piece(writer, payload->data + at, BZX_DUMP_BLOCK_MAX, 0, failure))
             return false;
-    bool is_written =
-        write_piece(writer, bzd_slice_of(payload->data + at, payload->size - at), entries, failure);
+    bool is_written = write_piece(writer, payload->data + at, payload->size - at, entries, failure);
     bzx_byte_buffer_clear(payload, BZX_DUMP_BLOCK_MAX);
     writer->entries += writer->block_entries;
     writer->block_entries = 0;
@@ -53,7 +55,7 @@ static bool write_block(struct bzx_dump_writer *writer, uint32_t entries, struct
 
 bool bzx_dump_writer_add(struct bzx_dump_writer *writer, const struct bzx_entry *entry,
                          struct bzx_failure *failure) {
-    enum { NUMBERS_MAX = 4 * BZD_VARINT_MAX };
+    enum { NUMBERS_MAX = 4 * BZX_VARINT_MAX };
     if (entry->keyspace > BZX_DUMP_KEYSPACE_MAX || entry->key_size > BZX_DUMP_TEXT_MAX ||
         !bzx_entry_measure(entry).is_valid || entry->expire_at_ms < 0)
         return bzx_fail(
@@ -68,10 +70,10 @@ bool bzx_dump_writer_add(struct bzx_dump_writer *writer, const struct bzx_entry 
     if (room == NULL)
         return bzx_fail_memory(failure);
     uint8_t *at = room;
-    at = bzd_put_varint(at, (entry->type - BLITZDB_TYPE_STRING) << BZX_DUMP_TYPE_SHIFT | entry->keyspace);
-    at = bzd_put_varint(at, (uint64_t)entry->expire_at_ms);
-    at = bzd_put_varint(at, entry->key_size);
-    at = bzd_put_varint(at, entry->value_size);
+    at = bzx_put_varint(at, (entry->type - BLITZDB_TYPE_STRING) << BZX_DUMP_TYPE_SHIFT | entry->keyspace);
+    at = bzx_put_varint(at, (uint64_t)entry->expire_at_ms);
+    at = bzx_put_varint(at, entry->key_size);
+    at = bzx_put_varint(at, entry->value_size);
     if (entry->key_size > 0)
         memcpy(at, entry->key, entry->key_size);
     at += entry->key_size;
@@ -89,7 +91,7 @@ bool bzx_dump_writer_end(struct bzx_dump_writer *writer, struct bzx_failure *fai
     uint8_t *room = bzx_byte_buffer_room(&writer->payload, BZX_DUMP_END_SIZE);
     if (room == NULL)
         return bzx_fail_memory(failure);
-    bzd_put_u64(room, writer->entries);
+    bzs_put_u64(room, writer->entries);
     writer->payload.size = BZX_DUMP_END_SIZE;
     return write_block(writer, BZX_DUMP_END, failure);
 }

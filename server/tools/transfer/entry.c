@@ -5,8 +5,9 @@
 
 #include <blitzdb/blitzdb.h>
 
-#include "base/codec.h"
+#include "base/byte_order.h"
 #include "stream_entry.h"
+#include "varint.h"
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry) {
     if (entry->type == BZX_TYPE_LIBRARY)
@@ -19,14 +20,16 @@ bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry) {
 
 bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_element *element_out) {
     const uint8_t *bytes = entry->value;
-    struct bzd_cursor from = bzd_cursor_over(bzd_slice_of(bytes + *offset, entry->value_size - *offset));
+    struct bzx_cursor from = {bytes + *offset, entry->value_size - *offset, false};
     bool is_field = entry->type == BLITZDB_TYPE_HASH;
-    struct bzd_slice name = bzd_cursor_bytes(&from, bzd_cursor_varint(&from));
-    struct bzd_slice value = bzd_cursor_bytes(&from, is_field ? bzd_cursor_varint(&from) : 0);
-    uint64_t expiry = is_field ? bzd_cursor_varint(&from) : 0;
-    struct bzd_slice bits = bzd_cursor_bytes(&from, entry->type == BLITZDB_TYPE_SORTED_SET ? 8 : 0);
-    uint64_t score = bits.size > 0 ? bzd_load_u64(bits.data) : 0;
-    *element_out = (blitzdb_element){name.data, name.size, value.data, value.size, 0, (int64_t)expiry};
+    uint64_t name_size = bzx_cursor_varint(&from);
+    const uint8_t *name = bzx_cursor_bytes(&from, name_size);
+    uint64_t value_size = is_field ? bzx_cursor_varint(&from) : 0;
+    const uint8_t *value = bzx_cursor_bytes(&from, value_size);
+    uint64_t expiry = is_field ? bzx_cursor_varint(&from) : 0;
+    const uint8_t *bits = entry->type == BLITZDB_TYPE_SORTED_SET ? bzx_cursor_bytes(&from, 8) : NULL;
+    uint64_t score = bits != NULL ? bzs_load_u64(bits) : 0;
+    *element_out = (blitzdb_element){name, (size_t)name_size, value, (size_t)value_size, 0, (int64_t)expiry};
     memcpy(&element_out->score, &score, sizeof score);
     if (from.failed || expiry > INT64_MAX || isnan(element_out->score))
         return false;
@@ -73,8 +76,8 @@ static void add_bytes(struct bzx_packing *packing, const void *data, size_t size
 }
 
 static void add_varint(struct bzx_packing *packing, uint64_t number) {
-    uint8_t bytes[BZD_VARINT_MAX];
-    add_bytes(packing, bytes, (size_t)(bzd_put_varint(bytes, number) - bytes));
+    uint8_t bytes[BZX_VARINT_MAX];
+    add_bytes(packing, bytes, (size_t)(bzx_put_varint(bytes, number) - bytes));
 }
 
 int bzx_packing_add(void *packing, const blitzdb_element *element) {
@@ -90,7 +93,7 @@ int bzx_packing_add(void *packing, const blitzdb_element *element) {
         uint64_t bits;
         uint8_t bytes[sizeof bits];
         memcpy(&bits, &element->score, sizeof bits);
-        bzd_put_u64(bytes, bits);
+        bzs_put_u64(bytes, bits);
         add_bytes(self, bytes, sizeof bytes);
     }
     return self->has_failed;

@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
 #include "base/floating.h"
 #include "base/line_reader.h"
 #include "base/utf8.h"
@@ -441,7 +442,7 @@ static bool read_line(struct json_source *self, bool *is_end_out, struct bzx_fai
                         self->lines.reason);
     if (*is_end_out)
         return true;
-    self->read = bzd_crc32c(self->before, self->line.raw.data, self->line.raw.size);
+    self->read = blitzdb_crc32c(self->before, self->line.raw.data, self->line.raw.size);
     while (self->line.size > 0 && is_blank((uint8_t)self->line.text[self->line.size - 1]))
         self->line.size--;
     return true;

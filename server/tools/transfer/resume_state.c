@@ -7,7 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
 #include "base/line_reader.h"
 #include "file_in.h"
 #include "file_out.h"
@@ -15,7 +16,7 @@
 enum { TEXT_SIZE = 2 * BZX_RESUME_NAME_SIZE + BZX_RUN_ID_SIZE + BZX_POSITION_SIZE + 192, CHECK_SIZE = 16 };
 
 static uint32_t checksum_of(const char *text, size_t size) {
-    return bzd_crc32c(0, text, size);
+    return blitzdb_crc32c(0, text, size);
 }
 
 /* The text without its last line. */
@@ -68,7 +69,7 @@ static bool read_fields(const char *path, char *text, size_t size, const char *v
                             "version; remove it to begin anew",
                             path, i + 1, field_names[i]);
         if (i != CHECK)
-            checksum = bzd_crc32c(bzd_crc32c(checksum, line.text, line.size), "\n", 1);
+            checksum = blitzdb_crc32c(blitzdb_crc32c(checksum, line.text, line.size), "\n", 1);
         line.text[line.size] = '\0';
         values_out[i] = line.text + name_size + 1;
     }

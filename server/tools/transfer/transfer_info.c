@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "base/codec.h"
+#include "base/byte_order.h"
 #include "bzt_info.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
@@ -58,7 +58,7 @@ static void print_snapshot_time(const char *dir, const char *name) {
     struct bzx_failure ignored = {BZX_EXIT_OK, ""};
     struct bzx_byte_buffer head = {NULL, 0, 0};
     if (read_head(dir, name, SNAPSHOT_HEADER_SIZE, &head, &ignored) && head.size == SNAPSHOT_HEADER_SIZE) {
-        time_t seconds = (time_t)(bzd_load_u64(head.data + SNAPSHOT_TIME_OFFSET) / 1000);
+        time_t seconds = (time_t)(bzs_load_u64(head.data + SNAPSHOT_TIME_OFFSET) / 1000);
         struct tm utc;
         char text[32];
         if (gmtime_r(&seconds, &utc) != NULL && strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &utc) > 0)
@@ -76,7 +76,7 @@ static uint32_t version_of(const char *dir, const char *name) {
     bool has_data = strncmp(name, "log-", 4) == 0 || strncmp(name, "snapshot-", 9) == 0;
     if (has_data && strchr(name, '.') == NULL && read_head(dir, name, size, &head, &ignored) &&
         head.size == size)
-        version = bzd_load_u32(head.data + VERSION_OFFSET);
+        version = bzs_load_u32(head.data + VERSION_OFFSET);
     bzx_byte_buffer_deinit(&head);
     return version;
 }
