@@ -61,6 +61,7 @@
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
 #include <blitzdb/question.h>     /* filters, orders, groups and sums */
+#include <blitzdb/rename.h>       /* give a key another name or keyspace */
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */
 #include <blitzdb/section.h>      /* many calls as one, watched keys */
 #include <blitzdb/string_range.h> /* read and write a part of a string */

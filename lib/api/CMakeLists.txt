@@ -11,6 +11,7 @@ target_sources(
             db_batch.c
             db_txn.c
             db_value.c
+            db_rename.c
             db_derive.c
             db_combine.c
             db_section.c

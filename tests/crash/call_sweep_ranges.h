@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The calls on a part of a string that call_sweep.c sweeps.
+ * @brief The calls on a part of a string, and the renames, that call_sweep.c sweeps.
  */
 #ifndef BLITZDB_TESTS_CALL_SWEEP_RANGES_H
 #define BLITZDB_TESTS_CALL_SWEEP_RANGES_H
@@ -25,6 +25,18 @@ static blitzdb_status do_get_range(struct probe *probe) {
     if (status == BLITZDB_OK && blitzdb_format_used(probe->db) == 0)
         return BLITZDB_CORRUPT;
     return status == BLITZDB_OK ? blitzdb_get_range(probe->db, "a", 1, 1, part, sizeof part, &size) : status;
+}
+
+static blitzdb_status do_rename(struct probe *probe) {
+    return blitzdb_rename(probe->db, "a", 1, "renamed", 7);
+}
+
+static blitzdb_status do_rename_if_absent(struct probe *probe) {
+    return blitzdb_rename_if_absent(probe->db, "a", 1, "renamed", 7);
+}
+
+static blitzdb_status do_move_key(struct probe *probe) {
+    return blitzdb_move(probe->db, "a", 1, 9);
 }
 
 #endif

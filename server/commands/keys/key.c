@@ -104,41 +104,13 @@ static void run_type(struct bzs_call *call) {
     bzs_reply_simple(call->reply, blitzdb_type_name(type));
 }
 
-/**
- * Moves or copies value and expiry of a key. NOT_FOUND: there is no source; CONDITION_FAILED: there is a
- * target that may not be replaced.
- */
-static blitzdb_status transfer(struct bzs_call *call, struct bzs_slice target, unsigned target_keyspace,
-                               unsigned flags) {
-    blitzdb_key from = bzs_data_key(call, 1);
-    blitzdb_key to = {target.data, target.size, target_keyspace};
-    /* To learn whether a target is replaced, the first attempt may not do that. */
-    unsigned at_first = bzs_events_are_wanted(call) ? flags & BLITZDB_COPY_MOVE : flags;
-    blitzdb_status status = blitzdb_copy(call->db, &from, &to, at_first);
-
-    if (status != BLITZDB_CONDITION_FAILED || at_first == flags)
-        return status;
-    status = blitzdb_copy(call->db, &from, &to, flags);
-    if (status == BLITZDB_OK) /* Redis deletes the target first: it is a new key then */
-        bzs_call_event_in(call, &(struct bzs_event){target_keyspace, BZS_EVENTS_NEW, "new", target});
-    return status;
-}
-
 static bool same_key(struct bzs_slice a, struct bzs_slice b) {
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
-/** Renames the key; an absent one is an error. A key renamed to itself stays as it is. */
-static blitzdb_status rename_key(struct bzs_call *call, unsigned flags) {
-    struct bzs_slice source = call->argv[1];
-    struct bzs_slice target = call->argv[2];
-
-    if (!same_key(source, target))
-        return transfer(call, target, bzs_data_keyspace(call), flags | BLITZDB_COPY_MOVE);
-
-    blitzdb_status status = blitzdb_exists(call->db, source.data, source.size);
-
-    return status == BLITZDB_OK && (flags & BLITZDB_COPY_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : status;
+/** Redis deletes a target before it replaces it, so argument 2 counts as a new key. */
+static void note_replacement(struct bzs_call *call, unsigned keyspace) {
+    bzs_call_event_in(call, &(struct bzs_event){keyspace, BZS_EVENTS_NEW, "new", call->argv[2]});
 }
 
 /** Tells that argument 1 has become argument 2. */
@@ -148,10 +120,21 @@ static void note_rename(const struct bzs_call *call) {
 }
 
 static void run_rename(struct bzs_call *call) {
-    blitzdb_status status = rename_key(call, BLITZDB_COPY_REPLACE);
+    const struct bzs_slice key = call->argv[1], new_key = call->argv[2];
+    /* Events say whether the target was replaced, which only an attempt without replacing can tell. */
+    blitzdb_status status =
+        bzs_events_are_wanted(call)
+            ? blitzdb_rename_if_absent(call->db, key.data, key.size, new_key.data, new_key.size)
+            : BLITZDB_CONDITION_FAILED;
+    const bool replaces = status == BLITZDB_CONDITION_FAILED;
 
-    if (status == BLITZDB_OK && !same_key(call->argv[1], call->argv[2]))
+    if (replaces)
+        status = blitzdb_rename(call->db, key.data, key.size, new_key.data, new_key.size);
+    if (status == BLITZDB_OK && !same_key(key, new_key)) {
+        if (replaces && bzs_events_are_wanted(call))
+            note_replacement(call, bzs_data_keyspace(call));
         note_rename(call);
+    }
 
     if (status == BLITZDB_NOT_FOUND)
         bzs_reply_error(call->reply, "ERR no such key");
@@ -160,7 +143,9 @@ static void run_rename(struct bzs_call *call) {
 }
 
 static void run_renamenx(struct bzs_call *call) {
-    blitzdb_status status = rename_key(call, 0);
+    const struct bzs_slice key = call->argv[1], new_key = call->argv[2];
+    blitzdb_status status =
+        blitzdb_rename_if_absent(call->db, key.data, key.size, new_key.data, new_key.size);
 
     if (status == BLITZDB_OK)
         note_rename(call);
@@ -185,7 +170,7 @@ static void run_move(struct bzs_call *call) {
         return;
     }
 
-    blitzdb_status status = transfer(call, call->argv[1], keyspace, BLITZDB_COPY_MOVE);
+    blitzdb_status status = blitzdb_move(call->db, call->argv[1].data, call->argv[1].size, keyspace);
 
     if (status == BLITZDB_OK) {
         bzs_call_changed(call, BZS_EVENTS_GENERIC, "move_from", call->argv[1]);
@@ -227,8 +212,15 @@ static void run_copy(struct bzs_call *call) {
         return;
     }
 
-    blitzdb_status status = transfer(call, call->argv[2], keyspace, flags);
+    const blitzdb_key from = bzs_data_key(call, 1), to = {call->argv[2].data, call->argv[2].size, keyspace};
+    const unsigned first_flags = bzs_events_are_wanted(call) ? 0 : flags; /* as in RENAME */
+    blitzdb_status status = blitzdb_copy(call->db, &from, &to, first_flags);
 
+    if (status == BLITZDB_CONDITION_FAILED && first_flags != flags) {
+        status = blitzdb_copy(call->db, &from, &to, flags);
+        if (status == BLITZDB_OK)
+            note_replacement(call, keyspace);
+    }
     if (status == BLITZDB_OK)
         bzs_call_changed_in(call,
                             &(struct bzs_event){keyspace, BZS_EVENTS_GENERIC, "copy_to", call->argv[2]});
@@ -328,7 +320,7 @@ const struct bzs_command bzs_commands_key[] = {
      .group = BZS_GROUP_GENERIC,
      .since = "6.2.0",
      .summary = "Copies value and expiry of a key to another key, also of another database.",
-     .complexity = "O(N) for N bytes of a string, O(1) for a collection",
+     .complexity = "O(1)",
      .arguments = "source:key destination:key#1 ?destination-db:integer=DB ?replace=REPLACE"},
     {.name = "move",
      .handler = run_move,
