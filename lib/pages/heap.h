@@ -112,8 +112,8 @@ void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
 /** Limits spares to a small share of the memory limit; 0: there is no such limit. */
 static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit) {
-    const uint64_t most = 64 << 20, share = memory_limit / 64;
-    heap->spare_bytes_max = memory_limit != 0 && share < most ? share : most;
+    const uint64_t most = 64 << 20, part = memory_limit / 64;
+    heap->spare_bytes_max = memory_limit != 0 && part < most ? part : most;
 }
 
 /** Returns the bytes of the spares, which their arenas count as used. */
