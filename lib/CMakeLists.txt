@@ -18,6 +18,7 @@ set(folders
     write
     collections
     streams
+    geo
     index
     questions
     api)

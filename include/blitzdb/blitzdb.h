@@ -45,6 +45,7 @@
 
 /* Collections. */
 #include <blitzdb/collection.h> /* what all have in common: many elements, ranges, walks */
+#include <blitzdb/geo.h>        /* members with a position on the earth */
 #include <blitzdb/hash.h>       /* fields with values */
 #include <blitzdb/list.h>       /* elements in a row */
 #include <blitzdb/set.h>        /* different members */

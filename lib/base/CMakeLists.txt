@@ -9,6 +9,7 @@ target_sources(
             siphash.c
             hash.c
             number.c
+            sphere.c
             glob.c
             error.c
             logger.c)

@@ -1,15 +1,12 @@
-#include "commands/sorted/geohash.h"
+#include "geo/geohash.h"
 
 #include <math.h>
-#include <stdint.h>
 
-enum { DEPTH_MAX = 26 };
+#include "base/sphere.h"
 
-static const double longitude_max = 180;
-static const double latitude_max = 85.05112878;
-static const double earth_radius_m = 6372797.560856;
+enum { GEOHASH_DEPTH = 26 };
+
 static const double half_equator_m = 20037726.37;
-static const double degree = 3.14159265358979323846 / 180;
 
 /** The lower half of every 2, 4, ... 64 bits. */
 static const uint64_t halves[] = {0x5555555555555555, 0x3333333333333333, 0x0F0F0F0F0F0F0F0F,
@@ -31,146 +28,168 @@ static uint64_t gather(uint64_t bits) {
 }
 
 /** A column or a row: one of the 2^depth parts of the degrees from -limit to limit. */
-struct strip {
+struct geohash_strip {
     double limit;
     int depth;
     uint64_t index;
 };
 
-static struct strip strip_at(double degrees, double limit, int depth) {
-    return (struct strip){limit, depth, (uint64_t)((degrees + limit) / (2 * limit) * (1 << depth))};
+static struct geohash_strip strip_at(double degrees, double limit, int depth) {
+    return (struct geohash_strip){limit, depth, (uint64_t)((degrees + limit) / (2 * limit) * (1 << depth))};
 }
 
 /** Where it begins (side 0) or ends (1). */
-static double edge(struct strip strip, unsigned side) {
+static double edge(struct geohash_strip strip, unsigned side) {
     double share = (double)(strip.index + side) / (1 << strip.depth);
     double degrees = share * (2 * strip.limit); /* apart from the sum: fused, they would round otherwise */
     return degrees - strip.limit;
 }
 
 /** The strip before (-1) or behind (1); the first follows the last. */
-static struct strip beside(struct strip strip, int way) {
+static struct geohash_strip beside(struct geohash_strip strip, int way) {
     if (way != 0)
         strip.index = (strip.index + (uint64_t)way) % ((uint64_t)1 << strip.depth);
     return strip;
 }
 
-static uint64_t cell_of(struct strip column, struct strip row) {
+static uint64_t cell_of(struct geohash_strip column, struct geohash_strip row) {
     return spread(column.index) << 1 | spread(row.index);
 }
 
-static uint64_t finest_cell(struct bzs_point point, double latitude_limit) {
-    return cell_of(strip_at(point.longitude, longitude_max, DEPTH_MAX),
-                   strip_at(point.latitude, latitude_limit, DEPTH_MAX));
+static uint64_t finest_cell(blitzdb_geo_point point, double latitude_limit) {
+    return cell_of(strip_at(point.longitude, BLITZDB_GEO_LONGITUDE_MAX, GEOHASH_DEPTH),
+                   strip_at(point.latitude, latitude_limit, GEOHASH_DEPTH));
 }
 
-bool bzs_geohash_is_valid(struct bzs_point point) {
-    return fabs(point.longitude) <= longitude_max && fabs(point.latitude) <= latitude_max;
+bool bzd_geohash_is_valid(blitzdb_geo_point point) {
+    return fabs(point.longitude) <= BLITZDB_GEO_LONGITUDE_MAX &&
+           fabs(point.latitude) <= BLITZDB_GEO_LATITUDE_MAX;
 }
 
-double bzs_geohash_encode(struct bzs_point point) {
-    return (double)finest_cell(point, latitude_max);
+double bzd_geohash_encode(blitzdb_geo_point point) {
+    return (double)finest_cell(point, BLITZDB_GEO_LATITUDE_MAX);
 }
 
 static double middle(uint64_t bits, double limit) {
-    struct strip strip = {limit, DEPTH_MAX, gather(bits)};
-    return fmin((edge(strip, 0) + edge(strip, 1)) / 2, limit);
+    struct geohash_strip strip = {limit, GEOHASH_DEPTH, gather(bits)};
+    double degrees = (edge(strip, 0) + edge(strip, 1)) / 2;
+    return degrees < limit ? degrees : limit;
 }
 
-struct bzs_point bzs_geohash_decode(double score) {
+blitzdb_geo_point bzd_geohash_decode(double score) {
     uint64_t cell = 0;
     if (score < 0x1p64)
-        cell = score >= 0 ? (uint64_t)score : (uint64_t)(int64_t)fmax(score, -0x1p63);
-    return (struct bzs_point){middle(cell >> 1, longitude_max), middle(cell, latitude_max)};
+        cell = score >= 0 ? (uint64_t)score : (uint64_t)(int64_t)(score > -0x1p63 ? score : -0x1p63);
+    return (blitzdb_geo_point){middle(cell >> 1, BLITZDB_GEO_LONGITUDE_MAX),
+                               middle(cell, BLITZDB_GEO_LATITUDE_MAX)};
 }
 
-void bzs_geohash_text(struct bzs_point point, char text_out[BZS_GEOHASH_TEXT_SIZE]) {
+void bzd_geohash_text(blitzdb_geo_point point, char text_out[BLITZDB_GEO_HASH_SIZE]) {
     static const char letters[] = "0123456789bcdefghjkmnpqrstuvwxyz";
     uint64_t cell = finest_cell(point, 90);
-    for (int i = 1; i < BZS_GEOHASH_TEXT_SIZE; i++)
-        text_out[i - 1] = letters[cell >> (2 * DEPTH_MAX - 5 * i) & 31];
-    text_out[BZS_GEOHASH_TEXT_SIZE - 1] = '0';
+    for (int i = 0; i < 10; i++)
+        text_out[i] = letters[cell >> (2 * GEOHASH_DEPTH - 5 * (i + 1)) & 31];
+    text_out[10] = '0';
+    text_out[11] = '\0';
 }
 
-double bzs_geohash_distance_m(struct bzs_point from, struct bzs_point to) {
-    struct bzs_point a = {from.longitude * degree, from.latitude * degree};
-    struct bzs_point b = {to.longitude * degree, to.latitude * degree};
-    if (a.longitude == b.longitude)
-        return earth_radius_m * fabs(b.latitude - a.latitude);
-    double north = sin((b.latitude - a.latitude) / 2);
-    double east = sin((b.longitude - a.longitude) / 2);
-    double haversine = north * north + cos(a.latitude) * cos(b.latitude) * east * east;
-    return 2 * earth_radius_m * asin(sqrt(fmin(haversine, 1)));
+struct bzd_area bzd_geohash_area(blitzdb_geo_point center, const blitzdb_geo_math *math) {
+    struct bzd_area area = {.math = math != NULL ? *math : (blitzdb_geo_math)BZD_OWN_MATH, .center = center};
+    area.center_cosine = area.math.cosine(center.latitude * BZD_DEGREE);
+    return area;
 }
 
-bool bzs_geohash_contains(const struct bzs_area *area, struct bzs_point point, double *distance_m_out) {
-    struct bzs_point corner = {area->centre.longitude, point.latitude};
-    if (area->is_box && (bzs_geohash_distance_m(area->centre, corner) > area->north_m ||
-                         bzs_geohash_distance_m(point, corner) > area->east_m))
+/** Converts before it subtracts. The conversion is a statement of its own, so that it is not fused. */
+static double radians_between(double from_degrees, double to_degrees) {
+    double from = from_degrees * BZD_DEGREE, to = to_degrees * BZD_DEGREE;
+    return to - from;
+}
+
+static double arc_m(const struct bzd_area *area, double north, double east, double to_cosine) {
+    if (east == 0)
+        return BZD_EARTH_RADIUS_M * fabs(north);
+    return bzd_haversine_m(&area->math, north, east, area->center_cosine, to_cosine);
+}
+
+double bzd_geohash_distance_m(const struct bzd_area *area, blitzdb_geo_point point) {
+    return arc_m(area, radians_between(area->center.latitude, point.latitude),
+                 radians_between(area->center.longitude, point.longitude),
+                 area->math.cosine(point.latitude * BZD_DEGREE));
+}
+
+bool bzd_geohash_contains(const struct bzd_area *area, blitzdb_geo_point point, double *distance_m_out) {
+    double north = radians_between(area->center.latitude, point.latitude);
+    double east = radians_between(area->center.longitude, point.longitude);
+    if (area->is_box && BZD_EARTH_RADIUS_M * fabs(north) > area->north_m)
         return false;
-    *distance_m_out = bzs_geohash_distance_m(area->centre, point);
+    double cosine = area->math.cosine(point.latitude * BZD_DEGREE);
+    if (area->is_box && bzd_haversine_m(&area->math, 0, east, cosine, cosine) > area->east_m)
+        return false;
+    *distance_m_out = arc_m(area, north, east, cosine);
     return area->is_box || *distance_m_out <= area->east_m;
 }
 
 /** The grid whose cells are about as large as the area; they get narrower towards the poles. */
-static int depth_for(const struct bzs_area *area) {
-    double reach_m = area->is_box ? hypot(area->east_m, area->north_m) : area->east_m;
-    double latitude = fabs(area->centre.latitude);
+static int depth_for(const struct bzd_area *area) {
+    double reach_m =
+        area->is_box ? bzd_sqrt(area->east_m * area->east_m + area->north_m * area->north_m) : area->east_m;
+    double latitude = fabs(area->center.latitude);
     int margin = 1 + (latitude > 66) + (latitude > 80);
     int depth = 1;
-    while (depth < DEPTH_MAX && reach_m * (1 << (depth + margin)) < half_equator_m)
+    while (depth < GEOHASH_DEPTH && reach_m * (1 << (depth + margin)) < half_equator_m)
         depth++;
     return depth;
 }
 
-/** The degrees that an area spans in one direction, and the strip of its centre. */
-struct span {
-    struct strip strip;
+/** The degrees that an area spans in one direction, and the strip of its center. */
+struct geohash_span {
+    struct geohash_strip strip;
     double min, max;
 };
 
-static struct span span_of(double centre, double reach, double limit, int depth) {
-    return (struct span){strip_at(centre, limit, depth), centre - reach, centre + reach};
+static struct geohash_span span_of(double center, double reach, double limit, int depth) {
+    return (struct geohash_span){strip_at(center, limit, depth), center - reach, center + reach};
 }
 
-static bool fits_three_strips(const struct span *span) {
+static bool fits_three_strips(const struct geohash_span *span) {
     return edge(beside(span->strip, -1), 0) <= span->min && edge(beside(span->strip, 1), 1) >= span->max;
 }
 
-static void coarsen(struct strip *strip) {
+static void coarsen(struct geohash_strip *strip) {
     strip->depth--;
     strip->index /= 2;
 }
 
-static bool reaches(const struct span *span, int way) {
+static bool reaches(const struct geohash_span *span, int way) {
     if (way == 0 || span->strip.depth == 1) /* of two strips, both neighbours are the same */
         return way >= 0;
     return way < 0 ? span->min <= edge(span->strip, 0) : span->max >= edge(span->strip, 1);
 }
 
-size_t bzs_geohash_cover(const struct bzs_area *area,
-                         struct bzs_geohash_range ranges_out[BZS_GEOHASH_RANGES_MAX]) {
+size_t bzd_geohash_cover(const struct bzd_area *area,
+                         struct bzd_geohash_range ranges_out[BZD_GEOHASH_RANGES_MAX]) {
     static const struct {
         int east, north;
-    } ways[BZS_GEOHASH_RANGES_MAX] = {{0, 0}, {0, 1},  {0, -1}, {1, 0},  {-1, 0},
+    } ways[BZD_GEOHASH_RANGES_MAX] = {{0, 0}, {0, 1},  {0, -1}, {1, 0},  {-1, 0},
                                       {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
     int depth = depth_for(area);
-    double north = area->north_m / earth_radius_m / degree;
-    double east =
-        area->east_m / earth_radius_m / cos((fabs(area->centre.latitude) + north) * degree) / degree;
-    struct span columns = span_of(area->centre.longitude, east, longitude_max, depth);
-    struct span rows = span_of(area->centre.latitude, north, latitude_max, depth);
+    double north = area->north_m / BZD_EARTH_RADIUS_M / BZD_DEGREE;
+    /* At depth 1 all cells are searched, and the area may be too large for the cosine. */
+    double cosine = depth > 1 ? area->math.cosine((fabs(area->center.latitude) + north) * BZD_DEGREE) : 1;
+    double east = area->east_m / BZD_EARTH_RADIUS_M / cosine / BZD_DEGREE;
+    struct geohash_span columns = span_of(area->center.longitude, east, BLITZDB_GEO_LONGITUDE_MAX, depth);
+    struct geohash_span rows = span_of(area->center.latitude, north, BLITZDB_GEO_LATITUDE_MAX, depth);
     if (depth > 1 && !(fits_three_strips(&columns) && fits_three_strips(&rows))) {
         coarsen(&columns.strip);
         coarsen(&rows.strip);
     }
-    int finer_bits = 2 * (DEPTH_MAX - rows.strip.depth);
+    int finer_bits = 2 * (GEOHASH_DEPTH - rows.strip.depth);
     size_t count = 0;
-    for (size_t i = 0; i < BZS_GEOHASH_RANGES_MAX; i++) {
+    for (size_t i = 0; i < BZD_GEOHASH_RANGES_MAX; i++) {
         uint64_t cell = cell_of(beside(columns.strip, ways[i].east), beside(rows.strip, ways[i].north));
         if (reaches(&columns, ways[i].east) && reaches(&rows, ways[i].north))
             ranges_out[count++] =
-                (struct bzs_geohash_range){(double)(cell << finer_bits), (double)((cell + 1) << finer_bits)};
+                (struct bzd_geohash_range){(double)(cell << finer_bits), (double)((cell + 1) << finer_bits)};
     }
     return count;
 }

@@ -1,54 +1,51 @@
 /**
  * @file
- * @brief Places on the earth as scores of a sorted set, and the ranges of scores that cover an area.
+ * @brief Encodes positions as scores of a sorted set, and finds the ranges of scores that cover an area.
  *
- * The map is halved 26 times in both directions. A score has the bits of column and row in turn, so every
- * cell of every coarser grid is one range of scores. Scores, distances and the cells of a search are those of
- * Redis.
- *
- * So are the gaps: a search may miss a place on the very edge of the map (180 degrees east, the greatest
- * latitude), and places beside its own column if the area reaches over a pole.
+ * The map is halved 26 times in both directions. A score interleaves the bits of the column and the row, so
+ * every cell of every coarser grid is one range of scores. Scores, distances and the cells of a search are
+ * the same as in Redis, including the gaps that blitzdb_geo_search() describes.
  */
-#ifndef BLITZDB_SERVER_GEOHASH_H
-#define BLITZDB_SERVER_GEOHASH_H
+#ifndef BZD_GEOHASH_H
+#define BZD_GEOHASH_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
-enum { BZS_GEOHASH_TEXT_SIZE = 11, BZS_GEOHASH_RANGES_MAX = 9 };
+#include <blitzdb/geo.h>
 
-/** A place, in degrees. */
-struct bzs_point {
-    double longitude, latitude;
-};
+enum { BZD_GEOHASH_RANGES_MAX = 9 };
 
-/** A circle or a box. */
-struct bzs_area {
-    struct bzs_point centre;
+/** A circle or a box. A distance alone is measured from an area without a size. */
+struct bzd_area {
+    blitzdb_geo_math math;
+    blitzdb_geo_point center;
+    double center_cosine; /**< of the center's latitude */
     bool is_box;
-    double east_m, north_m; /**< from the centre to the edge; of a circle both are the radius */
+    double east_m, north_m; /**< from the center to the edge; both are the radius of a circle */
 };
 
 /** The scores from `min` to just below `end`. */
-struct bzs_geohash_range {
+struct bzd_geohash_range {
     double min, end;
 };
 
-/** True if the place is on the map, which ends near 85 degrees north and south. */
-bool bzs_geohash_is_valid(struct bzs_point point);
-/** The score of a place on the map. */
-double bzs_geohash_encode(struct bzs_point point);
-/** The middle of the cell of any score. */
-struct bzs_point bzs_geohash_decode(double score);
-/** Writes the usual geohash, whose map reaches the poles. */
-void bzs_geohash_text(struct bzs_point point, char text_out[BZS_GEOHASH_TEXT_SIZE]);
+/** Returns true if the position is on the map, which ends near 85 degrees north and south. */
+bool bzd_geohash_is_valid(blitzdb_geo_point point);
+/** Returns the score of a valid position. */
+double bzd_geohash_encode(blitzdb_geo_point point);
+/** Returns the middle of a score's cell. Any score gives a valid position. */
+blitzdb_geo_point bzd_geohash_decode(double score);
+/** Writes the standard geohash, whose map reaches the poles. */
+void bzd_geohash_text(blitzdb_geo_point point, char text_out[BLITZDB_GEO_HASH_SIZE]);
 
-/** Along a great circle, by the haversine formula. */
-double bzs_geohash_distance_m(struct bzs_point from, struct bzs_point to);
-/** True if the place is in the area; then its distance from the centre is written. */
-bool bzs_geohash_contains(const struct bzs_area *area, struct bzs_point point, double *distance_m_out);
-/** Tells the cell of the centre and those of its neighbours that the area reaches; returns their number. */
-size_t bzs_geohash_cover(const struct bzs_area *area,
-                         struct bzs_geohash_range ranges_out[BZS_GEOHASH_RANGES_MAX]);
+/** Returns an area without a size around a valid position. `math` may be NULL. */
+struct bzd_area bzd_geohash_area(blitzdb_geo_point center, const blitzdb_geo_math *math);
+/** Returns the great-circle distance from the center of the area. */
+double bzd_geohash_distance_m(const struct bzd_area *area, blitzdb_geo_point point);
+/** Returns true if the position is in the area, and then writes its distance from the center. */
+bool bzd_geohash_contains(const struct bzd_area *area, blitzdb_geo_point point, double *distance_m_out);
+/** Lists the cell of the center and those neighbours that the area reaches. Returns their number. */
+size_t bzd_geohash_cover(const struct bzd_area *area,
+                         struct bzd_geohash_range ranges_out[BZD_GEOHASH_RANGES_MAX]);
 
 #endif

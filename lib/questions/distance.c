@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/sphere.h"
 
 /* A test compiles this file once more with BZD_DISTANCE_PORTABLE. */
 #if !defined(BZD_DISTANCE_PORTABLE) && defined(__x86_64__)
@@ -18,8 +19,6 @@ enum {
 
 /** In a sum of squares below this, what floats lose by underflow could matter. */
 static const double square_min = 1e-24;
-static const double earth_radius_m = 6372797.560856;
-static const double degree = 3.14159265358979323846 / 180;
 
 struct sums {
     double square;  /**< of v - o for L2, else of v */
@@ -112,25 +111,6 @@ static struct sums complete(const struct bzd_origin *origin, const uint8_t *vect
     return sums;
 }
 
-/** The square root of a share from 0 to 1. */
-static double root_of(double share) {
-    if (share <= 0 || share >= 1)
-        return share <= 0 ? 0 : 1;
-#ifdef ON_X86
-    return _mm_cvtsd_f64(_mm_sqrt_pd(_mm_set_sd(share)));
-#else
-    /* Heron's method. Half the exponent is a guess within 7 %. */
-    union {
-        double real;
-        uint64_t bits;
-    } root = {share};
-    root.bits = (root.bits >> 1) + (UINT64_C(1023) << 51);
-    for (int i = 0; i < 4; i++)
-        root.real = (root.real + share / root.real) / 2;
-    return root.real;
-#endif
-}
-
 static double distance_of(const struct bzd_origin *origin, struct sums sums) {
     if (!isfinite(sums.square))
         return NAN;
@@ -139,7 +119,8 @@ static double distance_of(const struct bzd_origin *origin, struct sums sums) {
     if (origin->metric == BLITZDB_METRIC_INNER || sums.product == 0)
         return 1 - sums.product;
     /* The root comes last, so that a vector is exactly 0 from itself. */
-    const double cosine = root_of(sums.product * sums.product / (sums.square * origin->square));
+    const double share = sums.product * sums.product / (sums.square * origin->square);
+    const double cosine = share >= 1 ? 1 : bzd_sqrt(share);
     return 1 - __builtin_copysign(cosine, sums.product);
 }
 
@@ -155,40 +136,18 @@ bool bzd_origin_init(struct bzd_origin *origin, uint32_t metric, const void *vec
     return !isnan(origin->square);
 }
 
-/** Of -180 to 180 degrees, by its power series. */
-static double sine_of(double degrees) {
-    const double angle = degrees * degree;
-    double sine = 0, term = angle;
-    for (int n = 2; sine + term != sine; n += 2) {
-        sine += term;
-        term *= -angle * angle / (n * (n + 1));
-    }
-    return sine;
-}
-
-/** The angle whose sine has this square, at most 1/2, by the power series of the arcsine. */
-static double angle_of(double square) {
-    double angle = 0, term = root_of(square);
-    for (int n = 1; angle + term != angle; n += 2) {
-        angle += term;
-        term *= square * (n * n) / ((n + 1) * (n + 2));
-    }
-    return angle;
-}
-
 static bool is_on_earth(const double point[2]) {
     return point[0] >= -180 && point[0] <= 180 && point[1] >= -90 && point[1] <= 90;
 }
 
 static double cosine_of(double latitude) {
-    return sine_of(latitude < 0 ? 90 + latitude : 90 - latitude);
+    return bzd_sin((90 - fabs(latitude)) * BZD_DEGREE);
 }
 
 double bzd_distance_m(const double from[2], const double to[2]) {
     if (!is_on_earth(from) || !is_on_earth(to))
         return NAN;
-    const double east = sine_of((to[0] - from[0]) / 2), north = sine_of((to[1] - from[1]) / 2);
-    const double haversine = north * north + cosine_of(from[1]) * cosine_of(to[1]) * east * east;
-    const double half = haversine <= 0.5 ? angle_of(haversine) : 90 * degree - angle_of(1 - haversine);
-    return 2 * earth_radius_m * half;
+    const blitzdb_geo_math math = BZD_OWN_MATH;
+    return bzd_haversine_m(&math, (to[1] - from[1]) * BZD_DEGREE, (to[0] - from[0]) * BZD_DEGREE,
+                           cosine_of(from[1]), cosine_of(to[1]));
 }

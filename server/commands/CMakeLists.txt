@@ -34,7 +34,6 @@ target_sources(
             sorted/sorted_range.c
             sorted/sorted_pop.c
             sorted/sorted_combine.c
-            sorted/geohash.c
             sorted/geo_query.c
             sorted/geo.c
             sorted/geo_search.c

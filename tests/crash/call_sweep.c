@@ -16,6 +16,7 @@
 
 #include "../support/reading.h"
 #include "call_sweep_collections.h"
+#include "call_sweep_derived.h"
 #include "call_sweep_ranges.h"
 
 /* Calls. Each gives back what it took, whatever happens, and answers the first status that is not OK. */
@@ -592,6 +593,7 @@ int main(int argc, char **argv) {
         (void)printf("%s: %" PRIu64 " allocations failed\n", worlds[i].name, totals.points - points);
     }
     sweep_collections(sweep_call);
+    sweep_derived(sweep_call);
     (void)printf("with collections %" PRIu64 " in all, %" PRIu64 " violations\n", totals.points,
                  totals.violations);
     return totals.violations == 0 && totals.points > 0 ? 0 : 1;

@@ -1,21 +1,23 @@
 /**
  * @file
- * @brief GEOADD, GEOPOS, GEOHASH and GEODIST: members of a sorted set as places; see geohash.h.
+ * @brief GEOADD, GEOPOS, GEOHASH and GEODIST: members of a sorted set as places.
  */
 #include "commands/sorted/geo.h"
 
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/floating.h"
 #include "commands/long.h"
 #include "commands/sorted/sorted_set.h"
 
-bool bzs_geo_point(struct bzs_call *call, size_t index, struct bzs_point *point_out) {
+bool bzs_geo_point(struct bzs_call *call, size_t index, blitzdb_geo_point *point_out) {
     if (!bzs_parse_double(call->argv[index], &point_out->longitude) ||
         !bzs_parse_double(call->argv[index + 1], &point_out->latitude))
         return bzs_refuse(call, BZS_NOT_A_FLOAT);
-    if (bzs_geohash_is_valid(*point_out))
+    if (fabs(point_out->longitude) <= BLITZDB_GEO_LONGITUDE_MAX &&
+        fabs(point_out->latitude) <= BLITZDB_GEO_LATITUDE_MAX)
         return true;
     bzs_reply_error(call->reply, "ERR invalid longitude,latitude pair %f,%f", point_out->longitude,
                     point_out->latitude);
@@ -36,7 +38,7 @@ static void reply_degrees(struct bzs_reply *reply, double degrees) {
     bzs_reply_double_text(reply, text, text[size - 1] == '.' ? size - 1 : size);
 }
 
-void bzs_geo_reply_point(struct bzs_reply *reply, struct bzs_point point) {
+void bzs_geo_reply_point(struct bzs_reply *reply, blitzdb_geo_point point) {
     bzs_reply_array(reply, 2);
     reply_degrees(reply, point.longitude);
     reply_degrees(reply, point.latitude);
@@ -52,87 +54,107 @@ void bzs_geo_reply_distance(struct bzs_reply *reply, double distance) {
     bzs_reply_bulk(reply, text, size);
 }
 
-static bool parse_places(struct bzs_call *call, size_t first, struct bzs_elements *members) {
-    for (size_t i = 0; i < members->count; i++) {
-        struct bzs_point point;
-        if (!bzs_geo_point(call, first + 3 * i, &point))
-            return false;
-        members->list[i].score = bzs_geohash_encode(point);
+/** Reads `count` members from the argument `first` on, and adds them. */
+static void add_places(struct bzs_call *call, size_t first, size_t count, blitzdb_geo_member *members,
+                       unsigned options) {
+    struct bzs_slice key = call->argv[1];
+    blitzdb_outcome outcome;
+
+    for (size_t i = 0; i < count; i++) {
+        struct bzs_slice name = call->argv[first + 3 * i + 2];
+        members[i] = (blitzdb_geo_member){.data = name.data, .size = name.size};
+        if (!bzs_geo_point(call, first + 3 * i, &members[i].point))
+            return;
     }
-    return true;
+    if (bzs_data_succeeded(call, blitzdb_geo_add(call->db, key.data, key.size, count, members,
+                                                 options & ~(unsigned)BZS_ADD_COUNTS_CHANGED, &outcome)))
+        bzs_sorted_set_added(call, &outcome, options);
 }
 
 static void run_geoadd(struct bzs_call *call) {
     const unsigned rivals = BLITZDB_ONLY_NEW | BLITZDB_ONLY_EXISTING;
-    struct bzs_elements members;
     unsigned options = 0;
     size_t first = bzs_sorted_set_options(call, rivals | BZS_ADD_COUNTS_CHANGED, &options);
+    size_t count = (call->argc - first) / 3;
+    blitzdb_geo_member few[BZS_ELEMENTS_INLINE];
+    blitzdb_geo_member *members = count <= BZS_ELEMENTS_INLINE ? few : malloc(count * sizeof(*members));
 
-    if (first == call->argc || (call->argc - first) % 3 != 0 || (options & rivals) == rivals) {
+    if (count == 0 || (call->argc - first) % 3 != 0 || (options & rivals) == rivals)
         bzs_reply_syntax_error(call);
-    } else if (bzs_elements_init(&members, call, first + 2, 3)) {
-        if (parse_places(call, first, &members))
-            bzs_sorted_set_add(call, &members, options);
-        bzs_elements_deinit(&members);
-    }
+    else if (members == NULL)
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    else
+        add_places(call, first, count, members, options);
+    if (members != few)
+        free(members);
 }
 
-static int note_score(void *user, const blitzdb_element *member) {
-    blitzdb_element **next = user;
-
-    (*next)++->score = member != NULL ? member->score : (double)NAN;
-    return 0;
-}
-
-/** Fills in the scores, NaN for absent members; false: the error reply has been written. */
-static bool look_up(struct bzs_call *call, size_t count, blitzdb_element *members) {
+/** Reads the positions of the members after the key. Returns false if it has written an error reply. */
+static bool look_up(struct bzs_call *call, blitzdb_geo_point *points_out) {
     struct bzs_slice key = call->argv[1];
-    blitzdb_element *next = members;
-    blitzdb_status status = blitzdb_collection_find(call->db, key.data, key.size, BLITZDB_TYPE_SORTED_SET,
-                                                    count, members, note_score, (void *)&next);
+    struct bzs_elements names;
 
-    bzs_elements_read(call, key, next > members && !isnan(members[0].score));
+    if (!bzs_elements_init(&names, call, 2, 1))
+        return false;
+
+    blitzdb_status status =
+        blitzdb_geo_positions(call->db, key.data, key.size, names.count, names.list, points_out);
+
+    bzs_elements_deinit(&names);
+    bzs_elements_read(call, key, status == BLITZDB_OK && !isnan(points_out[0].longitude));
     return bzs_data_succeeded(call, status);
 }
 
-static void show_places(struct bzs_call *call, void (*reply_place)(struct bzs_reply *, struct bzs_point),
+static void show_places(struct bzs_call *call, void (*reply_place)(struct bzs_reply *, blitzdb_geo_point),
                         void (*reply_absent)(struct bzs_reply *)) {
-    struct bzs_elements members;
+    size_t count = call->argc - 2;
+    blitzdb_geo_point few[BZS_ELEMENTS_INLINE];
+    blitzdb_geo_point *points = count <= BZS_ELEMENTS_INLINE ? few : malloc(count * sizeof(*points));
 
-    if (!bzs_elements_init(&members, call, 2, 1))
-        return;
-    if (look_up(call, members.count, members.list)) {
-        bzs_reply_array(call->reply, members.count);
-        for (size_t i = 0; i < members.count; i++)
-            if (isnan(members.list[i].score))
+    few[0].longitude = NAN; /* for a command that names no member */
+    if (points == NULL) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    } else if (look_up(call, points)) {
+        bzs_reply_array(call->reply, count);
+        for (size_t i = 0; i < count; i++)
+            if (isnan(points[i].longitude))
                 reply_absent(call->reply);
             else
-                reply_place(call->reply, bzs_geohash_decode(members.list[i].score));
+                reply_place(call->reply, points[i]);
     }
-    bzs_elements_deinit(&members);
+    if (points != few)
+        free(points);
 }
 
-static void reply_geohash(struct bzs_reply *reply, struct bzs_point point) {
-    char text[BZS_GEOHASH_TEXT_SIZE];
+static void reply_geohash(struct bzs_reply *reply, blitzdb_geo_point point) {
+    char text[BLITZDB_GEO_HASH_SIZE];
 
-    bzs_geohash_text(point, text);
-    bzs_reply_bulk(reply, text, sizeof(text));
+    if (blitzdb_geo_hash(&point, text) == BLITZDB_OK)
+        bzs_reply_bulk(reply, text, sizeof(text) - 1);
+    else
+        bzs_reply_null(reply);
+}
+
+static void reply_distance(struct bzs_call *call, double unit_m) {
+    struct bzs_slice key = call->argv[1], from = call->argv[2], to = call->argv[3];
+    double distance_m = 0;
+    blitzdb_status status = blitzdb_geo_distance(call->db, key.data, key.size, from.data, from.size, to.data,
+                                                 to.size, &distance_m);
+
+    bzs_elements_read(call, key, status == BLITZDB_OK);
+    if (status == BLITZDB_NOT_FOUND)
+        bzs_reply_null(call->reply);
+    else if (bzs_data_succeeded(call, status))
+        bzs_geo_reply_distance(call->reply, distance_m / unit_m);
 }
 
 static void run_geodist(struct bzs_call *call) {
-    blitzdb_element ends[] = {{.data = call->argv[2].data, .size = call->argv[2].size},
-                              {.data = call->argv[3].data, .size = call->argv[3].size}};
     double unit_m = 1;
 
-    if (call->argc > 5) {
+    if (call->argc > 5)
         bzs_reply_syntax_error(call);
-    } else if ((call->argc == 4 || bzs_geo_unit(call, 4, &unit_m)) && look_up(call, 2, ends)) {
-        struct bzs_point from = bzs_geohash_decode(ends[0].score), to = bzs_geohash_decode(ends[1].score);
-        if (isnan(ends[0].score) || isnan(ends[1].score))
-            bzs_reply_null(call->reply);
-        else
-            bzs_geo_reply_distance(call->reply, bzs_geohash_distance_m(from, to) / unit_m);
-    }
+    else if (call->argc == 4 || bzs_geo_unit(call, 4, &unit_m))
+        reply_distance(call, unit_m);
 }
 
 static void run_geopos(struct bzs_call *call) {

@@ -1,6 +1,11 @@
 #include "commands/sorted/geo_query.h"
 
+#include <math.h>
+
 #include "base/floating.h"
+
+/** With the C library's functions, STOREDIST stores the same bits as Redis does on this machine. */
+static const blitzdb_geo_math libm = {sin, cos, asin};
 
 /** A query being read. Each part takes its arguments from `next` on; false: the error reply has been written.
  */
@@ -9,6 +14,8 @@ struct parser {
     struct bzs_geo_query *query;
     blitzdb *source;
     size_t next;
+    uint32_t order; /**< the flag of the last ASC or DESC */
+    bool stores_distance;
     bool has_member, has_point; /**< how the centre was given */
 };
 
@@ -29,18 +36,21 @@ static bool takes_word(struct parser *parser, const char *word, size_t following
 
 static bool parse_point(struct parser *parser) {
     parser->has_point = true;
-    return bzs_geo_point(parser->call, take(parser, 2), &parser->query->area.centre);
+    return bzs_geo_point(parser->call, take(parser, 2), &parser->query->search.center);
 }
 
 static bool parse_member(struct parser *parser) {
     struct bzs_slice member = parser->call->argv[take(parser, 1)];
-    double score = 0;
+    const blitzdb_element name = {.data = member.data, .size = member.size};
+    blitzdb_geo_query *search = &parser->query->search;
 
     if (parser->query->length > 0 &&
-        blitzdb_sorted_set_score(parser->source, NULL, 0, member.data, member.size, &score) != BLITZDB_OK)
-        return bzs_refuse(parser->call, "ERR could not decode requested zset member");
+        (blitzdb_geo_positions(parser->source, NULL, 0, 1, &name, &search->center) != BLITZDB_OK ||
+         isnan(search->center.longitude)))
+        return bzs_refuse(parser->call, BZS_GEO_NO_MEMBER);
     parser->has_member = true;
-    parser->query->area.centre = bzs_geohash_decode(score);
+    search->member = member.data;
+    search->member_size = member.size;
     return true;
 }
 
@@ -49,51 +59,68 @@ static bool parse_number(struct parser *parser, const char *error, double *numbe
            bzs_refuse(parser->call, error);
 }
 
-static bool parse_unit(struct parser *parser, double east, double north) {
-    struct bzs_geo_query *query = parser->query;
-    bool is_known = bzs_geo_unit(parser->call, take(parser, 1), &query->unit_m);
-
-    query->area.east_m = east * query->unit_m;
-    query->area.north_m = north * query->unit_m;
-    return is_known;
+static bool parse_unit(struct parser *parser) {
+    return bzs_geo_unit(parser->call, take(parser, 1), &parser->query->search.unit_m);
 }
 
 static bool parse_circle(struct parser *parser) {
-    double radius = 0;
+    blitzdb_geo_query *search = &parser->query->search;
 
-    if (!parse_number(parser, "ERR need numeric radius", &radius))
+    if (!parse_number(parser, "ERR need numeric radius", &search->radius))
         return false;
-    if (radius < 0)
+    if (search->radius < 0)
         return bzs_refuse(parser->call, "ERR radius cannot be negative");
-    return parse_unit(parser, radius, radius);
+    return parse_unit(parser);
+}
+
+/** Redis does not check the radius and the unit if the key is absent. They count if the key appears
+ * meanwhile. */
+static bool parse_circle_without_errors(struct parser *parser) {
+    const struct bzs_slice *words = &parser->call->argv[take(parser, 2)];
+    blitzdb_geo_query *search = &parser->query->search;
+
+    if (!bzs_parse_double(words[0], &search->radius) || search->radius < 0)
+        search->radius = 0;
+    search->unit_m = bzs_metres_of_unit(words[1]);
+    return true;
 }
 
 static bool parse_box(struct parser *parser) {
-    double width = 0, height = 0;
+    blitzdb_geo_query *search = &parser->query->search;
 
-    if (!parse_number(parser, "ERR need numeric width", &width) ||
-        !parse_number(parser, "ERR need numeric height", &height))
+    if (!parse_number(parser, "ERR need numeric width", &search->width) ||
+        !parse_number(parser, "ERR need numeric height", &search->height))
         return false;
-    if (width < 0 || height < 0)
+    if (search->width < 0 || search->height < 0)
         return bzs_refuse(parser->call, "ERR height or width cannot be negative");
-    parser->query->area.is_box = true;
-    return parse_unit(parser, width / 2, height / 2);
+    search->flags |= BLITZDB_GEO_BOX;
+    return parse_unit(parser);
+}
+
+static bool parse_count(struct parser *parser) {
+    int64_t count = 0;
+
+    if (!bzs_arg_integer(parser->call, take(parser, 1), &count))
+        return false;
+    parser->query->search.limit = (uint64_t)count;
+    return count > 0 || bzs_refuse(parser->call, "ERR COUNT must be > 0");
 }
 
 /** An option that only GEOSEARCH and GEOSEARCHSTORE have. */
 static bool parse_search_option(struct parser *parser) {
     struct bzs_geo_query *query = parser->query;
+    bool is_box = (query->search.flags & BLITZDB_GEO_BOX) != 0;
 
     if (!parser->has_point && takes_word(parser, "frommember", 1))
         return parse_member(parser);
     if (!parser->has_member && takes_word(parser, "fromlonlat", 2))
         return parse_point(parser);
-    if (!query->area.is_box && takes_word(parser, "byradius", 2))
+    if (!is_box && takes_word(parser, "byradius", 2))
         return parse_circle(parser);
-    if ((query->area.is_box || query->unit_m == 0) && takes_word(parser, "bybox", 3))
+    if ((is_box || query->search.unit_m == 0) && takes_word(parser, "bybox", 3))
         return parse_box(parser);
-    query->stores_distance = query->target != 0 && takes_word(parser, "storedist", 0);
-    return query->stores_distance || bzs_refuse(parser->call, "ERR syntax error");
+    parser->stores_distance = query->target != 0 && takes_word(parser, "storedist", 0);
+    return parser->stores_distance || bzs_refuse(parser->call, "ERR syntax error");
 }
 
 static bool may_store(const struct bzs_call *call) {
@@ -103,8 +130,8 @@ static bool may_store(const struct bzs_call *call) {
 static bool parse_target(struct parser *parser) {
     struct bzs_geo_query *query = parser->query;
 
-    query->stores_distance = takes_word(parser, "storedist", 1);
-    if (!may_store(parser->call) || !(query->stores_distance || takes_word(parser, "store", 1)))
+    parser->stores_distance = takes_word(parser, "storedist", 1);
+    if (!may_store(parser->call) || !(parser->stores_distance || takes_word(parser, "store", 1)))
         return bzs_refuse(parser->call, "ERR syntax error");
     query->target = take(parser, 1);
     return true;
@@ -120,14 +147,13 @@ static bool parse_option(struct parser *parser, enum bzs_geo_form form) {
     else if (takes_word(parser, "withcoord", 0))
         query->with_point = true;
     else if (takes_word(parser, "any", 0))
-        query->takes_any = true;
+        query->search.flags |= BLITZDB_GEO_ANY;
     else if (takes_word(parser, "asc", 0))
-        query->order = 1;
+        parser->order = BLITZDB_GEO_NEAREST_FIRST;
     else if (takes_word(parser, "desc", 0))
-        query->order = -1;
+        parser->order = BLITZDB_GEO_FARTHEST_FIRST;
     else if (takes_word(parser, "count", 1))
-        return bzs_arg_integer(parser->call, take(parser, 1), &query->count) &&
-               (query->count > 0 || bzs_refuse(parser->call, "ERR COUNT must be > 0"));
+        return parse_count(parser);
     else
         return form == BZS_GEO_BY_OPTIONS ? parse_search_option(parser) : parse_target(parser);
     return true;
@@ -137,10 +163,9 @@ static bool parse_option(struct parser *parser, enum bzs_geo_form form) {
 static bool parse_head(struct parser *parser, enum bzs_geo_form form) {
     if (form == BZS_GEO_AROUND_POINT)
         return parse_point(parser) && parse_circle(parser);
-    if (form == BZS_GEO_AROUND_MEMBER && parser->query->length > 0)
-        return parse_member(parser) && parse_circle(parser);
-    if (form == BZS_GEO_AROUND_MEMBER) /* without a key Redis does not look at them */
-        take(parser, 3);
+    if (form == BZS_GEO_AROUND_MEMBER)
+        return parse_member(parser) &&
+               (parser->query->length > 0 ? parse_circle(parser) : parse_circle_without_errors(parser));
     return true;
 }
 
@@ -155,10 +180,10 @@ static bool is_complete(const struct parser *parser, bool is_search) {
     else if (is_search && !parser->has_member && !parser->has_point)
         bzs_reply_error(call->reply, "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %.*s",
                         bzs_shown_size(name), name.data);
-    else if (is_search && query->unit_m == 0)
+    else if (is_search && query->search.unit_m == 0)
         bzs_reply_error(call->reply, "ERR exactly one of BYRADIUS and BYBOX can be specified for %.*s",
                         bzs_shown_size(name), name.data);
-    else if (query->takes_any && query->count == 0)
+    else if ((query->search.flags & BLITZDB_GEO_ANY) != 0 && query->search.limit == 0)
         bzs_reply_error(call->reply, "ERR the ANY argument requires COUNT argument");
     else
         return true;
@@ -174,7 +199,7 @@ bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enu
     size_t key = bzs_geo_query_source(call, form);
     struct parser parser = {call, query, source, .next = key + 1};
 
-    *query = (struct bzs_geo_query){.target = key - 1};
+    *query = (struct bzs_geo_query){.target = key - 1, .search = {sizeof(query->search), .math = &libm}};
     if (!bzs_data_succeeded(
             call, blitzdb_collection_length(source, NULL, 0, BLITZDB_TYPE_SORTED_SET, &query->length)) ||
         !parse_head(&parser, form))
@@ -182,7 +207,10 @@ bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enu
     while (parser.next < call->argc)
         if (!parse_option(&parser, form))
             return false;
-    if (query->order == 0 && query->count > 0 && !query->takes_any)
-        query->order = 1;
+    query->search.flags |= parser.order | (parser.stores_distance ? BLITZDB_GEO_STORE_DISTANCE : 0);
+    if (query->target == 0) { /* The search reads `source`, in which the member was found already. */
+        query->search.member = NULL;
+        query->search.member_size = 0;
+    }
     return is_complete(&parser, form == BZS_GEO_BY_OPTIONS);
 }

@@ -7,6 +7,8 @@
 
 #include "commands/sorted/geo.h"
 
+#define BZS_GEO_NO_MEMBER "ERR could not decode requested zset member"
+
 /** How a command tells its area. Whether it may store follows from ::BZS_WRITE. */
 enum bzs_geo_form {
     BZS_GEO_BY_OPTIONS,    /**< GEOSEARCH */
@@ -15,15 +17,10 @@ enum bzs_geo_form {
 };
 
 struct bzs_geo_query {
-    size_t target;   /**< the argument that is the key of the result; 0: nothing is stored */
-    uint64_t length; /**< of the sorted set that is searched */
-    struct bzs_area area;
-    double unit_m;  /**< 0: the area was given no size */
-    int order;      /**< 1: nearest first, -1: farthest first, 0: as found */
-    int64_t count;  /**< most members; 0: all */
-    bool takes_any; /**< the search ends when it has so many */
+    size_t target;            /**< the argument that is the key of the result; 0: nothing is stored */
+    uint64_t length;          /**< of the sorted set that is searched */
+    blitzdb_geo_query search; /**< its `unit_m` is 0 if the area was given no size */
     bool with_distance, with_hash, with_point;
-    bool stores_distance;
 };
 
 /** The argument that is the key to be searched. */

@@ -2,152 +2,56 @@
  * @file
  * @brief GEOSEARCH, GEORADIUS and their relatives: the members in an area, all from one frozen view.
  */
-#include <stdlib.h>
-
-#include "base/grow.h"
 #include "commands/collections/elements.h"
 #include "commands/long.h"
 #include "commands/sorted/geo_query.h"
-
-/** A member in the area. */
-struct find {
-    double score, distance_m;
-    size_t name_at, name_size; /**< among the names */
-};
 
 struct search {
     struct bzs_call *call;
     enum bzs_geo_form form;
     struct bzs_geo_query query;
-    struct find *finds;
-    size_t count, capacity;
-    struct bzs_reply names; /**< of the finds; has failed if memory has run out */
+    uint64_t count, written; /**< of the results */
 };
 
-static bool is_over(const struct search *search) {
-    return search->names.failed ||
-           (search->query.takes_any && search->count >= (uint64_t)search->query.count);
-}
-
-static int consider(void *user, const blitzdb_element *member) {
+static int reply_member(void *user, const blitzdb_geo_member *member) {
     struct search *search = user;
-    struct find find = {member->score, .name_at = search->names.size, .name_size = member->size};
-
-    if (!bzs_geohash_contains(&search->query.area, bzs_geohash_decode(member->score), &find.distance_m))
-        return 0;
-
-    struct find *finds = bzs_grow(search->finds, search->count, &search->capacity, sizeof(find));
-
-    if (finds == NULL) {
-        search->names.failed = true;
-        return 1;
-    }
-    search->finds = finds;
-    finds[search->count++] = find;
-    bzs_reply_raw(&search->names, member->data, member->size);
-    bzs_reply_raw(&search->names, "", 1); /* so that an empty name has a place of its own */
-    return is_over(search);
-}
-
-/** Shows the members of the cells that cover the area, and adds their number to `total`. */
-static blitzdb_status visit_cells(struct search *search, blitzdb *source, blitzdb_element_fn see,
-                                  uint64_t *total) {
-    struct bzs_geohash_range cells[BZS_GEOHASH_RANGES_MAX];
-    size_t cell_count = bzs_geohash_cover(&search->query.area, cells);
-    blitzdb_status status = BLITZDB_OK;
-
-    for (size_t i = 0; i < cell_count && status == BLITZDB_OK && !is_over(search); i++) {
-        blitzdb_range range = {sizeof(range), BLITZDB_RANGE_SCORE, BLITZDB_RANGE_WITHOUT_MAX,
-                               .min_score = cells[i].min, .max_score = cells[i].end};
-        uint64_t count = 0;
-        status =
-            blitzdb_collection_range(source, NULL, 0, BLITZDB_TYPE_SORTED_SET, &range, see, search, &count);
-        *total += count;
-    }
-    return search->names.failed ? BLITZDB_NO_MEMORY : status;
-}
-
-/** Those at the same distance stay as they were found. */
-static int compare(const struct find *a, const struct find *b, int order) {
-    if (a->distance_m != b->distance_m)
-        return a->distance_m > b->distance_m ? order : -order;
-    return (a->name_at > b->name_at) - (a->name_at < b->name_at);
-}
-
-static int nearest_first(const void *a, const void *b) {
-    return compare(a, b, 1);
-}
-
-static int farthest_first(const void *a, const void *b) {
-    return compare(a, b, -1);
-}
-
-static blitzdb_status find_members(struct search *search, blitzdb *source) {
     const struct bzs_geo_query *query = &search->query;
-    uint64_t total = 0;
-
-    search->count = 0;
-    bzs_reply_truncate(&search->names, 0);
-
-    blitzdb_status status = visit_cells(search, source, consider, &total);
-
-    if (query->order != 0 && search->count > 1)
-        qsort(search->finds, search->count, sizeof(*search->finds),
-              query->order > 0 ? nearest_first : farthest_first);
-    if (query->count > 0 && search->count > (uint64_t)query->count)
-        search->count = (size_t)query->count;
-    return status;
-}
-
-static void reply_finds(const struct search *search, struct bzs_reply *reply) {
-    const struct bzs_geo_query *query = &search->query;
+    struct bzs_reply *reply = search->call->reply;
     size_t extras = (size_t)query->with_distance + query->with_hash + query->with_point;
 
-    bzs_reply_array(reply, search->count);
-    for (size_t i = 0; i < search->count; i++) {
-        const struct find *find = &search->finds[i];
-        if (extras > 0)
-            bzs_reply_array(reply, 1 + extras);
-        bzs_reply_bulk(reply, search->names.data + find->name_at, find->name_size);
-        if (query->with_distance)
-            bzs_geo_reply_distance(reply, find->distance_m / query->unit_m);
-        if (query->with_hash)
-            bzs_reply_integer(reply, (int64_t)find->score);
-        if (query->with_point)
-            bzs_geo_reply_point(reply, bzs_geohash_decode(find->score));
-    }
+    if (search->written++ == 0)
+        bzs_reply_array(reply, search->count);
+    if (extras > 0)
+        bzs_reply_array(reply, 1 + extras);
+    bzs_reply_bulk(reply, member->data, member->size);
+    if (query->with_distance)
+        bzs_geo_reply_distance(reply, member->distance);
+    if (query->with_hash)
+        bzs_reply_integer(reply, (int64_t)member->score);
+    if (query->with_point)
+        bzs_geo_reply_point(reply, member->point);
+    return 0;
 }
 
-/** Reads the query again, as its centre may have moved. ::BLITZDB_CONDITION_FAILED: the error reply is
- * written. */
-static blitzdb_status derive_finds(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
-    struct search *search = user;
-    struct bzs_geo_query *query = &search->query;
+static void reply_members(struct search *search, blitzdb *source) {
+    blitzdb_status status =
+        blitzdb_geo_search(source, NULL, 0, &search->query.search, reply_member, search, &search->count);
 
-    (void)count;
-    if (!bzs_geo_query_parse(query, search->call, search->form, sources[0]))
-        return BLITZDB_CONDITION_FAILED;
-
-    blitzdb_status status = find_members(search, sources[0]);
-
-    for (size_t i = 0; i < search->count && status == BLITZDB_OK; i++) {
-        const struct find *find = &search->finds[i];
-        status =
-            blitzdb_sorted_set_add(result, NULL, 0, search->names.data + find->name_at, find->name_size,
-                                   query->stores_distance ? find->distance_m / query->unit_m : find->score);
-    }
-    return status;
+    if (bzs_data_succeeded(search->call, status) && search->count == 0)
+        bzs_reply_array(search->call->reply, 0);
 }
 
-static void store_finds(struct search *search) {
+static void store_members(const struct search *search) {
     struct bzs_call *call = search->call;
     const char *event = search->form == BZS_GEO_BY_OPTIONS ? "geosearchstore" : "georadiusstore";
     blitzdb_key source = bzs_data_key(call, bzs_geo_query_source(call, search->form));
     blitzdb_key target = bzs_data_key(call, search->query.target);
     blitzdb_outcome outcome;
-    blitzdb_status status = blitzdb_derive(call->db, 1, &source, &target, derive_finds, search, &outcome);
+    blitzdb_status status = blitzdb_geo_store(call->db, &source, &target, &search->query.search, &outcome);
 
-    if (status != BLITZDB_CONDITION_FAILED && bzs_data_succeeded(call, status))
+    if (status == BLITZDB_NOT_FOUND)
+        bzs_reply_error(call->reply, BZS_GEO_NO_MEMBER);
+    else if (bzs_data_succeeded(call, status))
         bzs_elements_stored(call, BLITZDB_TYPE_SORTED_SET, event, call->argv[search->query.target], &outcome);
 }
 
@@ -169,12 +73,10 @@ static void search_area(struct bzs_call *call, enum bzs_geo_form form) {
 
     bzs_elements_read(call, call->argv[bzs_geo_query_source(call, form)], search.query.length > 0);
     if (is_valid && search.query.target != 0)
-        store_finds(&search);
-    else if (is_valid && bzs_data_succeeded(call, find_members(&search, blitzdb_value_handle(source))))
-        reply_finds(&search, call->reply);
+        store_members(&search);
+    else if (is_valid)
+        reply_members(&search, blitzdb_value_handle(source));
     blitzdb_value_destroy(source);
-    bzs_reply_deinit(&search.names);
-    free(search.finds);
 }
 
 /** Most searches of a large set look at few members, so those in the cells are counted. */
@@ -186,11 +88,14 @@ static bool is_long(const struct bzs_call *call, enum bzs_geo_form form) {
     uint64_t total = 0;
 
     trial.reply = &unheard;
-    if (bzs_long_keys(call) && prepare(&search, &source))
-        (void)visit_cells(&search, blitzdb_value_handle(source), NULL, &total);
+
+    bool is_counted = bzs_long_keys(call) && prepare(&search, &source) &&
+                      blitzdb_geo_estimate(blitzdb_value_handle(source), NULL, 0, &search.query.search,
+                                           &total) == BLITZDB_OK;
+
     blitzdb_value_destroy(source);
     bzs_reply_deinit(&unheard);
-    return total >= BZS_LONG_ELEMENTS;
+    return is_counted && total >= BZS_LONG_ELEMENTS;
 }
 
 static bool long_by_options(const struct bzs_call *call) {

@@ -36,22 +36,24 @@ size_t bzs_sorted_set_options(const struct bzs_call *call, unsigned allowed, uns
     return call->argc;
 }
 
-void bzs_sorted_set_add(struct bzs_call *call, const struct bzs_elements *members, unsigned options) {
+void bzs_sorted_set_added(struct bzs_call *call, const blitzdb_outcome *outcome, unsigned options) {
+    uint64_t changed = outcome->added + outcome->updated;
+
+    bzs_reply_integer(call->reply,
+                      (int64_t)((options & BZS_ADD_COUNTS_CHANGED) != 0 ? changed : outcome->added));
+    if (changed > 0)
+        bzs_call_changed(call, BZS_EVENTS_ZSET, "zadd", call->argv[1]);
+}
+
+static void add_members(struct bzs_call *call, const struct bzs_elements *members, unsigned options) {
     struct bzs_slice key = call->argv[1];
     blitzdb_outcome outcome;
     blitzdb_status status =
         blitzdb_collection_add(call->db, key.data, key.size, BLITZDB_TYPE_SORTED_SET, members->count,
                                members->list, options & CONDITIONS, &outcome);
 
-    if (!bzs_data_succeeded(call, status))
-        return;
-
-    uint64_t changed = outcome.added + outcome.updated;
-
-    bzs_reply_integer(call->reply,
-                      (int64_t)((options & BZS_ADD_COUNTS_CHANGED) != 0 ? changed : outcome.added));
-    if (changed > 0)
-        bzs_call_changed(call, BZS_EVENTS_ZSET, "zadd", key);
+    if (bzs_data_succeeded(call, status))
+        bzs_sorted_set_added(call, &outcome, options);
 }
 
 static void increment(struct bzs_call *call, const blitzdb_element *member, unsigned options) {
@@ -102,7 +104,7 @@ static void add(struct bzs_call *call, unsigned implied) {
     else if (((options | implied) & BZS_ADD_INCREMENTS) != 0)
         increment(call, members.list, options);
     else
-        bzs_sorted_set_add(call, &members, options);
+        add_members(call, &members, options);
     bzs_elements_deinit(&members);
 }
 

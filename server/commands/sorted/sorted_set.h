@@ -15,7 +15,7 @@ enum { BZS_ADD_COUNTS_CHANGED = 1 << 8, BZS_ADD_INCREMENTS = 1 << 9 };
 /** Reads the options behind the key, as far as they are `allowed`; returns the argument behind them. */
 size_t bzs_sorted_set_options(const struct bzs_call *call, unsigned allowed, unsigned *options_out);
 
-/** Adds members to the key in argument 1, with the reply and the event. */
-void bzs_sorted_set_add(struct bzs_call *call, const struct bzs_elements *members, unsigned options);
+/** Writes the reply and sends the event after members were added to the key in argument 1. */
+void bzs_sorted_set_added(struct bzs_call *call, const blitzdb_outcome *outcome, unsigned options);
 
 #endif

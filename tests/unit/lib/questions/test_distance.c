@@ -18,6 +18,8 @@ double portable_distance_m(const double from[2], const double to[2]);
 #undef bzd_distance
 #undef bzd_distance_m
 
+static const double degree = BZD_DEGREE, earth_radius_m = BZD_EARTH_RADIUS_M;
+
 enum { COUNT = 37, COUNT_MAX = 1536 };
 
 /** From -1 to 1. */

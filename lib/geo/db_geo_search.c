@@ -1,0 +1,235 @@
+/** The searches of geo.h. Each reads the few ranges of scores that cover its area, and filters their members.
+ */
+#include <stdlib.h>
+
+#include "base/struct_size.h"
+#include "collections/call.h"
+#include "collections/reading.h"
+#include "collections/stretch.h"
+#include "geo/geohash.h"
+
+enum { GEO_ORDERS = BLITZDB_GEO_NEAREST_FIRST | BLITZDB_GEO_FARTHEST_FIRST };
+
+/** A member in the area. */
+struct geo_match {
+    double score, distance_m;
+    size_t name_offset, name_size;
+};
+
+struct geo_search {
+    blitzdb_geo_query query; /**< checked, and with the defaults filled in */
+    struct bzd_area area;
+    uint64_t candidates;       /**< the members of the ranges that were visited */
+    uint64_t count;            /**< the matches */
+    struct bzd_buffer matches; /**< an array of struct geo_match */
+    struct bzd_buffer names;
+};
+
+static blitzdb_status read_query(const blitzdb_geo_query *given, blitzdb_geo_query *query) {
+    if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *query))
+        return BLITZDB_INVALID;
+    memcpy(query, given, given->struct_size);
+    const blitzdb_geo_math *math = query->math;
+    const bool takes_any = (query->flags & BLITZDB_GEO_ANY) != 0;
+    if (query->flags >= 2 * BLITZDB_GEO_STORE_DISTANCE || (query->flags & GEO_ORDERS) == GEO_ORDERS ||
+        (takes_any && query->limit == 0) ||
+        (math != NULL && (math->sine == NULL || math->cosine == NULL || math->arcsine == NULL)))
+        return BLITZDB_INVALID;
+    if (!(query->radius >= 0 && query->width >= 0 && query->height >= 0 && query->unit_m >= 0) ||
+        (query->member == NULL && !bzd_geohash_is_valid(query->center)))
+        return BLITZDB_OUT_OF_RANGE;
+    if (query->unit_m == 0)
+        query->unit_m = 1;
+    if (query->limit > 0 && !takes_any && (query->flags & GEO_ORDERS) == 0)
+        query->flags |= BLITZDB_GEO_NEAREST_FIRST;
+    return bzd_check_bytes(query->member, query->member_size);
+}
+
+static blitzdb_status begin_search(struct geo_search *search, const blitzdb *db,
+                                   const blitzdb_geo_query *query) {
+    *search = (struct geo_search){0};
+    blitzdb_status status = bzd_enter_any(db);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_buffer_init(&search->matches, &db->core->env);
+    bzd_buffer_init(&search->names, &db->core->env);
+    return read_query(query, &search->query);
+}
+
+static void end_search(struct geo_search *search) {
+    bzd_buffer_deinit(&search->matches);
+    bzd_buffer_deinit(&search->names);
+}
+
+/** Sets the area of the search. Returns false if its center is a member that the set does not contain. */
+static bool place_area(struct geo_search *search, const struct bzd_value *set) {
+    const blitzdb_geo_query *query = &search->query;
+    blitzdb_geo_point center = query->center;
+    if (query->member != NULL) {
+        struct bzd_found found;
+        if (bzd_value_find(set, bzd_slice_of(query->member, query->member_size), 0, &found) == NULL)
+            return false;
+        center = bzd_geohash_decode(found.it.element.score);
+    }
+    search->area = bzd_geohash_area(center, query->math);
+    search->area.is_box = (query->flags & BLITZDB_GEO_BOX) != 0;
+    search->area.east_m = (search->area.is_box ? query->width / 2 : query->radius) * query->unit_m;
+    search->area.north_m = (search->area.is_box ? query->height / 2 : query->radius) * query->unit_m;
+    return true;
+}
+
+/** Keeps a member if it is in the area. Returns a status, or 1 if the search has enough matches. */
+static int consider(void *user, const blitzdb_element *member) {
+    struct geo_search *search = user;
+    struct geo_match match = {member->score, .name_offset = search->names.size, .name_size = member->size};
+    if (!bzd_geohash_contains(&search->area, bzd_geohash_decode(member->score), &match.distance_m))
+        return 0;
+    /* The extra byte gives an empty name an offset of its own. */
+    if (bzd_buffer_reserve(&search->names, member->size + 1) != BLITZDB_OK ||
+        bzd_buffer_append(&search->matches, &match, sizeof match) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    memcpy(search->names.data + match.name_offset, member->data, member->size);
+    search->names.size += member->size + 1;
+    return ++search->count == search->query.limit && (search->query.flags & BLITZDB_GEO_ANY) != 0;
+}
+
+static blitzdb_status visit_ranges(struct geo_search *search, struct bzd_reading *reading, bool only_counts) {
+    struct bzd_geohash_range cells[BZD_GEOHASH_RANGES_MAX];
+    const size_t cell_count = bzd_geohash_cover(&search->area, cells);
+    int result = 0;
+    for (size_t i = 0; i < cell_count && result == 0; i++) {
+        const blitzdb_range range = {sizeof range, BLITZDB_RANGE_SCORE, BLITZDB_RANGE_WITHOUT_MAX,
+                                     .min_score = cells[i].min, .max_score = cells[i].end};
+        struct bzd_stretch stretch = {0};
+        result = bzd_stretch_find(&reading->value, &range, 0, &stretch);
+        search->candidates += stretch.count;
+        if (result == 0 && !only_counts)
+            result = bzd_stretch_show(&reading->value, &stretch, consider, search);
+    }
+    return result < 0 ? result : BLITZDB_OK;
+}
+
+static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, struct bzd_slice key,
+                                bool only_counts) {
+    struct bzd_reading reading;
+    blitzdb_status status = bzd_reading_begin(&reading, db, key, BLITZDB_TYPE_SORTED_SET);
+    if (status != BLITZDB_OK)
+        return status;
+    if (!only_counts) /* A search computes too much for each member to hold the key's lock. */
+        bzd_reading_expect(&reading, BZD_FEW_ELEMENTS + 1);
+    if (bzd_value_count(&reading.value) > 0)
+        status = place_area(search, &reading.value) ? visit_ranges(search, &reading, only_counts)
+                                                    : BLITZDB_NOT_FOUND;
+    bzd_reading_end(&reading);
+    return status;
+}
+
+/** Matches at the same distance stay in the order in which they were found. */
+static int compare_matches(const struct geo_match *a, const struct geo_match *b, int order) {
+    if (a->distance_m != b->distance_m)
+        return a->distance_m > b->distance_m ? order : -order;
+    return (a->name_offset > b->name_offset) - (a->name_offset < b->name_offset);
+}
+
+static int nearest_first(const void *a, const void *b) {
+    return compare_matches(a, b, 1);
+}
+
+static int farthest_first(const void *a, const void *b) {
+    return compare_matches(a, b, -1);
+}
+
+static blitzdb_status find_matches(struct geo_search *search, const blitzdb *db, struct bzd_slice key) {
+    const blitzdb_geo_query *query = &search->query;
+    search->count = search->matches.size = search->names.size = 0;
+    blitzdb_status status = visit_key(search, db, key, false);
+    if (status == BLITZDB_OK && (query->flags & GEO_ORDERS) != 0 && search->count > 1)
+        qsort(search->matches.data, search->count, sizeof(struct geo_match),
+              (query->flags & BLITZDB_GEO_NEAREST_FIRST) != 0 ? nearest_first : farthest_first);
+    if (query->limit > 0 && search->count > query->limit)
+        search->count = query->limit;
+    return status;
+}
+
+static blitzdb_geo_member member_at(const struct geo_search *search, size_t index) {
+    const struct geo_match *match = (const struct geo_match *)(const void *)search->matches.data + index;
+    return (blitzdb_geo_member){search->names.data + match->name_offset, match->name_size,
+                                bzd_geohash_decode(match->score), match->distance_m / search->query.unit_m,
+                                match->score};
+}
+
+blitzdb_status blitzdb_geo_search(blitzdb *db, const void *key, size_t key_size,
+                                  const blitzdb_geo_query *query, blitzdb_geo_member_fn see, void *user,
+                                  uint64_t *count_out) {
+    struct geo_search search;
+    blitzdb_status status = begin_search(&search, db, query);
+    if (status == BLITZDB_OK)
+        status = find_matches(&search, db, bzd_slice_of(key, key_size));
+    if (status == BLITZDB_OK && count_out != NULL)
+        *count_out = search.count;
+    for (size_t i = 0; status == BLITZDB_OK && see != NULL && i < search.count; i++) {
+        const blitzdb_geo_member member = member_at(&search, i);
+        if (see(user, &member) != 0)
+            break;
+    }
+    end_search(&search);
+    return status;
+}
+
+blitzdb_status blitzdb_geo_estimate(blitzdb *db, const void *key, size_t key_size,
+                                    const blitzdb_geo_query *query, uint64_t *count_out) {
+    struct geo_search search;
+    blitzdb_status status = count_out != NULL ? begin_search(&search, db, query) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = visit_key(&search, db, bzd_slice_of(key, key_size), true);
+    if (status == BLITZDB_OK)
+        *count_out = search.candidates;
+    return status;
+}
+
+static blitzdb_status derive_matches(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
+    struct geo_search *search = user;
+    const bool stores_distance = (search->query.flags & BLITZDB_GEO_STORE_DISTANCE) != 0;
+    (void)count;
+    blitzdb_status status = find_matches(search, sources[0], bzd_slice_of(NULL, 0));
+    for (size_t i = 0; status == BLITZDB_OK && i < search->count; i++) {
+        const blitzdb_geo_member member = member_at(search, i);
+        status = blitzdb_sorted_set_add(result, NULL, 0, member.data, member.size,
+                                        stores_distance ? member.distance : member.score);
+    }
+    return status;
+}
+
+static blitzdb_status run_batched_store(const struct bzd_call *call, blitzdb *inside) {
+    blitzdb_geo_query query;
+    memcpy(&query, call->arguments.data, sizeof query);
+    query.member = call->more.data;
+    return blitzdb_geo_store(inside, call->sources, &call->target, &query, NULL);
+}
+
+static blitzdb_status add_to_batch(blitzdb *db, const blitzdb_key *source, const blitzdb_key *target,
+                                   const blitzdb_geo_query *query) {
+    const struct bzd_call call = {.run = run_batched_store,
+                                  .count = 1,
+                                  .sources = source,
+                                  .target = *target,
+                                  .growth = target->size + BZD_ANCHOR_SIZE_MAX,
+                                  .arguments = bzd_slice_of(query, sizeof *query),
+                                  .more = bzd_slice_of(query->member, query->member_size)};
+    return bzd_call_submit(&call, db);
+}
+
+blitzdb_status blitzdb_geo_store(blitzdb *db, const blitzdb_key *source, const blitzdb_key *target,
+                                 const blitzdb_geo_query *query, blitzdb_outcome *outcome_out) {
+    struct geo_search search;
+    blitzdb_status status = target != NULL ? begin_search(&search, db, query) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = bzd_check_keys(1, source, target);
+    if (status != BLITZDB_OK)
+        return status;
+    if (db->scope != NULL && db->scope->batch != NULL)
+        return add_to_batch(db, source, target, &search.query);
+    status = blitzdb_derive(db, 1, source, target, derive_matches, &search, outcome_out);
+    end_search(&search);
+    return status;
+}
