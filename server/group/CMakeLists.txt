@@ -3,7 +3,6 @@
 target_sources(blitzdb_server_core PRIVATE group_absent.c)
 if(BLITZDB_HAS_GROUP)
     add_library(blitzdb_group OBJECT wire.c parcel.c crowd.c dial.c talk.c links.c group.c)
-    target_include_directories(blitzdb_group PRIVATE ${PROJECT_SOURCE_DIR}/lib)
     target_link_libraries(
         blitzdb_group
         PUBLIC blitzdb_server_core

@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "base/codec.h"
+#include "base/byte_order.h"
 
 enum { VERSION = 1, HEAD_SIZE = 4, GOES_ON = 0x80 };
 enum purpose { CALLERS_PROOF = 1, CALLEDS_PROOF, FRAME_KEY };
@@ -64,9 +64,9 @@ bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, 
     if (!bzs_input_reserve(output, frame_size(wire, size)))
         return false;
     uint8_t *head = (uint8_t *)output->data + output->end;
-    uint8_t *content = bzd_put_u32(head, (uint32_t)size);
+    uint8_t *content = bzs_put_u32(head, (uint32_t)size);
     head[3] = (uint8_t)(frame->kind | (frame->goes_on ? GOES_ON : 0));
-    bzd_put_u64(nonce, wire->frames++);
+    bzs_put_u64(nonce, wire->frames++);
     if (wire->hello.has_secret)
         crypto_aead_chacha20poly1305_ietf_encrypt(content, NULL, (const uint8_t *)frame->content.data, size,
                                                   head, HEAD_SIZE, NULL, nonce, wire->key);
@@ -81,12 +81,12 @@ int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_
     if (size < HEAD_SIZE)
         return 0;
     uint8_t *head = bytes, *content = head + HEAD_SIZE;
-    size_t content_size = bzd_load_u32(head) & 0xFFFFFF, whole = frame_size(wire, content_size);
+    size_t content_size = bzs_load_u32(head) & 0xFFFFFF, whole = frame_size(wire, content_size);
     if (content_size > BZS_FRAME_CONTENT_MAX)
         return -1;
     if (size < whole)
         return 0;
-    bzd_put_u64(nonce, wire->frames++);
+    bzs_put_u64(nonce, wire->frames++);
     if (wire->hello.has_secret &&
         crypto_aead_chacha20poly1305_ietf_decrypt(content, NULL, NULL, content, whole - HEAD_SIZE, head,
                                                   HEAD_SIZE, nonce, wire->key) != 0)

@@ -9,8 +9,6 @@ add_library(
     journal_open.c
     image.c
     audit.c)
-# Numbers and checksums stand in them as in the library's own files: SHARED_HEADERS of tests/style/check_style.py.
-target_include_directories(blitzdb_journal PRIVATE ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(
     blitzdb_journal
     PUBLIC blitzdb_server_base

@@ -2,8 +2,9 @@
 
 #include <errno.h>
 
-#include "base/codec.h"
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 #include "journal/files.h"
 
 enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096, FIRST_FORMAT = 1, RAISED_FORMAT = 2 };
@@ -14,8 +15,8 @@ static const char MAGIC[] = "BLITZBAL", DRAFT_NAME[] = BZS_BALLOT_NAME ".draft";
 static int read_trailer(struct bzs_ballot_file *root, const blitzdb_env *env, uint64_t offset) {
     uint8_t trailer[TRAILER_SIZE];
     int failure = bzs_file_read(env, root->file, trailer, sizeof trailer, offset);
-    bool is_valid = failure == 0 && bzd_load_u32(trailer + 4) == bzd_crc32c(0, trailer, 4);
-    root->promise_ms = is_valid ? bzd_load_u32(trailer) : 0;
+    bool is_valid = failure == 0 && bzs_load_u32(trailer + 4) == blitzdb_crc32c(0, trailer, 4);
+    root->promise_ms = is_valid ? bzs_load_u32(trailer) : 0;
     return failure == EBADMSG ? 0 : failure;
 }
 
@@ -28,14 +29,14 @@ static int read_copy(struct bzs_ballot_file *root, const blitzdb_env *env, unsig
         return failure;
     root->weaker_copy = 1 - number;
     root->is_raised = bzs_file_format(copy) == RAISED_FORMAT;
-    root->ballot.id = bzd_load_u64(copy + 16);
-    root->ballot.group_id = bzd_load_u64(copy + 24);
-    root->ballot.term = bzd_load_u64(copy + 32);
-    root->ballot.vote = bzd_load_u64(copy + 40);
-    root->salt = bzd_load_u64(copy + 48);
-    root->first = bzd_load_u64(copy + 56);
-    root->begin = bzd_load_u64(copy + 64);
-    root->limit = bzd_load_u64(copy + 72);
+    root->ballot.id = bzs_load_u64(copy + 16);
+    root->ballot.group_id = bzs_load_u64(copy + 24);
+    root->ballot.term = bzs_load_u64(copy + 32);
+    root->ballot.vote = bzs_load_u64(copy + 40);
+    root->salt = bzs_load_u64(copy + 48);
+    root->first = bzs_load_u64(copy + 56);
+    root->begin = bzs_load_u64(copy + 64);
+    root->limit = bzs_load_u64(copy + 72);
     if (root->first == 0 || root->begin > root->limit)
         return EBADMSG;
     return read_trailer(root, env, (uint64_t)number * COPY_DISTANCE + COPY_SIZE);
@@ -85,10 +86,10 @@ int bzs_ballot_store(struct bzs_ballot_file *root, const blitzdb_env *env) {
     _Static_assert(BZS_STAMP_SIZE + sizeof fields == COPY_SIZE, "the fields fill a copy");
     uint8_t copy[COPY_SIZE + TRAILER_SIZE], *trailer = copy + COPY_SIZE;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
-        bzd_put_u64(copy + BZS_STAMP_SIZE + 8 * i, fields[i]);
+        bzs_put_u64(copy + BZS_STAMP_SIZE + 8 * i, fields[i]);
     bzs_file_stamp(copy, COPY_SIZE, MAGIC, root->is_raised ? RAISED_FORMAT : FIRST_FORMAT);
-    bzd_put_u32(trailer, root->promise_ms);
-    bzd_put_u32(trailer + 4, bzd_crc32c(0, trailer, 4));
+    bzs_put_u32(trailer, root->promise_ms);
+    bzs_put_u32(trailer + 4, blitzdb_crc32c(0, trailer, 4));
     int failure = write_copy(root, env, copy);
     return failure != 0 ? failure : write_copy(root, env, copy);
 }

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 
 enum { MAGIC_SIZE = 8 };
 
@@ -64,25 +66,26 @@ int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, c
 }
 
 static uint32_t checksum_of(const uint8_t *header, size_t size) {
-    return bzd_crc32c(0, header + BZS_STAMP_SIZE, size - BZS_STAMP_SIZE);
+    return blitzdb_crc32c(0, header + BZS_STAMP_SIZE, size - BZS_STAMP_SIZE);
 }
 
 void bzs_file_stamp(uint8_t *header, size_t size, const char *magic, uint32_t format) {
     memcpy(header, magic, MAGIC_SIZE);
-    bzd_put_u32(bzd_put_u32(header + MAGIC_SIZE, format), checksum_of(header, size));
+    bzs_put_u32(bzs_put_u32(header + MAGIC_SIZE, format), checksum_of(header, size));
 }
 
 uint32_t bzs_file_format(const uint8_t *header) {
-    return bzd_load_u32(header + MAGIC_SIZE);
+    return bzs_load_u32(header + MAGIC_SIZE);
 }
 
 int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
     uint32_t format = bzs_file_format(header);
-    if (memcmp(header, magic, MAGIC_SIZE) != 0 || !bzd_is_format(format))
+    if (memcmp(header, magic, MAGIC_SIZE) != 0 ||
+        __builtin_parity(format) == 0) /* every version has an odd number of bits set */
         return EBADMSG;
     if (format > newest)
         return EPROTONOSUPPORT;
-    return bzd_load_u32(header + MAGIC_SIZE + 4) == checksum_of(header, size) ? 0 : EBADMSG;
+    return bzs_load_u32(header + MAGIC_SIZE + 4) == checksum_of(header, size) ? 0 : EBADMSG;
 }
 
 void bzs_file_explain(int failure, const char *dir, const char *damage, blitzdb_error *error) {

@@ -1,9 +1,12 @@
 #include "journal/image.h"
 
 #include <errno.h>
+#include <stdbool.h>
 #include <string.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 #include "journal/files.h"
 
 enum { MEMBERS_OFFSET = 64, HEADER_SIZE = 4096, SYNC_EVERY_BYTES = 4 << 20 };
@@ -15,13 +18,13 @@ static const char MAGIC[] = "BLITZIMG", NAME[] = "image", DRAFT_NAME[] = "image.
 
 static int decode_header(struct bzs_image *image, const uint8_t *header) {
     struct bzs_image_label *label = &image->label;
-    label->index = bzd_load_u64(header + 16);
-    label->term = bzd_load_u64(header + 24);
-    label->position = bzd_load_u64(header + 32);
-    label->members_index = bzd_load_u64(header + 40);
-    image->size = bzd_load_u64(header + 48);
-    image->checksum = bzd_load_u32(header + 56);
-    label->members_size = bzd_load_u32(header + 60);
+    label->index = bzs_load_u64(header + 16);
+    label->term = bzs_load_u64(header + 24);
+    label->position = bzs_load_u64(header + 32);
+    label->members_index = bzs_load_u64(header + 40);
+    image->size = bzs_load_u64(header + 48);
+    image->checksum = bzs_load_u32(header + 56);
+    label->members_size = bzs_load_u32(header + 60);
     memcpy(label->members, header + MEMBERS_OFFSET, sizeof label->members);
     return label->members_size <= sizeof label->members ? 0 : EBADMSG;
 }
@@ -48,7 +51,7 @@ static int check_body(const struct bzs_image *image) {
         int failure = bzs_image_read(image, offset, piece, size);
         if (failure != 0)
             return failure;
-        checksum = bzd_crc32c(checksum, piece, size);
+        checksum = blitzdb_crc32c(checksum, piece, size);
     }
     return checksum == image->checksum ? 0 : EBADMSG;
 }
@@ -105,7 +108,7 @@ int bzs_image_append(struct bzs_image *draft, const void *bytes, size_t size) {
         return failure;
     bool is_sync_due = draft->size % SYNC_EVERY_BYTES + size >= SYNC_EVERY_BYTES;
     draft->size += size;
-    draft->checksum = bzd_crc32c(draft->checksum, bytes, size);
+    draft->checksum = blitzdb_crc32c(draft->checksum, bytes, size);
     return is_sync_due ? bzs_file_sync(draft->env, draft->file) : 0;
 }
 
@@ -114,13 +117,13 @@ int bzs_image_seal(struct bzs_image *draft) {
     if (label->members_size > sizeof label->members)
         return EINVAL;
     uint8_t header[HEADER_SIZE] = {0};
-    uint8_t *at = bzd_put_u64(header + BZS_STAMP_SIZE, label->index);
-    at = bzd_put_u64(at, label->term);
-    at = bzd_put_u64(at, label->position);
-    at = bzd_put_u64(at, label->members_index);
-    at = bzd_put_u64(at, draft->size);
-    at = bzd_put_u32(at, draft->checksum);
-    at = bzd_put_u32(at, label->members_size);
+    uint8_t *at = bzs_put_u64(header + BZS_STAMP_SIZE, label->index);
+    at = bzs_put_u64(at, label->term);
+    at = bzs_put_u64(at, label->position);
+    at = bzs_put_u64(at, label->members_index);
+    at = bzs_put_u64(at, draft->size);
+    at = bzs_put_u32(at, draft->checksum);
+    at = bzs_put_u32(at, label->members_size);
     memcpy(at, label->members, label->members_size);
     bzs_file_stamp(header, sizeof header, MAGIC, FORMAT);
     int failure = bzs_file_write(draft->env, draft->file, header, sizeof header, 0);

@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/crc32c.h"
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
 #include "journal/journal_state.h"
 
 enum { READ_AHEAD_BYTES = 64 << 10, FLUSHED_OFFSET = 40 };
@@ -88,7 +90,9 @@ int bzs_segment_peek(struct bzs_journal *journal, uint64_t place, size_t size, c
 }
 
 static uint32_t checksum_of(const struct bzs_journal *journal, uint64_t place, const uint8_t *header) {
-    return bzd_crc32c(bzd_crc32c_begin(journal->root.salt + place), header + 4, BZS_RECORD_HEADER_SIZE - 4);
+    uint8_t seed[8];
+    bzs_put_u64(seed, journal->root.salt + place);
+    return blitzdb_crc32c(blitzdb_crc32c(0, seed, sizeof seed), header + 4, BZS_RECORD_HEADER_SIZE - 4);
 }
 
 void bzs_segment_encode(const struct bzs_journal *journal, uint64_t place, const struct bzs_record *record,
@@ -96,27 +100,27 @@ void bzs_segment_encode(const struct bzs_journal *journal, uint64_t place, const
     const struct bzs_entry *entry = &record->entry;
     if (entry->size > 0)
         memcpy(to + BZS_RECORD_HEADER_SIZE, bytes, entry->size);
-    uint8_t *at = bzd_put_u32(to + 4, bzd_crc32c(0, to + BZS_RECORD_HEADER_SIZE, entry->size));
-    at = bzd_put_u32(at, entry->size);
-    at = bzd_put_u32(at, entry->kind);
-    at = bzd_put_u64(at, record->index);
-    at = bzd_put_u64(at, entry->term);
-    at = bzd_put_u64(at, entry->position);
-    bzd_put_u64(at, record->flushed);
-    bzd_put_u32(to, checksum_of(journal, place, to));
+    uint8_t *at = bzs_put_u32(to + 4, blitzdb_crc32c(0, to + BZS_RECORD_HEADER_SIZE, entry->size));
+    at = bzs_put_u32(at, entry->size);
+    at = bzs_put_u32(at, entry->kind);
+    at = bzs_put_u64(at, record->index);
+    at = bzs_put_u64(at, entry->term);
+    at = bzs_put_u64(at, entry->position);
+    bzs_put_u64(at, record->flushed);
+    bzs_put_u32(to, checksum_of(journal, place, to));
 }
 
 static bool decode(const struct bzs_journal *journal, uint64_t place, const uint8_t *header,
                    struct bzs_record *record) {
-    record->entry.size = bzd_load_u32(header + 8);
-    record->entry.kind = bzd_load_u32(header + 12);
-    record->index = bzd_load_u64(header + 16);
-    record->entry.term = bzd_load_u64(header + 24);
-    record->entry.position = bzd_load_u64(header + 32);
-    record->flushed = bzd_load_u64(header + FLUSHED_OFFSET);
+    record->entry.size = bzs_load_u32(header + 8);
+    record->entry.kind = bzs_load_u32(header + 12);
+    record->index = bzs_load_u64(header + 16);
+    record->entry.term = bzs_load_u64(header + 24);
+    record->entry.position = bzs_load_u64(header + 32);
+    record->flushed = bzs_load_u64(header + FLUSHED_OFFSET);
     return record->index > 0 && record->entry.size <= BZS_ENTRY_SIZE_MAX &&
            record->flushed >= journal->window.segment && record->flushed <= place &&
-           bzd_load_u32(header) == checksum_of(journal, place, header);
+           bzs_load_u32(header) == checksum_of(journal, place, header);
 }
 
 int bzs_segment_read(struct bzs_journal *journal, uint64_t place, struct bzs_record *record_out,
@@ -127,9 +131,9 @@ int bzs_segment_read(struct bzs_journal *journal, uint64_t place, struct bzs_rec
         return failure;
     if (!decode(journal, place, header, record_out))
         return ENODATA;
-    uint32_t checksum = bzd_load_u32(header + 4), size = record_out->entry.size;
+    uint32_t checksum = bzs_load_u32(header + 4), size = record_out->entry.size;
     failure = bzs_segment_peek(journal, place + BZS_RECORD_HEADER_SIZE, size, bytes_out);
-    return failure == 0 && bzd_crc32c(0, *bytes_out, size) != checksum ? ENODATA : failure;
+    return failure == 0 && blitzdb_crc32c(0, *bytes_out, size) != checksum ? ENODATA : failure;
 }
 
 int bzs_segment_check_torn(struct bzs_journal *journal, uint64_t place) {
@@ -139,7 +143,7 @@ int bzs_segment_check_torn(struct bzs_journal *journal, uint64_t place) {
         int failure = bzs_segment_peek(journal, at, BZS_RECORD_HEADER_SIZE, &header);
         if (failure != 0)
             return failure == ENODATA ? 0 : failure;
-        if (bzd_load_u64(header + FLUSHED_OFFSET) > place && decode(journal, at, header, &record))
+        if (bzs_load_u64(header + FLUSHED_OFFSET) > place && decode(journal, at, header, &record))
             return EBADMSG;
     }
 }
