@@ -62,6 +62,13 @@ static bool lacks_field(const struct bzd_shard *shard, bzd_ref ref, const struct
     return false;
 }
 
+static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct bzd_slice key,
+                        struct bzd_shard **shard_out) {
+    uint64_t hash = bzd_store_hash(store, keyspace, key);
+    *shard_out = &store->shards[bzd_store_shard_index(store, hash)];
+    return bzd_table_find(&(*shard_out)->table, hash, keyspace, key);
+}
+
 /** Whether a record builds on a key or field that is absent: the sweep has taken it, in spite of the delay.
  */
 static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
@@ -70,16 +77,26 @@ static bool lacks_key(const struct bzd_store *store, const struct bzd_record *re
         record->type != BZD_RECORD_EXPIRE_AT)
         return false;
     unsigned keyspace = copies ? (unsigned)record->number : record->keyspace;
-    struct bzd_slice key = copies ? record->value : record->key;
-    uint64_t hash = bzd_store_hash(store, keyspace, key);
-    const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_ref ref = bzd_table_find(&shard->table, hash, keyspace, key);
+    struct bzd_shard *shard;
+    bzd_ref ref = find_key(store, keyspace, copies ? record->value : record->key, &shard);
     return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
+}
+
+/** Gives the running snapshot the source of a copy as it is now, or else cancels the snapshot. */
+static void freeze_source(struct bzd_core *core, const struct bzd_record *copy) {
+    struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
+    struct bzd_shard *shard;
+    bzd_ref ref = find_key(&core->store, (unsigned)copy->number, copy->value, &shard);
+    if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
+        bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
+        bzd_checkpoint_cancel(&core->checkpoint);
 }
 
 /** The shards that it needs are locked. */
 static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_record *record) {
     struct bzd_store *store = &core->store;
+    if (bzd_record_is_copy(record->type) && core->checkpoint.window == BZD_WINDOW_OPEN)
+        freeze_source(core, record);
     if (core->copy.complete_to != 0 && lacks_key(store, record))
         return BLITZDB_CONDITION_FAILED;
     uint64_t map = bzd_store_map(store);
@@ -252,9 +269,10 @@ static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *
     if (frame->group.position != copy->position)
         return bzd_frame_end(frame) <= copy->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     find_needs(&core->store, &frame->group, &needs);
-    /* A snapshot sets its state and then reads this: one of the two sees the other, and gives way. */
+    /* No snapshot begins in the middle of such a group. One that runs freezes the sources of its copies. */
     copy->is_intricate = needs.is_intricate;
-    bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING;
+    bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING &&
+                     !bzd_copy_sources_have_room(&core->checkpoint.copy_sources);
     blitzdb_status status = gives_way ? BLITZDB_BUSY : apply_group(core, frame, &needs);
     atomic_store_explicit(&copy->is_intricate, false, memory_order_release);
     return status;

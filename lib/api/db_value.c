@@ -91,10 +91,11 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole *whole, u
     return status;
 }
 
-/** Freezes the source and logs it, if a snapshot under way keeps a record from just naming it. */
+/** Freezes the source and logs it, if a running snapshot has no room to freeze it. */
 static void prepare_copy(const blitzdb *db, const struct bzd_draft *from, struct bzd_whole *whole) {
     struct blitzdb_value frozen;
     if (db->section != NULL || !bzd_checkpoint_is_running(&db->core->checkpoint) ||
+        bzd_copy_sources_have_room(&db->core->checkpoint.copy_sources) ||
         bzd_reading_freeze(&frozen, &db->core->handles[0][from->selected], from->key) != BLITZDB_OK)
         return;
     whole->value = frozen.value;

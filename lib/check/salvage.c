@@ -83,7 +83,7 @@ static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, c
     memset(&writer, 0, sizeof writer);
     blitzdb_status status = bzd_snapshot_writer_begin(&writer, env, dir, &info, error);
     if (status == BLITZDB_OK)
-        status = bzd_collect(&writer, store, NULL, NULL, error);
+        status = bzd_collect(&writer, store, NULL, NULL, NULL, error);
     if (status == BLITZDB_OK)
         status = bzd_snapshot_writer_finish(&writer, 0, error);
     bzd_snapshot_writer_deinit(&writer);

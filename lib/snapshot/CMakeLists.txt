@@ -6,5 +6,6 @@ target_sources(
             manifest.c
             pace.c
             backup.c
+            copy_sources.c
             collect.c
             checkpoint.c)

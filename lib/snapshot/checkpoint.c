@@ -84,6 +84,7 @@ static blitzdb_status begin_log(struct attempt *attempt, blitzdb_error *error) {
 static void note_opening(struct attempt *attempt) {
     attempt->checkpoint->window = BZD_WINDOW_OPEN;
     attempt->checkpoint->windows++;
+    bzd_copy_sources_begin(&attempt->checkpoint->copy_sources, attempt->checkpoint->store);
     attempt->info.keyspace_map = bzd_store_map(attempt->checkpoint->store);
 }
 
@@ -162,10 +163,12 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
                                 ? bzd_snapshot_writer_begin_feed(writer, feed, &attempt->info)
                                 : bzd_snapshot_writer_begin(writer, env, attempt->dir, &attempt->info, error);
     if (status == BLITZDB_OK)
-        status = bzd_collect(writer, attempt->checkpoint->store, pause_collecting, attempt, error);
+        status = bzd_collect(writer, attempt->checkpoint->store, &attempt->checkpoint->copy_sources,
+                             pause_collecting, attempt, error);
     blitzdb_status window_status = attempt->request->close_window != NULL
                                        ? end_agreed_window(attempt)
                                        : end_window(attempt, status == BLITZDB_OK ? error : NULL);
+    bzd_copy_sources_end(&attempt->checkpoint->copy_sources);
     if (status == BLITZDB_OK)
         status = window_status;
     if (status == BLITZDB_OK)

@@ -18,6 +18,7 @@ struct frozen {
 
 struct walk {
     struct bzd_snapshot_writer *writer;
+    struct bzd_copy_sources *sources;
     bzd_collect_pause_fn pause;
     void *user;
     blitzdb_error *error;
@@ -62,7 +63,10 @@ static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry
 static void visit(void *user, bzd_ref ref) {
     struct walk *walk = user;
     struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(walk->shard->arena, ref), &entry);
+    const uint8_t *block = bzd_arena_at(walk->shard->arena, ref);
+    if (walk->sources != NULL && bzd_copy_sources_cover(walk->sources, walk->shard, block))
+        return;
+    bzd_entry_decode(block, &entry);
     if (walk->status == BLITZDB_OK)
         walk->status = add_entry(walk, &entry);
 }
@@ -105,6 +109,20 @@ static void add_frozen(struct walk *walk) {
     bzd_free(walk->edits.env, frozen);
 }
 
+/** Writes the entries that copies have frozen in the shard which the walk has just finished. */
+static void add_copy_sources(struct walk *walk) {
+    struct bzd_copy_source *source = bzd_copy_sources_take(walk->sources, walk->shard);
+    for (; source != NULL; source = bzd_copy_sources_release(walk->sources, walk->shard, source)) {
+        struct bzd_entry entry;
+        bzd_entry_decode(source->entry, &entry);
+        if (walk->status == BLITZDB_OK)
+            walk->status = add_entry(walk, &entry);
+        if (walk->waiting != NULL)
+            add_frozen(walk);
+        end_piece(walk);
+    }
+}
+
 static void add_attachments(struct walk *walk, struct bzd_store *store) {
     bzd_rwlock_read_acquire(&store->shards->lock);
     for (const struct bzd_attachment *at = store->attachments; at != NULL && walk->status == BLITZDB_OK;
@@ -114,8 +132,9 @@ static void add_attachments(struct walk *walk, struct bzd_store *store) {
 }
 
 blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
-                           bzd_collect_pause_fn pause, void *user, blitzdb_error *error) {
-    struct walk walk = {.writer = writer, .pause = pause, .user = user, .error = error};
+                           struct bzd_copy_sources *sources, bzd_collect_pause_fn pause, void *user,
+                           blitzdb_error *error) {
+    struct walk walk = {.writer = writer, .sources = sources, .pause = pause, .user = user, .error = error};
     bzd_buffer_init(&walk.edits, store->env);
     add_attachments(&walk, store);
     uint64_t cursor = 0;
@@ -125,6 +144,8 @@ blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store 
         while (walk.waiting != NULL)
             add_frozen(&walk);
         end_piece(&walk);
+        if (cursor == 0 && sources != NULL)
+            add_copy_sources(&walk);
     }
     bzd_buffer_deinit(&walk.edits);
     if (walk.status != BLITZDB_OK)

@@ -41,7 +41,7 @@
  * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
  * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
  * So replay may begin before a snapshot. PARTs build a collection without a key, which ADOPT gives to one.
- * COPY reads another key, and is therefore not written while a snapshot is (write/whole.h).
+ * COPY reads another key, so a snapshot must not have a later state of that key (snapshot/copy_sources.h).
  *
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit

@@ -3,6 +3,7 @@
 #include "store/patched.h"
 #include "write/evict.h"
 #include "write/tentative.h"
+#include "write/whole.h"
 
 /** With so few bytes around a patch, a SET record is about as short, and keeps the log in an older format. */
 enum { UNCHANGED_BYTES_MAX = 32 };
@@ -142,9 +143,7 @@ blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_draft 
                                       .number = from->keyspace,
                                       .value = from->key,
                                       .expire_at_ms = from->now.expire_at_ms};
-    /* A snapshot that is being written may see the source later, so a record must not refer to it. */
-    const bool refers = from->now.blob != NULL && bzd_txn_may_log_parts(txn) &&
-                        txn->core->checkpoint.window == BZD_WINDOW_CLOSED;
+    const bool refers = from->now.blob != NULL && bzd_txn_may_log_parts(txn) && bzd_whole_may_name(txn, from);
     blitzdb_status status = refers ? bzd_txn_reserve(txn, &record, false) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_stage_entry(to, from->now, BZD_CHANGE_SET);

@@ -15,7 +15,7 @@
  * MEMORY_LIMIT and NO_MEMORY stage nothing. */
 blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch);
 
-/** Stages the string and the expiry of `from`, which the transaction has not changed, under another key. */
+/** Stages the string and the expiry of `from` under another key. */
 blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_draft *from, struct bzd_draft *to);
 
 #endif

@@ -79,19 +79,47 @@ void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core) {
         (void)append_part_outside(core, whole, &end);
 }
 
+/** Returns false if the table has a state of the key that a rollback may still take back. */
+static bool is_committed(const struct bzd_txn *txn, const struct bzd_draft *draft, bool *is_new_out) {
+    const struct bzd_spot spot = {draft->shard, draft->keyspace, draft->hash};
+    struct bzd_kept *kept;
+    *is_new_out = draft->old_ref == 0;
+    if (!bzd_is_tentative(txn->db))
+        return true;
+    if (bzd_tentative_find(txn->db->section, &spot, draft->key, &kept) != BLITZDB_OK)
+        return false;
+    *is_new_out |= kept->has_other && kept->other == NULL;
+    return !bzd_kept_is_changed(kept);
+}
+
+bool bzd_whole_may_name(struct bzd_txn *txn, const struct bzd_draft *source) {
+    struct bzd_checkpoint *checkpoint = &txn->core->checkpoint;
+    struct bzd_copy_sources *sources = &checkpoint->copy_sources;
+    if (source->change == BZD_CHANGE_SET) /* its record would come after the copy */
+        return false;
+    if (checkpoint->window != BZD_WINDOW_OPEN)
+        return checkpoint->window == BZD_WINDOW_CLOSED;
+    bool is_new; /* then the records before the copy make all of its value */
+    const bool can_freeze = is_committed(txn, source, &is_new) && bzd_copy_sources_have_room(sources);
+    if (is_new || bzd_copy_sources_cover(sources, source->shard, source->old_block))
+        return true;
+    return can_freeze && bzd_copy_sources_add(sources, source->shard, source->old_ref) == BLITZDB_OK;
+}
+
 /** Completes the record that gives the key the collection. */
-static blitzdb_status choose_record(const blitzdb *db, struct bzd_whole *whole, struct bzd_buffer *edits,
+static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_whole *whole, struct bzd_buffer *edits,
                                     struct bzd_record *record) {
+    const blitzdb *db = txn->db;
     struct bzd_core *core = db->core;
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
-        return bzd_record_whole(&whole->value, edits, record);
-    if (whole->source != NULL && checkpoint->window == BZD_WINDOW_CLOSED) {
+    if (is_large(whole) && whole->source != NULL && bzd_whole_may_name(txn, whole->source)) {
         record->type = BZD_RECORD_COPY;
         record->number = whole->source->keyspace;
         record->value = whole->source->key;
         return BLITZDB_OK;
     }
+    if (whole->is_one_record || !is_large(whole) || checkpoint->window == BZD_WINDOW_OPENING)
+        return bzd_record_whole(&whole->value, edits, record);
     if (core->is_agreed && bzd_is_tentative(db)) /* parts that it left would hold up followers' snapshots */
         return bzd_record_whole(&whole->value, edits, record);
     bool has_parts = whole->number != 0 && whole->windows == checkpoint->windows;
@@ -111,7 +139,7 @@ blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, str
     struct bzd_record record = {
         .keyspace = draft->keyspace, .key = draft->key, .expire_at_ms = whole->expire_at_ms};
     struct bzd_buffer edits = {.env = &txn->core->env};
-    blitzdb_status status = txn->core->logging ? choose_record(txn->db, whole, &edits, &record) : BLITZDB_OK;
+    blitzdb_status status = txn->core->logging ? choose_record(txn, whole, &edits, &record) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_put(txn, draft, &whole->value, &record);
     if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT && record.number == whole->unused)

@@ -3,7 +3,7 @@
  * @brief Gives a key a whole collection, with records that hold wherever a replay begins.
  *
  *     small                 MAKE, with all its elements
- *     that of another key   COPY, which names that key; not beside a snapshot, which may see it later
+ *     that of another key   COPY, which names that key; a running snapshot is given that key as it is now
  *     any other             PARTs, if possible before any key is locked, then ADOPT
  *
  * Parts are of no use once a snapshot has begun behind the first of them: then they are logged again.
@@ -33,6 +33,10 @@ void bzd_whole_prepare(struct bzd_whole *whole, const blitzdb *db);
 
 /** Lets a replay forget the parts that were prepared in vain. No key is locked. */
 void bzd_whole_forget(const struct bzd_whole *whole, struct bzd_core *core);
+
+/** Returns true if a record that is logged now may name `source`, a string or a collection, instead of
+ * repeating its value. If a snapshot is being written, this freezes the source for it (copy_sources.h). */
+bool bzd_whole_may_name(struct bzd_txn *txn, const struct bzd_draft *source);
 
 /** Stages it, or a deletion if it is empty or its expiry is past. */
 blitzdb_status bzd_whole_stage(struct bzd_whole *whole, struct bzd_txn *txn, struct bzd_draft *draft);
