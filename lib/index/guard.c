@@ -60,6 +60,54 @@ static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bz
     return fate;
 }
 
+/** Returns the sorted fields of a struct that overlap the bytes from `begin` up to `end`, a bit each. */
+static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_t end) {
+    uint64_t fields = 0;
+    for (unsigned i = 0; i < index->field_count; i++) {
+        const blitzdb_field *field = &index->fields[i].is;
+        if (index->fields[i].is_sorted && field->offset < end && begin < (size_t)field->offset + field->size)
+            fields |= (uint64_t)1 << i;
+    }
+    return fields;
+}
+
+static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *entry, size_t begin,
+                                 size_t end) {
+    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if (bzd_index_covered(index, entry) != NULL &&
+            (fields_within(index, begin, end) & index->unique) != 0)
+            return true;
+    return false;
+}
+
+/** Removes or `adds` the pairs of an entry, in the indexes that have a field among these bytes. */
+static void follow_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
+            fields_within(index, begin, end) != 0)
+            bzd_index_follow(index, adds ? NULL : entry, adds ? entry : NULL, entry);
+    bzd_index_catch_up(all);
+}
+
+/** No view opens before the writer has released the shard, so none sees a patch that is then reverted. */
+static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
+                    const struct bzd_patch *patch, size_t size, bool must) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    struct bzd_string_blob *blob = bzd_entry_blob(entry);
+    const size_t begin = patch->offset < blob->size ? patch->offset : blob->size;
+    const size_t end = size < blob->size ? blob->size : bzd_patch_end(*patch);
+    bzd_follower_acquire_for(&all->lock, shard);
+    const bool writes =
+        must || (!bzd_view_may_read(all, entry) && !changes_unique_field(all, entry, begin, end));
+    if (writes) {
+        follow_range(all, entry, begin, end, false);
+        bzd_string_blob_rewrite(blob, *patch, size);
+        follow_range(all, entry, begin, end, true);
+    }
+    bzd_index_unlock(all);
+    return writes;
+}
+
 static __attribute__((cold)) bool flush(struct bzd_guard *guard, uint64_t keyspaces) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     bzd_follower_acquire_for(&all->lock, all->core->store.shards);
@@ -179,6 +227,7 @@ static __attribute__((cold)) bool work(struct bzd_guard *guard) {
 void bzd_guard_init(struct bzd_indexes *all) {
     all->guard = (struct bzd_guard){.covers = covers,
                                     .change = change,
+                                    .rewrite = rewrite,
                                     .retire = bzd_view_retire,
                                     .flush = flush,
                                     .admit = admit,

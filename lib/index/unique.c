@@ -72,7 +72,8 @@ static blitzdb_status try_draft(struct trial *trial, const struct bzd_draft *dra
     const struct bzd_index *index = trial->index;
     const uint8_t *before = covered_at(trial, draft, draft->old_ref),
                   *after = covered_at(trial, draft, draft->staged);
-    if (draft->change == BZD_CHANGE_NONE ||
+    const bool is_in_place = draft->present && draft->staged == 0; /* that never changes a unique field */
+    if (draft->change == BZD_CHANGE_NONE || is_in_place ||
         (bzd_index_due_ms(index, before) == BZD_NEVER &&
          bzd_field_is_same(bzd_field_stored(trial->field, before), bzd_field_stored(trial->field, after))))
         return BLITZDB_OK;

@@ -113,6 +113,13 @@ static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     return bzd_pairs_has(view->keys[1], (struct bzd_pair){0, entry});
 }
 
+bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {
+    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+        if (index->views > 0 && bzd_index_covered(index, entry) != NULL && is_known(index, entry))
+            return true;
+    return false;
+}
+
 static __attribute__((cold)) bzd_ref root_of(const struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_value value;
     if (ref == 0)

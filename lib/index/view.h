@@ -43,6 +43,9 @@ static inline bool bzd_view_has_one_word(const struct bzd_view *view, const stru
 /** Whether the key of an entry is there at the view's moment. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
 
+/** Returns true if an open view has an entry that is still in its table. The caller holds the lock. */
+bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry);
+
 /** Whether an entry that leaves its table is to be retired. If not, the memory limit stops counting the
  * blocks that it leaves to entries retired before. Under the lock, with a view open. */
 bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);

@@ -82,8 +82,7 @@ static blitzdb_status put_range(struct target target, const struct bzd_entry *en
     struct bzd_shard *shard = target.shard;
     if (entry->blob != NULL && bzd_patch_end(patch) <= entry->blob->capacity &&
         bzd_string_blob_is_private(shard->home.heap, entry->blob, 1) &&
-        !bzd_shard_guards(shard, target.ref)) {
-        bzd_string_blob_write(entry->blob, patch);
+        bzd_patched_write(shard, target.ref, patch)) {
         bzd_shard_note_put(shard, target.hash);
         return BLITZDB_OK;
     }

@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "memory/arena.h"
 
+struct bzd_patch;
 struct bzd_shard;
 struct bzd_txn;
 
@@ -30,13 +31,18 @@ enum bzd_fate {
     BZD_FATE_EXCHANGED, /**< it stays, having exchanged its bytes with the one that was to come */
 };
 
-/** Follows values, and reads them without the lock of their shard: what it covers nobody changes in place. */
+/** Follows values, and reads them without the lock of their shard: only the guard changes in place what it
+ * covers. */
 struct bzd_guard {
     /** Of a ::blitzdb_type; with 0, whether a value of any type might have a unique field. */
     bool (*covers)(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type);
     /** One of the entries may be 0. */
     enum bzd_fate (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                             bzd_ref new_ref, bool may_exchange);
+    /** Does bzd_string_blob_rewrite() on the private blob of a covered entry. Unless it `must`, it returns
+     * false and does nothing if somebody may be reading the entry, or if a unique field would change. */
+    bool (*rewrite)(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
+                    const struct bzd_patch *patch, size_t size, bool must);
     /** Takes over an entry that has left its table, and frees it when nobody reads it any more. */
     void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
     /** As a follower's. True: entries are being read, and have to go one by one. */

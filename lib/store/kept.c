@@ -136,19 +136,25 @@ static blitzdb_status step_back(struct bzd_kept *kept) {
     return status;
 }
 
-/** Gives the other state a string of its own, without the patches that were made in place. */
+/** Applies the undo log to the other state, unless the exchange can apply it to the blob that both share. */
 static blitzdb_status undo_patches(struct bzd_kept *kept) {
-    const struct bzd_home home = kept->spot.shard->home;
-    struct bzd_string_blob *patched = bzd_entry_blob(kept->other);
-    struct bzd_string_blob *original =
-        bzd_string_blob_create(home, bzd_string_blob_value(patched), patched->size);
-    if (original == NULL)
-        return BLITZDB_NO_MEMORY;
-    for (const struct bzd_undo *undo = kept->undo; undo != NULL; undo = undo->next)
-        bzd_undo_apply(undo, original);
+    const struct bzd_shard *shard = kept->spot.shard;
+    const uint8_t *block;
+    const bzd_ref ref = look_up(kept, &block);
+    struct bzd_string_blob *blob = bzd_entry_blob(kept->other);
+    const bool is_in_table = ref != 0 && bzd_entry_blob(block) == blob;
+    if (is_in_table && kept->undo_cost <= blob->size && !bzd_shard_guards(shard, ref) &&
+        bzd_string_blob_is_private(shard->home.heap, blob, 2))
+        return BLITZDB_OK;
+    if (!bzd_string_blob_is_private(shard->home.heap, blob, 1)) {
+        struct bzd_string_blob *copy = bzd_undo_copy_blob(kept->undo, shard->home, blob);
+        if (copy == NULL)
+            return BLITZDB_NO_MEMORY;
+        bzd_entry_set_blob(kept->other, copy);
+        bzd_string_blob_release(shard->home.heap, blob);
+    }
+    (void)bzd_undo_swap(&kept->undo, bzd_entry_blob(kept->other));
     bzd_undo_clear(&kept->undo, kept->edits.env);
-    bzd_entry_set_blob(kept->other, original);
-    bzd_string_blob_release(home.heap, patched);
     return BLITZDB_OK;
 }
 
@@ -176,6 +182,8 @@ static blitzdb_status prepare(struct bzd_kept *kept) {
 static void exchange(struct bzd_kept *kept) {
     const uint8_t *block;
     bzd_ref ref = look_up(kept, &block);
+    if (kept->undo != NULL)
+        kept->undo_cost += bzd_undo_swap(&kept->undo, bzd_entry_blob(kept->other));
     if (kept->coming != 0)
         bzd_shard_put(kept->spot.shard, kept->spot.hash, ref, kept->coming);
     else if (ref != 0)

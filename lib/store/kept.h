@@ -6,7 +6,7 @@
  * places. The other state is a copy of an entry, outside of the arenas, which a flush resets. A collection
  * that is edited in place is not frozen for that, which would have every edit copy pages: its edits are
  * noted in reverse, and made only if the way back is taken. Likewise both states share a large string that is
- * patched in place, and an undo log holds the bytes that were overwritten.
+ * patched in place, and an undo log holds the bytes in which they differ.
  *
  * The shard of the key is locked for writing in all calls.
  */
@@ -28,6 +28,7 @@ struct bzd_kept {
         edits;        /**< each followed by its offset: they lead back from `other`, or else from the table */
     uint64_t version; /**< that they lead to */
     struct bzd_undo *undo; /**< leads back from the blob of `other` */
+    size_t undo_cost;      /**< spent on `undo` so far; above the size of the blob, one copy is cheaper */
     uint8_t *leaving;      /**< during an exchange: the copy of the entry in the table */
     bzd_ref coming;        /**< and the block for its place */
     struct bzd_slice key;

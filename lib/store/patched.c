@@ -1,5 +1,24 @@
 #include "store/patched.h"
 
+static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch, size_t size, bool must) {
+    const uint8_t *entry = bzd_arena_at(shard->arena, ref);
+    struct bzd_guard *guard = bzd_shard_guards(shard, ref) ? shard->followers->guard : NULL;
+    if (guard != NULL)
+        return guard->rewrite(guard, shard, entry, &patch, size, must);
+    bzd_string_blob_rewrite(bzd_entry_blob(entry), patch, size);
+    return true;
+}
+
+bool bzd_patched_write(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch) {
+    const struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
+    return rewrite(shard, ref, patch, bzd_patched_size(blob->size, patch), false);
+}
+
+void bzd_patched_revert(struct bzd_shard *shard, bzd_ref ref, const struct bzd_undo *undo) {
+    const struct bzd_patch patch = {undo->offset, {undo->bytes, undo->size}};
+    (void)rewrite(shard, ref, patch, undo->blob_size, true);
+}
+
 static blitzdb_status make_inline(struct bzd_shard *shard, struct bzd_entry entry, struct bzd_patch patch,
                                   bzd_ref *ref_out) {
     uint8_t string[BZD_INLINE_STRING_MAX];

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Makes a new entry from a string and a patch, for writes that cannot change the string in place.
+ * @brief Writes a patch into a string of a shard, which is locked for writing: in place, or into a new entry.
  */
 #ifndef BZD_PATCHED_H
 #define BZD_PATCHED_H
@@ -12,6 +12,12 @@
 static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
     return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + size / 4 : size;
 }
+
+/** Patches the private blob of an entry in the table, which has the capacity for it. Returns false and does
+ * nothing if an index needs the old bytes. */
+bool bzd_patched_write(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch);
+/** Reverts such a patch. */
+void bzd_patched_revert(struct bzd_shard *shard, bzd_ref ref, const struct bzd_undo *undo);
 
 /** As bzd_shard_make_entry(), with a patched copy of the entry's string that has room for `capacity` bytes.
  */

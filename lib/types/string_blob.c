@@ -55,9 +55,13 @@ bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_b
 }
 
 void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch) {
-    BZD_ASSERT(bzd_patch_end(patch) <= blob->capacity);
+    bzd_string_blob_rewrite(blob, patch, bzd_patched_size(blob->size, patch));
+}
+
+void bzd_string_blob_rewrite(struct bzd_string_blob *blob, struct bzd_patch patch, size_t size) {
+    BZD_ASSERT(bzd_patch_end(patch) <= size && size <= blob->capacity);
     bzd_patch_write(blob->bytes, blob->size, patch);
-    blob->size = (uint32_t)bzd_patched_size(blob->size, patch);
+    blob->size = (uint32_t)size;
 }
 
 struct bzd_region *bzd_string_blob_pin(struct bzd_heap *heap, const struct bzd_string_blob *blob,
@@ -72,28 +76,63 @@ bool bzd_string_blob_should_move(struct bzd_heap *heap, const struct bzd_string_
                                  bzd_string_blob_bytes(blob));
 }
 
-blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env, struct bzd_string_blob *blob,
-                             struct bzd_patch patch) {
+blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env,
+                             const struct bzd_string_blob *blob, struct bzd_patch patch) {
     size_t begin = patch.offset < blob->size ? patch.offset : blob->size;
     size_t end = bzd_patch_end(patch) < blob->size ? bzd_patch_end(patch) : blob->size;
     struct bzd_undo *undo = bzd_alloc(env, sizeof *undo + (end - begin));
     if (undo == NULL)
         return BLITZDB_NO_MEMORY;
-    *undo = (struct bzd_undo){*log, blob, blob->size, (uint32_t)begin, (uint32_t)(end - begin)};
+    *undo = (struct bzd_undo){*log, blob->size, (uint32_t)begin, (uint32_t)(end - begin)};
     memcpy(undo->bytes, blob->bytes + begin, end - begin);
     *log = undo;
     return BLITZDB_OK;
 }
 
-void bzd_undo_apply(const struct bzd_undo *undo, struct bzd_string_blob *blob) {
-    memcpy(blob->bytes + undo->offset, undo->bytes, undo->size);
-    blob->size = undo->blob_size;
+void bzd_undo_pop(struct bzd_undo **log, const blitzdb_env *env) {
+    struct bzd_undo *undo = *log;
+    *log = undo->next;
+    bzd_free(env, undo);
 }
 
 void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env) {
-    while (*log != NULL) {
-        struct bzd_undo *undo = *log;
-        *log = undo->next;
-        bzd_free(env, undo);
+    while (*log != NULL)
+        bzd_undo_pop(log, env);
+}
+
+static void swap_one(struct bzd_undo *undo, struct bzd_string_blob *blob) {
+    uint8_t *bytes = blob->bytes + undo->offset;
+    for (uint32_t i = 0; i < undo->size; i++) {
+        const uint8_t byte = bytes[i];
+        bytes[i] = undo->bytes[i];
+        undo->bytes[i] = byte;
     }
+    const uint32_t size = blob->size;
+    blob->size = undo->blob_size;
+    undo->blob_size = size;
+}
+
+size_t bzd_undo_swap(struct bzd_undo **log, struct bzd_string_blob *blob) {
+    struct bzd_undo *reversed = NULL;
+    size_t cost = 0;
+    for (struct bzd_undo *undo = *log, *next; undo != NULL; undo = next) {
+        swap_one(undo, blob);
+        cost += bzd_undo_cost(undo);
+        next = undo->next;
+        undo->next = reversed;
+        reversed = undo;
+    }
+    *log = reversed;
+    return cost;
+}
+
+struct bzd_string_blob *bzd_undo_copy_blob(const struct bzd_undo *log, struct bzd_home home,
+                                           const struct bzd_string_blob *blob) {
+    uint32_t extent = blob->size;
+    for (; log != NULL; log = log->next)
+        extent = log->blob_size > extent ? log->blob_size : extent;
+    struct bzd_string_blob *copy = bzd_string_blob_create(home, bzd_slice_of(blob->bytes, extent), extent);
+    if (copy != NULL)
+        copy->size = blob->size;
+    return copy;
 }

@@ -65,6 +65,9 @@ bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_b
 /** Patches a private blob that has the capacity for it. */
 void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch);
 
+/** The same, but the string has `size` bytes afterwards, which may be fewer than before. */
+void bzd_string_blob_rewrite(struct bzd_string_blob *blob, struct bzd_patch patch, size_t size);
+
 /** Pins the blob as bzd_arena_pin() does, and returns the arena that unpins it in `arena_out`. */
 struct bzd_region *bzd_string_blob_pin(struct bzd_heap *heap, const struct bzd_string_blob *blob,
                                        struct bzd_arena **arena_out);
@@ -74,18 +77,28 @@ bool bzd_string_blob_should_move(struct bzd_heap *heap, const struct bzd_string_
 /** What one patch has overwritten in a blob. A list of these, newest first, is an undo log. */
 struct bzd_undo {
     struct bzd_undo *next;
-    struct bzd_string_blob *blob; /**< borrowed */
-    uint32_t blob_size;           /**< before the patch */
+    uint32_t blob_size; /**< before the patch */
     uint32_t offset, size;
     uint8_t bytes[];
 };
 
+/** Returns what an entry of an undo log costs, as the number of bytes that a copy moves in the same time. */
+static inline size_t bzd_undo_cost(const struct bzd_undo *undo) {
+    return 64 + (size_t)undo->size;
+}
+
 /** Adds to an undo log what a patch is about to overwrite. NO_MEMORY. */
-blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env, struct bzd_string_blob *blob,
-                             struct bzd_patch patch);
-/** Reverts one patch, in the blob that it was made to or in a copy of that blob. */
-void bzd_undo_apply(const struct bzd_undo *undo, struct bzd_string_blob *blob);
+blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env,
+                             const struct bzd_string_blob *blob, struct bzd_patch patch);
+/** Removes the newest entry of an undo log without applying it. */
+void bzd_undo_pop(struct bzd_undo **log, const blitzdb_env *env);
 /** Empties an undo log without applying it. */
 void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env);
+/** Reverts all patches in a private blob and turns the log into a redo log, so that a second call makes them
+ * again. Appended bytes stay in the blob, after its end. Returns the cost. */
+size_t bzd_undo_swap(struct bzd_undo **log, struct bzd_string_blob *blob);
+/** Returns a private copy of a blob to which the log can be applied, or NULL if there is no memory. */
+struct bzd_string_blob *bzd_undo_copy_blob(const struct bzd_undo *log, struct bzd_home home,
+                                           const struct bzd_string_blob *blob);
 
 #endif

@@ -5,8 +5,8 @@
 #include "write/tentative.h"
 #include "write/whole.h"
 
-/** With so few bytes around a patch, a SET record is about as short, and keeps the log in an older format. */
-enum { UNCHANGED_BYTES_MAX = 32 };
+/** With so few bytes around a patch, a SET record is no longer, and keeps the log in an older format. */
+enum { UNCHANGED_BYTES_MAX = 4 };
 
 /* -- In place ---------------------------------------------------------------------------------------- */
 
@@ -41,20 +41,38 @@ static blitzdb_status find_owners(struct bzd_txn *txn, const struct bzd_draft *d
 static bool fits_in_place(const struct bzd_draft *draft, const struct owners *owners,
                           struct bzd_patch patch) {
     return owners->are_all && bzd_patch_end(patch) <= draft->now.blob->capacity &&
-           !(owners->has_table && bzd_draft_is_guarded(draft, BLITZDB_TYPE_STRING));
+           (owners->kept == NULL || owners->kept->undo_cost <= draft->now.blob->size);
 }
 
-/** An undo entry for a patch that is then not made is harmless: it restores the bytes that are there. */
+/** BUSY: an index needs the old bytes. */
+static blitzdb_status write_to_table(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch) {
+    if (bzd_undo_push(&draft->undo, &txn->core->env, draft->now.blob, patch) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    txn->has_undo = true;
+    if (bzd_patched_write(draft->shard, draft->old_ref, patch))
+        return BLITZDB_OK;
+    bzd_undo_pop(&draft->undo, &txn->core->env);
+    return BLITZDB_BUSY;
+}
+
+/** A section's undo entry for a patch that is then not made is harmless: it restores the bytes that are
+ * there. */
 static blitzdb_status write_in_place(struct bzd_txn *txn, struct bzd_draft *draft,
                                      const struct owners *owners, struct bzd_patch patch) {
-    const blitzdb_env *env = &txn->core->env;
     struct bzd_string_blob *blob = draft->now.blob;
-    if ((owners->has_table && bzd_undo_push(&txn->undo, env, blob, patch) != BLITZDB_OK) ||
-        (owners->kept != NULL && bzd_undo_push(&owners->kept->undo, env, blob, patch) != BLITZDB_OK))
-        return BLITZDB_NO_MEMORY;
-    bzd_string_blob_write(blob, patch);
+    struct bzd_kept *kept = owners->kept;
+    blitzdb_status status = BLITZDB_OK;
+    if (kept != NULL) {
+        if (bzd_undo_push(&kept->undo, &txn->core->env, blob, patch) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+        kept->undo_cost += bzd_undo_cost(kept->undo);
+    }
+    if (owners->has_table)
+        status = write_to_table(txn, draft, patch);
+    else
+        bzd_string_blob_write(blob, patch);
     draft->now.value = bzd_string_blob_value(blob);
-    return BLITZDB_OK;
+    return status;
 }
 
 /* -- On a copy --------------------------------------------------------------------------------------- */
@@ -88,13 +106,40 @@ static blitzdb_status write_to_copy(struct bzd_txn *txn, struct bzd_draft *draft
     return status;
 }
 
+static blitzdb_status write_patch(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch) {
+    struct owners owners = {0};
+    blitzdb_status status = draft->present ? find_owners(txn, draft, &owners) : BLITZDB_OK;
+    if (status != BLITZDB_OK)
+        return status;
+    status = fits_in_place(draft, &owners, patch) ? write_in_place(txn, draft, &owners, patch) : BLITZDB_BUSY;
+    return status == BLITZDB_BUSY ? write_to_copy(txn, draft, &owners, patch) : status;
+}
+
 /* -- Records ----------------------------------------------------------------------------------------- */
 
 /** False: the commit logs the whole value, if it logs anything. */
 static bool logs_range(const struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_patch patch) {
-    size_t size = bzd_patched_size(draft->present ? draft->now.value.size : 0, patch);
-    return bzd_txn_may_log_parts(txn) && draft->change != BZD_CHANGE_SET &&
-           size - patch.bytes.size > UNCHANGED_BYTES_MAX;
+    const size_t size = draft->present ? draft->now.value.size : 0;
+    if (!bzd_txn_may_log_parts(txn))
+        return false;
+    if (draft->change == BZD_CHANGE_SET) /* its bytes are logged anyway, but the zeros of a gap need not be */
+        return patch.offset > size + UNCHANGED_BYTES_MAX;
+    return bzd_patched_size(size, patch) - patch.bytes.size > UNCHANGED_BYTES_MAX ||
+           (draft->present && draft->now.expire_at_ms != 0);
+}
+
+/** Makes room for the record of a patch, after that of a SET which it builds on. */
+static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_draft *draft,
+                                    const struct bzd_record *record, struct bzd_patch patch) {
+    blitzdb_status status = BLITZDB_OK;
+    if (draft->change == BZD_CHANGE_SET && draft->staged == 0 && draft->now.blob == NULL)
+        status =
+            bzd_txn_stage_entry(draft, draft->now, BZD_CHANGE_SET); /* it was to be overwritten in place */
+    if (status == BLITZDB_OK && draft->change == BZD_CHANGE_SET)
+        status = bzd_txn_record_set(txn, draft);
+    return status == BLITZDB_OK
+               ? bzd_buffer_reserve(&txn->records, bzd_record_size(record) + bzd_record_range_size_max(patch))
+               : status;
 }
 
 /** Consecutive patches to one key share a record. The caller has reserved room. */
@@ -119,14 +164,9 @@ blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_draft *draft, str
                                       .keyspace = draft->keyspace,
                                       .key = draft->key};
     const bool is_logged = logs_range(txn, draft, patch);
-    struct owners owners = {0};
-    blitzdb_status status = draft->present ? find_owners(txn, draft, &owners) : BLITZDB_OK;
-    if (status == BLITZDB_OK && is_logged)
-        status =
-            bzd_buffer_reserve(&txn->records, bzd_record_size(&record) + bzd_record_range_size_max(patch));
+    blitzdb_status status = is_logged ? reserve_range(txn, draft, &record, patch) : BLITZDB_OK;
     if (status == BLITZDB_OK)
-        status = fits_in_place(draft, &owners, patch) ? write_in_place(txn, draft, &owners, patch)
-                                                      : write_to_copy(txn, draft, &owners, patch);
+        status = write_patch(txn, draft, patch);
     if (status != BLITZDB_OK)
         return status;
     if (is_logged)

@@ -4,7 +4,7 @@
  *
  * A large string is patched in place, which nobody sees because the transaction holds the write lock. The
  * transaction keeps the overwritten bytes in an undo log for its abort, and so does a tentative section for
- * its rollback. A string that is small, shared, pinned, indexed or out of room is copied first.
+ * its rollback. A string that is small, shared, pinned, read by a query or out of room is copied first.
  */
 #ifndef BZD_PATCH_H
 #define BZD_PATCH_H

@@ -2,6 +2,7 @@
 
 #include "base/invariant.h"
 #include "store/key_events.h"
+#include "store/patched.h"
 #include "table/table_lookup.h"
 #include "write/admit.h"
 #include "write/evict.h"
@@ -76,6 +77,8 @@ static blitzdb_status lock_drafts(struct bzd_txn *txn) {
 }
 
 static inline void release(struct bzd_txn *txn) {
+    for (size_t i = 0; txn->has_undo && i < txn->count; i++)
+        bzd_undo_clear(&txn->drafts[i].undo, &txn->core->env);
     if (txn->promised > 0)
         bzd_log_withdraw(&txn->core->log, txn->promised);
     unlock(txn);
@@ -83,8 +86,6 @@ static inline void release(struct bzd_txn *txn) {
         txn->held_guard->release(txn->held_guard);
     if (txn->records.data != NULL)
         bzd_buffer_deinit(&txn->records);
-    if (txn->undo != NULL)
-        bzd_undo_clear(&txn->undo, &txn->core->env);
 }
 
 /** Shows a draft the entry of its key, which was looked up. */
@@ -93,6 +94,7 @@ static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
     draft->change = BZD_CHANGE_NONE;
     draft->has_records = false;
     draft->staged = 0;
+    draft->undo = NULL;
     if (draft->old_ref == 0)
         return;
     bzd_entry_decode(draft->old_block, &draft->now);
@@ -140,7 +142,7 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->published = false;
     txn->may_grow = true;
     txn->last_patched = NULL;
-    txn->undo = NULL;
+    txn->has_undo = false;
     txn->now_ms = 0;
     txn->records = (struct bzd_buffer){.env = &core->env};
     txn->record_count = txn->format = 0;
@@ -298,7 +300,16 @@ void bzd_txn_del(struct bzd_draft *draft) {
     draft->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
 }
 
-struct bzd_savepoint bzd_txn_save(const struct bzd_txn *txn, struct bzd_draft *draft) {
+/** Reverts the patches that were made in place since the draft's undo log was `end`. */
+static void revert_patches(const struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_undo *end) {
+    while (draft->undo != end) {
+        bzd_patched_revert(draft->shard, draft->old_ref, draft->undo);
+        bzd_undo_pop(&draft->undo, &txn->core->env);
+    }
+}
+
+struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_draft *draft) {
+    txn->last_patched = NULL; /* the records so far must stay as they are */
     const struct bzd_savepoint saved = {*draft, txn->records.size, txn->record_count};
     draft->staged = 0;
     return saved;
@@ -308,7 +319,9 @@ blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_draft *dr
                                        const struct bzd_savepoint *saved, blitzdb_status status) {
     if (status != BLITZDB_OK) {
         bzd_shard_drop_entry(draft->shard, draft->staged);
+        revert_patches(txn, draft, saved->draft.undo);
         *draft = saved->draft;
+        txn->last_patched = NULL;
         txn->records.size = saved->records_size;
         txn->record_count = saved->record_count;
     } else if (draft->present && draft->staged == 0) { /* it was not changed */
@@ -338,6 +351,14 @@ static struct bzd_record record_of(const struct bzd_draft *draft) {
     else if (record.expire_at_ms == 0)
         record.type = BZD_RECORD_SET;
     return record;
+}
+
+blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_draft *draft) {
+    const struct bzd_record record = record_of(draft);
+    blitzdb_status status = bzd_txn_reserve(txn, &record, false);
+    if (status == BLITZDB_OK)
+        bzd_txn_record(txn, draft, &record);
+    return status;
 }
 
 /** Makes sure that publishing cannot fail: every insert of a shard has room in its table. */
@@ -515,9 +536,9 @@ blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {
 }
 
 void bzd_txn_abort(struct bzd_txn *txn) {
-    for (const struct bzd_undo *undo = txn->undo; undo != NULL; undo = undo->next)
-        bzd_undo_apply(undo, undo->blob);
-    for (size_t i = 0; i < txn->count; i++)
+    for (size_t i = 0; i < txn->count; i++) {
+        revert_patches(txn, &txn->drafts[i], NULL);
         bzd_shard_drop_entry(txn->drafts[i].shard, txn->drafts[i].staged);
+    }
     release(txn);
 }

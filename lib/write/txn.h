@@ -46,8 +46,9 @@ struct bzd_draft {
     struct bzd_entry now; /**< valid if `present` */
     /* what it will do */
     enum bzd_change change;
-    bool has_records; /**< some records of the transaction are about it */
-    bzd_ref staged;   /**< block to publish; 0: none, or the one in the table was changed */
+    bool has_records;      /**< some records of the transaction are about it */
+    bzd_ref staged;        /**< block to publish; 0: none, or the one in the table was changed */
+    struct bzd_undo *undo; /**< of the patches to the string in the table */
 };
 
 /** Whether a call on a string has to answer WRONG_TYPE. */
@@ -72,7 +73,7 @@ struct bzd_txn {
     uint32_t record_count;
     uint32_t format;                      /**< that they need */
     const struct bzd_draft *last_patched; /**< the last of them is a PATCH of this draft; NULL: it is not */
-    struct bzd_undo *undo;                /**< of the strings in the tables that were patched in place */
+    bool has_undo;                        /**< a draft may have an undo log */
     size_t promised;                      /**< by the journal */
     struct bzd_guard *held_guard;         /**< to be released at the end */
     uint8_t short_value[24];              /**< of a SET that has no block staged */
@@ -117,13 +118,15 @@ blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, 
                             const struct bzd_edit *edit, struct bzd_found *found);
 /** Adds that record: the entry that the draft shows was changed accordingly. */
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record);
+/** Adds the record of a SET now instead of at the commit, so that others can follow it. */
+blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_draft *draft);
 /** Stages a collection that is not empty, with the record that leads to it and says its expiry. */
 blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
                            const struct bzd_record *record);
 /** Stages a deletion; nothing if the key is absent. */
 void bzd_txn_del(struct bzd_draft *draft);
 /** Sets aside what a draft has staged, so that changes leave it whole. The next function follows. */
-struct bzd_savepoint bzd_txn_save(const struct bzd_txn *txn, struct bzd_draft *draft);
+struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_draft *draft);
 /** Unless `status` is OK, takes back the draft's changes and all records since then. Answers that. */
 blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_draft *draft,
                                        const struct bzd_savepoint *saved, blitzdb_status status);
