@@ -61,11 +61,20 @@ static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {
     freeing->bytes += size;
 }
 
+static void release_blob(struct freeing *freeing, bzd_ref ref, size_t item_size) {
+    if (!loses_last_owner(freeing->heap, ref))
+        return;
+    const bzd_ref blob = bzd_alias_blob(bzd_heap_head(freeing->heap, ref));
+    free_block(freeing, ref, blob != 0 ? sizeof(struct bzd_alias) : sizeof(struct bzd_head) + item_size);
+    if (blob != 0)
+        release_blob(freeing, blob, item_size);
+}
+
 static void release_blobs(struct freeing *freeing, const uint8_t *sizes, unsigned count,
                           const uint8_t *body) {
     for (unsigned i = 0; i < count; body += bzd_body_size(sizes[i++]))
-        if (sizes[i] == BZD_BLOB_MARK && loses_last_owner(freeing->heap, bzd_stub_ref(body)))
-            free_block(freeing, bzd_stub_ref(body), sizeof(struct bzd_head) + bzd_stub_size(body));
+        if (sizes[i] == BZD_BLOB_MARK)
+            release_blob(freeing, bzd_stub_ref(body), bzd_stub_size(body));
 }
 
 void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count,

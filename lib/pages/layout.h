@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The three kinds of blocks that a tree is made of, byte by byte. Private to the process.
+ * @brief The four kinds of blocks that a tree is made of, byte by byte. Private to the process.
  *
  *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
  *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
  *     blob   one item that is too long for a page, which has the size 255 and a stub for it: reference, size
+ *     alias  takes the place of a blob whose first bytes, the *front*, have changed while it was shared
  *
  * Each block counts who refers to it. One that has several owners is never changed.
  */
@@ -27,6 +28,7 @@ enum bzd_head_flags {
     BZD_HAS_BLOBS = 4,     /**< may have */
     BZD_HAS_DEADLINES = 8, /**< at least one item has a deadline */
     BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
+    BZD_IS_ALIAS = 32,
 };
 
 /** The deadline of what has none. */
@@ -46,6 +48,30 @@ struct bzd_page {
     uint16_t block_size;
     uint8_t bytes[];
 };
+
+enum { BZD_FRONT_SIZE = 12 };
+
+/** The item is its own front, and the rest of the blob that it owns. The stub has the size of the whole item.
+ */
+struct bzd_alias {
+    struct bzd_head head;
+    uint8_t front[BZD_FRONT_SIZE];
+    uint8_t blob_ref[6];
+    uint8_t item_address[sizeof(void *)]; /**< of the item in that blob */
+};
+
+/** Returns where an item of a blob or an alias has the bytes after its front, at their usual offsets. */
+static inline const uint8_t *bzd_blob_rest(const uint8_t *item) {
+    const struct bzd_head *head = (const struct bzd_head *)(const void *)item - 1;
+    if ((head->flags & BZD_IS_ALIAS) != 0)
+        memcpy(&item, ((const struct bzd_alias *)head)->item_address, sizeof item);
+    return item;
+}
+
+/** Returns the blob of an alias, and 0 for a blob. */
+static inline bzd_ref bzd_alias_blob(const struct bzd_head *head) {
+    return (head->flags & BZD_IS_ALIAS) != 0 ? bzd_load_u48(((const struct bzd_alias *)head)->blob_ref) : 0;
+}
 
 /** What a node knows of a child, beside what searches look at. */
 struct bzd_child {

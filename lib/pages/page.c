@@ -61,12 +61,18 @@ uint64_t bzd_page_bytes(const struct bzd_page *page) {
     return bytes;
 }
 
+bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {
+    const struct bzd_head *head = bzd_heap_head(heap, bzd_stub_ref(stub));
+    const bzd_ref blob = bzd_alias_blob(head);
+    return bzd_head_is_shared(head) || (blob != 0 && bzd_head_is_shared(bzd_heap_head(heap, blob)));
+}
+
 __attribute__((cold)) uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap,
                                                      const struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
     uint64_t bytes = 0;
     for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
-        if (sizes[i] == BZD_BLOB_MARK && bzd_head_is_shared(bzd_heap_head(heap, bzd_stub_ref(body))))
+        if (sizes[i] == BZD_BLOB_MARK && bzd_page_shares_blob(heap, body))
             bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
     return bytes;
 }
@@ -247,6 +253,32 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     if (item->deadline_ms != 0)
         bzd_heap_head(home.heap, *ref)->flags |= BZD_HAS_DEADLINES;
     return BLITZDB_OK;
+}
+
+/** Puts an alias with the same bytes in the place of a shared blob or alias. False: no memory. */
+static bool make_alias(struct bzd_home home, uint8_t *stub) {
+    const struct bzd_head *shared = bzd_heap_head(home.heap, bzd_stub_ref(stub));
+    const bzd_ref blob = bzd_alias_blob(shared) != 0 ? bzd_alias_blob(shared) : bzd_stub_ref(stub);
+    const void *item = bzd_heap_head(home.heap, blob) + 1;
+    bzd_ref ref;
+    struct bzd_alias *alias = bzd_heap_alloc(home.heap, home.arena, sizeof *alias, &ref);
+    if (alias == NULL)
+        return false;
+    alias->head.flags = BZD_IS_ALIAS;
+    memcpy(alias->front, shared + 1, sizeof alias->front);
+    (void)bzd_put_u48(alias->blob_ref, blob);
+    memcpy(alias->item_address, (const void *)&item, sizeof item);
+    bzd_heap_retain(home.heap, blob);
+    bzd_heap_release_blobs(home.heap, &(uint8_t){BZD_BLOB_MARK}, 1, stub);
+    (void)bzd_put_u48(stub, ref);
+    return true;
+}
+
+uint8_t *bzd_page_own_front(struct bzd_home home, struct bzd_page *page, unsigned index) {
+    uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
+    if (bzd_head_is_shared(bzd_heap_head(home.heap, bzd_stub_ref(stub))) && !make_alias(home, stub))
+        return NULL;
+    return (uint8_t *)(bzd_heap_head(home.heap, bzd_stub_ref(stub)) + 1);
 }
 
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {

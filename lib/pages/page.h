@@ -30,7 +30,8 @@ struct bzd_home {
     unsigned arena;
 };
 
-/** The bytes of an item, in its page or in its blob. */
+/** The bytes of an item, in its page or in its blob. Of an alias only the front can be read there: the type
+ * that makes aliases finds the other bytes with bzd_blob_rest(). */
 static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const uint8_t *body,
                                               uint8_t size) {
     if (__builtin_expect(size != BZD_BLOB_MARK, 1))
@@ -44,6 +45,8 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 void bzd_page_prefetch(const struct bzd_page *page);
 /** Its memory, blobs included. */
 uint64_t bzd_page_bytes(const struct bzd_page *page);
+/** Returns true if another page has the bytes of the blob that a stub leads to. */
+bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub);
 /** That of its blobs which other pages have too. */
 uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap, const struct bzd_page *page);
 /** Lists its items; returns their number. */
@@ -60,6 +63,8 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
 /** Writes an item before the one at `index`, or in its place. BLITZDB_NO_MEMORY changes nothing. */
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item);
+/** Returns the front of an item in a blob, for changing it. Copies nothing else. NULL: no memory. */
+uint8_t *bzd_page_own_front(struct bzd_home home, struct bzd_page *page, unsigned index);
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);
 
 #endif

@@ -120,26 +120,34 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
     return status;
 }
 
-uint8_t *bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place, int64_t deadline_ms) {
-    if (bzd_place_is_shared(place) || bzd_page_sizes(place->page)[place->index] != BZD_BLOB_MARK)
-        return NULL;
-    struct bzd_head *blob =
-        bzd_heap_head(place->heap, bzd_stub_ref(bzd_page_body(place->page, place->index)));
-    if (bzd_head_is_shared(blob))
-        return NULL;
-    if (deadline_ms != 0) {
-        bzd_heap_head(place->heap, *bzd_tree_link(tree, place, place->depth))->flags |= BZD_HAS_DEADLINES;
+blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place,
+                                        struct bzd_slice front, int64_t deadline_ms) {
+    if (bzd_tree_own(tree, place) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    struct bzd_page *page = bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
+    uint8_t *item = bzd_page_own_front(tree->home, page, place->index);
+    if (item == NULL)
+        return BLITZDB_NO_MEMORY;
+    memcpy(item, front.data, front.size);
+    if (deadline_ms == 0) {
+        note_lost_deadline(tree, place);
+    } else {
+        page->head.flags |= BZD_HAS_DEADLINES;
         note_deadline(place, deadline_ms);
     }
-    return (uint8_t *)(blob + 1);
+    return BLITZDB_OK;
 }
 
 /** Inserts a copy of an item of another tree into a hashed tree. */
 static blitzdb_status insert_copy(struct bzd_tree *tree, struct bzd_slice bytes) {
     const struct bzd_shape *shape = tree->shape;
-    const struct bzd_item item = {.parts = {bytes},
-                                  .hash = (uint32_t)shape->key(tree->home.heap, bytes),
-                                  .deadline_ms = shape->deadline != NULL ? shape->deadline(bytes) : 0};
+    struct bzd_item item = {.parts = {bytes},
+                            .hash = (uint32_t)shape->key(tree->home.heap, bytes),
+                            .deadline_ms = shape->deadline != NULL ? shape->deadline(bytes) : 0};
+    if (bytes.size >= BZD_BLOB_MARK) {
+        item.parts[0].size = BZD_FRONT_SIZE;
+        item.parts[1] = bzd_slice_of(bzd_blob_rest(bytes.data) + BZD_FRONT_SIZE, bytes.size - BZD_FRONT_SIZE);
+    }
     struct bzd_place place;
     bzd_place_at_hash(&place, tree, item.hash);
     return bzd_tree_insert(tree, &place, &item);

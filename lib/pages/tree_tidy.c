@@ -16,14 +16,25 @@ static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
     return size;
 }
 
+/** Puts the blob of an alias back in its place. Neither has another owner. */
+static bzd_ref drop_alias(struct bzd_heap *heap, bzd_ref ref) {
+    const struct bzd_alias *alias = bzd_heap_at(heap, ref);
+    const bzd_ref blob = bzd_alias_blob(&alias->head);
+    memcpy(bzd_heap_head(heap, blob) + 1, alias->front, sizeof alias->front);
+    bzd_heap_free(heap, ref, sizeof *alias);
+    return blob;
+}
+
 static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page);
     uint8_t *body = page->bytes + (bzd_page_bodies(page) - page->bytes);
     size_t bytes = 0;
     for (unsigned i = 0; i < page->head.count && bytes < BZD_TIDY_BYTES; body += bzd_body_size(sizes[i++])) {
-        if (sizes[i] != BZD_BLOB_MARK || bzd_head_is_shared(bzd_heap_head(heap, bzd_stub_ref(body))))
+        if (sizes[i] != BZD_BLOB_MARK || bzd_page_shares_blob(heap, body))
             continue;
         bzd_ref ref = bzd_stub_ref(body);
+        if (bzd_alias_blob(bzd_heap_head(heap, ref)) != 0)
+            ref = drop_alias(heap, ref);
         bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
         (void)bzd_put_u48(body, ref);
     }

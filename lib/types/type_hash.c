@@ -4,7 +4,8 @@
  *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
  *     | 6 bytes: the expiry, if it has one | field | value |
  *
- * A field with a large value always has room for an expiry, which is 0 if it does not expire.
+ * A field with a large value always has room for an expiry, which is 0 if it does not expire. So its
+ * expiry changes with the front of its blob alone, or in an alias if the blob is shared (pages/layout.h).
  */
 #include "types/type_hash.h"
 
@@ -22,9 +23,12 @@ static inline blitzdb_element element_of(struct bzd_slice item) {
         element.expire_at_ms = (int64_t)bzd_load_u48(at);
         at += 6;
     }
+    const size_t front_size = (size_t)(at - (const uint8_t *)item.data);
+    if ((first & EXPIRES) != 0 && item.size >= BZD_HASH_LARGE_VALUE)
+        at = bzd_blob_rest(item.data) + front_size;
     element.data = at;
     element.value = at + element.size;
-    element.value_size = item.size - (size_t)(at - (const uint8_t *)item.data) - element.size;
+    element.value_size = item.size - front_size - element.size;
     return element;
 }
 
@@ -82,17 +86,21 @@ static uint32_t room_for(const blitzdb_element fields[], size_t count) {
     return (uint32_t)room;
 }
 
-static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
-    uint8_t front[1 + 4 + 6] = {element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD};
+/** Writes what an item has before its field. */
+static inline struct bzd_slice front_of(const blitzdb_element *element, uint8_t front[BZD_FRONT_SIZE]) {
+    front[0] = element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD;
     uint8_t *end = element->size < LONG_FIELD ? front + 1 : bzd_put_u32(front + 1, (uint32_t)element->size);
     if (element->expire_at_ms != 0 || element->value_size >= BZD_HASH_LARGE_VALUE) {
         front[0] |= EXPIRES;
         end = bzd_put_u48(end, (uint64_t)element->expire_at_ms);
     }
+    return bzd_slice_of(front, (size_t)(end - front));
+}
+
+static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
+    uint8_t front[BZD_FRONT_SIZE];
     const struct bzd_item item = {
-        .parts = {{front, (size_t)(end - front)},
-                  bzd_element_name(element),
-                  {element->value, element->value_size}},
+        .parts = {front_of(element, front), bzd_element_name(element), {element->value, element->value_size}},
         .hash = found->hash,
         .room = found->room,
         .deadline_ms = element->expire_at_ms,
@@ -104,17 +112,13 @@ static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element,
     return status;
 }
 
-/** Changes the expiry of a field in place, unless a frozen view or another key shares its value. */
 static blitzdb_status put_expiry(struct bzd_tree *tree, int64_t expire_at_ms, struct bzd_found *found) {
+    uint8_t front[BZD_FRONT_SIZE];
     blitzdb_element element = found->it.element;
-    uint8_t *item = element.value_size >= BZD_HASH_LARGE_VALUE
-                        ? bzd_tree_change_deadline(tree, found->places, expire_at_ms)
-                        : NULL;
     element.expire_at_ms = expire_at_ms;
-    if (item == NULL)
+    if (element.value_size < BZD_HASH_LARGE_VALUE)
         return put(tree, &element, found);
-    (void)bzd_put_u48(item + (element.size < LONG_FIELD ? 1 : 1 + 4), (uint64_t)expire_at_ms);
-    return BLITZDB_OK;
+    return bzd_tree_change_deadline(tree, found->places, front_of(&element, front), expire_at_ms);
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
