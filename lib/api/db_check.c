@@ -119,14 +119,37 @@ blitzdb_status blitzdb_verify(const char *path, const blitzdb_check_options *opt
     return bzd_error_complete(error, verify(path, options, result));
 }
 
+/**
+ * The snapshot may have a string as it was after a gap in the log. Replaying only the patches before the gap
+ * would then mix old and new bytes. So the directory is read again, and the strings of the snapshot take no
+ * patch.
+ */
+static blitzdb_status collect_again(const struct bzd_check *first, struct bzd_salvage *salvage) {
+    struct bzd_check again = {.env = first->env,
+                              .dir = first->dir,
+                              .options.error = first->options.error,
+                              .take = first->take,
+                              .user = salvage,
+                              .begins_with_gap = true};
+    bzd_salvage_restart(salvage, &again);
+    return bzd_check_directory(&again);
+}
+
 /** Reads what is sound into a store. */
 static blitzdb_status collect(struct inspection *inspection, struct bzd_salvage *salvage) {
     struct bzd_check *check = &inspection->check;
     check->take = bzd_salvage_take;
     check->user = salvage;
     blitzdb_status status = bzd_check_directory(check);
+    if (status == BLITZDB_OK && check->has_window_gap && salvage->patches_taken > 0)
+        status = collect_again(check, salvage);
     if (status == BLITZDB_NO_MEMORY)
         return bzd_error_set(check->options.error, status, 0, "no memory for the entries");
+    if (status == BLITZDB_OK && salvage->patches_skipped > 0)
+        bzd_check_note(check, ".", 0, 0,
+                       "%llu partial writes were left out because earlier writes to their strings may be "
+                       "lost; these strings have an older value",
+                       (unsigned long long)salvage->patches_skipped);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
         uint64_t expiring;
         check->result.keys += bzd_store_count(&salvage->store, keyspace, &expiring);

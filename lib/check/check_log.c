@@ -86,8 +86,10 @@ static blitzdb_status take_group(struct walk *walk, const struct bzd_wal_group *
                          "the position to read from is inside this group; it is used as a whole");
     }
     struct bzd_check *check = walk->check;
-    check->log_gaps += group->position != (check->log_taken != 0 ? check->log_taken : walk->plan->log_start);
+    check->log_gaps += group->position != check->log_taken;
     check->log_taken = end;
+    if (check->log_gaps == 0)
+        check->log_whole_to = end;
     walk->check->result.records += group->record_count;
     return bzd_check_take_all(walk->check, group->payload);
 }
@@ -354,8 +356,8 @@ static size_t count_segments(struct walk *walk, const struct bzd_listing *segmen
     return count;
 }
 
-blitzdb_status bzd_check_log(struct bzd_check *check, const struct bzd_check_plan *plan,
-                             const struct bzd_listing *segments) {
+static blitzdb_status walk_log(struct bzd_check *check, const struct bzd_check_plan *plan,
+                               const struct bzd_listing *segments) {
     struct walk walk = {.check = check, .plan = plan, .position = plan->log_start};
     if (plan->log_start == plan->log_end) {
         check_end(&walk);
@@ -375,5 +377,17 @@ blitzdb_status bzd_check_log(struct bzd_check *check, const struct bzd_check_pla
     }
     if (status == BLITZDB_OK)
         check_end(&walk);
+    return status;
+}
+
+blitzdb_status bzd_check_log(struct bzd_check *check, const struct bzd_check_plan *plan,
+                             const struct bzd_listing *segments) {
+    const uint64_t earlier_damages =
+        check->result.damages; /* after which the snapshot's end may be unknown */
+    check->log_taken = check->log_whole_to = plan->log_start;
+    check->log_gaps = check->begins_with_gap;
+    blitzdb_status status = walk_log(check, plan, segments);
+    check->has_window_gap = check->log_whole_to < plan->log_least ||
+                            (earlier_damages > 0 && check->result.damages > earlier_damages);
     return status;
 }

@@ -29,6 +29,15 @@ void bzd_salvage_deinit(struct bzd_salvage *salvage) {
     bzd_store_deinit(&salvage->store);
 }
 
+static const struct bzd_record flush = {.type = BZD_RECORD_FLUSH, .number = (1u << BLITZDB_KEYSPACES) - 1};
+
+void bzd_salvage_restart(struct bzd_salvage *salvage, const struct bzd_check *check) {
+    (void)bzd_store_apply(&salvage->store, &flush); /* a flush cannot fail */
+    bzd_store_drop_all_parts(&salvage->store);
+    salvage->check = check;
+    salvage->gaps = salvage->patches_taken = salvage->patches_skipped = 0;
+}
+
 static bool is_intact(const struct bzd_store *intact, const struct bzd_record *record) {
     uint64_t hash = bzd_store_hash(intact, record->keyspace, record->key);
     const struct bzd_shard *shard = &intact->shards[bzd_store_shard_index(intact, hash)];
@@ -44,18 +53,19 @@ static blitzdb_status note_intact(struct bzd_salvage *salvage, const struct bzd_
 }
 
 blitzdb_status bzd_salvage_take(void *user, const struct bzd_record *record) {
-    static const struct bzd_record flush = {.type = BZD_RECORD_FLUSH,
-                                            .number = (1u << BLITZDB_KEYSPACES) - 1};
     struct bzd_salvage *salvage = user;
     blitzdb_status status = BLITZDB_OK;
     if (salvage->gaps != salvage->check->log_gaps)
         status = bzd_store_apply(&salvage->intact, &flush);
     salvage->gaps = salvage->check->log_gaps;
     if (status == BLITZDB_OK && salvage->gaps > 0) {
-        if (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record))
+        if (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record)) {
+            salvage->patches_skipped++;
             return BLITZDB_OK;
+        }
         status = note_intact(salvage, record);
     }
+    salvage->patches_taken += record->type == BZD_RECORD_PATCH;
     return status == BLITZDB_OK ? bzd_store_apply(&salvage->store, record) : status;
 }
 

@@ -19,11 +19,14 @@ struct bzd_salvage {
     struct bzd_store intact;
     const struct bzd_check *check;
     uint64_t gaps; /**< in the log, as of the last record */
+    uint64_t patches_taken, patches_skipped;
 };
 
 /** Prepares a zeroed structure. NO_MEMORY. */
 blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check);
 void bzd_salvage_deinit(struct bzd_salvage *salvage);
+/** Forgets all that was collected, for another pass over the directory. */
+void bzd_salvage_restart(struct bzd_salvage *salvage, const struct bzd_check *check);
 /** A ::bzd_check_record_fn. It skips a PATCH if an earlier record of its key may be lost, because the result
  * would be a value that nobody has written. */
 blitzdb_status bzd_salvage_take(void *salvage, const struct bzd_record *record);
