@@ -97,13 +97,14 @@ install_redis_py() {
 build_released_server() (
     folder=build/released-0.1.1
     [ ! -x $folder/bin/blitzdb-server ] && git cat-file -e 'b03ebc2^{commit}' 2>/dev/null || return 0
-    echo "== building the server of release 0.1.1"
+    echo "== building the server of release 0.1.1" >&2
     mkdir -p $folder/source && git archive b03ebc2 | tar -x -C $folder/source || return 1
     {
         cmake -S $folder/source -B $folder -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG=-O0 \
-            -DBLITZDB_BUILD_TESTS=OFF -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF &&
+            -DBLITZDB_BUILD_TESTS=OFF -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF \
+            -DBLITZDB_INSTALL=OFF -DBLITZDB_SCRIPTS=OFF -DBLITZDB_TLS=OFF -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld &&
             cmake --build $folder --target blitzdb-server --parallel "$jobs"
-    } >"$scratch/released.log" 2>&1 </dev/null || { tail -n 80 "$scratch/released.log" && return 1; }
+    } >"$scratch/released.log" 2>&1 </dev/null || { tail -n 80 "$scratch/released.log" >&2 && return 1; }
 )
 
 # note PRESET PASSED FAILED [TEXT]: one line of the summary.
@@ -123,10 +124,16 @@ build() {
 }
 
 # Builds presets one after the other, new folders with Ninja, and says of each when it is done: PRESET STATUS.
+# The released server is built beside the first one.
 build_all() {
+    build_released_server &
+    released=$!
     for preset; do
         CMAKE_GENERATOR=Ninja build "$preset" >"$scratch/$preset.log" 2>&1 </dev/null
-        echo "$preset $?"
+        status=$?
+        [ -z "$released" ] || wait "$released" || note released-0.1.1 0 1 " (build)"
+        released=
+        echo "$preset $status"
     done
 }
 
@@ -197,7 +204,6 @@ install_libraft || exit 1
 install_redis 7.4 || exit 1 # the version that the server reports
 install_redis 8.8 || exit 1
 install_redis_py || exit 1
-build_released_server || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do
     finish "$preset" "$status"
