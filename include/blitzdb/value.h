@@ -43,7 +43,7 @@ enum blitzdb_copy_flags {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in a string. Constant for a collection; while a snapshot is written, linear, as blitzdb_derive().
+ * constant for a collection and for a string above 4 KiB, which the two keys share until one is changed.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from,
