@@ -1,9 +1,11 @@
-/* Threads read and write slots of one large string, by every kind of call, while others pin it, copy it, roll
- * patches back and write snapshots. The history of the slots must be linearizable, and what the database
- * shows in the end, it must show again when it is opened.
+/* Threads read and write slots of one large string, by every kind of call, while others pin it, copy it,
+ * query it, roll patches back and write snapshots. The history of the slots must be linearizable, and what
+ * the database shows in the end, it must show again when it is opened.
  *
  * Arguments: rounds (default 6), seed. */
 #include <inttypes.h>
+
+#include <blitzdb/filters.h>
 
 #include "crowd.h"
 #include "linear.h"
@@ -15,6 +17,7 @@ static const blitzdb_key string = {"k", 1, 0};
 static struct linear_call calls[WRITERS * CALLS];
 static _Atomic uint64_t moments;
 static _Atomic unsigned threads_started;
+static bool has_index; /* in the second half of the rounds */
 
 static uint64_t next_moment(void) {
     return atomic_fetch_add(&moments, 1);
@@ -55,6 +58,31 @@ static void read_copy(struct linear_call *call) {
     read_range(call, &key);
 }
 
+static int note_row(void *call, const blitzdb_row *row) {
+    ((struct linear_call *)call)->returned = next_moment();
+    sched_yield();
+    note_read(call, row->columns[0].bytes.data);
+    return 0;
+}
+
+static void read_by_query(struct linear_call *call) {
+    const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
+    const blitzdb_filter any = blitzdb_filter_range("first", blitzdb_datum_integer(0), blitzdb_datum_none());
+    const blitzdb_question question = {sizeof question, "slots", &any, &value, .column_count = 1};
+    check(blitzdb_ask(db, &question, note_row, call), "query");
+    expect(call->step_count == SLOTS, "the index has the string");
+}
+
+static void create_index(void) {
+    const blitzdb_field first = {
+        .name = "first", .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_SIGNED, .size = 8};
+    const blitzdb_index index = {
+        sizeof index,      "slots",          BLITZDB_TYPE_STRING, .prefixes = &(blitzdb_bytes){"k", 1},
+        .prefix_count = 1, .fields = &first, .field_count = 1};
+    check(blitzdb_index_create(db, &index, NULL), "create the index");
+    has_index = true;
+}
+
 static const struct linear_step *add_write(struct linear_call *call, struct rng *rng) {
     struct linear_step *step = &call->steps[call->step_count++];
     *step = (struct linear_step){.kind = LINEAR_SET,
@@ -87,6 +115,28 @@ static void write_two(struct linear_call *call, struct rng *rng, bool aborts) {
     read_range(call, "k");
 }
 
+/** Writes in a tentative section that pauses. If it loses or `aborts`, the call reads instead. */
+static void write_tentatively(struct linear_call *call, struct rng *rng, bool aborts) {
+    blitzdb_section *section;
+    blitzdb *inside;
+    const struct linear_step *step = add_write(call, rng);
+    check(
+        blitzdb_section_begin_tentative(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT, &section),
+        "begin");
+    check(blitzdb_section_handle(section, 0, &inside), "get the handle");
+    check(blitzdb_section_reach(section, &string, 1), "reach");
+    check(blitzdb_set_range(inside, "k", 1, step->key * sizeof(int64_t), &step->argument, sizeof(int64_t),
+                            NULL),
+          "write");
+    check(blitzdb_section_pause(section), "pause");
+    sched_yield();
+    blitzdb_status status =
+        aborts ? blitzdb_section_abort(section) : blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    check(status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status, "end");
+    if (aborts || status != BLITZDB_OK)
+        read_range(call, "k");
+}
+
 static void make_call(struct linear_call *call, struct rng *rng) {
     uint64_t chance = rng_below(rng, 32);
     call->invoked = next_moment();
@@ -94,6 +144,10 @@ static void make_call(struct linear_call *call, struct rng *rng) {
         read_pinned(call);
     else if (chance == 1)
         read_copy(call);
+    else if (chance == 2 && has_index)
+        read_by_query(call);
+    else if (chance < 6)
+        write_tentatively(call, rng, chance == 3);
     else if (chance < 12)
         read_range(call, "k");
     else if (chance < 22)
@@ -131,6 +185,8 @@ int main(int argc, char **argv) {
         const struct linear_history history = {calls, sizeof calls / sizeof *calls, {0}};
         struct linear_verdict verdict;
         check(blitzdb_flush_all(db), "flush");
+        if (round == rounds / 2)
+            create_index();
         check(blitzdb_set_range(db, "k", 1, STRING_SIZE, "x", 1, NULL), "create");
         run_writers(&seeds, work);
         if (!linear_check(&history, &verdict))

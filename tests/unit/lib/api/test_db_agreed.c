@@ -158,10 +158,12 @@ static blitzdb_status load(struct member *from, struct member *to, void (*meanwh
 }
 
 static void go_on(struct member *from) {
+    const bool has_room = rng_below(&rng, 2) == 0; /* for the sources of copies, which the snapshot freezes */
+    from->db->core->checkpoint.copy_sources.room_bytes = has_room ? INT32_MAX : INT32_MIN;
     operate(3);
     blitzdb_status status = from == leader ? BLITZDB_OK : catch_up(from);
     held_up += status == BLITZDB_BUSY;
-    OK(status == BLITZDB_BUSY ? BLITZDB_OK : status);
+    OK(status == BLITZDB_BUSY && !has_room ? BLITZDB_OK : status);
 }
 
 /* Random calls, also amid snapshots of either role; leaders change, some with writes that nobody gets. */
@@ -273,7 +275,9 @@ static void clear(struct member *from) {
     OK(blitzdb_agreed_clear(from->db));
 }
 
+/** The frame has to wait, because the snapshot has no room to freeze the source. */
 static void offer_rest_of_copy(struct member *from) {
+    from->db->core->checkpoint.copy_sources.room_bytes = 0;
     IS(blitzdb_changes_apply(from->db, frames[1].bytes.data + 9, frames[1].bytes.size - 9), BUSY);
 }
 

@@ -153,6 +153,36 @@ Test(db_check, hole_in_the_log) {
     cr_assert_eq(exists_text(db, "c"), BLITZDB_OK);
 }
 
+static void patch_three_times(void *user, enum mem_env_call call, const char *path) {
+    (void)user;
+    (void)call;
+    if (strstr(path, "snapshot-") == NULL)
+        return;
+    mem_env_before_change(disk, NULL, NULL);
+    const char *const bytes[] = {"1", "22", "3"};
+    for (size_t i = 0; i < 3; i++) {
+        cr_assert_eq(blitzdb_set_range(db, "k", 1, 0, bytes[i], strlen(bytes[i]), NULL), BLITZDB_OK);
+        cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+    }
+}
+
+/* The snapshot has all three patches, and the second is lost. The first alone would make "12", which never
+ * was. */
+Test(db_check, hole_among_the_patches_during_a_snapshot) {
+    blitzdb_check_result result = BLITZDB_CHECK_RESULT_INIT;
+    cr_assert_eq(set_text(db, "k", ".........."), BLITZDB_OK);
+    mem_env_before_change(disk, patch_three_times, NULL);
+    cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
+    cr_assert_eq(verify(&result), BLITZDB_OK);
+    damage(LOG, 64 + (32 + 15) + (32 + 8) + 34);
+
+    result = salvage();
+
+    cr_assert_eq(result.damages, 1);
+    cr_assert_str_eq(get_text(db, "k"), "32........");
+    cr_assert(strstr(findings, "2 partial writes were left out") != NULL, "%s", findings);
+}
+
 /* Groups that moved are found again. */
 Test(db_check, bytes_taken_out_of_the_log) {
     static struct raw_file file;

@@ -218,7 +218,7 @@ Test(golden, partial_writes_need_format_7) {
     cr_assert_eq(format_after(path, operation_sized(operation_single(STEP_APPEND, 0, "large", "x"), 5000)),
                  1);
     cr_assert_eq(format_after(path, operation_single(STEP_APPEND, 0, "large", "")), 1);
-    cr_assert_eq(format_after(path, operation_range("short", 8, "x")), 1);
+    cr_assert_eq(format_after(path, operation_range("short", 4, "x")), 1);
     cr_assert_eq(format_after(path, operation_between(STEP_RENAME, "short", "other")), 1);
     cr_assert_eq(format_after(path, aborted), 1);
     cr_assert_eq(format_after(path, operation_range("large", 100, "x")), 7);

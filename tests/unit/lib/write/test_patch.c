@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#include <blitzdb/filters.h>
+
 #include "db_fixture.h"
 
 #define OK(call) cr_assert_eq(call, BLITZDB_OK)
@@ -131,6 +133,29 @@ Test(patch, costs_what_it_changes) {
     cr_assert_str_eq(part_of(db, "c", LARGE - 1), ".cd");
 }
 
+/* The same bound holds for short strings, with an expiry too, and for a gap after a SET in a transaction. */
+Test(patch, logs_little_around_the_bytes) {
+    blitzdb_txn *txn;
+    for (size_t size = 1; size < 50; size++) {
+        set_large("k", size / 2 + 1);
+        if (size % 2 == 0)
+            OK(blitzdb_expire(db, T("k"), 5000));
+        (void)newly_logged();
+        OK(blitzdb_set_range(db, T("k"), 0, T("a"), NULL));
+        cr_assert_leq(newly_logged(), 1 + 1 + LOG_OVERHEAD_MAX);
+    }
+    OK(set_text(db, "k", "one"));
+    OK(blitzdb_txn_begin(db, &(blitzdb_key){T("k"), 0}, 1, &txn));
+    OK(blitzdb_txn_set(txn, 0, T("two"), 0));
+    OK(blitzdb_txn_set_range(txn, 0, LARGE, T("end")));
+    OK(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT));
+
+    cr_assert_leq(newly_logged(), 100);
+    reopen();
+    cr_assert_str_eq(part_of(db, "k", 0), "two00000");
+    cr_assert_str_eq(part_of(db, "k", LARGE - 1), "0end");
+}
+
 Test(patch, appends_copy_a_few_times_only) {
     static const char piece[500];
     unsigned copies = 0;
@@ -235,6 +260,69 @@ Test(patch, a_rollback_keeps_the_ranges_only) {
     cr_assert_str_eq(part_of(db, "c", 697), "aaab....");
 }
 
+static void patch_and_append(blitzdb *inside) {
+    OK(blitzdb_set_range(inside, T("k"), LARGE - 2, T("abc"), NULL));
+    OK(blitzdb_append(inside, T("k"), T("d"), NULL));
+}
+
+Test(patch, a_pause_and_a_rollback_copy_nothing) {
+    blitzdb_section *section;
+    set_large("k", LARGE);
+    const void *address = address_of(db, "k");
+    blitzdb *inside = begin_tentative(&section);
+    for (unsigned round = 0; round < 3; round++) {
+        OK(blitzdb_section_reach(section, &(blitzdb_key){T("k"), 0}, 1));
+        patch_and_append(inside);
+        cr_assert_eq(address_of(inside, "k"), address);
+        OK(blitzdb_section_pause(section));
+        cr_assert_str_eq(part_of(db, "k", LARGE - 3), "...");
+        cr_assert_eq(address_of(db, "k"), address);
+    }
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+
+    patch_and_append(begin_tentative(&section));
+    OK(blitzdb_section_abort(section));
+
+    cr_assert_eq(address_of(db, "k"), address);
+    for (unsigned round = 0; round < 2; round++, reopen())
+        cr_assert_str_eq(part_of(db, "k", LARGE - 3), ".abcddd");
+}
+
+/* A reader that pins the string during a pause keeps the old bytes when the section goes on. */
+Test(patch, a_resumed_section_leaves_a_pinned_string_alone) {
+    blitzdb_section *section;
+    blitzdb_pinned *pinned;
+    const void *value;
+    size_t size;
+    set_large("k", LARGE);
+    patch_and_append(begin_tentative(&section));
+    OK(blitzdb_section_pause(section));
+    OK(blitzdb_get_pinned(db, T("k"), &pinned, &value, &size));
+
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+
+    cr_assert_arr_eq((const char *)value + LARGE - 2, "..", 2);
+    cr_assert_str_eq(part_of(db, "k", LARGE - 3), ".abcd");
+    blitzdb_unpin(pinned);
+}
+
+/* The undo log of a section does not grow beyond the size of the string. */
+Test(patch, a_long_section_copies_once) {
+    blitzdb_section *section;
+    unsigned copies = 0;
+    set_large("k", 5000);
+    blitzdb *inside = begin_tentative(&section);
+    for (size_t i = 0; i < 1000; i++) {
+        const void *before = address_of(inside, "k");
+        OK(blitzdb_set_range(inside, T("k"), i, T("a"), NULL));
+        copies += address_of(inside, "k") != before;
+    }
+    OK(blitzdb_section_abort(section));
+
+    cr_assert_eq(copies, 1);
+    cr_assert_str_eq(part_of(db, "k", 0), "........");
+}
+
 Test(patch, is_noticed_by_a_paused_section) {
     blitzdb_section *section;
     set_large("k", LARGE);
@@ -259,6 +347,95 @@ Test(patch, is_seen_by_an_index) {
     set_large("c", 5000);
     cr_assert_neq(blitzdb_set_range(db, T("c"), 0, T("a"), NULL), BLITZDB_OK);
     cr_assert_str_eq(part_of(db, "c", 0), "........");
+}
+
+/** The index has the unique word "u" at offset 0, and the word "w" in the last four of `LARGE` bytes. */
+static void create_index(void) {
+    const blitzdb_field fields[] = {
+        {.name = "u", .kind = BLITZDB_FIELD_WORD, .size = 4, .flags = BLITZDB_FIELD_UNIQUE},
+        {.name = "w", .kind = BLITZDB_FIELD_WORD, .offset = LARGE - 4, .size = 4}};
+    const blitzdb_index index = {sizeof index, "i", BLITZDB_TYPE_STRING, .fields = fields, .field_count = 2};
+    OK(blitzdb_index_create(db, &index, NULL));
+}
+
+static uint64_t keys_with(const char *word) {
+    const blitzdb_filter filter = blitzdb_filter_equal("w", blitzdb_datum_text(word));
+    uint64_t total;
+    OK(blitzdb_ask(db, &(blitzdb_question){sizeof(blitzdb_question), "i", &filter, .total_out = &total}, NULL,
+                   NULL));
+    return total;
+}
+
+/* The first append completes the field, and its abort takes the field away again. */
+Test(patch, an_index_follows_in_place) {
+    blitzdb_txn *txn;
+    create_index();
+    set_large("k", LARGE - 6);
+    OK(blitzdb_append(db, T("k"), T(".."), NULL));
+    const void *address = address_of(db, "k");
+
+    OK(blitzdb_txn_begin(db, &(blitzdb_key){T("k"), 0}, 1, &txn));
+    OK(blitzdb_txn_set_range(txn, 0, LARGE - 4, T("gone")));
+    blitzdb_txn_abort(txn);
+    cr_assert_eq(keys_with("gone"), 0);
+    OK(blitzdb_append(db, T("k"), T("wood"), NULL));
+    cr_assert_eq(keys_with("wood"), 1);
+    OK(blitzdb_set_range(db, T("k"), LARGE - 2, T("r"), NULL));
+    OK(blitzdb_set_range(db, T("k"), 100, T("no field"), NULL));
+
+    cr_assert_eq(keys_with("wood"), 0);
+    cr_assert_eq(keys_with("word"), 1);
+    cr_assert_eq(address_of(db, "k"), address);
+}
+
+Test(patch, an_index_forgets_a_rollback) {
+    blitzdb_section *section;
+    create_index();
+    set_large("k", LARGE);
+
+    OK(blitzdb_set_range(begin_tentative(&section), T("k"), LARGE - 4, T("gone"), NULL));
+    OK(blitzdb_section_abort(section));
+
+    cr_assert_eq(keys_with("gone"), 0);
+    cr_assert_eq(keys_with("...."), 1);
+}
+
+/* A key that is patched in place keeps its unique word against the other keys of the transaction. */
+Test(patch, keeps_a_unique_field_taken) {
+    blitzdb_txn *txn;
+    create_index();
+    set_large("k", LARGE);
+    OK(blitzdb_txn_begin(db, (blitzdb_key[]){{T("k"), 0}, {T("c"), 0}}, 2, &txn));
+    OK(blitzdb_txn_set_range(txn, 0, 100, T("a")));
+    OK(blitzdb_txn_set(txn, 1, T("...."), 0));
+
+    cr_assert_eq(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT), BLITZDB_DUPLICATE);
+
+    cr_assert_str_eq(part_of(db, "k", 100), "........");
+}
+
+static int patch_twice(void *rows, const blitzdb_row *row) {
+    OK(blitzdb_set_range(db, T("k"), 100, T("a"), NULL));
+    const void *address = address_of(db, "k");
+    OK(blitzdb_set_range(db, T("k"), 101, T("b"), NULL));
+    cr_assert_eq(address_of(db, "k"), address);
+    cr_assert_arr_eq((const char *)row->columns[0].bytes.data + 100, "..", 2);
+    ++*(unsigned *)rows;
+    return 0;
+}
+
+/* A query keeps the bytes that it reads, at the price of one copy however many writes follow. */
+Test(patch, copies_a_string_once_for_a_query) {
+    const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
+    const blitzdb_question question = {sizeof question, "i", .columns = &value, .column_count = 1};
+    unsigned rows = 0;
+    create_index();
+    set_large("k", LARGE);
+
+    OK(blitzdb_ask(db, &question, patch_twice, &rows));
+
+    cr_assert_eq(rows, 1);
+    cr_assert_str_eq(part_of(db, "k", 100), "ab......");
 }
 
 /* Writing to one of two keys that share a string takes memory, though the key does not grow. */
@@ -320,12 +497,58 @@ Test(patch, field_expiry_leaves_a_large_value_alone) {
     OK(copy_key(db, "h", "c", 0));
     expire_field("c", 0);
 
+    cr_assert_eq(field_of("c").value, address);
     cr_assert_leq(newly_logged(), 100);
     cr_assert_eq(blitzdb_format_used(db), BLITZDB_FORMAT_PARTIAL_WRITES);
     reopen();
     mem_env_advance_ms(disk, 5000);
     cr_assert_eq(exists_text(db, "h"), BLITZDB_NOT_FOUND);
     cr_assert_eq(field_of("c").value_size, LARGE);
+}
+
+static uint64_t expiring_hashes(void) {
+    uint64_t ttl_ms, hashes;
+    OK(blitzdb_expiry_stats(db, &ttl_ms, &hashes));
+    return hashes;
+}
+
+/* A call on several fields edits a frozen view, as those of transactions, batches and indexed hashes do. */
+Test(patch, expiry_of_several_fields_copies_none) {
+    static const char value[LARGE] = "start of the value";
+    const blitzdb_element fields[] = {{.data = "f", .size = 1}, {.data = "g", .size = 1}};
+    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
+    OK(blitzdb_hash_set(db, T("h"), T("g"), value, sizeof value));
+    const void *address = field_of("h").value;
+
+    for (int64_t at_ms = MEM_ENV_START_MS + 1; at_ms < MEM_ENV_START_MS + 4; at_ms++) {
+        OK(blitzdb_hash_expire_at(db, T("h"), 2, fields, at_ms, 0, NULL, NULL));
+        cr_assert_eq(field_of("h").expire_at_ms, at_ms);
+    }
+    cr_assert_eq(expiring_hashes(), 1);
+    OK(blitzdb_hash_expire_at(db, T("h"), 2, fields, 0, 0, NULL, NULL));
+
+    cr_assert_eq(field_of("h").value, address);
+    cr_assert_eq(expiring_hashes(), 0);
+    OK(blitzdb_del(db, T("h")));
+    cr_assert_eq(data_bytes(), 0);
+}
+
+/* A compact hash that outgrows its form copies its fields, also those whose expiry is kept apart. */
+Test(patch, a_field_with_a_changed_expiry_survives_a_conversion) {
+    static const char value[2000] = "start of the value";
+    OK(blitzdb_set_compact_limit(db, BLITZDB_TYPE_HASH, 2, sizeof value));
+    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
+    OK(copy_key(db, "h", "c", 0));
+    expire_field("h", MEM_ENV_START_MS + 5000);
+
+    for (char name = 'g'; name < 'k'; name++) {
+        OK(copy_key(db, "h", "shares the page", BLITZDB_COPY_REPLACE));
+        OK(blitzdb_hash_set(db, T("h"), &name, 1, T("v")));
+    }
+
+    cr_assert_arr_eq(field_of("h").value, value, sizeof value);
+    cr_assert_eq(field_of("h").expire_at_ms, MEM_ENV_START_MS + 5000);
+    cr_assert_eq(field_of("c").expire_at_ms, 0);
 }
 
 Test(patch, a_format_limit_logs_whole_values) {

@@ -96,6 +96,47 @@ Test(patch_replay, a_copy_is_of_the_source_as_it_was) {
     run_everywhere(rename_and_copy);
 }
 
+static void rename_without_logging(void) {
+    const bool is_opening = db->core->checkpoint.window == BZD_WINDOW_OPENING;
+    const uint64_t before = blitzdb_log_position(db);
+    rename_and_copy();
+    perform(operation_between(STEP_RENAME, "b", "a"));
+    perform(operation_between(STEP_COPY, "a", "b"));
+    cr_assert(is_opening || blitzdb_log_position(db) - before < 200);
+}
+
+Test(patch_replay, a_rename_during_a_snapshot_logs_no_value) {
+    run_everywhere(rename_without_logging);
+}
+
+static void rename_without_room(void) {
+    db->core->checkpoint.copy_sources.room_bytes = 1;
+    rename_and_copy();
+}
+
+/* The first source uses up the room for frozen values, so the second is logged whole. */
+Test(patch_replay, a_snapshot_freezes_only_so_much) {
+    run_everywhere(rename_without_room);
+}
+
+static void copy_and_roll_back(void) {
+    const blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}};
+    blitzdb_section *section;
+    blitzdb *inside;
+    cr_assert_eq(
+        blitzdb_section_begin_tentative(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT, &section),
+        BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_reach(section, keys, 2), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_range(inside, "a", 1, 100, "never", 5, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_copy(inside, &keys[0], &keys[1], 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_OK);
+}
+
+Test(patch_replay, a_snapshot_freezes_nothing_that_is_rolled_back) {
+    run_everywhere(copy_and_roll_back);
+}
+
 static void change_type(void) {
     perform(operation_range("a", 100, "string"));
     perform(operation_elements(STEP_ADD, BLITZDB_TYPE_SET, 0, 2));

@@ -17,6 +17,7 @@ struct story {
 static struct model model;
 static struct story story;
 static uint32_t type;
+static bool has_room; /**< the snapshot may freeze the sources of copies */
 static int countdown; /**< moments until the story is told */
 
 static void perform(struct operation operation) {
@@ -35,6 +36,8 @@ static void tell(void) {
 
 static void pass_moment(void *user) {
     (void)user;
+    if (!has_room)
+        db->core->checkpoint.copy_sources.room_bytes = 0;
     if (countdown-- == 0)
         tell();
 }
@@ -109,6 +112,12 @@ Test(whole, a_rename_loses_nothing) {
 Test(whole, derived_values_are_not_made_again) {
     tell_everywhere((struct story){{STEP_COPY, STEP_ADD}, OPERATION_SINGLE});
     tell_everywhere((struct story){{STEP_UNITE, STEP_ADD}, OPERATION_SINGLE});
+}
+
+/* The same where the log names the source, and the snapshot freezes it. */
+Test(whole, a_frozen_source_is_as_it_was) {
+    has_room = true;
+    tell_everywhere((struct story){{STEP_ADD, STEP_COPY, STEP_CUT, STEP_RENAME, STEP_ADD}, OPERATION_SINGLE});
 }
 
 /** Logs the parts of a large value, as a thread does that is then held up before it locks its key. */
