@@ -19,6 +19,7 @@ set(folders
     collections
     streams
     geo
+    waiting
     index
     questions
     api)

@@ -52,6 +52,7 @@
 #include <blitzdb/sorted_set.h> /* members in the order of their scores */
 #include <blitzdb/stream.h>     /* entries in the order of their ids, groups of consumers */
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
+#include <blitzdb/wait.h>       /* blocking pops and stream reads */
 
 /* Now and then: more than one key, more than one moment. */
 #include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */

@@ -60,7 +60,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_open(const char *path, cons
  * @retval BLITZDB_INVALID it is the handle of a section; end that first, then close another handle.
  * @retval BLITZDB_FORKED the handle belongs to the parent process; leave it alone, nothing was closed.
  * @par Threads
- * no other call on the database may run or follow; iterators, batches and transactions are gone.
+ * no other call on the database may run or follow; iterators, batches and transactions are gone. The
+ * exception is a call of wait.h that is waiting: it returns ::BLITZDB_CLOSED.
  * @par Durability
  * everything acknowledged is on disk, whatever its durability, if the answer is ::BLITZDB_OK.
  * @par Complexity

@@ -61,7 +61,9 @@ typedef int blitzdb_status;
     X(NOT_A_DATABASE, -19, "the directory holds log or snapshot files but no MANIFEST")                      \
     X(CANCELED, -20, "somebody asked for the end of the work before it was done")                            \
     X(WRONG_TYPE, -21, "the key holds another type than the call is for; nothing was changed")               \
-    X(DUPLICATE, -22, "another key has this value in a unique field of an index; nothing was changed")
+    X(DUPLICATE, -22, "another key has this value in a unique field of an index; nothing was changed")       \
+    X(TIMED_OUT, -23, "there was nothing to take or to read within the timeout")                             \
+    X(CLOSED, -24, "the database was closed while the call was waiting; do not use its handles again")
 
 /** Status codes. New codes are only ever added at the end. */
 enum blitzdb_status_code {

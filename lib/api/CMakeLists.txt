@@ -15,6 +15,9 @@ target_sources(
             db_derive.c
             db_combine.c
             db_section.c
+            key_list.c
+            db_pop.c
+            db_stream_cursors.c
             db_scan.c
             db_order.c
             db_keyspace.c

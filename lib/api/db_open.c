@@ -7,6 +7,7 @@
 #include "os/directory.h"
 #include "os/env_table.h"
 #include "os/path.h"
+#include "waiting/closing.h"
 #include "write/evict.h"
 #include "write/expire.h"
 #include "write/section.h"
@@ -333,6 +334,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     struct bzd_core *core = db->core;
     blitzdb_env env = core->env;
     int cancel = bzd_cancel_disable();
+    bzd_closing_end_waits(core);
     bzd_thread_end_deinit(&core->owner);
     bzd_upkeep_stop(core);
     bool is_sealed = false;

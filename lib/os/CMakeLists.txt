@@ -4,6 +4,7 @@ target_sources(
     PRIVATE env_posix.c
             env_table.c
             directory.c
+            event_posix.c
             fork_posix.c
             lock_posix.c
             mapping_posix.c

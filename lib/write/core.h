@@ -18,6 +18,7 @@
 #include "base/logger.h"
 #include "log/agreement.h"
 #include "order/orders.h"
+#include "os/event.h"
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
@@ -57,6 +58,14 @@ struct bzd_copy {
     _Atomic uint64_t complete_at; /**< where its data mean something; UINT64_MAX amid a snapshot's frames */
     _Atomic uint64_t reach;       /**< behind the frame that is being applied, or was last */
     _Atomic bool is_intricate;    /**< a frame is being applied with a record that needs more than its key */
+};
+
+/** The calls of blitzdb/wait.h that were given a timeout. */
+struct bzd_waits {
+    _Atomic uint64_t calls;         /**< see waiting/closing.c */
+    _Atomic uint64_t queued;        /**< calls that are in the queues of their keys */
+    _Atomic uint64_t tickets;       /**< calls that have ever joined queues */
+    struct bzd_event last_has_left; /**< blitzdb_close() waits for it */
 };
 
 struct bzd_core {
@@ -100,6 +109,7 @@ struct bzd_core {
     _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see journal.c */
     _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
     _Atomic uint64_t random;            /**< counter behind the choice of random keys */
+    struct bzd_waits waits;
     /* guarded by `wake_mutex` */
     struct bzd_mutex wake_mutex;
     struct bzd_condition wake;

@@ -1,23 +1,93 @@
 #include "commands/blocking.h"
 
+#include <stdlib.h>
+
 #include "base/floating.h"
+#include "commands/collections/elements.h"
 #include "dispatch/serving.h"
 #include "dispatch/stand_in.h"
+
+/** The reply of a pop while the library shows the elements. */
+struct pop_reply {
+    const struct bzs_pop *pop;
+    const blitzdb_bytes *keys;
+    blitzdb_pop_outcome outcome;
+    struct bzs_listing listing;
+};
+
+static int show_popped(void *user, const blitzdb_element *element) {
+    struct pop_reply *popped = user;
+    if (popped->listing.shown == 0 && popped->pop->parts > 0) {
+        const blitzdb_bytes key = popped->keys[popped->outcome.key_index];
+        bzs_reply_array(popped->listing.call->reply, popped->pop->parts);
+        bzs_reply_bulk(popped->listing.call->reply, key.data, key.size);
+    }
+    return bzs_listing_add(&popped->listing, element);
+}
+
+bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user) {
+    static const char *const events[2][2] = {{"zpopmin", "zpopmax"}, {"lpop", "rpop"}};
+    const struct bzs_pop *pop = user;
+    const bool is_list = pop->type == BLITZDB_TYPE_LIST;
+    struct pop_reply popped; /* not cleared, because a listing is large */
+    popped.pop = pop;
+    popped.keys = keys;
+    popped.outcome.removed = 0;
+    bzs_listing_begin(&popped.listing, call, pop->shape, &popped.outcome.removed);
+    blitzdb_status status = (is_list ? blitzdb_list_pop_any : blitzdb_sorted_set_pop_any)(
+        call->db, count, keys, pop->end, pop->count, NULL, show_popped, &popped, &popped.outcome);
+    if (status == BLITZDB_TIMED_OUT)
+        return false;
+    if (bzs_listing_end(&popped.listing, status)) {
+        const blitzdb_bytes key = keys[popped.outcome.key_index];
+        bzs_elements_changed(call, pop->type, events[is_list][pop->end],
+                             (struct bzs_slice){key.data, key.size}, popped.outcome.length);
+    }
+    return true;
+}
+
+bool bzs_pop_now(struct bzs_call *call, struct bzs_pop *pop) {
+    if (pop->count > 0)
+        return bzs_pop_take(call, &(blitzdb_bytes){call->argv[1].data, call->argv[1].size}, 1, pop);
+    uint32_t type = bzs_data_type(call, call->argv[1]);
+    if (type == pop->type)
+        bzs_reply_array(call->reply, 0);
+    else if (type != BLITZDB_TYPE_NONE)
+        bzs_reply_status(call, BLITZDB_WRONG_TYPE);
+    return type != BLITZDB_TYPE_NONE;
+}
+
+/** Calls the block's `take` with these keys. */
+static bool take_from(struct bzs_call *call, const struct bzs_block *block, const struct bzs_slice *keys,
+                      size_t count) {
+    blitzdb_bytes few[BZS_DATA_KEYS_INLINE];
+    blitzdb_bytes *list = count <= BZS_DATA_KEYS_INLINE ? few : calloc(count, sizeof(*list));
+    if (list == NULL) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+        return true;
+    }
+    for (size_t i = 0; i < count; i++)
+        list[i] = (blitzdb_bytes){keys[i].data, keys[i].size};
+    bool has_replied = count > 0 && block->take(call, list, count, block->user);
+    if (list != few)
+        free(list);
+    return has_replied;
+}
 
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
     const struct bzs_errand *errand = call->session->errand;
     const struct bzs_slice *keys = &call->argv[block->first];
     if (errand != NULL && errand->offered.data != NULL) {
-        block->take(call, errand->offered, block->user);
+        take_from(call, block, &errand->offered, 1);
         return true;
     }
     bool may_wait = block->until_ms != 0 && bzs_stand_in_is_possible(call);
-    for (size_t i = 0; i < block->count; i++) {
-        if (may_wait && bzs_waiters_may_want(&call->server->waiters, keys[i]))
-            break; /* others came first */
-        if (block->take(call, keys[i], block->user))
-            return true;
-    }
+    /* Only the keys before the first one for which other clients are waiting are tried now. */
+    size_t count = may_wait ? 0 : block->count;
+    while (count < block->count && !bzs_waiters_may_want(&call->server->waiters, keys[count]))
+        count++;
+    if (take_from(call, block, keys, count))
+        return true;
     struct bzs_wish wish = {
         .first = block->first, .count = block->count, .type = block->type, .until_ms = block->until_ms};
     if (may_wait && !bzs_serving_await(call, &wish))
@@ -58,7 +128,7 @@ bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words
 }
 
 bool bzs_arg_multi_pop(struct bzs_call *call, size_t index, const char *const ends[2],
-                       struct bzs_block *block, struct bzs_multi_pop *pop_out) {
+                       struct bzs_block *block, struct bzs_pop *pop_out) {
     int64_t keys;
     int64_t count = 1;
     if (!bzs_arg_at_least(call, index, 1, "ERR numkeys should be greater than 0", &keys))

@@ -15,8 +15,9 @@ struct bzs_block {
     size_t first, count; /**< the arguments that are its keys */
     uint32_t type;       /**< the ::blitzdb_type that ends the wait */
     int64_t until_ms;    /**< of bzs_arg_timeout(); 0: it does not wait */
-    /** Takes from one key and answers, be it with an error; false: the key is absent, nothing was written. */
-    bool (*take)(struct bzs_call *call, struct bzs_slice key, void *user);
+    /** Takes from the first of these keys that has elements and replies, perhaps with an error. Returns false
+     * without a reply if all of them are absent. */
+    bool (*take)(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
     void *user;
 };
 
@@ -33,15 +34,24 @@ bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_o
 /** Reads which of two words an argument is, 0 or 1; false: the error reply has been written. */
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out);
 
-/** From which end, and how many at most. */
-struct bzs_multi_pop {
+/** A pop from a list or a sorted set, and the form of its reply. */
+struct bzs_pop {
+    uint32_t type; /**< a ::blitzdb_type */
     unsigned end;
     uint64_t count;
+    unsigned shape; /**< a ::bzs_shape */
+    size_t parts;   /**< of a reply that begins with the key; 0: the reply has only elements */
 };
+
+/** The `take` of a ::bzs_block whose `user` is a ::bzs_pop. */
+bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
+
+/** Pops from the key in argument 1 without waiting; false: the key is absent, and nothing was written. */
+bool bzs_pop_now(struct bzs_call *call, struct bzs_pop *pop);
 
 /** Reads `numkeys key... END [COUNT count]` from this argument on, the keys into `block`; false: the error
  * reply has been written. */
 bool bzs_arg_multi_pop(struct bzs_call *call, size_t index, const char *const ends[2],
-                       struct bzs_block *block, struct bzs_multi_pop *pop_out);
+                       struct bzs_block *block, struct bzs_pop *pop_out);
 
 #endif

@@ -18,6 +18,7 @@
 #include "call_sweep_collections.h"
 #include "call_sweep_derived.h"
 #include "call_sweep_ranges.h"
+#include "call_sweep_waits.h"
 
 /* Calls. Each gives back what it took, whatever happens, and answers the first status that is not OK. */
 
@@ -499,6 +500,7 @@ static const struct call calls[] = {
     {"rename", do_rename},
     {"rename_if_absent", do_rename_if_absent},
     {"move_key", do_move_key},
+    {"waits", do_waits},
     {"expire", do_expire},
     {"expire_at", do_expire_at},
     {"persist", do_persist},

@@ -8,63 +8,16 @@
 
 static const char *const ends[] = {[BLITZDB_LIST_HEAD] = "left", [BLITZDB_LIST_TAIL] = "right"};
 
-static void popped(const struct bzs_call *call, struct bzs_slice key, unsigned end, uint64_t length) {
-    bzs_elements_changed(call, BLITZDB_TYPE_LIST, end == BLITZDB_LIST_HEAD ? "lpop" : "rpop", key, length);
-}
-
-/** What is taken, and how it is shown. */
-struct pop {
-    struct bzs_multi_pop what;
-    unsigned shape;
-    bool names_key; /**< the answer is the key and the elements; an absent key is not answered */
-};
-
-static bool take(struct bzs_call *call, struct bzs_slice key, void *user) {
-    const struct pop *pop = user;
-    const blitzdb_range range = {.struct_size = sizeof(range),
-                                 .flags = pop->what.end == BLITZDB_LIST_TAIL ? BLITZDB_RANGE_REVERSE : 0,
-                                 .limit = pop->what.count};
-    struct bzs_listing listing;
-    blitzdb_outcome outcome = {0};
-
-    bzs_listing_begin(&listing, call, pop->shape, &outcome.removed);
-    if (pop->names_key) {
-        bzs_reply_array(call->reply, 2);
-        bzs_reply_bulk(call->reply, key.data, key.size);
-    }
-    if (!bzs_listing_end(&listing, blitzdb_collection_take(call->db, key.data, key.size, BLITZDB_TYPE_LIST,
-                                                           &range, bzs_listing_add, &listing, &outcome)))
-        return true;
-    if (outcome.removed > 0)
-        popped(call, key, pop->what.end, outcome.length);
-    else if (pop->names_key)
-        bzs_reply_truncate(call->reply, listing.start);
-    return outcome.removed > 0;
-}
-
-static void pop_nothing(struct bzs_call *call) {
-    uint32_t type = bzs_data_type(call, call->argv[1]);
-
-    if (type == BLITZDB_TYPE_NONE)
-        bzs_reply_null_array(call->reply);
-    else if (type == BLITZDB_TYPE_LIST)
-        bzs_reply_array(call->reply, 0);
-    else
-        bzs_reply_status(call, BLITZDB_WRONG_TYPE);
-}
-
 static void pop_now(struct bzs_call *call, unsigned end) {
     int64_t count = 1;
 
     if (call->argc == 3 && !bzs_arg_at_least(call, 2, 0, BZS_NOT_POSITIVE, &count))
         return;
-    struct pop pop = {{end, (uint64_t)count}, call->argc == 3 ? BZS_NULL_IF_NONE : BZS_AS_ONE, false};
+    struct bzs_pop pop = {BLITZDB_TYPE_LIST, end, (uint64_t)count, .shape = call->argc == 3 ? 0 : BZS_AS_ONE};
     if (call->argc > 3)
         bzs_reply_arity_error(call);
-    else if (count == 0)
-        pop_nothing(call);
-    else
-        take(call, call->argv[1], &pop);
+    else if (!bzs_pop_now(call, &pop))
+        (call->argc == 3 ? bzs_reply_null_array : bzs_reply_null)(call->reply);
 }
 
 static void run_lpop(struct bzs_call *call) {
@@ -76,9 +29,9 @@ static void run_rpop(struct bzs_call *call) {
 }
 
 static void pop_or_wait(struct bzs_call *call, unsigned end) {
-    struct pop pop = {{end, 1}, BZS_AS_ONE, true};
+    struct bzs_pop pop = {BLITZDB_TYPE_LIST, end, 1, BZS_AS_ONE, .parts = 2};
     struct bzs_block block = {
-        .first = 1, .count = call->argc - 2, .type = BLITZDB_TYPE_LIST, .take = take, .user = &pop};
+        .first = 1, .count = call->argc - 2, .type = BLITZDB_TYPE_LIST, .take = bzs_pop_take, .user = &pop};
 
     if (bzs_arg_timeout(call, call->argc - 1, &block.until_ms) && !bzs_block(call, &block))
         bzs_reply_null_array(call->reply);
@@ -98,10 +51,10 @@ static bool may_block(const struct bzs_call *call) {
 
 /** And BLMPOP. */
 static void run_lmpop(struct bzs_call *call) {
-    struct pop pop = {.names_key = true};
-    struct bzs_block block = {.type = BLITZDB_TYPE_LIST, .take = take, .user = &pop};
+    struct bzs_pop pop = {.type = BLITZDB_TYPE_LIST, .parts = 2};
+    struct bzs_block block = {.type = BLITZDB_TYPE_LIST, .take = bzs_pop_take, .user = &pop};
 
-    if (!bzs_arg_multi_pop(call, may_block(call) ? 2 : 1, ends, &block, &pop.what) ||
+    if (!bzs_arg_multi_pop(call, may_block(call) ? 2 : 1, ends, &block, &pop) ||
         (may_block(call) && !bzs_arg_timeout(call, 1, &block.until_ms)))
         return;
     if (!bzs_block(call, &block))
@@ -115,12 +68,14 @@ struct move {
     unsigned from, to;
 };
 
-static bool take_and_put(struct bzs_call *call, struct bzs_slice key, void *user) {
+static bool take_and_put(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user) {
     const struct move *move = user;
+    struct bzs_slice key = {keys->data, keys->size};
     struct bzs_slice target = call->argv[2];
     struct bzs_listing listing;
     blitzdb_outcome outcome;
 
+    (void)count;
     bzs_listing_begin(&listing, call, BZS_AS_ONE, NULL);
     blitzdb_status status = blitzdb_list_move(call->db, key.data, key.size, move->from, target.data,
                                               target.size, move->to, bzs_listing_add, &listing, &outcome);
@@ -128,7 +83,8 @@ static bool take_and_put(struct bzs_call *call, struct bzs_slice key, void *user
         return false;
     if (bzs_listing_end(&listing, status)) {
         bzs_call_changed(call, BZS_EVENTS_LIST, move->to == BLITZDB_LIST_HEAD ? "lpush" : "rpush", target);
-        popped(call, key, move->from, outcome.length);
+        bzs_elements_changed(call, BLITZDB_TYPE_LIST, move->from == BLITZDB_LIST_HEAD ? "lpop" : "rpop", key,
+                             outcome.length);
     }
     return true;
 }

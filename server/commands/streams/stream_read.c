@@ -5,6 +5,8 @@
  * One that waits is run again when any of its keys has something for it (dispatch/serving.h), and then reads
  * all of them. What `$` stood for is kept in its places in the queues.
  */
+#include <stdlib.h>
+
 #include "commands/blocking.h"
 #include "commands/long.h"
 #include "commands/streams/stream.h"
@@ -14,9 +16,10 @@
 
 /** What XREAD or XREADGROUP asks for. */
 struct reading {
-    struct bzs_wish wish; /**< the ids stand behind its keys; that of `>` is the greatest */
+    struct bzs_wish wish; /**< the ids come after its keys */
     uint64_t limit;
     uint32_t flags;
+    blitzdb_stream_cursor *cursors; /**< one for each key */
 };
 
 static bool is_in_group(const struct bzs_call *call) {
@@ -83,99 +86,110 @@ static bool has_waited(const struct bzs_call *call) {
     return call->session->errand != NULL && call->session->errand->offered.data != NULL;
 }
 
-static bool place_alone(struct bzs_call *call, const struct bzs_wish *wish, size_t i) {
-    struct bzs_slice key = call->argv[wish->first + i];
-    char sign = sign_of(call, wish, i);
-    blitzdb_stream_info info = {0};
-    blitzdb_status status = blitzdb_stream_describe(call->db, key.data, key.size, &info);
-    bzs_data_looked_up(call, key, status != BLITZDB_NOT_FOUND);
-    if (status != BLITZDB_NOT_FOUND && !bzs_data_succeeded(call, status))
+/** Fills in the cursor of a key. Returns false, without a reply, if its id is not valid in this command. */
+static bool read_cursor(const struct bzs_call *call, const struct reading *reading, size_t i) {
+    const struct bzs_wish *wish = &reading->wish;
+    const struct bzs_slice key = call->argv[wish->first + i];
+    const char sign = sign_of(call, wish, i);
+    blitzdb_stream_cursor *cursor = &reading->cursors[i];
+    *cursor = (blitzdb_stream_cursor){key.data, key.size, .start = BLITZDB_STREAM_START_AFTER};
+    if (sign == '$' && has_waited(call))
+        cursor->after = call->session->errand->waiter.places[i].after;
+    else if (sign == (is_in_group(call) ? '>' : '$'))
+        cursor->start = BLITZDB_STREAM_START_NEW;
+    else if (sign == '+' && !is_in_group(call))
+        cursor->start = BLITZDB_STREAM_START_LAST;
+    else if (!bzs_stream_id_parse(call->argv[id_index(wish, i)], 0, &cursor->after))
         return false;
-    if (sign == '>')
-        return bzs_refuse(call, "ERR The > ID can be specified only when calling XREADGROUP using the GROUP "
-                                "<group> <consumer> option.");
-    if (sign == '$')
-        wish->after[i] = has_waited(call) ? call->session->errand->waiter.places[i].after : info.last_id;
-    else if (sign == '+')
-        wish->after[i] = (blitzdb_stream_id){0, 0};
-    else
-        return bzs_arg_stream_id(call, id_index(wish, i), &wish->after[i]);
+    if (is_in_group(call) && !bzs_stream_id_is_less(cursor->after, BZS_STREAM_ID_MAX))
+        cursor->start = BLITZDB_STREAM_START_NEW;
     return true;
 }
 
-static bool place_in_group(struct bzs_call *call, const struct bzs_wish *wish, size_t i) {
-    struct bzs_slice key = call->argv[wish->first + i], group = call->argv[wish->group];
-    char sign = sign_of(call, wish, i);
-    blitzdb_status status = bzs_stream_find(call, key, group);
+/** Returns true if this status of one key makes the command fail. XREAD accepts an absent key. */
+static bool is_failure(const struct bzs_call *call, blitzdb_status status) {
+    return status != BLITZDB_OK && (status != BLITZDB_NOT_FOUND || is_in_group(call));
+}
+
+/** Counts a hit or a miss for a key. Returns false after replying with the key's error. */
+static bool account_key(struct bzs_call *call, const struct bzs_wish *wish, size_t i, blitzdb_status status) {
+    struct bzs_slice key = call->argv[wish->first + i];
     bzs_elements_read(call, key, status == BLITZDB_OK);
-    if (!bzs_stream_found(call, status, key, group))
-        return false;
-    if (sign == '$' || sign == '+') {
+    return !is_failure(call, status) || bzs_stream_found(call, status, key, call->argv[wish->group]);
+}
+
+/** Replies to a bad id. As in Redis, an error of its key or of an earlier key takes precedence. */
+static void refuse_id(struct bzs_call *call, const struct bzs_wish *wish, size_t bad) {
+    const struct bzs_slice group = is_in_group(call) ? call->argv[wish->group] : (struct bzs_slice){NULL, 0};
+    const char sign = sign_of(call, wish, bad);
+    for (size_t i = 0; i <= bad; i++)
+        if (!account_key(call, wish, i, bzs_stream_find(call, call->argv[wish->first + i], group)))
+            return;
+    if (sign == '>')
+        bzs_refuse(call, "ERR The > ID can be specified only when calling XREADGROUP using the GROUP "
+                         "<group> <consumer> option.");
+    else if (sign == '$' || sign == '+')
         bzs_reply_error(call->reply,
                         "ERR The %c ID is meaningless in the context of XREADGROUP: you want to read the "
                         "history of this consumer by specifying a proper ID, or use the > ID to get new "
                         "messages. The %c ID would just return an empty result set.",
                         sign, sign);
-        return false;
-    }
-    wish->after[i] = BZS_STREAM_ID_MAX;
-    return sign == '>' || bzs_arg_stream_id(call, id_index(wish, i), &wish->after[i]);
-}
-
-/* ---- Reading ---- */
-
-/** True if a consumer asks for what it has pending: that is answered even if there is none. */
-static bool is_again(const struct bzs_wish *wish, size_t i) {
-    return wish->group != 0 && bzs_stream_id_is_less(wish->after[i], BZS_STREAM_ID_MAX);
-}
-
-static blitzdb_status list_alone(struct bzs_listing *listing, const struct reading *reading, size_t i,
-                                 uint64_t *count_out) {
-    const struct bzs_call *call = listing->call;
-    struct bzs_slice key = call->argv[reading->wish.first + i];
-    char sign = sign_of(call, &reading->wish, i);
-    blitzdb_stream_span span = {.struct_size = sizeof(span),
-                                .flags = sign == '+' ? BLITZDB_STREAM_REVERSE : 0,
-                                .min = reading->wish.after[i],
-                                .limit = sign == '+' ? 1 : reading->limit};
-    if ((sign == '$' && !has_waited(call)) || !bzs_stream_id_advance(&span.min))
-        return BLITZDB_OK;
-    return blitzdb_stream_range(call->db, key.data, key.size, &span, bzs_stream_show_entry, listing,
-                                count_out);
-}
-
-static blitzdb_status list_in_group(struct bzs_listing *listing, const struct reading *reading, size_t i,
-                                    blitzdb_stream_outcome *outcome_out) {
-    const struct bzs_call *call = listing->call;
-    struct bzs_slice key = call->argv[reading->wish.first + i];
-    blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[reading->wish.group]);
-    blitzdb_stream_delivery delivery = {.struct_size = sizeof(delivery),
-                                        .flags = is_again(&reading->wish, i) ? BLITZDB_STREAM_AGAIN
-                                                                             : reading->flags,
-                                        .limit = reading->limit,
-                                        .after = reading->wish.after[i]};
-    return blitzdb_stream_deliver(call->db, key.data, key.size, &reader, &delivery, bzs_stream_show_entry,
-                                  listing, outcome_out);
-}
-
-/** Writes a key with its entries and counts it, or writes nothing. */
-static blitzdb_status show_key(struct bzs_call *call, const struct reading *reading, size_t i,
-                               size_t *shown) {
-    struct bzs_slice key = call->argv[reading->wish.first + i];
-    struct bzs_listing listing;
-    blitzdb_stream_outcome outcome = {0};
-    bzs_listing_begin(&listing, call, 0, &outcome.delivered);
-    if (call->reply->protocol < 3)
-        bzs_reply_array(call->reply, 2);
-    bzs_reply_bulk(call->reply, key.data, key.size);
-    blitzdb_status status = is_in_group(call) ? list_in_group(&listing, reading, i, &outcome)
-                                              : list_alone(&listing, reading, i, &outcome.delivered);
-    if (status == BLITZDB_OK && (listing.shown > 0 || is_again(&reading->wish, i)))
-        *shown += bzs_listing_end(&listing, status);
     else
-        bzs_reply_truncate(call->reply, listing.start);
-    bzs_elements_read(call, key, listing.shown > 0); /* a second time, as Redis counts */
-    bzs_stream_delivered(call, key, &outcome);
+        bzs_refuse(call, BZS_BAD_STREAM_ID);
+}
+
+/* ---- The reply ---- */
+
+/** The keys of a reply while the library shows their entries. */
+struct key_listing {
+    struct bzs_call *call; /**< its reply gets the keys */
+    const blitzdb_stream_cursor *cursors;
+    size_t passed;              /**< cursors that were written or left out */
+    size_t shown;               /**< cursors that were written */
+    struct bzs_listing entries; /**< of the last one that was written */
+};
+
+static void begin_key(struct key_listing *keys, const blitzdb_stream_cursor *cursor) {
+    struct bzs_reply *reply = keys->call->reply;
+    if (reply->protocol < 3)
+        bzs_reply_array(reply, 2);
+    bzs_reply_bulk(reply, cursor->key, cursor->key_size);
+    bzs_reply_array(reply, cursor->count);
+    bzs_listing_begin(&keys->entries, keys->call, 0, NULL);
+    keys->shown++;
+}
+
+/** Writes the keys before `end`. A request for pending entries is answered even if there are none. */
+static void pass_keys(struct key_listing *keys, size_t end) {
+    for (; keys->passed < end; keys->passed++) {
+        const blitzdb_stream_cursor *cursor = &keys->cursors[keys->passed];
+        if (cursor->count > 0 || (is_in_group(keys->call) && cursor->start == BLITZDB_STREAM_START_AFTER &&
+                                  cursor->status == BLITZDB_OK))
+            begin_key(keys, cursor);
+    }
+}
+
+static int show_entry(void *user, size_t cursor_index, blitzdb_stream_entry *entry) {
+    struct key_listing *keys = user;
+    pass_keys(keys, cursor_index + 1);
+    return bzs_stream_show_entry(&keys->entries, entry);
+}
+
+/** Reads the streams, writes them to the call's reply, and counts those that it wrote. */
+static blitzdb_status list_keys(struct bzs_call *call, const struct reading *reading, size_t *shown_out) {
+    const blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[reading->wish.group]);
+    const blitzdb_stream_read_options options = {.struct_size = sizeof(options),
+                                                 .limit = reading->limit,
+                                                 .reader = is_in_group(call) ? &reader : NULL,
+                                                 .flags = reading->flags};
+    struct key_listing keys; /* not cleared, because a listing is large */
+    keys.call = call;
+    keys.cursors = reading->cursors;
+    keys.passed = keys.shown = 0;
+    blitzdb_status status = blitzdb_stream_read(call->db, reading->wish.count, reading->cursors, &options,
+                                                NULL, show_entry, &keys);
+    pass_keys(&keys, reading->wish.count);
+    *shown_out = keys.shown;
     return status;
 }
 
@@ -186,89 +200,98 @@ static void announce(struct bzs_reply *reply, size_t keys) {
         bzs_reply_map(reply, keys);
 }
 
-/** What was delivered is answered even if a later key fails. */
-static blitzdb_status show_keys(struct bzs_call *call, const struct reading *reading, size_t *shown) {
+/** The reply begins with the number of keys, so several keys are gathered first. */
+static blitzdb_status show_keys(struct bzs_call *call, const struct reading *reading) {
     struct bzs_reply gathered = {.protocol = call->reply->protocol};
     struct bzs_call gathering = *call;
-    blitzdb_status status = BLITZDB_OK;
+    size_t shown;
     if (reading->wish.count == 1) {
         announce(call->reply, 1);
-        return show_key(call, reading, 0, shown);
+        return list_keys(call, reading, &shown);
     }
     gathering.reply = &gathered;
-    for (size_t i = 0; i < reading->wish.count && status == BLITZDB_OK; i++)
-        status = show_key(&gathering, reading, i, shown);
-    announce(call->reply, *shown);
+    blitzdb_status status = list_keys(&gathering, reading, &shown);
+    announce(call->reply, shown);
     bzs_reply_take(call->reply, &gathered);
     return status;
 }
 
-/** Answers, be it with an error; false: there is nothing to read, and nothing was written. */
+static void refuse_read(struct bzs_call *call, const struct reading *reading, blitzdb_status status) {
+    size_t failed = 0;
+    while (failed < reading->wish.count && !is_failure(call, reading->cursors[failed].status))
+        failed++;
+    if (failed == reading->wish.count)
+        bzs_reply_status(call, status);
+    else
+        for (size_t i = 0; i <= failed; i++)
+            account_key(call, &reading->wish, i, reading->cursors[i].status);
+}
+
+/** Redis looks every key up twice, and its statistics and events show that. */
+static void account_read(const struct bzs_call *call, const struct reading *reading) {
+    const struct bzs_slice *keys = &call->argv[reading->wish.first];
+    for (size_t i = 0; i < reading->wish.count; i++)
+        bzs_elements_read(call, keys[i], reading->cursors[i].status == BLITZDB_OK);
+    for (size_t i = 0; i < reading->wish.count; i++) {
+        bzs_elements_read(call, keys[i], reading->cursors[i].status == BLITZDB_OK);
+        bzs_stream_delivered(call, keys[i],
+                             &(blitzdb_stream_outcome){.new_consumers = reading->cursors[i].new_consumers});
+    }
+}
+
+/** Replies, perhaps with an error. Returns false, without a reply, if there is nothing to read. */
 static bool answer(struct bzs_call *call, const struct reading *reading) {
-    const struct bzs_wish *wish = &reading->wish;
     uint64_t start = bzs_reply_stream_end(call->reply);
-    size_t shown = 0;
-    for (size_t i = 0; i < wish->count; i++)
-        if (!(is_in_group(call) ? place_in_group(call, wish, i) : place_alone(call, wish, i)))
+    for (size_t i = 0; i < reading->wish.count; i++)
+        if (!read_cursor(call, reading, i)) {
+            refuse_id(call, &reading->wish, i);
             return true;
-    blitzdb_status status = show_keys(call, reading, &shown);
-    if (shown > 0)
-        return true;
-    bzs_reply_truncate(call->reply, start);
-    return !bzs_stream_found(call, status, call->argv[wish->first], call->argv[wish->group]);
-}
-
-static bool begin_section(struct bzs_call *call, const struct bzs_wish *wish, blitzdb_section **section_out) {
-    struct bzs_data_keys keys;
-    if (!bzs_data_keys_init(&keys, call, wish->first, wish->count))
-        return false;
-    blitzdb_section_options options = {.struct_size = sizeof(options),
-                                       .keys = keys.list,
-                                       .key_count = wish->count,
-                                       .kind = is_in_group(call) ? BLITZDB_SECTION_WRITES
-                                                                 : BLITZDB_SECTION_READS};
-    blitzdb_status status = blitzdb_section_begin(call->db, &options, section_out);
-    bzs_data_keys_deinit(&keys);
-    return bzs_data_succeeded(call, status);
-}
-
-/** As answer(), with all keys as of one moment. */
-static bool answer_at_once(struct bzs_call *call, const struct reading *reading) {
-    uint64_t start = bzs_reply_stream_end(call->reply);
-    struct bzs_call inside = *call;
-    blitzdb_section *section;
-    if (reading->wish.count == 1 || call->session->in_exec)
-        return answer(call, reading);
-    if (!begin_section(call, &reading->wish, &section))
-        return true;
-    bool is_answered =
-        !bzs_data_succeeded(call, blitzdb_section_handle(section, bzs_data_keyspace(call), &inside.db)) ||
-        answer(&inside, reading);
-    blitzdb_status status = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+        }
+    blitzdb_status status = show_keys(call, reading);
     if (status != BLITZDB_OK)
         bzs_reply_truncate(call->reply, start);
-    return !bzs_data_succeeded(call, status) || is_answered;
+    if (status == BLITZDB_OK || status == BLITZDB_TIMED_OUT)
+        account_read(call, reading);
+    else
+        refuse_read(call, reading, status);
+    return status != BLITZDB_TIMED_OUT;
 }
 
-static void answer_or_wait(struct bzs_call *call, const struct reading *reading) {
-    if (answer_at_once(call, reading) || has_waited(call))
+static void await_entries(struct bzs_call *call, struct reading *reading) {
+    struct bzs_stream_ids ids;
+    if (!bzs_stream_ids_init(&ids, call, id_index(&reading->wish, 0), reading->wish.count))
+        return;
+    for (size_t i = 0; i < reading->wish.count; i++)
+        ids.list[i] = reading->cursors[i].after;
+    reading->wish.after = ids.list;
+    if (!bzs_serving_await(call, &reading->wish))
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    bzs_stream_ids_deinit(&ids);
+}
+
+static void answer_or_wait(struct bzs_call *call, struct reading *reading) {
+    if (answer(call, reading) || has_waited(call))
         return;
     if (reading->wish.until_ms == 0 || !bzs_stand_in_is_possible(call))
         bzs_reply_null_array(call->reply);
-    else if (!bzs_serving_await(call, &reading->wish))
-        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    else
+        await_entries(call, reading);
 }
 
 /** And XREADGROUP. */
 static void run_xread(struct bzs_call *call) {
+    blitzdb_stream_cursor few[BZS_STREAM_IDS_INLINE];
     struct reading reading;
-    struct bzs_stream_ids ids;
-    if (!read_options(call, &reading) ||
-        !bzs_stream_ids_init(&ids, call, id_index(&reading.wish, 0), reading.wish.count))
+    if (!read_options(call, &reading))
         return;
-    reading.wish.after = ids.list;
-    answer_or_wait(call, &reading);
-    bzs_stream_ids_deinit(&ids);
+    reading.cursors =
+        reading.wish.count <= BZS_STREAM_IDS_INLINE ? few : calloc(reading.wish.count, sizeof(*few));
+    if (reading.cursors == NULL)
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    else
+        answer_or_wait(call, &reading);
+    if (reading.cursors != few)
+        free(reading.cursors);
 }
 
 /* ---- For the declarations ---- */

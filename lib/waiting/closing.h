@@ -1,0 +1,18 @@
+/**
+ * @file
+ * @brief Counts the calls that may wait, so that blitzdb_close() can end them before it frees anything.
+ */
+#ifndef BZD_CLOSING_H
+#define BZD_CLOSING_H
+
+#include "write/core.h"
+
+/** Counts a call in. bzd_closing_leave() follows. */
+void bzd_closing_enter(struct bzd_core *core);
+/** Counts a call out. The database may be freed before this function returns. */
+void bzd_closing_leave(struct bzd_core *core);
+bool bzd_closing_has_begun(const struct bzd_core *core);
+/** Wakes the waiting calls, and returns when all counted calls have left. */
+void bzd_closing_end_waits(struct bzd_core *core);
+
+#endif

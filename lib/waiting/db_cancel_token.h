@@ -1,0 +1,30 @@
+/**
+ * @file
+ * @brief How a waiting call subscribes to a cancel token.
+ *
+ * A call subscribes and then reads the token's flag. A cancel sets the flag and then wakes the subscribers.
+ * So at least one of the two sees the other.
+ */
+#ifndef BZD_DB_CANCEL_TOKEN_H
+#define BZD_DB_CANCEL_TOKEN_H
+
+#include <stdbool.h>
+
+#include <blitzdb/wait.h>
+
+#include "os/event.h"
+
+/** One call in the list of a token. The call owns it. */
+struct bzd_subscription {
+    struct bzd_subscription *_Atomic next;
+    struct bzd_subscription *_Atomic *link; /**< the pointer that leads to it */
+    struct bzd_event *event;                /**< is set by a cancel */
+};
+
+/* These functions accept NULL as a token that is never canceled. */
+bool bzd_cancel_token_is_canceled(const blitzdb_cancel_token *token);
+void bzd_cancel_token_subscribe(blitzdb_cancel_token *token, struct bzd_subscription *subscription);
+/** After this call no cancel uses the subscription or its event. */
+void bzd_cancel_token_unsubscribe(blitzdb_cancel_token *token, struct bzd_subscription *subscription);
+
+#endif
