@@ -17,6 +17,7 @@
 #include "../support/reading.h"
 #include "call_sweep_collections.h"
 #include "call_sweep_derived.h"
+#include "call_sweep_packed.h"
 #include "call_sweep_ranges.h"
 #include "call_sweep_waits.h"
 
@@ -310,72 +311,6 @@ static blitzdb_status do_scan(struct probe *probe) {
         status = blitzdb_scan(probe->db, &cursor, "[ade]", 5, 1, count_entry, &count);
     while (status == BLITZDB_OK && cursor != 0);
     return count == 3 ? status : BLITZDB_CORRUPT;
-}
-
-/** A hundred keys of one byte each, packed. */
-struct packed_keys {
-    char bytes[100];
-    uint32_t sizes[100];
-};
-
-static struct packed_keys packed_keys(void) {
-    struct packed_keys keys;
-    for (unsigned i = 0; i < 100; i++) {
-        keys.bytes[i] = (char)('A' + i);
-        keys.sizes[i] = 1;
-    }
-    return keys;
-}
-
-/** Sets keys and deletes half of them; what could not be added left no trace in the batch. */
-static blitzdb_status add_packed(struct probe *probe, blitzdb_batch *batch) {
-    struct packed_keys keys = packed_keys();
-    blitzdb_status status;
-    do
-        status = blitzdb_batch_set_packed(batch, 100, keys.bytes, keys.sizes, keys.bytes, keys.sizes, NULL);
-    while (again(probe, status));
-    if (blitzdb_batch_count(batch) != (status == BLITZDB_OK ? 100 : 0))
-        return BLITZDB_CORRUPT;
-    if (status == BLITZDB_OK)
-        do
-            status = blitzdb_batch_del_packed(batch, 50, keys.bytes, keys.sizes);
-        while (again(probe, status));
-    return status;
-}
-
-static blitzdb_status do_batch_packed(struct probe *probe) {
-    blitzdb_batch *batch = NULL;
-    blitzdb_status status = blitzdb_batch_create(probe->db, &batch);
-    if (status != BLITZDB_OK)
-        return status;
-    status = add_packed(probe, batch);
-    if (status == BLITZDB_OK)
-        do
-            status = blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL);
-        while (again(probe, status));
-    blitzdb_batch_destroy(batch);
-    return status;
-}
-
-/** The same key a hundred times, and a scan, which needs no memory. */
-static blitzdb_status do_read_packed(struct probe *probe) {
-    struct packed_keys keys = packed_keys();
-    memset(keys.bytes, 'a', sizeof keys.bytes);
-    uint64_t buffer[512];
-    uint32_t sizes[100] = {0};
-    uint64_t cursor = 0;
-    size_t size = 0;
-    expect(probe, blitzdb_scan_packed(probe->db, &cursor, NULL, buffer, sizeof buffer, &size), "scan packed");
-    if (cursor != 0 || size < 100)
-        return BLITZDB_CORRUPT;
-    size = 0;
-    blitzdb_status status;
-    do
-        status =
-            blitzdb_mget_packed(probe->db, 100, keys.bytes, keys.sizes, buffer, sizeof buffer, sizes, &size);
-    while (again(probe, status));
-    bool is_right = status == BLITZDB_OK ? size == 500 && sizes[99] == 5 : size == 0;
-    return is_right ? status : BLITZDB_CORRUPT;
 }
 
 /** All reading calls, against the model. A failed step of the iterator is made again there. */
