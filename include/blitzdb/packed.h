@@ -24,6 +24,7 @@
 
 #include <blitzdb/batch.h>
 #include <blitzdb/collection.h>
+#include <blitzdb/geo.h>
 #include <blitzdb/question.h>
 #include <blitzdb/scan.h>
 #include <blitzdb/stream.h>
@@ -250,6 +251,38 @@ BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
  * @since 0.1.1
  */
 BLITZDB_API void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
+
+/**
+ * @brief Appends a result of blitzdb_geo_search(): a ::blitzdb_geo_member_fn.
+ *
+ * It appends an element whose bytes are the name, whose value is the ::blitzdb_geo_point and whose score is
+ * the distance.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] member what is appended.
+ * @return its `status`.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *member);
+
+/**
+ * @brief Appends an entry of blitzdb_stream_read() as blitzdb_pack_stream_entry() does.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] cursor_index is ignored. The `count` of each cursor says how many entries belong to its stream.
+ * @param[in,out] entry what is appended.
+ * @return its `status`.
+ * @par Threads
+ * one at a time for one `user`.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_entry *entry);
 
 #ifdef __cplusplus
 }

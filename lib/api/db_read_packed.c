@@ -112,6 +112,16 @@ int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry) {
     return status;
 }
 
+int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_entry *entry) {
+    (void)cursor_index;
+    return blitzdb_pack_stream_entry(user, entry);
+}
+
+int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *member) {
+    return blitzdb_pack_element(user, &(blitzdb_element){member->data, member->size, &member->point,
+                                                         sizeof member->point, member->distance, 0});
+}
+
 void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry) {
     blitzdb_pack_element(user, &(blitzdb_element){entry->key, entry->key_size, entry->value,
                                                   entry->value_size, 0, entry->expire_at_ms});

@@ -86,6 +86,11 @@ static blitzdb_status read_packed_elements(blitzdb *db, bool is_stream) {
     blitzdb_status status =
         is_stream ? blitzdb_stream_range(db, "x0", 2, NULL, blitzdb_pack_stream_entry, &packed, NULL)
                   : blitzdb_collection_range(db, "h0", 2, 0, NULL, blitzdb_pack_element, &packed, NULL);
+    blitzdb_stream_cursor cursor = {"x0", 2, .start = BLITZDB_STREAM_START_AFTER};
+    if (status == BLITZDB_OK && is_stream)
+        status = blitzdb_stream_read(db, 1, &cursor, NULL, NULL, blitzdb_pack_stream_read, &packed);
+    if (status == BLITZDB_OK)
+        status = blitzdb_pack_geo_member(&packed, &(blitzdb_geo_member){.data = "m", .size = 1});
     blitzdb_free(db, packed.data);
     return status == BLITZDB_OK ? packed.status : status;
 }

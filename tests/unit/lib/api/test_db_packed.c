@@ -264,3 +264,34 @@ Test(db_packed, scan_arguments) {
     cr_assert_eq(blitzdb_scan_packed(db, &cursor, &options, buffer, sizeof buffer, &size), BLITZDB_INVALID);
     cr_assert_eq(cursor, 5);
 }
+
+/* A member of a search is packed with its position as the value and its distance as the score. */
+Test(db_packed, geo_member) {
+    const blitzdb_geo_member member = {"Bern", 4, {7.45, 46.95}, 12.5, 99};
+    blitzdb_packed_elements packed = {.db = db};
+
+    cr_assert_eq(blitzdb_pack_geo_member(&packed, &member), BLITZDB_OK);
+
+    const blitzdb_packed_element *head = packed.data;
+    cr_assert(head->size == 4 && head->value_size == sizeof member.point && head->score == 12.5);
+    cr_assert_arr_eq(head + 1, "Bern", 4);
+    cr_assert_arr_eq((const char *)(head + 1) + 4, &member.point, sizeof member.point);
+    blitzdb_free(db, packed.data);
+}
+
+/* A read of several streams is packed like a range of one. */
+Test(db_packed, stream_read) {
+    const blitzdb_element field = {"f", 1, "v", 1, 0, 0};
+    blitzdb_stream_cursor cursor = {"x", 1, .start = BLITZDB_STREAM_START_AFTER};
+    blitzdb_packed_elements read = {.db = db}, range = {.db = db};
+    cr_assert_eq(blitzdb_stream_add(db, "x", 1, 1, &field, NULL, NULL), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_stream_read(db, 1, &cursor, NULL, NULL, blitzdb_pack_stream_read, &read),
+                 BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_stream_range(db, "x", 1, NULL, blitzdb_pack_stream_entry, &range, NULL), BLITZDB_OK);
+    cr_assert(read.size > 0 && read.size == range.size);
+    cr_assert_arr_eq(read.data, range.data, range.size);
+    blitzdb_free(db, read.data);
+    blitzdb_free(db, range.data);
+}
