@@ -8,6 +8,8 @@ target_sources(
             db_read_many.c
             db_read_packed.c
             db_write.c
+            scoped_read.c
+            scoped_write.c
             db_batch.c
             db_txn.c
             db_value.c

@@ -46,8 +46,13 @@ static const struct operation *operation_at(const blitzdb_batch *batch, size_t i
 }
 
 static void free_requests(const blitzdb_batch *batch) {
-    for (size_t i = 0; batch->scope.batch != NULL && i < blitzdb_batch_count(batch); i++)
-        bzd_free(&batch->db->core->env, operation_at(batch, i)->kept);
+    for (size_t i = 0; batch->scope.batch != NULL && i < blitzdb_batch_count(batch); i++) {
+        const struct operation *operation = operation_at(batch, i);
+        const struct bzd_call *call = operation->kind == OPERATION_CALL ? operation->kept : NULL;
+        if (call != NULL && call->release != NULL && bzd_enter_any(batch->db) == BLITZDB_OK)
+            call->release(call);
+        bzd_free(&batch->db->core->env, operation->kept);
+    }
 }
 
 blitzdb_status blitzdb_batch_create(blitzdb *db, blitzdb_batch **batch_out) {

@@ -191,10 +191,10 @@ static blitzdb_status run_kept(const struct bzd_call *call, blitzdb *inside) {
 }
 
 /** Without a target it is a read, and a batch takes none. */
-static blitzdb_status keep(const struct bzd_scope *scope, size_t count, const blitzdb_key sources[],
+static blitzdb_status keep(blitzdb *db, size_t count, const blitzdb_key sources[],
                            const blitzdb_combine_options *options) {
     blitzdb_status status =
-        options->target != NULL ? bzd_check_keys(count, sources, options->target) : BLITZDB_INVALID;
+        options->target != NULL ? bzd_check_keys(count, sources, options->target) : bzd_scope_refuse_key(db);
     if (status != BLITZDB_OK)
         return status;
     const struct bzd_call call = {
@@ -205,7 +205,7 @@ static blitzdb_status keep(const struct bzd_scope *scope, size_t count, const bl
         .growth = options->target->size + BZD_ANCHOR_SIZE_MAX,
         .arguments = bzd_slice_of(options, sizeof *options),
         .more = bzd_slice_of(options->weights, options->weights != NULL ? count * sizeof(double) : 0)};
-    return scope->keep_call(scope->batch, &call);
+    return bzd_call_submit(&call, db);
 }
 
 blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sources[],
@@ -216,7 +216,7 @@ blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sour
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL && db->scope->batch != NULL)
-        return keep(db->scope, count, sources, &job.options);
+        return keep(db, count, sources, &job.options);
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;

@@ -125,7 +125,7 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
     const blitzdb_key *target = &job->keys[job->count];
     struct bzd_draft *draft =
         bzd_scope_draft(scope, target->keyspace, bzd_slice_of(target->data, target->size));
-    blitzdb_status status = draft != NULL ? make(job) : BLITZDB_INVALID;
+    blitzdb_status status = draft != NULL ? make(job) : bzd_scope_refuse_key(job->db);
     if (status != BLITZDB_OK)
         return status;
     if (!is_small(job) && !bzd_whole_can_fit(&job->result, job->db->core))
@@ -157,8 +157,9 @@ blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sourc
     struct derivation job = {.db = db, .count = count, .derive = derive, .user = user};
     blitzdb_status status = derive != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
-        status = db->scope == NULL || db->scope->txn != NULL ? bzd_check_keys(count, sources, target)
-                                                             : BLITZDB_INVALID;
+        status = db->scope == NULL || db->scope->txn != NULL
+                     ? bzd_check_keys(count, sources, target)
+                     : bzd_refuse(db, "a batch calls no callbacks; derive in a transaction");
     if (status == BLITZDB_OK)
         status = init(&job, sources, target);
     if (status != BLITZDB_OK)

@@ -7,6 +7,10 @@
 #include "write/tentative.h"
 
 blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspace_out) {
+    if (db != NULL && db->scope != NULL)
+        return bzd_refuse(db,
+                          "a transaction or a batch reaches another keyspace with blitzdb_txn_handle() or "
+                          "blitzdb_batch_select()");
     blitzdb_status status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;

@@ -45,13 +45,39 @@ static void read_end(struct reading *reading) {
     bzd_spot_unlock(reading->db, reading->shard, bzd_rwlock_read_release);
 }
 
-/** The same as read_begin() for a call that needs a string. */
-static inline __attribute__((always_inline)) blitzdb_status
-read_string_begin(blitzdb *db, const void *key, size_t key_size, struct reading *reading) {
-    blitzdb_status status = read_begin(db, key, key_size, reading);
-    if (status != BLITZDB_OK || bzd_entry_is_string(reading->block))
+/** A key being read through any handle, for the calls that need no short path. */
+struct found {
+    struct reading reading; /**< `db` is NULL in a transaction, which holds the lock itself */
+    struct bzd_entry entry;
+};
+
+/** As read_begin(); found_end() follows on OK. */
+static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
+    const struct bzd_draft *draft;
+    found->reading.db = NULL;
+    if (bzd_is_scoped(db)) {
+        blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &draft);
+        if (status == BLITZDB_OK)
+            found->entry = draft->now;
         return status;
-    read_end(reading);
+    }
+    blitzdb_status status = read_begin(db, key, key_size, &found->reading);
+    if (status == BLITZDB_OK)
+        bzd_entry_decode(found->reading.block, &found->entry);
+    return status;
+}
+
+static void found_end(struct found *found) {
+    if (found->reading.db != NULL)
+        read_end(&found->reading);
+}
+
+/** The same as find() for a call that needs a string. */
+static blitzdb_status find_string(blitzdb *db, const void *key, size_t key_size, struct found *found) {
+    blitzdb_status status = find(db, key, key_size, found);
+    if (status != BLITZDB_OK || found->entry.collection == 0)
+        return status;
+    found_end(found);
     return BLITZDB_WRONG_TYPE;
 }
 
@@ -60,38 +86,42 @@ blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *
     struct reading reading;
     if (!bzd_size_is_valid(buffer, buffer_size))
         return BLITZDB_INVALID;
-    blitzdb_status status = read_string_begin(db, key, key_size, &reading);
+    if (bzd_is_scoped(db))
+        return bzd_scoped_get(db, key, key_size, buffer, buffer_size, value_size_out);
+    blitzdb_status status = read_begin(db, key, key_size, &reading);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_copy_value(bzd_entry_value(reading.block), buffer, buffer_size, value_size_out);
+    status = bzd_entry_is_string(reading.block)
+                 ? bzd_copy_value(bzd_entry_value(reading.block), buffer, buffer_size, value_size_out)
+                 : BLITZDB_WRONG_TYPE;
     read_end(&reading);
     return status;
 }
 
 blitzdb_status blitzdb_get_alloc(blitzdb *db, const void *key, size_t key_size, void **value_out,
                                  size_t *value_size_out) {
-    struct reading reading;
+    struct found found;
     if (value_out == NULL || value_size_out == NULL)
         return BLITZDB_INVALID;
     size_t room = 0;
     char *copy = NULL;
     for (;;) { /* memory is not asked for under the lock: learn the size, allocate, look again */
-        blitzdb_status status = read_string_begin(db, key, key_size, &reading);
+        blitzdb_status status = find_string(db, key, key_size, &found);
         if (status != BLITZDB_OK) {
             if (copy != NULL)
                 bzd_free(&db->core->env, copy);
             return status;
         }
-        struct bzd_slice value = bzd_entry_value(reading.block);
+        struct bzd_slice value = found.entry.value;
         size_t size = value.size;
         if (copy != NULL && size <= room) {
             (void)bzd_copy_value(value, copy, room, value_size_out);
-            read_end(&reading);
+            found_end(&found);
             copy[size] = '\0';
             *value_out = copy;
             return BLITZDB_OK;
         }
-        read_end(&reading);
+        found_end(&found);
         char *larger = bzd_realloc(&db->core->env, copy, size + 1);
         if (larger == NULL) {
             bzd_free(&db->core->env, copy);
@@ -104,23 +134,23 @@ blitzdb_status blitzdb_get_alloc(blitzdb *db, const void *key, size_t key_size, 
 
 blitzdb_status blitzdb_get_range(blitzdb *db, const void *key, size_t key_size, size_t offset, void *buffer,
                                  size_t buffer_size, size_t *size_out) {
-    struct reading reading;
+    struct found found;
     if (!bzd_size_is_valid(buffer, buffer_size) || size_out == NULL)
         return BLITZDB_INVALID;
-    blitzdb_status status = read_string_begin(db, key, key_size, &reading);
+    blitzdb_status status = find_string(db, key, key_size, &found);
     if (status != BLITZDB_OK)
         return status;
-    struct bzd_slice value = bzd_entry_value(reading.block);
+    struct bzd_slice value = found.entry.value;
     size_t left = offset < value.size ? value.size - offset : 0;
     *size_out = left < buffer_size ? left : buffer_size;
     if (*size_out > 0)
         memcpy(buffer, (const uint8_t *)value.data + offset, *size_out);
-    read_end(&reading);
+    found_end(&found);
     return BLITZDB_OK;
 }
 
 struct blitzdb_pinned {
-    blitzdb *db;
+    struct bzd_core *core;
     struct bzd_arena *arena;
     struct bzd_region *region; /**< that is kept; NULL: the value is a copy */
     size_t room;
@@ -129,13 +159,14 @@ struct blitzdb_pinned {
 
 /** Keeps the value where it is, or copies it if there is room; BUFFER_TOO_SMALL with its size if there is
  * not. */
-static blitzdb_status pin_or_copy(struct blitzdb_pinned *pinned, const struct reading *reading,
+static blitzdb_status pin_or_copy(struct blitzdb_pinned *pinned, const struct found *found,
                                   const void **value_out, size_t *value_size_out) {
-    struct bzd_slice value = bzd_entry_value(reading->block);
+    struct bzd_slice value = found->entry.value;
     *value_size_out = value.size;
-    const struct bzd_string_blob *blob = bzd_entry_blob(reading->block);
+    /* The abort of a transaction may restore bytes of the blob, so its reader gets a copy. */
+    const struct bzd_string_blob *blob = found->reading.db != NULL ? found->entry.blob : NULL;
     pinned->region =
-        blob != NULL ? bzd_string_blob_pin(reading->shard->home.heap, blob, &pinned->arena) : NULL;
+        blob != NULL ? bzd_string_blob_pin(found->reading.shard->home.heap, blob, &pinned->arena) : NULL;
     *value_out = pinned->region != NULL ? value.data : pinned->copy;
     return pinned->region != NULL ? BLITZDB_OK : bzd_copy_value(value, pinned->copy, pinned->room, NULL);
 }
@@ -143,19 +174,19 @@ static blitzdb_status pin_or_copy(struct blitzdb_pinned *pinned, const struct re
 /** Makes room until the value is kept or copied; `*pinned` is the caller's to free if that fails. */
 static blitzdb_status get_pinned(blitzdb *db, const void *key, size_t key_size, blitzdb_pinned **pinned,
                                  const void **value_out, size_t *value_size_out) {
-    struct reading reading;
+    struct found found;
     for (size_t room = 0;; room = *value_size_out) { /* as in blitzdb_get_alloc() */
         blitzdb_pinned *larger = bzd_realloc(&db->core->env, *pinned, sizeof *larger + room);
         if (larger == NULL)
             return BLITZDB_NO_MEMORY;
-        larger->db = db;
+        larger->core = db->core;
         larger->room = room;
         *pinned = larger;
-        blitzdb_status status = read_string_begin(db, key, key_size, &reading);
+        blitzdb_status status = find_string(db, key, key_size, &found);
         if (status != BLITZDB_OK)
             return status;
-        status = pin_or_copy(larger, &reading, value_out, value_size_out);
-        read_end(&reading);
+        status = pin_or_copy(larger, &found, value_out, value_size_out);
+        found_end(&found);
         if (status == BLITZDB_OK)
             return status;
     }
@@ -166,7 +197,7 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
     blitzdb_pinned *pinned = NULL;
     const void *value;
     size_t value_size;
-    blitzdb_status status = bzd_enter_outside(db);
+    blitzdb_status status = bzd_is_scoped(db) ? bzd_enter_any(db) : bzd_enter_outside(db);
     if (status == BLITZDB_OK && (pinned_out == NULL || value_out == NULL || value_size_out == NULL))
         status = BLITZDB_INVALID;
     if (status != BLITZDB_OK)
@@ -183,62 +214,77 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
 }
 
 void blitzdb_unpin(blitzdb_pinned *pinned) {
-    if (pinned == NULL || bzd_enter(pinned->db) != BLITZDB_OK)
+    if (pinned == NULL || pinned->core->lanes->is_alive != 1)
         return;
     if (pinned->region != NULL)
         bzd_arena_unpin(pinned->arena, pinned->region);
-    bzd_free(&pinned->db->core->env, pinned);
+    bzd_free(&pinned->core->env, pinned);
 }
 
 blitzdb_status blitzdb_exists(blitzdb *db, const void *key, size_t key_size) {
-    struct reading reading;
-    blitzdb_status status = read_begin(db, key, key_size, &reading);
+    struct found found;
+    blitzdb_status status = find(db, key, key_size, &found);
     if (status == BLITZDB_OK)
-        read_end(&reading);
+        found_end(&found);
     return status;
 }
 
 blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size, int64_t *expire_at_ms_out) {
-    struct reading reading;
+    struct found found;
     if (expire_at_ms_out == NULL)
         return BLITZDB_INVALID;
-    blitzdb_status status = read_begin(db, key, key_size, &reading);
+    blitzdb_status status = find(db, key, key_size, &found);
     if (status != BLITZDB_OK)
         return status;
-    *expire_at_ms_out = bzd_entry_expire_at(reading.block);
-    read_end(&reading);
+    *expire_at_ms_out = found.entry.expire_at_ms;
+    found_end(&found);
     return BLITZDB_OK;
 }
 
-/** Fills in what is known of a key whose shard is locked; it is not touched. */
-static blitzdb_status inspect(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
-                              blitzdb_key_info *info_out) {
-    const uint8_t *block;
+/** Fills in all but the use of the entry in a block. Its shard is locked. */
+static void describe(const struct bzd_shard *shard, bzd_ref ref, blitzdb_key_info *info_out) {
+    const uint8_t *block = bzd_arena_at(shard->arena, ref);
     struct bzd_value value;
-    bzd_ref ref = bzd_spot_find(db, spot, key, &block);
-    if (ref == 0)
-        return BLITZDB_NOT_FOUND;
-    bzd_shard_value(spot->shard, ref, &value);
+    bzd_shard_value(shard, ref, &value);
     info_out->value_size =
         bzd_entry_is_string(block) ? bzd_entry_value(block).size : bzd_value_shown_count(&value);
-    info_out->memory_bytes = bzd_shard_memory_of(spot->shard, ref);
+    info_out->memory_bytes = bzd_shard_memory_of(shard, ref);
     info_out->expire_at_ms = bzd_entry_expire_at(block);
-    info_out->use = bzd_table_marks(&spot->shard->table, spot->hash, ref);
     info_out->is_compact = bzd_tree_is_compact(value.trees);
-    return BLITZDB_OK;
+}
+
+/** The key is not touched. */
+static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
+    struct bzd_spot spot;
+    const uint8_t *block;
+    blitzdb_status status = lock_spot(db, key, &spot);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
+    if (ref != 0) {
+        describe(spot.shard, ref, info_out);
+        info_out->use = bzd_table_marks(&spot.shard->table, spot.hash, ref);
+    }
+    bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
+    return ref != 0 ? BLITZDB_OK : BLITZDB_NOT_FOUND;
+}
+
+/** The use stays 0: the transaction has touched its keys, so their marks say nothing. */
+static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
+    const struct bzd_draft *draft;
+    blitzdb_status status = bzd_scoped_find(db, key, &draft);
+    if (status == BLITZDB_OK)
+        describe(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, info_out);
+    return status;
 }
 
 blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info) {
-    struct bzd_spot spot;
     struct bzd_slice bytes = bzd_slice_of(key, key_size);
     blitzdb_key_info filled = {0};
     if (info == NULL || !bzd_struct_size_is_known(info->struct_size, sizeof filled))
         return BLITZDB_INVALID;
-    blitzdb_status status = lock_spot(db, bytes, &spot);
-    if (status != BLITZDB_OK)
-        return status;
-    status = inspect(db, &spot, bytes, &filled);
-    bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
+    blitzdb_status status =
+        bzd_is_scoped(db) ? inspect_scoped(db, bytes, &filled) : inspect(db, bytes, &filled);
     if (status == BLITZDB_OK) {
         filled.struct_size = info->struct_size;
         memcpy(info, &filled, filled.struct_size);
@@ -253,12 +299,20 @@ blitzdb_status blitzdb_ttl(blitzdb *db, const void *key, size_t key_size, int64_
     blitzdb_status status = blitzdb_expire_time(db, key, key_size, &expire_at_ms);
     if (status != BLITZDB_OK)
         return status;
-    int64_t left = expire_at_ms - bzd_clock_ms(db);
+    int64_t left = expire_at_ms - (db->scope != NULL ? bzd_txn_now_ms(db->scope->txn) : bzd_clock_ms(db));
     *ttl_ms_out = expire_at_ms == 0 ? -1 : left > 0 ? left : 0;
     return BLITZDB_OK;
 }
 
+/** It is not inline, so that the key of bzd_view_one() can stay in registers. */
+static __attribute__((noinline)) blitzdb_status view_scoped(blitzdb *db, const void *key, size_t key_size,
+                                                            blitzdb_view_fn view, void *user) {
+    return bzd_scoped_view(db, 1, &key, &key_size, view, user);
+}
+
 blitzdb_status bzd_view_one(blitzdb *db, const void *key, size_t key_size, blitzdb_view_fn view, void *user) {
+    if (bzd_is_scoped(db))
+        return view_scoped(db, key, key_size, view, user);
     struct reading reading;
     blitzdb_view_entry shown = {0};
     blitzdb_status status = read_begin(db, key, key_size, &reading);

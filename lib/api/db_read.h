@@ -5,17 +5,14 @@
 #ifndef BZD_DB_READ_H
 #define BZD_DB_READ_H
 
-#include "types/entry.h"
+#include "api/scoped.h"
 #include "write/spot.h"
 
-/** What a view callback sees of an entry. */
+/** What a view callback sees of an entry in a block. */
 static inline blitzdb_view_entry bzd_shown_entry(size_t index, const uint8_t *block) {
     struct bzd_entry entry;
     bzd_entry_decode(block, &entry);
-    if (entry.collection != 0)
-        return (blitzdb_view_entry){index, NULL, 0, entry.expire_at_ms, entry.collection};
-    return (blitzdb_view_entry){index, entry.value.data, entry.value.size, entry.expire_at_ms,
-                                BLITZDB_TYPE_STRING};
+    return bzd_view_entry_of(index, &entry);
 }
 
 /** blitzdb_get() of anything: the short path is in db_string.c. */

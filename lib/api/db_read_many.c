@@ -115,7 +115,7 @@ static blitzdb_status wait_for_many(struct reading_many *many) {
     if (many->db->section == NULL)
         bzd_store_read_acquire(&many->core->store, &many->shards);
     else if (!bzd_section_has_shards(many->db->section, &many->shards))
-        return BLITZDB_INVALID;
+        return bzd_section_refuse_key(many->db);
     begin_probes(many, 0);
     return BLITZDB_OK;
 }
@@ -253,6 +253,8 @@ blitzdb_status blitzdb_view_ahead(blitzdb *db, size_t count, size_t ahead, const
                                   const size_t key_sizes[], blitzdb_view_fn view, void *user) {
     if (view == NULL && count > 0)
         return BLITZDB_INVALID;
+    if (bzd_is_scoped(db))
+        return bzd_scoped_view(db, count, keys, key_sizes, view, user);
     if (db != NULL && db->section != NULL)
         ahead = 0; /* a hint about a key that the section did not name is no error */
     size_t room = count < PROBES_MAX ? PROBES_MAX - count : 0;
@@ -275,6 +277,9 @@ blitzdb_status blitzdb_mget(blitzdb *db, size_t count, const void *const keys[],
     for (size_t i = 0; i < count; i++)
         if (!bzd_size_is_valid(buffers[i], buffer_sizes[i]))
             return BLITZDB_INVALID;
+    if (bzd_is_scoped(db))
+        return bzd_scoped_mget(db, count, keys, key_sizes, buffers, buffer_sizes, value_sizes_out,
+                               statuses_out);
     struct reading_many many;
     blitzdb_status status = read_many_begin(&many, db, count, keys, key_sizes);
     if (status != BLITZDB_OK)

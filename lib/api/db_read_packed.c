@@ -64,7 +64,7 @@ blitzdb_status blitzdb_mget_packed(blitzdb *db, size_t count, const void *keys, 
                                    void *buffer, size_t buffer_size, uint32_t value_sizes_out[],
                                    size_t *size_out) {
     struct key_list list;
-    blitzdb_status status = bzd_enter(db);
+    blitzdb_status status = bzd_enter_any(db);
     if (status != BLITZDB_OK)
         return status;
     if (size_out == NULL || !bzd_size_is_valid(buffer, buffer_size) ||

@@ -1,4 +1,5 @@
 /** Values without a key, and whole values from key to key. */
+#include "collections/call.h"
 #include "collections/reading.h"
 #include "write/admit.h"
 #include "write/patch.h"
@@ -45,9 +46,42 @@ blitzdb_status blitzdb_value_freeze(blitzdb *db, const void *key, size_t key_siz
     return status;
 }
 
+/** The `arguments` of a store through a transaction or a batch. */
+struct value_store {
+    struct bzd_whole whole;
+    bool replaces;
+};
+
+static blitzdb_status run_store(const struct bzd_call *call, blitzdb *inside) {
+    struct value_store store = *(const struct value_store *)(const void *)call->arguments.data;
+    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    if (draft->present && !store.replaces)
+        return BLITZDB_CONDITION_FAILED;
+    store.whole.is_one_record = true;
+    return bzd_whole_stage(&store.whole, bzd_call_txn(inside), draft);
+}
+
+static void release_store(const struct bzd_call *kept) {
+    bzd_value_release(&((const struct value_store *)(const void *)kept->arguments.data)->whole.value);
+}
+
+/** A batch keeps the value as it is now, so the caller may change or destroy it. */
+static blitzdb_status store_in_scope(blitzdb *db, struct bzd_slice key, const struct value_store *store) {
+    const struct bzd_value *value = &store->whole.value;
+    const struct bzd_call call = {.run = run_store,
+                                  .target = bzd_call_key(db, key.data, key.size),
+                                  .growth = bzd_value_count(value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0,
+                                  .arguments = bzd_slice_of(store, sizeof *store),
+                                  .release = release_store};
+    blitzdb_status status = bzd_call_submit(&call, db);
+    if (status == BLITZDB_OK && db->scope->batch != NULL)
+        bzd_value_retain(value);
+    return status;
+}
+
 blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size, const blitzdb_value *value,
                                    int64_t expire_at_ms, unsigned flags) {
-    blitzdb_status status = bzd_enter(db);
+    blitzdb_status status = bzd_enter_any(db);
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(key, key_size);
     if (status != BLITZDB_OK)
@@ -59,6 +93,9 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
     struct bzd_whole whole = {.value = value->value, .expire_at_ms = expire_at_ms};
     if (!bzd_whole_can_fit(&whole, db->core))
         return BLITZDB_MEMORY_LIMIT;
+    if (db->scope != NULL)
+        return store_in_scope(db, bzd_slice_of(key, key_size),
+                              &(struct value_store){whole, flags == BLITZDB_COPY_REPLACE});
     if (flags != BLITZDB_COPY_REPLACE && blitzdb_exists(db, key, key_size) == BLITZDB_OK)
         return BLITZDB_CONDITION_FAILED; /* before anything is logged */
     bzd_whole_prepare(&whole, db);
@@ -70,8 +107,8 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
 /* -- Copies ------------------------------------------------------------------------------------------ */
 
 /** `whole` is what the source was a moment ago, if that was logged. */
-static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole *whole, unsigned flags) {
-    struct bzd_draft *from = &txn->drafts[0], *to = &txn->drafts[txn->count - 1];
+static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_draft *from, struct bzd_draft *to,
+                                 struct bzd_whole *whole, unsigned flags) {
     if (!from->present)
         return BLITZDB_NOT_FOUND;
     if (to->present && (flags & BLITZDB_COPY_REPLACE) == 0)
@@ -86,7 +123,7 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_whole *whole, u
     whole->expire_at_ms = from->now.expire_at_ms;
     blitzdb_status status =
         bzd_draft_is_collection(from) ? bzd_whole_stage(whole, txn, to) : bzd_patch_stage_copy(txn, from, to);
-    if ((flags & BLITZDB_COPY_MOVE) != 0)
+    if (status == BLITZDB_OK && (flags & BLITZDB_COPY_MOVE) != 0)
         bzd_txn_del(from);
     return status;
 }
@@ -102,14 +139,36 @@ static void prepare_copy(const blitzdb *db, const struct bzd_draft *from, struct
     bzd_whole_prepare(whole, db);
 }
 
+static blitzdb_status run_copy(const struct bzd_call *call, blitzdb *inside) {
+    struct bzd_txn *txn = bzd_call_txn(inside);
+    const unsigned *flags = (const void *)call->arguments.data;
+    struct bzd_whole whole = {.is_one_record = true};
+    return stage_copy(txn, bzd_call_draft(inside, call->sources), bzd_call_draft(inside, &call->target),
+                      &whole, *flags);
+}
+
+static blitzdb_status copy_in_scope(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to,
+                                    unsigned flags) {
+    const struct bzd_call call = {.run = run_copy,
+                                  .target = *to,
+                                  .count = 1,
+                                  .sources = from,
+                                  .growth =
+                                      (flags & BLITZDB_COPY_MOVE) == 0 ? to->size + BZD_ANCHOR_SIZE_MAX : 0,
+                                  .arguments = bzd_slice_of(&flags, sizeof flags)};
+    return bzd_call_submit(&call, db);
+}
+
 blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to, unsigned flags) {
-    blitzdb_status status = flags < 2 * BLITZDB_COPY_MOVE ? bzd_enter(db) : BLITZDB_INVALID;
+    blitzdb_status status = flags < 2 * BLITZDB_COPY_MOVE ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
         status = bzd_check_key(from);
     if (status == BLITZDB_OK)
         status = bzd_check_key(to);
     if (status != BLITZDB_OK)
         return status;
+    if (db->scope != NULL)
+        return copy_in_scope(db, from, to, flags);
     struct bzd_draft drafts[2] = {{.key = {from->data, from->size}, .selected = from->keyspace},
                                   {.key = {to->data, to->size}, .selected = to->keyspace}};
     bool is_same = from->keyspace == to->keyspace && bzd_slice_equal(drafts[0].key, drafts[1].key);
@@ -120,7 +179,7 @@ blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_
     const struct bzd_value frozen = whole.value;
     status = bzd_txn_begin(&txn, db, drafts, is_same ? 1 : 2, grows ? to->size + BZD_ANCHOR_SIZE_MAX : 0);
     if (status == BLITZDB_OK) {
-        status = stage_copy(&txn, &whole, flags);
+        status = stage_copy(&txn, drafts, &drafts[txn.count - 1], &whole, flags);
         if (status == BLITZDB_OK && grows && !bzd_txn_fits(&txn, true))
             status = BLITZDB_MEMORY_LIMIT;
         status = bzd_txn_end(&txn, status);

@@ -2,6 +2,7 @@
  * plain SET and DEL. */
 #include "api/db_write.h"
 
+#include "api/scoped.h"
 #include "store/key_events.h"
 #include "write/admit.h"
 #include "write/change.h"
@@ -78,6 +79,8 @@ static void take_back_old(const struct writing *writing, blitzdb_status status,
 
 blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, const void *value,
                                 size_t value_size, const blitzdb_set_options *given) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_set_with(db, key, key_size, value, value_size, given);
     struct writing writing;
     blitzdb_set_options options;
     blitzdb_status status = bzd_set_options_read(given, &options);
@@ -216,6 +219,8 @@ static blitzdb_status set_grown(blitzdb *db, struct bzd_slice key, struct bzd_sl
 
 blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const void *value,
                            size_t value_size) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_set_with(db, key, key_size, value, value_size, NULL);
     blitzdb_status status = bzd_enter(db);
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(key, key_size);
@@ -273,6 +278,8 @@ static inline blitzdb_status del_at(blitzdb *db, const struct bzd_spot *spot, bz
 }
 
 blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_del(db, key, key_size);
     blitzdb_status status = bzd_enter(db);
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(key, key_size);
@@ -300,6 +307,8 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
 
 blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
                                  int64_t *result_out) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_increment(db, key, key_size, delta, result_out);
     struct writing writing;
     blitzdb_status status = write_begin(db, key, key_size, key_size + sizeof delta, &writing);
     if (status != BLITZDB_OK)
@@ -314,6 +323,8 @@ blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, 
 
 blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key_size, double delta,
                                         double *result_out) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_increment_double(db, key, key_size, delta, result_out);
     struct writing writing;
     blitzdb_status status = write_begin(db, key, key_size, key_size + sizeof delta, &writing);
     if (status != BLITZDB_OK)
@@ -328,6 +339,8 @@ blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key
 
 blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, const void *data,
                               size_t data_size, size_t *value_size_out) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_append(db, key, key_size, data, data_size, value_size_out);
     struct writing writing;
     blitzdb_status status = bzd_check_bytes(data, data_size);
     if (status == BLITZDB_OK)
@@ -346,6 +359,8 @@ blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, con
 
 blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size, size_t offset,
                                  const void *data, size_t data_size, size_t *value_size_out) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_set_range(db, key, key_size, offset, data, data_size, value_size_out);
     struct writing writing;
     blitzdb_status status = bzd_enter(db);
     if (status == BLITZDB_OK)
@@ -372,6 +387,8 @@ blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, 
     struct writing writing;
     if (flags >= 2 * BLITZDB_EXPIRE_FROM_NOW) /* beyond the last one */
         return BLITZDB_INVALID;
+    if (bzd_is_scoped(db))
+        return bzd_scoped_expire_at(db, key, key_size, expire_at_ms, flags);
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)
         return status;
@@ -384,6 +401,8 @@ blitzdb_status blitzdb_expire(blitzdb *db, const void *key, size_t key_size, int
 }
 
 blitzdb_status blitzdb_persist(blitzdb *db, const void *key, size_t key_size) {
+    if (bzd_is_scoped(db))
+        return bzd_scoped_persist(db, key, key_size);
     struct writing writing;
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)

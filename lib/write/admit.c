@@ -4,9 +4,10 @@
 #include "write/journal.h"
 
 /** The locks are held: room is not made here, but behind the end. */
-static blitzdb_status admit_to_section(const struct bzd_section *section, size_t growth) {
+static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
+    const struct bzd_section *section = db->section;
     if (section->kind == BLITZDB_SECTION_READS)
-        return BLITZDB_INVALID;
+        return bzd_refuse(db, "the section only reads; begin one that writes");
     if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
     bool may_grow = section->may_grow && bzd_evict_can_make_room(section->core, growth);
@@ -15,7 +16,7 @@ static blitzdb_status admit_to_section(const struct bzd_section *section, size_t
 
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth) {
     if (db->section != NULL)
-        return admit_to_section(db->section, growth);
+        return admit_to_section(db, growth);
     blitzdb_status status = bzd_journal_admit(db->core);
     if (status != BLITZDB_OK)
         return status;

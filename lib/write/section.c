@@ -14,7 +14,7 @@ blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, st
     const struct bzd_store *store = &db->core->store;
     bzd_store_find_spot(store, bzd_store_map(store), db->keyspace, key, spot_out);
     uint32_t index = (uint32_t)(spot_out->shard - store->shards);
-    return bzd_shard_set_has(&db->section->shards, index) ? BLITZDB_OK : BLITZDB_INVALID;
+    return bzd_shard_set_has(&db->section->shards, index) ? BLITZDB_OK : bzd_section_refuse_key(db);
 }
 
 blitzdb_status bzd_section_append_begin(struct bzd_section *section, size_t size, uint8_t **to_out) {

@@ -56,13 +56,22 @@ static inline int64_t bzd_clock_ms(const blitzdb *db) {
 /** The place of a key whose shard the handle's section has locked; INVALID: it has not. */
 blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out);
 
+/** Refuses a call because the handle's section has not locked one of its keys. */
+static inline blitzdb_status bzd_section_refuse_key(const blitzdb *db) {
+    return bzd_refuse(db, "the section has not locked this key in this keyspace; name it in its options");
+}
+
 /** True if the section has locked all of these shards. */
 bool bzd_section_has_shards(const struct bzd_section *section, const struct bzd_shard_set *shards);
 
 /** True if a call through this handle may look at, or with `writes` change, any key of the database. */
 static inline bool bzd_may_use_all(const blitzdb *db, bool writes) {
     const struct bzd_section *section = db->section;
-    return section == NULL || (section->whole && !(writes && section->kind == BLITZDB_SECTION_READS));
+    if (section == NULL || (section->whole && !(writes && section->kind == BLITZDB_SECTION_READS)))
+        return true;
+    (void)bzd_refuse(db,
+                     "this call needs a section that has locked all keys, for writing if the call writes");
+    return false;
 }
 
 /** As bzd_enter(), for calls that a section has no place for: they wait for the disk or for all locks. */

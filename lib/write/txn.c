@@ -58,7 +58,7 @@ static blitzdb_status find_drafts(struct bzd_txn *txn) {
     uint64_t map = bzd_store_map(store); /* changes under all locks only */
     for (size_t i = 0; i < txn->count; i++)
         if (!bzd_shard_set_has(&txn->db->section->shards, place_draft(store, &txn->drafts[i], map)))
-            return BLITZDB_INVALID;
+            return bzd_section_refuse_key(txn->db);
     return BLITZDB_OK;
 }
 

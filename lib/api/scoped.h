@@ -1,0 +1,50 @@
+/**
+ * @file
+ * @brief The calls on strings and whole keys, as the handle of a transaction or a batch makes them.
+ *
+ * A public function comes here if bzd_is_scoped(), and otherwise keeps its own short path through the store.
+ */
+#ifndef BZD_SCOPED_H
+#define BZD_SCOPED_H
+
+#include "collections/scope.h"
+
+static inline bool bzd_is_scoped(const blitzdb *db) {
+    return db != NULL && __builtin_expect(db->scope != NULL, 0);
+}
+
+/** What a view callback sees of an entry. */
+static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bzd_entry *entry) {
+    if (entry->collection != 0)
+        return (blitzdb_view_entry){index, NULL, 0, entry->expire_at_ms, entry->collection};
+    return (blitzdb_view_entry){index, entry->value.data, entry->value.size, entry->expire_at_ms,
+                                BLITZDB_TYPE_STRING};
+}
+
+/** Checks the handle and the key, and returns what the transaction sees. NOT_FOUND: the key is absent. */
+blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, const struct bzd_draft **draft_out);
+
+/* These do what the public functions of the same names do. Their arrays and callbacks were checked. */
+blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
+                              size_t *value_size_out);
+blitzdb_status bzd_scoped_view(blitzdb *db, size_t count, const void *const keys[], const size_t key_sizes[],
+                               blitzdb_view_fn view, void *user);
+blitzdb_status bzd_scoped_mget(blitzdb *db, size_t count, const void *const keys[], const size_t key_sizes[],
+                               void *const buffers[], const size_t buffer_sizes[], size_t value_sizes_out[],
+                               blitzdb_status statuses_out[]);
+blitzdb_status bzd_scoped_set_with(blitzdb *db, const void *key, size_t key_size, const void *value,
+                                   size_t value_size, const blitzdb_set_options *given);
+blitzdb_status bzd_scoped_del(blitzdb *db, const void *key, size_t key_size);
+blitzdb_status bzd_scoped_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
+                                    int64_t *result_out);
+blitzdb_status bzd_scoped_increment_double(blitzdb *db, const void *key, size_t key_size, double delta,
+                                           double *result_out);
+blitzdb_status bzd_scoped_append(blitzdb *db, const void *key, size_t key_size, const void *data,
+                                 size_t data_size, size_t *value_size_out);
+blitzdb_status bzd_scoped_set_range(blitzdb *db, const void *key, size_t key_size, size_t offset,
+                                    const void *data, size_t data_size, size_t *value_size_out);
+blitzdb_status bzd_scoped_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
+                                    unsigned flags);
+blitzdb_status bzd_scoped_persist(blitzdb *db, const void *key, size_t key_size);
+
+#endif
