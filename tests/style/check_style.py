@@ -4,12 +4,14 @@
 layers      lib/ and server/ include only downwards, pieces do not know each other, lists of sources are complete
 circles     the objects made of a folder with a list of layers need nothing of a higher layer, and no files need each
             other in a circle
-headers     only *_posix.c reach for the operating system; server and examples see public headers only
+headers     only *_posix.c reach for the operating system; server and examples use no private header or name
+handles     every public function that takes a handle is tested with those of transactions and batches
 registered  every test file is named in the CMakeLists.txt of its folder
 words       no sleeping, no unfinished business, no path of somebody's machine, no host but those for examples
 sizes       lines, functions and files stay readable
 format      clang-format would change nothing
 symbols     the static library calls the C library's I/O and allocator from *_posix.c only
+private     the objects of the server and its tools, separated by colons, need no private symbol of the library
 exports     the shared library exports exactly tests/package/symbols.txt
 
 Prints every violation as file:line: text. Exit status 1 if there is one, 77 if a tool is missing.
@@ -54,8 +56,6 @@ OTHERS = {"node_modules", "0.1.0", "0.1.1"}
 LINE_MAX = 110
 FUNCTION_MAX = 70
 FILE_MAX = 600
-# Pure pieces of lib/base that the server has no copy of its own of: they stand in no interface.
-SHARED_HEADERS = {"base/codec.h", "base/crc32c.h", "base/siphash.h"}
 # Folders of server/tools/, and what each knows beside itself and server/base/: other ones of them, and single headers.
 TOOL_FOLDERS = {
     "benchmark": ("common",),
@@ -211,7 +211,7 @@ def check_tools(check):
         folders = [folder] + [name for name in TOOL_FOLDERS[folder] if not name.endswith(".h")]
         known = {path.name for name in folders for path in check.files(".h", folders=(f"server/tools/{name}",))}
         known |= {re.sub("^server/(tools/.*/)?", "", name) for name in TOOL_FOLDERS[folder] if name.endswith(".h")}
-        known |= SHARED_HEADERS | {f"base/{path.name}" for path in check.files(".h", folders=("server/base",))}
+        known |= {f"base/{path.name}" for path in check.files(".h", folders=("server/base",))}
         for path in check.files(".c", ".h", folders=(f"server/tools/{folder}",)):
             for number, quoted, name in check.includes(path):
                 if quoted and name not in known:
@@ -237,11 +237,24 @@ def check_headers(check):
     for folder in ("server", "examples"):
         own = {path.name for path in check.files(".h", folders=(folder,))}
         own |= {str(path.relative_to(check.root / folder)) for path in check.files(".h", folders=(folder,))}
-        own |= SHARED_HEADERS if folder == "server" else set()
         for path in check.files(".c", ".h", folders=(folder,)):
             for number, quoted, name in check.includes(path):
                 if quoted and name not in own:
                     check.report(path, number, f"includes {name}; {folder}/ sees public headers of BlitzDB only")
+            for number, line in check.lines(path):
+                for name in re.findall(r"\b(?:bzd|BZD)_\w+", line):
+                    check.report(path, number, f"uses {name}, which is private to the library")
+
+
+def check_handles(check):
+    listing = check.root / "tests/unit/lib/collections/handle_calls.h"
+    tested = set(re.findall(r"(blitzdb_\w+)\(\s*h\b", listing.read_text(encoding="utf-8")))
+    for path in check.files(".h", folders=("include",)):
+        if path.name == "serve.h":  # is not a part of the library
+            continue
+        for name in re.findall(r"BLITZDB_API[^;(]*\b(blitzdb_\w+)\(\s*blitzdb \*\w", path.read_text(encoding="utf-8")):
+            if name not in tested:
+                check.report(listing, 1, f"has no call of {name}; add one that says which handles take it")
 
 
 def check_registered(check):
@@ -327,6 +340,12 @@ def check_symbols(check, library):
         check.report(Path(library), 1, "nm shows no env_posix.c.o")
 
 
+def check_private(check, objects):
+    listing = subprocess.run(["nm", "-u", "-A", *objects.split(":")], capture_output=True, text=True, check=True).stdout
+    for file, name in re.findall(r"(?m)^(.*): +[Uw] (bzd_\w+)$", listing):
+        check.report(Path(Path(file).name), 1, f"needs {name}, which is private to the library")
+
+
 def check_exports(check, library):
     wanted_file = check.root / "tests/package/symbols.txt"
     wanted = set(wanted_file.read_text(encoding="utf-8").split())
@@ -345,11 +364,13 @@ RULES = {
     "layers": check_layers,
     "circles": check_circles,
     "headers": check_headers,
+    "handles": check_handles,
     "registered": check_registered,
     "words": check_words,
     "sizes": check_sizes,
     "format": check_format,
     "symbols": check_symbols,
+    "private": check_private,
     "exports": check_exports,
 }
 
