@@ -2,6 +2,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
+#include <blitzdb/checksum.h>
+
 #include "base/crc32c.h"
 
 /* The same file once more, without the processor's instruction. */
@@ -90,4 +92,9 @@ Test(crc32c, sees_every_flipped_bit) {
         cr_assert_neq(bzd_crc32c(0, bytes, sizeof bytes), before, "bit %zu", bit);
         bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
     }
+}
+
+Test(crc32c, the_public_function_continues_a_checksum) {
+    cr_assert_eq(blitzdb_crc32c(blitzdb_crc32c(0, "1234", 4), "56789", 5), 0xE3069283);
+    cr_assert_eq(blitzdb_crc32c(7, NULL, 0), 7);
 }

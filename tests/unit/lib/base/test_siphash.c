@@ -2,6 +2,8 @@
  */
 #include <criterion/criterion.h>
 
+#include <blitzdb/checksum.h>
+
 #include "base/siphash.h"
 
 static uint64_t rotate(uint64_t number, int bits) {
@@ -89,4 +91,11 @@ Test(siphash, keyspace_and_secret_matter) {
             cr_assert_neq(bzd_siphash(&paper_key, a, bytes), bzd_siphash(&paper_key, b, bytes));
         cr_assert_neq(bzd_siphash(&paper_key, a, bytes), bzd_siphash(&other, a, bytes));
     }
+}
+
+Test(siphash, the_public_function_is_plain_siphash_1_3) {
+    const uint64_t key[2] = {1, 2};
+    cr_assert_eq(blitzdb_siphash(1, 2, "123456789", 9),
+                 reference(1, 3, key, (const uint8_t *)"123456789", 9));
+    cr_assert_eq(blitzdb_siphash(1, 2, NULL, 0), reference(1, 3, key, (const uint8_t *)"", 0));
 }
