@@ -68,7 +68,7 @@ BLITZDB_API void blitzdb_batch_clear(blitzdb_batch *batch);
  * @brief Directs the changes that follow to another keyspace.
  *
  * @param[in] batch the batch.
- * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
+ * @param[in] keyspace below blitzdb_keyspace_count().
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_INVALID no such keyspace, or the batch is NULL; nothing was changed.
  * @par Threads

@@ -336,7 +336,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_compact_limit(blitzdb *
  * ran out of memory with a part of its change staged, the commit fails with the same status.
  *
  * @param[in] txn the transaction.
- * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
+ * @param[in] keyspace below blitzdb_keyspace_count().
  * @param[out] handle_out the handle; not to be closed.
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.

@@ -87,7 +87,7 @@ BLITZDB_API void blitzdb_free(blitzdb *db, void *memory);
  * The handle works with every call. It lives as long as the database and is not closed on its own.
  *
  * @param[in] db any handle of the database.
- * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
+ * @param[in] keyspace below blitzdb_keyspace_count().
  * @param[out] keyspace_out the handle.
  * @retval BLITZDB_OK found; costs nothing.
  * @retval BLITZDB_INVALID no such keyspace, or a NULL; fix the call.

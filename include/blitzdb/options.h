@@ -39,6 +39,9 @@ enum blitzdb_open_flags {
     BLITZDB_OPEN_COPY = 32,
     /** Its log is kept by several machines (agreed.h). Without a path; not with NO_LOG, DETACHED or COPY. */
     BLITZDB_OPEN_AGREED = 64,
+    /** Counts the keys of each hash slot, for blitzdb_count_slot(). That takes 64 KiB for each keyspace in
+     * use, and a checksum of each key that is added or removed. Since 0.1.2 */
+    BLITZDB_OPEN_COUNT_SLOTS = 128,
 };
 
 /** Who does the work that falls due with time: interval syncs, expiry, automatic snapshots, the repair of a
@@ -137,6 +140,11 @@ typedef struct blitzdb_options {
     uint32_t compact_hash_size;   /**< most bytes of each field and of each value; default 64 */
     uint32_t compact_set_length;  /**< most members of a compact set; default 128 */
     uint32_t compact_set_size;    /**< most bytes of each member; default 64 */
+
+    /** The number of keyspaces, from 1 to ::BLITZDB_KEYSPACES_MAX; default ::BLITZDB_KEYSPACES. It may differ
+     * from one open to the next, but blitzdb_open() refuses a number that would hide keys. Since 0.1.2 */
+    uint32_t keyspaces;
+    uint32_t reserved4; /**< leave zero */
 } blitzdb_options;
 
 /** Initializer for blitzdb_options: everything at its default. */

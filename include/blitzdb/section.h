@@ -151,7 +151,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin(blitzdb *db,
  * @brief Gives the handle of one keyspace for the calls of a section; it is gone with the section.
  *
  * @param[in] section the section.
- * @param[in] keyspace 0 to ::BLITZDB_KEYSPACES - 1.
+ * @param[in] keyspace below blitzdb_keyspace_count().
  * @param[out] handle_out the handle; not to be closed.
  * @retval BLITZDB_OK found; costs nothing.
  * @retval BLITZDB_INVALID no such keyspace, or a NULL.

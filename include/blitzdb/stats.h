@@ -54,10 +54,10 @@ typedef struct blitzdb_stats_info {
     uint64_t last_snapshot_took_ms;  /**< time the last finished snapshot of this handle took */
     uint64_t last_snapshot_bytes;    /**< size of its file */
     /* The following fields exist since 0.1.2. */
-    uint64_t expired_fields;    /**< fields of hashes that were reclaimed after their expiry */
-    uint64_t watched_keys;      /**< distinct keys that have a watch of blitzdb_watch_create() */
-    uint64_t lazy_free_pending; /**< large collections that are gone, but whose memory is still being freed */
-    uint64_t lazy_free_finished; /**< such collections whose memory has been freed */
+    uint64_t expired_fields;     /**< fields of hashes that were reclaimed after their expiry */
+    uint64_t watched_keys;       /**< distinct keys that have a watch of blitzdb_watch_create() */
+    uint64_t lazy_free_pending;  /**< flushed keys and removed large collections that are still being freed */
+    uint64_t lazy_free_finished; /**< such keys and collections that have been freed */
 } blitzdb_stats_info;
 
 /** Initializer for blitzdb_stats_info. */

@@ -21,8 +21,15 @@ typedef struct blitzdb blitzdb;
 /** Largest key and largest value, in bytes: 512 MiB. */
 #define BLITZDB_SIZE_MAX ((size_t)512 * 1024 * 1024)
 
-/** Keyspaces of a database, numbered from 0; see blitzdb_keyspace(). */
+/** How many keyspaces a database has unless blitzdb_options::keyspaces says otherwise. They are numbered
+ * from 0; see blitzdb_keyspace(). */
 #define BLITZDB_KEYSPACES 16
+
+/** The most keyspaces that a database can have. @since 0.1.2 */
+#define BLITZDB_KEYSPACES_MAX 1024
+
+/** The number of hash slots, as in Redis Cluster; see blitzdb_slot_of(). @since 0.1.2 */
+#define BLITZDB_SLOTS 16384
 
 /** What a key holds. The numbers stand in files as well. */
 enum blitzdb_type {
@@ -39,7 +46,7 @@ enum blitzdb_type {
 typedef struct blitzdb_key {
     const void *data;  /**< key bytes; may be NULL if `size` is 0 */
     size_t size;       /**< their number */
-    unsigned keyspace; /**< 0 to ::BLITZDB_KEYSPACES - 1 */
+    unsigned keyspace; /**< below blitzdb_keyspace_count() */
 } blitzdb_key;
 
 #if defined(__GNUC__) || defined(__clang__)

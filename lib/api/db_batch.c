@@ -94,7 +94,7 @@ void blitzdb_batch_clear(blitzdb_batch *batch) {
 }
 
 blitzdb_status blitzdb_batch_select(blitzdb_batch *batch, unsigned keyspace) {
-    if (batch == NULL || keyspace >= BLITZDB_KEYSPACES)
+    if (batch == NULL || keyspace >= batch->db->core->keyspace_count)
         return BLITZDB_INVALID;
     batch->handle.keyspace = keyspace;
     return BLITZDB_OK;

@@ -150,10 +150,7 @@ static blitzdb_status collect(struct inspection *inspection, struct bzd_salvage 
                        "%llu partial writes were left out because earlier writes to their strings may be "
                        "lost; these strings have an older value",
                        (unsigned long long)salvage->patches_skipped);
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
-        uint64_t expiring;
-        check->result.keys += bzd_store_count(&salvage->store, keyspace, &expiring);
-    }
+    check->result.keys += bzd_store_count_all(&salvage->store, NULL);
     return status;
 }
 

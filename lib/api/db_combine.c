@@ -193,8 +193,9 @@ static blitzdb_status run_kept(const struct bzd_call *call, blitzdb *inside) {
 /** Without a target it is a read, and a batch takes none. */
 static blitzdb_status keep(blitzdb *db, size_t count, const blitzdb_key sources[],
                            const blitzdb_combine_options *options) {
-    blitzdb_status status =
-        options->target != NULL ? bzd_check_keys(count, sources, options->target) : bzd_scope_refuse_key(db);
+    blitzdb_status status = options->target != NULL
+                                ? bzd_check_keys(db->core, count, sources, options->target)
+                                : bzd_scope_refuse_key(db);
     if (status != BLITZDB_OK)
         return status;
     const struct bzd_call call = {

@@ -3,6 +3,7 @@
 
 #include "index/indexes.h"
 #include "store/apply.h"
+#include "store/flush.h"
 #include "table/table_lookup.h"
 #include "write/section.h"
 
@@ -13,11 +14,17 @@ enum {
     SWEEP_DELAY_MS = 60000,
 };
 
-/** Tells handles and watches of another keyspace map. Every shard is locked. */
-static __attribute__((cold)) void note_map(struct bzd_core *core, uint64_t before) {
+/** Applies a valid keyspace map, and tells handles and watches of it. Every shard is locked. */
+static __attribute__((cold)) void change_map(struct bzd_core *core, const struct bzd_record *record) {
+    uint16_t before[BLITZDB_KEYSPACES_MAX];
+    const unsigned count = core->keyspace_count;
+    for (unsigned i = 0; i < count; i++)
+        before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
+    bzd_indexes_hold_up(core);
+    bzd_keyspaces_apply_map(&core->store.keyspaces, record);
     bzd_core_choose_lanes(core);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        if (bzd_map_keyspace(before ^ bzd_store_map(&core->store), i) != 0)
+    for (unsigned i = 0; i < count; i++)
+        if (before[i] != bzd_store_keyspace(&core->store, i))
             bzd_store_note_exchange(&core->store, i, i);
 }
 
@@ -27,14 +34,14 @@ static __attribute__((cold)) void start_over(struct bzd_core *core) {
     core->copy.has_begun = false;
     core->copy.complete_to = 0;
     core->copy.sweep_ms = 0;
-    bzd_store_flush(store, (1u << BLITZDB_KEYSPACES) - 1);
+    bzd_flush_detach(store, BZD_ALL_KEYSPACES);
     bzd_store_clear_away(store);
     bzd_indexes_forget(core, NULL);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
     if (!core->is_agreed)
         return;
-    note_map(core, atomic_exchange(&store->keyspace_map, BZD_MAP_IDENTITY));
+    change_map(core, &(struct bzd_record){.type = BZD_RECORD_MAP, .number = BZD_MAP_IDENTITY});
     bzd_shard_count_write(store->shards);
     core->checkpoint.windows++;
     core->copy.reach = core->copy.complete_at = core->copy.position = 0;
@@ -46,6 +53,7 @@ void bzd_copy_clear(struct bzd_core *core) {
     bzd_store_write_acquire_all(&core->store);
     start_over(core);
     bzd_store_write_release_all(&core->store);
+    bzd_core_free_detached(core);
 }
 
 /** Returns true if an edit changes the expiry of a field that the hash lacks. */
@@ -66,7 +74,7 @@ static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct
                         struct bzd_shard **shard_out) {
     uint64_t hash = bzd_store_hash(store, keyspace, key);
     *shard_out = &store->shards[bzd_store_shard_index(store, hash)];
-    return bzd_table_find(&(*shard_out)->table, hash, keyspace, key);
+    return bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, key);
 }
 
 /** Whether a record builds on a key or field that is absent: the sweep has taken it, in spite of the delay.
@@ -99,14 +107,13 @@ static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_recor
         freeze_source(core, record);
     if (core->copy.complete_to != 0 && lacks_key(store, record))
         return BLITZDB_CONDITION_FAILED;
-    uint64_t map = bzd_store_map(store);
-    if (record->type == BZD_RECORD_MAP)
-        bzd_indexes_hold_up(core);
+    if (bzd_record_is_map(record->type) && bzd_map_record_is_valid(record)) {
+        change_map(core, record);
+        return BLITZDB_OK;
+    }
     blitzdb_status status = bzd_store_apply_locked(store, record);
     if (record->type == BZD_RECORD_ATTACH && status == BLITZDB_OK)
         status = bzd_indexes_attach(core, record);
-    if (record->type == BZD_RECORD_MAP)
-        note_map(core, map);
     return status;
 }
 
@@ -120,7 +127,7 @@ static void load_ahead(const struct bzd_store *store, struct bzd_cursor records)
         if (!bzd_record_stands_alone(record.type))
             continue;
         uint64_t hash = bzd_store_hash(store, record.keyspace, record.key);
-        bzd_probe_begin(&probes[count++], &store->shards[bzd_store_shard_index(store, hash)].table, hash);
+        bzd_probe_begin(&probes[count++], bzd_store_table(store, record.keyspace, hash), hash);
     }
     bzd_probe_entries(probes, count);
 }
@@ -144,6 +151,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
         bzd_shard_count_write(core->store.shards);
     bzd_store_write_release_all(&core->store);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    bzd_core_free_detached(core);
     return status;
 }
 
@@ -236,6 +244,7 @@ static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload,
     if (status != BLITZDB_OK)
         bzd_copy_clear(core);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    bzd_core_free_detached(core);
     return status;
 }
 

@@ -158,7 +158,7 @@ blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sourc
     blitzdb_status status = derive != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
         status = db->scope == NULL || db->scope->txn != NULL
-                     ? bzd_check_keys(count, sources, target)
+                     ? bzd_check_keys(db->core, count, sources, target)
                      : bzd_refuse(db, "a batch calls no callbacks; derive in a transaction");
     if (status == BLITZDB_OK)
         status = init(&job, sources, target);

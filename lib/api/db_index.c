@@ -20,7 +20,7 @@ static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given,
                                  struct bzd_index **index_out) {
     struct bzd_core *core = db->core;
     struct bzd_declaration *declaration;
-    unsigned keyspace = bzd_map_keyspace(bzd_store_map(&core->store), db->keyspace);
+    unsigned keyspace = bzd_store_keyspace(&core->store, db->keyspace);
     blitzdb_status status = bzd_declaration_copy(&core->env, given, keyspace, &declaration);
     if (status != BLITZDB_OK)
         return status;

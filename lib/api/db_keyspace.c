@@ -1,7 +1,10 @@
 /** Handles of keyspaces, and calls beyond single keys: count, flush, exchange, attachments, a random key. */
 #include "api/db_keyspace.h"
 
+#include "base/slot.h"
 #include "index/indexes.h"
+#include "store/apply.h"
+#include "store/flush.h"
 #include "write/admit.h"
 #include "write/journal.h"
 #include "write/tentative.h"
@@ -14,11 +17,15 @@ blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspa
     blitzdb_status status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;
-    if (keyspace >= BLITZDB_KEYSPACES || keyspace_out == NULL)
+    if (keyspace >= db->core->keyspace_count || keyspace_out == NULL)
         return BLITZDB_INVALID;
     *keyspace_out = db->section != NULL ? bzd_section_handle(db->section, keyspace)
                                         : &db->core->handles[db->durability][keyspace];
     return BLITZDB_OK;
+}
+
+unsigned blitzdb_keyspace_count(const blitzdb *db) {
+    return db != NULL ? db->core->keyspace_count : 0;
 }
 
 blitzdb_status blitzdb_with_durability(blitzdb *db, uint32_t durability, blitzdb **handle_out) {
@@ -38,8 +45,26 @@ blitzdb_status blitzdb_count(blitzdb *db, uint64_t *keys_out, uint64_t *keys_wit
     if (keys_out == NULL)
         return BLITZDB_INVALID;
     const struct bzd_store *store = &db->core->store;
-    unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+    unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
     *keys_out = bzd_store_count(store, keyspace, keys_with_expiry_out);
+    return BLITZDB_OK;
+}
+
+unsigned blitzdb_slot_of(const void *key, size_t key_size) {
+    return bzd_slot_of(bzd_slice_of(key, key != NULL ? key_size : 0));
+}
+
+blitzdb_status blitzdb_count_slot(blitzdb *db, unsigned slot, uint64_t *keys_out) {
+    blitzdb_status status = slot < BLITZDB_SLOTS && keys_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    const struct bzd_store *store = &db->core->store;
+    if (!store->keyspaces.counts_slots)
+        return BLITZDB_UNSUPPORTED;
+    const struct bzd_keyspace *keyspace =
+        bzd_keyspaces_find(&store->keyspaces, bzd_store_keyspace(store, db->keyspace));
+    *keys_out =
+        keyspace != NULL ? atomic_load_explicit(&keyspace->slot_counts[slot], memory_order_relaxed) : 0;
     return BLITZDB_OK;
 }
 
@@ -63,56 +88,60 @@ blitzdb_status bzd_unlock_all(const blitzdb *db, blitzdb_status status, uint64_t
     return bzd_journal_settle(core, position, db->durability);
 }
 
-/** Empties one selected keyspace, or all of them if `selected` is BLITZDB_KEYSPACES. */
-static blitzdb_status flush(const blitzdb *db, unsigned selected) {
-    struct bzd_core *core = db->core;
-    struct bzd_store *store = &core->store;
-    uint64_t position = 0;
-    blitzdb_status status = bzd_lock_all(db);
+/** Returns the record that empties a stored keyspace. */
+static struct bzd_record flush_record(unsigned keyspace) {
+    if (keyspace < BZD_NARROW_KEYSPACES)
+        return (struct bzd_record){.type = BZD_RECORD_FLUSH, .number = UINT64_C(1) << keyspace};
+    return (struct bzd_record){.type = BZD_RECORD_WIDE_FLUSH, .number = keyspace};
+}
+
+blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
+    blitzdb_status status = flags < 2 * BLITZDB_FLUSH_ASYNC ? bzd_enter(db) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = bzd_lock_all(db);
     if (status != BLITZDB_OK)
         return status;
-    struct bzd_record record = {.type = BZD_RECORD_FLUSH, .number = 0xFFFF};
-    if (selected < BLITZDB_KEYSPACES)
-        record.number = (uint64_t)1 << bzd_map_keyspace(bzd_store_map(store), selected);
+    struct bzd_core *core = db->core;
+    uint64_t position = 0;
+    struct bzd_record record = {.type = BZD_RECORD_FLUSH, .number = BZD_FLUSH_ALL};
+    if ((flags & BLITZDB_FLUSH_ALL) == 0)
+        record = flush_record(bzd_store_keyspace(&core->store, db->keyspace));
     status = bzd_journal_append(db, &record, &position);
     if (status == BLITZDB_OK)
-        bzd_store_flush(store, record.number);
-    return bzd_unlock_all(db, status, position);
+        status = bzd_store_apply_locked(&core->store, &record);
+    status = bzd_unlock_all(db, status, position);
+    if (db->section == NULL && (flags & BLITZDB_FLUSH_ASYNC) == 0)
+        bzd_flush_free_all(&core->store);
+    else if (db->section == NULL && core->has_thread)
+        bzd_core_free_detached(core);
+    return status;
 }
 
 blitzdb_status blitzdb_flush_keyspace(blitzdb *db) {
-    blitzdb_status status = bzd_enter(db);
-    return status == BLITZDB_OK ? flush(db, db->keyspace) : status;
+    return blitzdb_flush(db, 0);
 }
 
 blitzdb_status blitzdb_flush_all(blitzdb *db) {
-    blitzdb_status status = bzd_enter(db);
-    return status == BLITZDB_OK ? flush(db, BLITZDB_KEYSPACES) : status;
-}
-
-/** The map with two numbers' meanings exchanged. */
-static uint64_t exchanged(uint64_t map, unsigned first, unsigned second) {
-    uint64_t difference = (uint64_t)(bzd_map_keyspace(map, first) ^ bzd_map_keyspace(map, second));
-    return map ^ (difference << (4 * first)) ^ (difference << (4 * second));
+    return blitzdb_flush(db, BLITZDB_FLUSH_ALL);
 }
 
 blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned second) {
     blitzdb_status status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;
-    if (first >= BLITZDB_KEYSPACES || second >= BLITZDB_KEYSPACES)
+    if (first >= db->core->keyspace_count || second >= db->core->keyspace_count)
         return BLITZDB_INVALID;
     struct bzd_core *core = db->core;
     uint64_t position = 0;
     status = first == second ? bzd_admit(db, 0) : bzd_lock_all(db);
     if (status != BLITZDB_OK || first == second)
         return status;
-    struct bzd_record record = {.type = BZD_RECORD_MAP,
-                                .number = exchanged(bzd_store_map(&core->store), first, second)};
+    uint8_t room[BZD_MAP_BYTES_MAX];
+    const struct bzd_record record = bzd_keyspaces_map_record(&core->store.keyspaces, first, second, room);
     status = bzd_journal_append(db, &record, &position);
     if (status == BLITZDB_OK) {
         bzd_indexes_hold_up(core);
-        atomic_store_explicit(&core->store.keyspace_map, record.number, memory_order_release);
+        bzd_keyspaces_apply_map(&core->store.keyspaces, &record);
         bzd_core_choose_lanes(core);
         bzd_store_note_exchange(&core->store, first, second);
     }
@@ -127,7 +156,6 @@ blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, ui
     struct bzd_attachment *attachment = bzd_attachment_create(&core->env, record);
     if (attachment == NULL)
         return BLITZDB_NO_MEMORY;
-    bzd_log_need_format(&core->log, bzd_record_format(record->type));
     blitzdb_status status = bzd_journal_append(db, record, position_out);
     if (status == BLITZDB_OK)
         bzd_attachment_put(&core->env, &core->store.attachments, attachment);
@@ -189,7 +217,6 @@ blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **valu
 struct draw {
     struct bzd_core *core;
     const struct bzd_shard *shard;
-    unsigned keyspace; /**< as stored */
     int64_t now_ms;
     uint64_t seen;
     bzd_ref ref; /**< 0: none yet */
@@ -197,10 +224,8 @@ struct draw {
 
 static void consider(void *user, bzd_ref ref) {
     struct draw *draw = user;
-    struct bzd_entry entry;
     const uint8_t *block = bzd_arena_at(draw->shard->arena, ref);
-    bzd_entry_decode(block, &entry);
-    if (entry.keyspace == draw->keyspace && !bzd_shard_has_expired(draw->shard, block, draw->now_ms) &&
+    if (!bzd_shard_has_expired(draw->shard, block, draw->now_ms) &&
         bzd_random(draw->core) % ++draw->seen == 0)
         draw->ref = ref;
 }
@@ -223,19 +248,42 @@ static blitzdb_status draw_from(const blitzdb *db, uint32_t index, bool thorough
     struct draw draw = {.core = core, .shard = shard, .now_ms = bzd_clock_ms(db)};
     if (db->section == NULL)
         bzd_rwlock_read_acquire(&shard->lock);
-    draw.keyspace = bzd_map_keyspace(bzd_store_map(&core->store), db->keyspace);
-    uint32_t buckets = shard->table.bucket_count;
+    const struct bzd_table *table = bzd_shard_table(shard, bzd_store_keyspace(&core->store, db->keyspace));
+    uint32_t buckets = table->bucket_count;
     uint64_t first = bzd_random(core);
     for (uint32_t i = 0; i < buckets && draw.ref == 0 && (thorough || i < BUCKETS_TRIED); i++)
-        bzd_table_visit_bucket(&shard->table, (uint32_t)((first + i) % buckets), consider, &draw);
+        bzd_table_visit_bucket(table, (uint32_t)((first + i) % buckets), consider, &draw);
     blitzdb_status status = copy_key(&draw, key_out, key_size_out);
     if (db->section == NULL)
         bzd_rwlock_read_release(&shard->lock);
     return status;
 }
 
+static bool has_keys(const struct bzd_keyspace *keyspace, uint32_t shard_index) {
+    const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, shard_index);
+    return partition != NULL && bzd_counter_get(&partition->keys) > 0;
+}
+
+/** Returns one of the shards in which the keyspace has keys, each with the same chance, or the number of
+ * shards. */
+static uint32_t draw_shard(const blitzdb *db) {
+    const struct bzd_store *store = &db->core->store;
+    const struct bzd_keyspace *keyspace =
+        bzd_keyspaces_find(&store->keyspaces, bzd_store_keyspace(store, db->keyspace));
+    const uint64_t random = bzd_random(db->core);
+    const uint32_t guess = (uint32_t)(random % store->shard_count);
+    uint16_t used[BZD_SHARDS_MAX];
+    uint32_t count = 0;
+    if (has_keys(keyspace, guess))
+        return guess;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        if (has_keys(keyspace, i))
+            used[count++] = (uint16_t)i;
+    return count > 0 ? used[(random >> 32) % count] : store->shard_count;
+}
+
 blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_out) {
-    enum { QUICK_TRIES = 64 };
+    enum { QUICK_TRIES = 16 };
     blitzdb_status status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;
@@ -245,11 +293,14 @@ blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_
     uint32_t shard_count = core->store.shard_count;
     status = BLITZDB_NOT_FOUND;
     for (unsigned i = 0; i < QUICK_TRIES && status == BLITZDB_NOT_FOUND; i++) {
-        uint32_t index = (uint32_t)(bzd_random(core) % shard_count);
+        uint32_t index = draw_shard(db);
+        if (index == shard_count)
+            break;
         status = draw_from(db, index, false, key_out, key_size_out);
     }
-    uint32_t first = (uint32_t)(bzd_random(core) % shard_count);
-    for (uint32_t i = 0; i < shard_count && status == BLITZDB_NOT_FOUND; i++)
-        status = draw_from(db, (first + i) % shard_count, true, key_out, key_size_out);
+    for (uint32_t i = 0; status == BLITZDB_NOT_FOUND &&
+                         (i = bzd_store_next_with_table(&core->store, db->keyspace, i)) < shard_count;
+         i++)
+        status = draw_from(db, i, true, key_out, key_size_out);
     return status;
 }

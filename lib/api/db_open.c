@@ -7,6 +7,7 @@
 #include "os/directory.h"
 #include "os/env_table.h"
 #include "os/path.h"
+#include "store/flush.h"
 #include "waiting/closing.h"
 #include "write/evict.h"
 #include "write/expire.h"
@@ -168,9 +169,12 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     core->snapshot_min_changes = options->snapshot_min_changes;
     core->snapshot_log_bytes = options->snapshot_log_bytes;
     bzd_evict_set_limit(core, options->memory_limit_bytes, options->eviction);
-    for (unsigned i = 0; i < BZD_DURABILITIES; i++)
-        for (unsigned k = 0; k < BLITZDB_KEYSPACES; k++)
+    core->keyspace_count = options->keyspaces;
+    for (unsigned i = 0; i < BZD_DURABILITIES; i++) {
+        core->handles[i] = &core->handle_room[(size_t)i * core->keyspace_count];
+        for (unsigned k = 0; k < core->keyspace_count; k++)
             core->handles[i][k] = (struct blitzdb){.core = core, .keyspace = k, .durability = i};
+    }
 }
 
 static void choose_role(struct bzd_core *core, uint32_t flags) {
@@ -186,7 +190,8 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
     blitzdb_status status = bzd_orders_init(&core->orders, &core->store);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_store_init(&core->store, &core->env, options->shard_count);
+    status = bzd_store_init(&core->store, &core->env, options->shard_count,
+                            (options->flags & BLITZDB_OPEN_COUNT_SLOTS) != 0);
     if (status != BLITZDB_OK) {
         bzd_orders_deinit(&core->orders);
         return status;
@@ -196,6 +201,19 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
                                options->compact_hash_size);
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, options->compact_set_length,
                                options->compact_set_size);
+    return BLITZDB_OK;
+}
+
+/** Refuses a number of keyspaces that would hide recovered keys. */
+static blitzdb_status check_keyspaces(const struct bzd_core *core, const blitzdb_options *options) {
+    const struct bzd_store *store = &core->store;
+    for (unsigned selected = BLITZDB_KEYSPACES_MAX - 1; selected >= core->keyspace_count; selected--)
+        if (bzd_store_count(store, bzd_store_keyspace(store, selected), NULL) > 0)
+            return bzd_error_set(
+                options->error, BLITZDB_INVALID, 0,
+                "keyspace %u has keys, but there are to be only %u keyspaces; set the option "
+                "keyspaces (databases in a server) to at least %u",
+                selected, core->keyspace_count, selected + 1);
     return BLITZDB_OK;
 }
 
@@ -219,7 +237,9 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_close_dir;
     bzd_expire_elements(core);
-    status = bzd_indexes_open(core);
+    status = check_keyspaces(core, options);
+    if (status == BLITZDB_OK)
+        status = bzd_indexes_open(core);
     if (status != BLITZDB_OK)
         goto err_log;
     choose_role(core, options->flags);
@@ -278,7 +298,8 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,
                              "option env has a struct_size this library does not know");
-    struct bzd_core *core = bzd_alloc_zeroed(&env, sizeof *core);
+    struct bzd_core *core = bzd_alloc_zeroed(&env, sizeof *core + sizeof *core->handle_room *
+                                                                      BZD_DURABILITIES * options.keyspaces);
     if (core == NULL)
         return bzd_error_set(options.error, BLITZDB_NO_MEMORY, 0, "allocating the handle");
     core->env = env;
@@ -348,6 +369,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_checkpoint_deinit(&core->checkpoint);
     bzd_log_deinit(&core->log);
     close_dir(core);
+    bzd_flush_free_all(&core->store);
     bzd_store_deinit(&core->store);
     bzd_orders_deinit(&core->orders);
     bzd_lanes_destroy(&env, core->lanes);

@@ -50,7 +50,8 @@ static uint32_t default_threads(const blitzdb_options *options) {
 /** Refuses what is out of range and puts the defaults in. */
 static blitzdb_status complete_options(blitzdb_options *options) {
     uint32_t flags = BLITZDB_OPEN_MUST_EXIST | BLITZDB_OPEN_MUST_CREATE | BLITZDB_OPEN_NO_LOG |
-                     BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_WITH_THREAD | BLITZDB_OPEN_COPY;
+                     BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_WITH_THREAD | BLITZDB_OPEN_COPY |
+                     BLITZDB_OPEN_COUNT_SLOTS;
     uint32_t shards = (uint32_t)or_default(options->shard_count, BZD_SHARDS_DEFAULT);
     uint32_t existing = BLITZDB_OPEN_MUST_EXIST | BLITZDB_OPEN_DETACHED;
     bool contradicts = (options->flags & existing) != 0 && (options->flags & BLITZDB_OPEN_MUST_CREATE) != 0;
@@ -60,7 +61,8 @@ static blitzdb_status complete_options(blitzdb_options *options) {
         flags |= BLITZDB_OPEN_AGREED;
     if ((options->flags & ~flags) != 0 || contradicts)
         return invalid(options, "flags has unknown or contradictory bits");
-    if (options->reserved != 0 || options->reserved2 != 0 || options->reserved3 != 0)
+    if (options->reserved != 0 || options->reserved2 != 0 || options->reserved3 != 0 ||
+        options->reserved4 != 0)
         return invalid(options, "reserved is not zero");
     if (options->durability > BLITZDB_DURABILITY_ALWAYS)
         return invalid(options, "durability is none of blitzdb_durability");
@@ -78,7 +80,10 @@ static blitzdb_status complete_options(blitzdb_options *options) {
         return invalid(options, "log_segment_bytes is below 4096");
     if (options->recovery_threads > BZD_LOADER_THREADS_MAX)
         return invalid(options, "recovery_threads is above 64");
+    if (options->keyspaces > BLITZDB_KEYSPACES_MAX)
+        return invalid(options, "keyspaces is above 1024");
     options->shard_count = shards;
+    options->keyspaces = (uint32_t)or_default(options->keyspaces, BLITZDB_KEYSPACES);
     options->recovery_threads = (uint32_t)or_default(options->recovery_threads, default_threads(options));
     options->durability = (uint32_t)or_default(options->durability, BLITZDB_DURABILITY_INTERVAL);
     options->sync_interval_ms = (uint32_t)or_default(options->sync_interval_ms, DEFAULT_SYNC_INTERVAL_MS);

@@ -75,7 +75,7 @@ static void show_fetched(struct fetching *fetching) {
     for (size_t i = 0; i < fetching->count; i++) {
         uint64_t hash = fetching->probes[i].hash;
         const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-        bzd_ref ref = bzd_table_find(&shard->table, hash, fetching->keyspace, fetching->keys[i]);
+        bzd_ref ref = bzd_table_find(fetching->probes[i].table, hash, fetching->keys[i]);
         BZD_ASSERT(ref != 0);
         const uint8_t *block = bzd_arena_at(shard->arena, ref);
         if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
@@ -98,7 +98,7 @@ static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
     size_t i = fetching->count++;
     struct bzd_slice key = {entry->key, entry->key_size};
     uint64_t hash = bzd_store_hash(store, fetching->keyspace, key);
-    bzd_probe_begin(&fetching->probes[i], &store->shards[bzd_store_shard_index(store, hash)].table, hash);
+    bzd_probe_begin(&fetching->probes[i], bzd_store_table(store, fetching->keyspace, hash), hash);
     if (key.size <= BZD_KEY_INLINE)
         key.data = memmove(fetching->copies[i], key.data, key.size);
     fetching->keys[i] = key;
@@ -126,14 +126,14 @@ static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_va
 static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
     const struct bzd_store *store = orders->lock.store;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        if (store->shards[i].expiring[keyspace] > 0 || store->shards[i].has_deadlines)
+        if (bzd_shard_partition(&store->shards[i], keyspace)->expiring > 0 || store->shards[i].has_deadlines)
             return false;
-    orders->follower.timeless |= 1u << keyspace;
+    orders->follower.is_timeless[keyspace] = true;
     return true;
 }
 
 static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) {
-    return ((orders->kept & ~orders->unsorted) >> keyspace & 1) != 0;
+    return bzd_orders_has_tree(orders, keyspace) && !orders->is_unsorted[keyspace];
 }
 
 /** False: the tree is not enough. Who exchanges keyspaces does not touch it, but holds the first shard. */
@@ -143,8 +143,8 @@ static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     bzd_follower_acquire_settled(&orders->lock, true);
     bool suffices = bzd_rwlock_read_try(&store->shards->lock);
     if (suffices) {
-        unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
-        suffices = has_sorted_tree(orders, keyspace) && (orders->follower.timeless >> keyspace & 1) != 0;
+        unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
+        suffices = has_sorted_tree(orders, keyspace) && orders->follower.is_timeless[keyspace];
         bzd_rwlock_read_release(&store->shards->lock);
         if (suffices)
             bzd_key_tree_walk(&orders->trees[keyspace], walk);
@@ -161,7 +161,7 @@ static bool walk_under_shards(const blitzdb *db, bool with_values, struct bzd_ke
     for (uint32_t i = 0; i < shards; i++)
         bzd_rwlock_read_acquire(&store->shards[i].lock);
     bzd_rwlock_read_acquire(&orders->lock.lock);
-    unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+    unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
     bool is_sorted = has_sorted_tree(orders, keyspace);
     bool needs_entries = is_sorted && (with_values || !proves_timeless(orders, keyspace));
     if (needs_entries)
@@ -179,7 +179,7 @@ static blitzdb_status walk_in_order(const blitzdb *db, uint32_t flags, struct bz
     bool with_values = (flags & BLITZDB_KEYS_WITH_VALUES) != 0, locks = db->section == NULL;
     blitzdb_status status = BLITZDB_OK;
     while (status == BLITZDB_OK) {
-        if ((orders->wanted >> db->keyspace & 1) == 0)
+        if (!orders->is_wanted[db->keyspace])
             return BLITZDB_UNSUPPORTED;
         if ((locks && !with_values && walk_tree_alone(db, walk)) || walk_under_shards(db, with_values, walk))
             break;

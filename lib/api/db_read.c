@@ -34,7 +34,7 @@ read_begin(blitzdb *db, const void *key, size_t key_size, struct reading *readin
     reading->shard = spot.shard;
     reading->ref = bzd_spot_find(db, &spot, bytes, &reading->block);
     if (reading->ref != 0) {
-        bzd_touch(db->core, spot.shard, spot.hash, reading->ref);
+        bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, reading->ref);
         return BLITZDB_OK;
     }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
@@ -263,7 +263,7 @@ static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_k
     bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
     if (ref != 0) {
         describe(spot.shard, ref, info_out);
-        info_out->use = bzd_table_marks(&spot.shard->table, spot.hash, ref);
+        info_out->use = bzd_table_marks(bzd_spot_table(&spot), spot.hash, ref);
     }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
     return ref != 0 ? BLITZDB_OK : BLITZDB_NOT_FOUND;

@@ -53,7 +53,8 @@ static void release_each(struct reading_many *many, size_t count) {
 static inline __attribute__((always_inline)) bool
 try_each(struct reading_many *many,
          uint64_t (*hash_of)(const struct reading_many *, const struct bzd_lane *, size_t)) {
-    const struct bzd_lane *lane = &many->core->lanes->of[many->keyspace];
+    const unsigned keyspace = many->keyspace;
+    const struct bzd_lane *lane = keyspace < BZD_LANES ? &many->core->lanes->of[keyspace] : NULL;
     struct bzd_shard *const *shards = many->core->store.shard_at;
     const uint32_t shard_mask = many->core->store.shard_count - 1;
     for (size_t i = 0, count = many->count; i < count; i++) {
@@ -64,7 +65,7 @@ try_each(struct reading_many *many,
             return false;
         }
         many->locks[i] = &shard->lock;
-        bzd_probe_begin(&many->probes[i], &shard->table, hash);
+        bzd_probe_begin(&many->probes[i], bzd_shard_table(shard, keyspace), hash);
     }
     return true;
 }
@@ -93,14 +94,16 @@ BZD_WITH_AES static bool try_names(struct reading_many *many) {
 static bool try_lock_many(struct reading_many *many) {
     if (many->count > PROBES_MAX)
         return false;
-    return many->core->store.hash_key.uses_aes ? try_names(many) : try_each(many, hash_any);
+    bool has_lane = many->core->store.hash_key.uses_aes && many->keyspace < BZD_LANES;
+    return has_lane ? try_names(many) : try_each(many, hash_any);
 }
 
 /** Begins as many look-ups as fit together, of keys whose shards are locked. */
 static size_t begin_probes(struct reading_many *many, size_t begin) {
     size_t end = many->count - begin < PROBES_MAX ? many->count : begin + PROBES_MAX;
     for (size_t i = begin; i < end; i++)
-        bzd_probe_begin(&many->probes[i - begin], &shard_of(many, i)->table, many->hashes[i]);
+        bzd_probe_begin(&many->probes[i - begin], bzd_shard_table(shard_of(many, i), many->keyspace),
+                        many->hashes[i]);
     return end;
 }
 
@@ -132,12 +135,12 @@ static void unlock_many(struct reading_many *many) {
 static blitzdb_status lock_many(struct reading_many *many) {
     struct bzd_store *store = &many->core->store;
     for (;;) {
-        uint64_t map = bzd_store_map(store);
-        many->keyspace = bzd_map_keyspace(map, many->db->keyspace);
+        uint64_t version = bzd_store_map_version(store);
+        many->keyspace = bzd_store_keyspace(store, many->db->keyspace);
         many->holds_each = many->db->section == NULL && try_lock_many(many);
         blitzdb_status status = many->holds_each ? BLITZDB_OK : wait_for_many(many);
         /* While a section goes on, nobody exchanges keyspaces. */
-        if (many->db->section != NULL || bzd_store_map(store) == map)
+        if (many->db->section != NULL || bzd_store_map_version(store) == version)
             return status;
         unlock_many(many);
     }
@@ -186,7 +189,7 @@ static bool is_expired_by_now(struct reading_many *many, size_t i, const uint8_t
         many->now_ms = bzd_clock_ms(many->db);
     if (!bzd_shard_has_expired(shard_of(many, i), block, many->now_ms))
         return false;
-    bzd_core_report_expired(many->core, shard_of(many, i), many->probes[i % PROBES_MAX].hash);
+    bzd_core_report_expired(many->core, shard_of(many, i), many->keyspace, many->probes[i % PROBES_MAX].hash);
     return true;
 }
 
@@ -194,10 +197,10 @@ static bool is_expired_by_now(struct reading_many *many, size_t i, const uint8_t
 static inline __attribute__((always_inline)) const uint8_t *find_one_of(struct reading_many *many, size_t i) {
     const struct bzd_probe *probe = &many->probes[i % PROBES_MAX];
     const uint8_t *block;
-    bzd_ref ref = bzd_probe_finish(probe, many->keyspace, key_of(many, i), &block);
+    bzd_ref ref = bzd_probe_finish(probe, key_of(many, i), &block);
     if (ref == 0 || (bzd_shard_may_expire(shard_of(many, i), block) && is_expired_by_now(many, i, block)))
         return NULL;
-    bzd_touch(many->core, shard_of(many, i), probe->hash, ref);
+    bzd_touch(many->core, shard_of(many, i), many->keyspace, probe->hash, ref);
     return block;
 }
 

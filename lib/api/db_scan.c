@@ -17,8 +17,7 @@ struct scanning {
     bool strings_only;
     bool has_pattern;
     int64_t now_ms;
-    size_t seen;   /**< entries of the keyspace looked at */
-    size_t passed; /**< those of others */
+    size_t seen; /**< entries of the keyspace looked at */
     blitzdb_scan_fn fn;
     void *user;
 };
@@ -28,10 +27,6 @@ static void visit(void *user, bzd_ref ref) {
     struct bzd_entry entry;
     const uint8_t *block = bzd_arena_at(scanning->shard->arena, ref);
     bzd_entry_decode(block, &entry);
-    if (entry.keyspace != scanning->keyspace) {
-        scanning->passed++;
-        return;
-    }
     scanning->seen++;
     if ((scanning->strings_only && entry.collection != 0) ||
         bzd_shard_has_expired(scanning->shard, block, scanning->now_ms))
@@ -43,12 +38,6 @@ static void visit(void *user, bzd_ref ref) {
     scanning->fn(scanning->user, &shown);
 }
 
-/** Whether a call has done its share; entries of other keyspaces are passed in some 10 ns each. */
-static bool is_enough(const struct scanning *scanning, size_t count) {
-    enum { PASSED_MAX = 4096 };
-    return scanning->seen >= count || scanning->passed >= PASSED_MAX;
-}
-
 /** Goes on in one shard for some buckets or until enough was seen. Returns the cursor in the shard, 0: done.
  */
 static uint64_t scan_shard(struct scanning *scanning, uint64_t at, size_t count) {
@@ -57,10 +46,10 @@ static uint64_t scan_shard(struct scanning *scanning, uint64_t at, size_t count)
     bool locks = scanning->db->section == NULL;
     if (locks)
         bzd_rwlock_read_acquire(&scanning->shard->lock);
-    scanning->keyspace = bzd_map_keyspace(bzd_store_map(&scanning->core->store), scanning->db->keyspace);
+    scanning->keyspace = bzd_store_keyspace(&scanning->core->store, scanning->db->keyspace);
     do
-        at = bzd_table_scan(&scanning->shard->table, at, visit, scanning);
-    while (at != 0 && !is_enough(scanning, count) && ++buckets < BUCKETS_AT_ONCE);
+        at = bzd_table_scan(bzd_shard_table(scanning->shard, scanning->keyspace), at, visit, scanning);
+    while (at != 0 && scanning->seen < count && ++buckets < BUCKETS_AT_ONCE);
     if (locks)
         bzd_rwlock_read_release(&scanning->shard->lock);
     return at;
@@ -71,14 +60,17 @@ static uint64_t scan_from(struct scanning *scanning, uint64_t cursor, size_t cou
     struct bzd_store *store = &scanning->core->store;
     uint32_t index = (uint32_t)(cursor & (store->shard_count - 1));
     uint64_t at = cursor >> bzd_store_shard_bits(store);
-    while (!is_enough(scanning, count)) {
-        scanning->shard = &store->shards[index];
-        at = scan_shard(scanning, at, count);
-        if (at == 0 && ++index == store->shard_count)
+    for (;;) {
+        uint32_t used = bzd_store_next_with_table(store, scanning->db->keyspace, index);
+        if (used == store->shard_count)
             return 0;
+        at = used == index ? at : 0;
+        if (scanning->seen >= count)
+            return at << bzd_store_shard_bits(store) | used;
+        scanning->shard = &store->shards[used];
+        at = scan_shard(scanning, at, count);
+        index = used + (at == 0);
     }
-    bool is_empty = scanning->seen == 0 && bzd_store_count(store, scanning->keyspace, NULL) == 0;
-    return is_empty ? 0 : at << bzd_store_shard_bits(store) | index;
 }
 
 /** Checks the handle and begins a scan of it. */
@@ -152,7 +144,7 @@ static blitzdb_status pack_steps(struct scanning *scanning, uint64_t *cursor, si
             return BLITZDB_OK;
         }
         *cursor = next;
-    } while (*cursor != 0 && !is_enough(scanning, count));
+    } while (*cursor != 0 && scanning->seen < count);
     return BLITZDB_OK;
 }
 

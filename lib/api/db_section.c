@@ -17,6 +17,7 @@ struct blitzdb_watch {
 struct blitzdb_section {
     struct bzd_tentative tentative;
     struct bzd_section section;
+    struct blitzdb handles[]; /**< one for each keyspace */
 };
 
 /* ---- Watches ---- */
@@ -28,8 +29,8 @@ static struct bzd_slice key_of(const blitzdb_watch *watch) {
 /** True if the key has a live entry. Its shard is locked. */
 static bool is_present(const blitzdb_watch *watch, int64_t now_ms) {
     const uint8_t *block;
-    bzd_ref ref =
-        bzd_table_look_up(&watch->shard->table, watch->watch.hash, watch->keyspace, key_of(watch), &block);
+    bzd_ref ref = bzd_table_look_up(bzd_shard_table(watch->shard, watch->keyspace), watch->watch.hash,
+                                    key_of(watch), &block);
     return ref != 0 && !bzd_shard_has_expired(watch->shard, block, now_ms);
 }
 
@@ -98,14 +99,15 @@ void blitzdb_watch_destroy(blitzdb_watch *watch) {
 
 /* ---- Beginning a section ---- */
 
-static blitzdb_status check_keys(const blitzdb_key *keys, size_t count) {
+static blitzdb_status check_keys(const struct bzd_core *core, const blitzdb_key *keys, size_t count) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; keys != NULL && i < count && status == BLITZDB_OK; i++)
-        status = bzd_check_key(&keys[i]);
+        status = bzd_check_key(core, &keys[i]);
     return status;
 }
 
-static blitzdb_status check_options(const blitzdb_section_options *given, blitzdb_section_options *out) {
+static blitzdb_status check_options(const struct bzd_core *core, const blitzdb_section_options *given,
+                                    blitzdb_section_options *out) {
     *out = (blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT;
     if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *out))
         return BLITZDB_INVALID;
@@ -113,7 +115,7 @@ static blitzdb_status check_options(const blitzdb_section_options *given, blitzd
     if (out->kind > BLITZDB_SECTION_READS || (out->key_count > 0 && out->keys == NULL) ||
         (out->watch_count > 0 && out->watches == NULL))
         return BLITZDB_INVALID;
-    return check_keys(out->keys, out->key_count);
+    return check_keys(core, out->keys, out->key_count);
 }
 
 static void acquire(struct bzd_section *section) {
@@ -132,8 +134,8 @@ static void release(struct bzd_section *section) {
         bzd_store_write_release(store, &section->shards);
 }
 
-/** Collects the shards of everything the section is about, under a keyspace map. */
-static void place(struct bzd_section *section, const blitzdb_section_options *options, uint64_t map) {
+/** Collects the shards of everything the section is about, under the present keyspace map. */
+static void place(struct bzd_section *section, const blitzdb_section_options *options) {
     struct bzd_store *store = &section->core->store;
     memset(&section->shards, 0, sizeof section->shards);
     for (uint32_t i = 0; section->whole && i < store->shard_count; i++)
@@ -141,7 +143,7 @@ static void place(struct bzd_section *section, const blitzdb_section_options *op
     for (size_t i = 0; !section->whole && i < options->key_count; i++) {
         const blitzdb_key *key = &options->keys[i];
         struct bzd_slice bytes = bzd_slice_of(key->data, key->size);
-        uint64_t hash = bzd_store_hash(store, bzd_map_keyspace(map, key->keyspace), bytes);
+        uint64_t hash = bzd_store_hash(store, bzd_store_keyspace(store, key->keyspace), bytes);
         bzd_shard_set_add(&section->shards, bzd_store_shard_index(store, hash));
     }
     for (size_t i = 0; i < options->watch_count; i++)
@@ -155,10 +157,10 @@ static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_op
     section->whole = options->whole != 0;
     section->shares_locks = section->kind == BLITZDB_SECTION_READS;
     for (;;) {
-        uint64_t map = bzd_store_map(store);
-        place(section, options, map);
+        uint64_t version = bzd_store_map_version(store);
+        place(section, options);
         acquire(section);
-        if (bzd_store_map(store) == map)
+        if (bzd_store_map_version(store) == version)
             break;
         release(section);
     }
@@ -233,16 +235,18 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
     blitzdb_section_options options;
     blitzdb_status status = bzd_enter_outside(db);
     if (status == BLITZDB_OK)
-        status = section_out == NULL ? BLITZDB_INVALID : check_options(given, &options);
+        status = section_out == NULL ? BLITZDB_INVALID : check_options(db->core, given, &options);
     if (status != BLITZDB_OK)
         return status;
     if (!is_tentative && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
-    blitzdb_section *section = bzd_alloc(env, sizeof *section);
+    blitzdb_section *section =
+        bzd_alloc(env, sizeof *section + db->core->keyspace_count * sizeof *section->handles);
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
-    memset(section, 0, offsetof(blitzdb_section, section.handles));
+    memset(section, 0, sizeof *section);
+    section->section.handles = section->handles;
     section->section.tentative = is_tentative ? &section->tentative : NULL;
     status = begin(&section->section, db, &options);
     if (status != BLITZDB_OK) {
@@ -267,7 +271,7 @@ blitzdb_status blitzdb_section_begin_tentative(blitzdb *db, const blitzdb_sectio
 /* ---- On its way ---- */
 
 blitzdb_status blitzdb_section_handle(blitzdb_section *section, unsigned keyspace, blitzdb **handle_out) {
-    if (section == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
+    if (section == NULL || keyspace >= section->section.core->keyspace_count || handle_out == NULL)
         return BLITZDB_INVALID;
     *handle_out = bzd_section_handle(&section->section, keyspace);
     return bzd_enter(*handle_out);
@@ -280,7 +284,7 @@ static blitzdb_status enter(const blitzdb_section *section) {
 blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key *keys, size_t count) {
     blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
-        status = check_keys(keys, count);
+        status = check_keys(section->section.core, keys, count);
     if (status != BLITZDB_OK || section->section.tentative == NULL)
         return status;
     note_own(section->section.core, section);
@@ -348,8 +352,10 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     release(section);
     if (section->held_guard != NULL)
         section->held_guard->release(section->held_guard);
-    if (section->kind != BLITZDB_SECTION_READS)
+    if (section->kind != BLITZDB_SECTION_READS) {
+        bzd_core_free_detached(core);
         (void)bzd_evict_make_room(core, 0);
+    }
     if (position != 0)
         status = bzd_journal_settle(core, position, says ? durability : section->durability);
     bzd_buffer_deinit(&section->records);

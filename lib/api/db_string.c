@@ -73,7 +73,7 @@ static INLINE const struct bzd_bucket *bucket_of(const struct bzd_table *table, 
  * absent. */
 BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keyspace, const uint8_t *key,
                                          size_t key_size) {
-    const struct bzd_table *table = &look->shard->table;
+    const struct bzd_table *table = bzd_shard_table(look->shard, keyspace);
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
     uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
     if (!LIKELY(match != 0)) {
@@ -87,20 +87,27 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     return is_it ? block : NULL;
 }
 
+/* Each path is compiled for keyspace 0, which `is_first`, and once more for the others. */
+BZD_WITH_AES static blitzdb_status get_in_other(blitzdb *db, const void *key, size_t key_size, void *buffer,
+                                                size_t buffer_size, size_t *value_size_out);
+BZD_WITH_AES static blitzdb_status set_in_other(blitzdb *db, const void *key, size_t key_size,
+                                                const void *value, size_t value_size);
+
 BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size_t key_size, void *buffer,
-                                              size_t buffer_size, size_t *value_size_out) {
+                                              size_t buffer_size, size_t *value_size_out, bool is_first) {
     blitzdb *volatile kept_db = db; /* for the general call: in memory, because there are too few registers */
     const void *volatile kept_key = key;
     const struct bzd_lane *lane = atomic_load_explicit(&db->lane, memory_order_relaxed);
-    struct bzd_shard *const *shards = lane->shards;
+    struct bzd_shard *const *shards = is_first ? lane->shards : lane->other_shards;
     if (!LIKELY(shards != NULL))
-        goto general;
+        return (is_first ? get_in_other : bzd_get_any)(db, key, key_size, buffer, buffer_size,
+                                                       value_size_out);
     struct look look = begin(db, lane, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_read_try(&shard->lock)))
         goto general;
     if (LIKELY(atomic_load_explicit(&kept_db->lane, memory_order_relaxed) == lane)) {
-        const uint8_t *block = find(&look, lane->keyspace, kept_key, key_size);
+        const uint8_t *block = find(&look, is_first ? 0 : lane->keyspace, kept_key, key_size);
         if (LIKELY(block != NULL) && LIKELY(block[2] <= buffer_size) &&
             LIKELY(!atomic_load_explicit(&lane->tracks_use, memory_order_relaxed))) {
             *value_size_out = block[2];
@@ -125,13 +132,13 @@ general:
 BZD_WITH_AES static blitzdb_status get_by_name(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                                size_t buffer_size, size_t *value_size_out) {
     SAY(is_name(key_size));
-    return get(db, key, key_size, buffer, buffer_size, value_size_out);
+    return get(db, key, key_size, buffer, buffer_size, value_size_out, true);
 }
 
 BZD_WITH_AES static blitzdb_status get_by_long_key(blitzdb *db, const void *key, size_t key_size,
                                                    void *buffer, size_t buffer_size, size_t *value_size_out) {
     SAY(is_long(key_size));
-    return get(db, key, key_size, buffer, buffer_size, value_size_out);
+    return get(db, key, key_size, buffer, buffer_size, value_size_out, true);
 }
 
 /** Appends the record of a SET; returns the position behind it, or 0 if that takes more than a copy. */
@@ -150,12 +157,15 @@ static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd
  * record.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
-                                                   const void *value, size_t value_size, bool has_log) {
+                                                   const void *value, size_t value_size, bool has_log,
+                                                   bool is_first) {
     blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
     const struct bzd_lane *lane = atomic_load_explicit(&db->lane, memory_order_relaxed);
-    struct bzd_shard *const *shards = lane->shards;
-    if (!LIKELY(shards != NULL) || (has_log && !LIKELY(bzd_log_is_ready(&db->core->log))))
+    struct bzd_shard *const *shards = is_first ? lane->shards : lane->other_shards;
+    if (!LIKELY(shards != NULL))
+        return (is_first ? set_in_other : bzd_set_any)(db, key, key_size, value, value_size);
+    if (has_log && !LIKELY(bzd_log_is_ready(&db->core->log)))
         goto general;
     struct look look = begin(db, lane, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
@@ -166,7 +176,7 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         LIKELY(core->logging == has_log) &&
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
         LIKELY(atomic_load_explicit(&lane->detours, memory_order_relaxed) == 0)) {
-        uint8_t *block = find(&look, lane->keyspace, kept_key, key_size);
+        uint8_t *block = find(&look, is_first ? 0 : lane->keyspace, kept_key, key_size);
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
@@ -198,9 +208,9 @@ general:
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
     if (LIKELY(is_name(key_size))) /* compiled for each kind of key */
-        return set_over(db, key, key_size, value, value_size, true);
+        return set_over(db, key, key_size, value, value_size, true, true);
     SAY(is_long(key_size));
-    return set_over(db, key, key_size, value, value_size, true);
+    return set_over(db, key, key_size, value, value_size, true, true);
 }
 
 BZD_WITH_AES static blitzdb_status set_by_name(blitzdb *db, const void *key, size_t key_size,
@@ -208,7 +218,7 @@ BZD_WITH_AES static blitzdb_status set_by_name(blitzdb *db, const void *key, siz
     SAY(is_name(key_size));
     if (!LIKELY(!db->core->has_log))
         return set_logged(db, key, key_size, value, value_size);
-    return set_over(db, key, key_size, value, value_size, false);
+    return set_over(db, key, key_size, value, value_size, false, true);
 }
 
 BZD_WITH_AES static blitzdb_status set_by_long_key(blitzdb *db, const void *key, size_t key_size,
@@ -216,7 +226,25 @@ BZD_WITH_AES static blitzdb_status set_by_long_key(blitzdb *db, const void *key,
     SAY(is_long(key_size));
     if (!LIKELY(!db->core->has_log))
         return set_logged(db, key, key_size, value, value_size);
-    return set_over(db, key, key_size, value, value_size, false);
+    return set_over(db, key, key_size, value, value_size, false, true);
+}
+
+BZD_WITH_AES static __attribute__((noinline)) blitzdb_status get_in_other(blitzdb *db, const void *key,
+                                                                          size_t key_size, void *buffer,
+                                                                          size_t buffer_size,
+                                                                          size_t *value_size_out) {
+    if (LIKELY(is_name(key_size)))
+        return get(db, key, key_size, buffer, buffer_size, value_size_out, false);
+    SAY(is_long(key_size));
+    return get(db, key, key_size, buffer, buffer_size, value_size_out, false);
+}
+
+BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
+set_in_other(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
+    if (LIKELY(is_name(key_size)))
+        return set_over(db, key, key_size, value, value_size, db->core->has_log, false);
+    SAY(is_long(key_size));
+    return set_over(db, key, key_size, value, value_size, db->core->has_log, false);
 }
 
 #else

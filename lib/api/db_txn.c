@@ -8,15 +8,16 @@ struct blitzdb_txn {
     struct bzd_txn txn;
     struct bzd_distinct distinct;
     struct bzd_scope scope;
-    const char *refusal;                       /**< for blitzdb_handle_error() */
-    blitzdb_status failure;                    /**< of a call that has staged only a part of its change */
-    struct blitzdb handles[BLITZDB_KEYSPACES]; /**< filled in when they are asked for */
+    const char *refusal;      /**< for blitzdb_handle_error() */
+    blitzdb_status failure;   /**< of a call that has staged only a part of its change */
+    struct blitzdb handles[]; /**< by keyspace; filled in when they are asked for */
 };
 
 /** Checks the keys, finds the distinct ones and copies their bytes. */
-static blitzdb_status add_keys(blitzdb_txn *txn, const blitzdb_key *keys, size_t count) {
+static blitzdb_status add_keys(blitzdb_txn *txn, const struct bzd_core *core, const blitzdb_key *keys,
+                               size_t count) {
     for (size_t i = 0; i < count; i++) {
-        blitzdb_status status = bzd_check_key(&keys[i]);
+        blitzdb_status status = bzd_check_key(core, &keys[i]);
         if (status != BLITZDB_OK)
             return status;
         bzd_distinct_add(&txn->distinct, keys[i].keyspace, bzd_slice_of(keys[i].data, keys[i].size));
@@ -31,12 +32,13 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
     if (keys == NULL || count == 0 || txn_out == NULL)
         return BLITZDB_INVALID;
     struct bzd_core *core = db->core;
-    blitzdb_txn *txn = bzd_alloc_zeroed(&core->env, sizeof *txn);
+    blitzdb_txn *txn = bzd_alloc(&core->env, sizeof *txn + core->keyspace_count * sizeof *txn->handles);
     if (txn == NULL)
         return BLITZDB_NO_MEMORY;
+    memset(txn, 0, sizeof *txn);
     status = bzd_distinct_init(&txn->distinct, &core->store, count);
     if (status == BLITZDB_OK)
-        status = add_keys(txn, keys, count);
+        status = add_keys(txn, core, keys, count);
     bool may_grow = status == BLITZDB_OK && bzd_admit_may_grow(db); /* by how much: at commit */
     if (status == BLITZDB_OK)
         status = bzd_txn_begin(&txn->txn, db, txn->distinct.drafts, txn->distinct.draft_count, 0);
@@ -61,7 +63,7 @@ static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_draft **d
 }
 
 blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn, unsigned keyspace, blitzdb **handle_out) {
-    if (txn == NULL || keyspace >= BLITZDB_KEYSPACES || handle_out == NULL)
+    if (txn == NULL || keyspace >= txn->txn.core->keyspace_count || handle_out == NULL)
         return BLITZDB_INVALID;
     txn->scope = (struct bzd_scope){
         .txn = &txn->txn, .keys = &txn->distinct, .failure = &txn->failure, .refusal = &txn->refusal};

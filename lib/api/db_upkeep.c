@@ -129,16 +129,12 @@ blitzdb_status blitzdb_set_compact_limit(blitzdb *db, uint32_t type, uint32_t le
 /** Adds up what the shards and arenas know. */
 static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *stats) {
     /* This is read before the memory, which is therefore up to date when nothing is pending. */
-    stats->lazy_free_pending = store->heap.pending_trees;
-    stats->lazy_free_finished = store->heap.freed_trees;
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
-        uint64_t expiring;
-        stats->keys += bzd_store_count(store, keyspace, &expiring);
-        stats->keys_with_expiry += expiring;
-    }
+    stats->lazy_free_pending = store->heap.pending_trees + store->detached.keys;
+    stats->lazy_free_finished = store->heap.freed_trees + store->detached.freed_keys;
+    stats->keys = bzd_store_count_all(store, &stats->keys_with_expiry);
+    stats->table_bytes = bzd_store_table_bytes(store);
     for (uint32_t i = 0; i < store->shard_count; i++) {
         const struct bzd_shard *shard = &store->shards[i];
-        stats->table_bytes += atomic_load_explicit(&shard->table_bytes, memory_order_relaxed);
         stats->expired += atomic_load_explicit(&shard->expired, memory_order_relaxed);
         stats->evicted += atomic_load_explicit(&shard->evicted, memory_order_relaxed);
         stats->expired_fields += atomic_load_explicit(&shard->expired_elements, memory_order_relaxed);
@@ -214,13 +210,13 @@ blitzdb_status blitzdb_expiry_stats(blitzdb *db, uint64_t *average_ttl_ms_out, u
     if (average_ttl_ms_out == NULL || hashes_out == NULL)
         return BLITZDB_INVALID;
     const struct bzd_store *store = &db->core->store;
-    unsigned keyspace = bzd_map_keyspace(bzd_store_map(store), db->keyspace);
+    unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
     int64_t now_ms = bzd_now_ms(db->core);
     uint64_t expiring = 0, hashes = 0;
     double ttl_sum_ms = 0;
     for (uint32_t i = 0; i < store->shard_count; i++) {
-        expiring += store->shards[i].expiring[keyspace];
-        hashes += store->shards[i].with_deadlines[keyspace];
+        expiring += bzd_shard_partition(&store->shards[i], keyspace)->expiring;
+        hashes += bzd_shard_partition(&store->shards[i], keyspace)->with_deadlines;
         ttl_sum_ms += bzd_shard_ttl_sum_ms(&store->shards[i], keyspace, now_ms);
     }
     *average_ttl_ms_out = expiring > 0 && ttl_sum_ms > 0 ? (uint64_t)(ttl_sum_ms / (double)expiring) : 0;

@@ -162,9 +162,9 @@ static blitzdb_status copy_in_scope(blitzdb *db, const blitzdb_key *from, const 
 blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to, unsigned flags) {
     blitzdb_status status = flags < 2 * BLITZDB_COPY_MOVE ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
-        status = bzd_check_key(from);
+        status = bzd_check_key(db->core, from);
     if (status == BLITZDB_OK)
-        status = bzd_check_key(to);
+        status = bzd_check_key(db->core, to);
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL)

@@ -119,7 +119,7 @@ static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref o
     struct bzd_shard *shard = spot->shard;
     const struct bzd_entry entry = {.keyspace = spot->keyspace, .key = key, .value = value};
     bzd_ref ref;
-    blitzdb_status status = old_ref == 0 ? bzd_table_reserve(&shard->table, 1) : BLITZDB_OK;
+    blitzdb_status status = old_ref == 0 ? bzd_shard_reserve(shard, spot->keyspace, 1) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_shard_make_entry(shard, &entry, &ref);
     if (status != BLITZDB_OK)
@@ -131,7 +131,7 @@ static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref o
     }
     bzd_shard_put(shard, spot->hash, old_ref, ref);
     bzd_shard_count_write(shard);
-    bzd_shard_maintain(shard);
+    bzd_shard_maintain(shard, spot->keyspace);
     return BLITZDB_OK;
 }
 
@@ -148,9 +148,9 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
     const uint8_t *block;
     if (bzd_shard_guards_key(shard, spot->keyspace, key, BLITZDB_TYPE_STRING))
         return BLITZDB_NOT_FOUND;
-    bzd_ref ref = bzd_table_look_up(&shard->table, spot->hash, spot->keyspace, key, &block);
+    bzd_ref ref = bzd_table_look_up(bzd_spot_table(spot), spot->hash, key, &block);
     if (ref != 0)
-        bzd_touch(db->core, shard, spot->hash, ref);
+        bzd_touch(db->core, shard, spot->keyspace, spot->hash, ref);
     bool fits = ref != 0 && bzd_entry_can_take(block, value.size) &&
                 (value.size <= BZD_INLINE_STRING_MAX ||
                  bzd_string_blob_is_private(shard->home.heap, bzd_entry_blob(block), 1));
@@ -273,7 +273,7 @@ static inline blitzdb_status del_at(blitzdb *db, const struct bzd_spot *spot, bz
         return status;
     bzd_shard_remove(shard, spot->hash, ref);
     bzd_shard_count_write(shard);
-    bzd_shard_maintain(shard);
+    bzd_shard_maintain(shard, spot->keyspace);
     return BLITZDB_OK;
 }
 
@@ -295,7 +295,7 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
     uint64_t position = 0;
     const uint8_t *block;
     bzd_spot_lock_outside(db, name, bzd_rwlock_write_acquire, bzd_rwlock_write_release, &spot);
-    bzd_ref ref = bzd_table_look_up(&spot.shard->table, spot.hash, spot.keyspace, name, &block);
+    bzd_ref ref = bzd_table_look_up(bzd_spot_table(&spot), spot.hash, name, &block);
     bool may_have_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block);
     if (ref == 0)
         status = BLITZDB_NOT_FOUND;

@@ -11,5 +11,6 @@ target_sources(
             number.c
             sphere.c
             glob.c
+            slot.c
             error.c
             logger.c)

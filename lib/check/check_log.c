@@ -49,7 +49,7 @@ static bool records_are_sound(const struct bzd_wal_group *group) {
         struct bzd_record record;
         if (!bzd_record_decode(&cursor, &record))
             return false;
-        if (record.type == BZD_RECORD_MAP && !bzd_map_is_valid(record.number))
+        if (bzd_record_is_map(record.type) && !bzd_map_record_is_valid(&record))
             return false;
         bool opens_batch = record.type == BZD_RECORD_BATCH;
         if (opens_batch && batch_left > 0)

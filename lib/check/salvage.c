@@ -15,10 +15,10 @@ enum { SHARDS = 16 }; /* one thread uses the stores */
 
 blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check) {
     salvage->check = check;
-    blitzdb_status status = bzd_store_init(&salvage->store, check->env, SHARDS);
+    blitzdb_status status = bzd_store_init(&salvage->store, check->env, SHARDS, false);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_store_init(&salvage->intact, check->env, SHARDS);
+    status = bzd_store_init(&salvage->intact, check->env, SHARDS, false);
     if (status != BLITZDB_OK)
         bzd_store_deinit(&salvage->store);
     return status;
@@ -29,7 +29,7 @@ void bzd_salvage_deinit(struct bzd_salvage *salvage) {
     bzd_store_deinit(&salvage->store);
 }
 
-static const struct bzd_record flush = {.type = BZD_RECORD_FLUSH, .number = (1u << BLITZDB_KEYSPACES) - 1};
+static const struct bzd_record flush = {.type = BZD_RECORD_FLUSH, .number = BZD_FLUSH_ALL};
 
 void bzd_salvage_restart(struct bzd_salvage *salvage, const struct bzd_check *check) {
     (void)bzd_store_apply(&salvage->store, &flush); /* a flush cannot fail */
@@ -40,8 +40,7 @@ void bzd_salvage_restart(struct bzd_salvage *salvage, const struct bzd_check *ch
 
 static bool is_intact(const struct bzd_store *intact, const struct bzd_record *record) {
     uint64_t hash = bzd_store_hash(intact, record->keyspace, record->key);
-    const struct bzd_shard *shard = &intact->shards[bzd_store_shard_index(intact, hash)];
-    return bzd_table_find(&shard->table, hash, record->keyspace, record->key) != 0;
+    return bzd_table_find(bzd_store_table(intact, record->keyspace, hash), hash, record->key) != 0;
 }
 
 static blitzdb_status note_intact(struct bzd_salvage *salvage, const struct bzd_record *record) {
@@ -86,8 +85,9 @@ blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, 
 static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, const uint8_t *database_id,
                                      blitzdb_error *error) {
     const blitzdb_env *env = store->env;
-    struct bzd_snapshot_info info = {
-        .serial = FIRST_SERIAL, .keyspace_map = bzd_store_map(store), .created_ms = env->now_ms(env->user)};
+    struct bzd_snapshot_info info = {.serial = FIRST_SERIAL,
+                                     .keyspace_map = bzd_keyspaces_header_map(&store->keyspaces),
+                                     .created_ms = env->now_ms(env->user)};
     memcpy(info.database_id, database_id, sizeof info.database_id);
     struct bzd_snapshot_writer writer;
     memset(&writer, 0, sizeof writer);

@@ -5,8 +5,8 @@
 static blitzdb_status check(const struct bzd_call *call, const blitzdb *db) {
     blitzdb_status status = bzd_enter_any(db);
     if (status == BLITZDB_OK)
-        status = call->count > 0 ? bzd_check_keys(call->count, call->sources, &call->target)
-                                 : bzd_check_key(&call->target);
+        status = call->count > 0 ? bzd_check_keys(db->core, call->count, call->sources, &call->target)
+                                 : bzd_check_key(db->core, &call->target);
     if (status == BLITZDB_OK && call->element_count > 0 && call->elements == NULL)
         return BLITZDB_INVALID;
     for (size_t i = 0; i < call->element_count && status == BLITZDB_OK; i++)

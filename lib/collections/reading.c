@@ -35,7 +35,7 @@ static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, stru
     else
         bzd_value_init(&reading->value, spot.shard->home, NULL);
     if (ref != 0 && is_use)
-        bzd_touch(db->core, spot.shard, spot.hash, ref);
+        bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, ref);
     reading->now_ms =
         spot.shard->has_deadlines && bzd_value_has_deadlines(&reading->value) ? bzd_clock_ms(db) : 0;
     return BLITZDB_OK;

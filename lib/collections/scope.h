@@ -60,11 +60,11 @@ static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
 }
 
 /** Checks the keys of a call that reads some, and may write one. */
-static inline blitzdb_status bzd_check_keys(size_t count, const blitzdb_key sources[],
-                                            const blitzdb_key *target) {
+static inline blitzdb_status bzd_check_keys(const struct bzd_core *core, size_t count,
+                                            const blitzdb_key sources[], const blitzdb_key *target) {
     blitzdb_status status = count > 0 && sources != NULL ? BLITZDB_OK : BLITZDB_INVALID;
     for (size_t i = 0; i < count + (target != NULL) && status == BLITZDB_OK; i++)
-        status = bzd_check_key(i < count ? &sources[i] : target);
+        status = bzd_check_key(core, i < count ? &sources[i] : target);
     return status;
 }
 

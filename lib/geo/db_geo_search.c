@@ -224,7 +224,7 @@ blitzdb_status blitzdb_geo_store(blitzdb *db, const blitzdb_key *source, const b
     struct geo_search search;
     blitzdb_status status = target != NULL ? begin_search(&search, db, query) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
-        status = bzd_check_keys(1, source, target);
+        status = bzd_check_keys(db->core, 1, source, target);
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL && db->scope->batch != NULL)

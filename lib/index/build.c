@@ -38,13 +38,14 @@ static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error)
     const struct bzd_core *core = index->all->core;
     struct piece piece = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error,
                           BLITZDB_OK};
+    const struct bzd_table *table = bzd_shard_table(piece.shard, index->declaration->keyspace);
     const uint64_t enough = index->changes + PAIRS_PER_PIECE;
     uint64_t cursor = index->cursor;
     index->has_failed = false;
     for (unsigned i = 0; i < BUCKETS_PER_PIECE; i++)
-        cursor = bzd_table_scan(&piece.shard->table, cursor, load_entry, &piece);
+        cursor = bzd_table_scan(table, cursor, load_entry, &piece);
     for (unsigned i = 0; i < BUCKETS_PER_PIECE && index->changes < enough; i++) {
-        cursor = bzd_table_scan(&piece.shard->table, index->cursor, add_entry, &piece);
+        cursor = bzd_table_scan(table, index->cursor, add_entry, &piece);
         bzd_index_catch_up(index->all);
         if (piece.status != BLITZDB_OK || index->has_failed)
             return piece.status != BLITZDB_OK ? piece.status : BLITZDB_NO_MEMORY;

@@ -191,8 +191,9 @@ static bool take_rest(struct bzd_declaration *made, const struct bzd_record *rec
     struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(value + offset, record->value.size - offset));
     made->record = (struct bzd_record){
         .type = BZD_RECORD_ATTACH, .key = {name, record->key.size}, .value = {value, record->value.size}};
-    made->keyspace = (unsigned)(name[STEM_SIZE] - 'a');
-    index->name = name + STEM_SIZE + 1;
+    struct bzd_cursor in_name = bzd_cursor_over(bzd_slice_of(name + STEM_SIZE, record->key.size - STEM_SIZE));
+    made->keyspace = take_number(&in_name) - 'a';
+    index->name = name + record->key.size - bzd_cursor_left(&in_name);
     index->fields = made->fields;
     index->prefixes = prefixes;
     index->note = take_bytes(&cursor);
@@ -200,8 +201,8 @@ static bool take_rest(struct bzd_declaration *made, const struct bzd_record *rec
         prefixes[i] = take_bytes(&cursor);
     for (size_t i = 0; i < index->field_count; i++)
         take_field(&cursor, &made->fields[i]);
-    return !cursor.failed && bzd_cursor_left(&cursor) == 0 && made->keyspace < BLITZDB_KEYSPACES &&
-           strlen(name) == record->key.size;
+    return !cursor.failed && !in_name.failed && bzd_cursor_left(&cursor) == 0 &&
+           made->keyspace < BLITZDB_KEYSPACES_MAX && strlen(name) == record->key.size;
 }
 
 __attribute__((cold)) blitzdb_status bzd_declaration_decode(const blitzdb_env *env,

@@ -108,15 +108,13 @@ static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint
     return writes;
 }
 
-static __attribute__((cold)) bool flush(struct bzd_guard *guard, uint64_t keyspaces) {
+static __attribute__((cold)) void flush(struct bzd_guard *guard, unsigned keyspace) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     bzd_follower_acquire_for(&all->lock, all->core->store.shards);
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
-        if ((keyspaces >> index->declaration->keyspace & 1) != 0)
+        if (keyspace == BZD_ALL_KEYSPACES || keyspace == index->declaration->keyspace)
             bzd_index_clear(index, true);
-    bool is_read = guard->readers > 0;
     bzd_index_unlock(all);
-    return is_read;
 }
 
 static bool wants_building(const struct bzd_index *index) {
@@ -177,7 +175,8 @@ static bool is_garbage(const struct bzd_index *index) {
 
 __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
     struct bzd_core *core = all->core;
-    uint32_t guarded = 0, with_structs = 0;
+    bool *is_guarded = memset(core->store.followers.is_guarded, 0, sizeof core->store.followers.is_guarded);
+    bool has_structs[BLITZDB_KEYSPACES_MAX] = {false};
     bzd_index_lock(all);
     for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
         if (is_garbage(index)) {
@@ -185,16 +184,15 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
             bzd_free(&core->env, index->declaration);
             bzd_free(&core->env, index);
         } else {
-            guarded |= 1u << index->declaration->keyspace;
-            with_structs |= (unsigned)(index->declaration->index.type == BLITZDB_TYPE_STRING)
-                            << index->declaration->keyspace;
+            is_guarded[index->declaration->keyspace] = true;
+            has_structs[index->declaration->keyspace] |=
+                index->declaration->index.type == BLITZDB_TYPE_STRING;
             link = &index->next;
         }
     bzd_index_unlock(all);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++)
-        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, (with_structs >> i & 1) != 0);
+    for (unsigned i = 0; i < BZD_LANES; i++)
+        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, has_structs[i]);
     core->store.followers.guard = all->first != NULL ? &all->guard : NULL;
-    core->store.followers.guarded = guarded;
     bzd_followers_announce(&core->store);
 }
 
@@ -230,6 +228,7 @@ void bzd_guard_init(struct bzd_indexes *all) {
                                     .rewrite = rewrite,
                                     .retire = bzd_view_retire,
                                     .flush = flush,
+                                    .retire_tables = bzd_view_retire_tables,
                                     .admit = admit,
                                     .release = release,
                                     .work = work,

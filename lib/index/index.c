@@ -16,7 +16,7 @@ void bzd_index_lock_for(struct bzd_indexes *all, const blitzdb *db) {
 }
 
 struct bzd_index *bzd_index_find(struct bzd_index *index, const blitzdb *db, const char *name) {
-    unsigned keyspace = bzd_map_keyspace(bzd_store_map(&db->core->store), db->keyspace);
+    unsigned keyspace = bzd_store_keyspace(&db->core->store, db->keyspace);
     while (index != NULL && (index->state != BZD_INDEX_DECLARED || index->declaration->keyspace != keyspace ||
                              (name != NULL && strcmp(index->declaration->index.name, name) != 0)))
         index = index->next;

@@ -3,6 +3,7 @@
 #include "index/view.h"
 
 #include "index/build.h"
+#include "store/flush.h"
 #include "write/section.h"
 
 static void freeze(struct bzd_view *view, struct bzd_index *index, const blitzdb *db) {
@@ -21,6 +22,7 @@ static void freeze(struct bzd_view *view, struct bzd_index *index, const blitzdb
     view->keys[1] = index->trees[rest];
     view->index = index;
     view->retired = view->last_retired = NULL;
+    view->tables.first = NULL;
     view->left_bytes = 0;
     view->newer = NULL;
     view->older = all->newest_view;
@@ -80,6 +82,7 @@ void bzd_view_close(struct bzd_view *view) {
     if (view->older != NULL) {
         view->older->newer = view->newer;
         view->older->left_bytes += view->left_bytes;
+        bzd_flush_splice(&view->older->tables, &view->tables);
     }
     if (view->older != NULL && view->retired != NULL)
         hand_over(view->older, view->retired, view->last_retired);
@@ -90,9 +93,13 @@ void bzd_view_close(struct bzd_view *view) {
     }
     if (view->older == NULL && view->left_bytes != 0)
         all->lock.store->retired_bytes -= view->left_bytes;
-    all->guard.readers--; /* only now may a flush reset the arenas */
+    all->guard.readers--;
     index->users--;
     bzd_index_unlock(all);
+    if (view->tables.first == NULL)
+        return;
+    bzd_flush_enqueue(all->lock.store, &view->tables);
+    bzd_core_free_detached(all->core);
 }
 
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
@@ -187,5 +194,17 @@ __attribute__((cold)) void bzd_view_retire(struct bzd_guard *guard, struct bzd_s
         hand_over(all->newest_view, retired, retired);
     else
         free_retired(store, retired);
+    bzd_index_unlock(all);
+}
+
+__attribute__((cold)) void bzd_view_retire_tables(struct bzd_guard *guard, struct bzd_detached_list *tables,
+                                                  uint64_t entry_bytes) {
+    struct bzd_indexes *all = (struct bzd_indexes *)guard;
+    bzd_index_lock(all);
+    if (all->newest_view != NULL) {
+        bzd_flush_splice(&all->newest_view->tables, tables);
+        all->newest_view->left_bytes += entry_bytes;
+        all->lock.store->retired_bytes += entry_bytes;
+    }
     bzd_index_unlock(all);
 }

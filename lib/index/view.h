@@ -26,7 +26,8 @@ struct bzd_view {
     struct bzd_index *index;
     struct bzd_view *older, *newer;
     struct bzd_retired *retired, *last_retired; /**< entries that it or older ones may read */
-    uint64_t left_bytes; /**< of their blocks, which their successors have given up since */
+    struct bzd_detached_list tables; /**< of flushed keyspaces, whose entries it or older ones may read */
+    uint64_t left_bytes; /**< of those tables, and of blocks that the successors of entries have given up */
 };
 
 /** Opens one through a handle that was entered; allocates nothing if the index is built. BUSY: it is not, and
@@ -52,5 +53,7 @@ bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_
 
 /** The `retire` of the indexes' guard. */
 void bzd_view_retire(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
+/** The `retire_tables` of the indexes' guard. */
+void bzd_view_retire_tables(struct bzd_guard *guard, struct bzd_detached_list *tables, uint64_t entry_bytes);
 
 #endif

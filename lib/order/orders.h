@@ -4,7 +4,7 @@
  *
  * A tree never has a key that the tables lack. It may lack keys, when it is new or was refused memory: then
  * it is *unsorted*, and nobody reads it until the tables were gone through, in short steps that any thread
- * may take. Sets of keyspaces have a bit for each.
+ * may take.
  */
 #ifndef BZD_ORDERS_H
 #define BZD_ORDERS_H
@@ -15,13 +15,17 @@
 struct bzd_orders {
     struct bzd_follower follower;
     /* changed under `lock`, read without */
-    _Atomic uint32_t wanted;     /**< selected keyspaces; changes under all shards' write locks too */
-    _Atomic uint32_t kept;       /**< stored ones that have a tree */
-    _Atomic uint32_t unsorted;   /**< of these */
-    _Atomic uint32_t next_shard; /**< where sorting goes on ... */
+    _Atomic bool
+        is_wanted[BLITZDB_KEYSPACES_MAX]; /**< by selected keyspace; changes under all write locks too */
+    _Atomic uint32_t wanted_count;
+    _Atomic uint32_t unsorted_count;
+    _Atomic uint64_t map_version; /**< for which the stored keyspaces with a tree were chosen */
+    _Atomic uint32_t next_shard;  /**< where sorting goes on ... */
     /* guarded by `lock` */
-    uint64_t next_bucket; /**< ... as a cursor of its table */
-    struct bzd_key_tree trees[BLITZDB_KEYSPACES];
+    unsigned sorted_keyspace; /**< ... in this stored keyspace ... */
+    uint64_t next_bucket;     /**< ... as a cursor of its table */
+    bool is_unsorted[BLITZDB_KEYSPACES_MAX];
+    struct bzd_key_tree trees[BLITZDB_KEYSPACES_MAX];
     struct bzd_follower_lock lock;
 };
 
@@ -30,6 +34,11 @@ blitzdb_status bzd_orders_init(struct bzd_orders *orders, struct bzd_store *stor
 /** The nodes go with the store. */
 static inline void bzd_orders_deinit(struct bzd_orders *orders) {
     bzd_rwlock_deinit(&orders->lock.lock);
+}
+
+/** Returns true if a stored keyspace has a tree. That changes under the lock of the trees. */
+static inline bool bzd_orders_has_tree(const struct bzd_orders *orders, unsigned keyspace) {
+    return orders->lock.store->followers.is_ordered[keyspace];
 }
 
 /** Says whether a selected keyspace is to be ordered. No lock is held. */

@@ -203,7 +203,7 @@ struct bzd_grouping *bzd_grouping_create(struct bzd_asking *asking, const struct
         return NULL;
     grouping->asking = asking;
     grouping->columns = columns;
-    grouping->secret = bzd_hash(asking->view.heap->hash_key, BLITZDB_KEYSPACES, bzd_slice_of("", 0));
+    grouping->secret = bzd_hash(asking->view.heap->hash_key, BLITZDB_KEYSPACES_MAX, bzd_slice_of("", 0));
     grouping->traits = bzd_asking_alloc(asking, count, sizeof *grouping->traits);
     if (grouping->traits == NULL || (count == 0 && add_group(grouping, NULL, 0) == NULL))
         return NULL;

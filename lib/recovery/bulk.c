@@ -53,28 +53,38 @@ void bzd_bulk_sort(struct bzd_bulk *bulk) {
 }
 
 /** Starts loading what the look-ups of some records will read: first all buckets, then all entries. */
-static void load_ahead(const struct bzd_bulk *bulk, const struct bzd_table *table, const uint16_t *sorted,
+static void load_ahead(const struct bzd_bulk *bulk, const struct bzd_shard *shard, const uint16_t *sorted,
                        uint32_t count) {
     struct bzd_probe probes[TOGETHER];
-    for (uint32_t i = 0; i < count; i++)
-        bzd_probe_begin(&probes[i], table, bulk->items[sorted[i]].hash);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct bzd_bulk_item *item = &bulk->items[sorted[i]];
+        bzd_probe_begin(&probes[i], bzd_shard_table(shard, item->record.keyspace), item->hash);
+    }
     bzd_probe_entries(probes, count);
 }
 
-/** Lets the table of a shard follow what was done to it. */
-static void settle(struct bzd_shard *shard, bool may_shrink) {
-    while ((may_shrink || bzd_table_is_full(&shard->table)) && bzd_shard_maintain(shard))
+/** Lets the table of a keyspace follow what was done to it. */
+static void settle(struct bzd_shard *shard, unsigned keyspace, bool may_shrink) {
+    while ((may_shrink || bzd_table_is_full(bzd_shard_table(shard, keyspace))) &&
+           bzd_shard_maintain(shard, keyspace))
         continue;
 }
 
-/** Applies some records of one shard, which is locked. */
+/** Applies some records of one shard, which is locked. Each run of records in one keyspace has one
+ * reservation. */
 static blitzdb_status apply_some(const struct bzd_bulk *bulk, struct bzd_shard *shard, const uint16_t *sorted,
-                                 uint32_t count) {
-    blitzdb_status status = bzd_table_reserve(&shard->table, count);
-    load_ahead(bulk, &shard->table, sorted, count);
-    for (uint32_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        const struct bzd_bulk_item *item = &bulk->items[sorted[i]];
-        status = bzd_store_apply_to_shard(shard, item->hash, &item->record);
+                                 uint32_t count, bool may_shrink) {
+    blitzdb_status status = BLITZDB_OK;
+    load_ahead(bulk, shard, sorted, count);
+    for (uint32_t i = 0, end = 0; i < count && status == BLITZDB_OK;) {
+        const unsigned keyspace = bulk->items[sorted[i]].record.keyspace;
+        while (end < count && bulk->items[sorted[end]].record.keyspace == keyspace)
+            end++;
+        status = bzd_shard_reserve(shard, keyspace, end - i);
+        for (; i < end && status == BLITZDB_OK; i++)
+            status =
+                bzd_store_apply_to_shard(shard, bulk->items[sorted[i]].hash, &bulk->items[sorted[i]].record);
+        settle(shard, keyspace, may_shrink);
     }
     return status;
 }
@@ -89,8 +99,7 @@ static blitzdb_status apply_to_shard(const struct bzd_bulk *bulk, uint32_t index
     bzd_rwlock_write_acquire(&shard->lock);
     while (begin < end && status == BLITZDB_OK) {
         uint32_t count = end - begin < TOGETHER ? end - begin : TOGETHER;
-        status = apply_some(bulk, shard, bulk->sorted + begin, count);
-        settle(shard, may_shrink);
+        status = apply_some(bulk, shard, bulk->sorted + begin, count, may_shrink);
         begin += count;
     }
     bzd_rwlock_write_release(&shard->lock);

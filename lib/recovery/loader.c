@@ -228,8 +228,9 @@ static void settle(struct bzd_store *store) {
     for (uint32_t i = 0; i < store->shard_count; i++) {
         struct bzd_shard *shard = &store->shards[i];
         bzd_rwlock_write_acquire(&shard->lock);
-        while (bzd_shard_maintain(shard))
-            continue;
+        for (const struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
+            while (bzd_shard_maintain(shard, at->keyspace))
+                continue;
         bzd_rwlock_write_release(&shard->lock);
     }
 }

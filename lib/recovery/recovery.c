@@ -125,9 +125,12 @@ static blitzdb_status read_snapshot(const struct bzd_recovery_request *request, 
         return bzd_error_set(request->error, BLITZDB_CORRUPT, 0,
                              "snapshot %016llx in %s does not belong to the MANIFEST beside it",
                              (unsigned long long)manifest->snapshot_serial, request->dir);
-    atomic_store(&store->keyspace_map, info.keyspace_map);
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
-        result->entries += bzd_store_count(store, keyspace, NULL);
+    /* A map that does not fit into the header is a record of the snapshot, and the header has the identity.
+     */
+    if (info.keyspace_map != BZD_MAP_IDENTITY)
+        bzd_keyspaces_apply_map(&store->keyspaces,
+                                &(struct bzd_record){.type = BZD_RECORD_MAP, .number = info.keyspace_map});
+    result->entries += bzd_store_count_all(store, NULL);
     *durable_out = info.end_position;
     return BLITZDB_OK;
 }

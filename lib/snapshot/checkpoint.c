@@ -85,7 +85,7 @@ static void note_opening(struct attempt *attempt) {
     attempt->checkpoint->window = BZD_WINDOW_OPEN;
     attempt->checkpoint->windows++;
     bzd_copy_sources_begin(&attempt->checkpoint->copy_sources, attempt->checkpoint->store);
-    attempt->info.keyspace_map = bzd_store_map(attempt->checkpoint->store);
+    attempt->info.keyspace_map = bzd_keyspaces_header_map(&attempt->checkpoint->store->keyspaces);
 }
 
 /** Notes where the log stands and what the keyspaces mean there, between two writes. */
@@ -414,12 +414,8 @@ static blitzdb_status run(struct attempt *attempt, blitzdb_error *error) {
 static void begin_progress(struct bzd_checkpoint *checkpoint, uint64_t began_ns) {
     struct bzd_checkpoint_progress *progress = &checkpoint->progress;
     const struct bzd_store *store = checkpoint->store;
-    uint64_t entries = 0;
+    uint64_t entries = bzd_store_count_all(store, NULL);
     uint64_t bytes = BZD_SNAPSHOT_HEADER_SIZE + bzd_store_data_bytes(store);
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
-        uint64_t expiring;
-        entries += bzd_store_count(store, keyspace, &expiring);
-    }
     atomic_store(&progress->entries, 0);
     atomic_store(&progress->entries_total, entries);
     atomic_store(&progress->bytes, 0);

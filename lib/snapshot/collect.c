@@ -23,6 +23,7 @@ struct walk {
     void *user;
     blitzdb_error *error;
     struct bzd_shard *shard;
+    const struct bzd_partition *partition;
     struct bzd_buffer edits;
     struct frozen *waiting;
     uint64_t frozen_count;
@@ -78,7 +79,7 @@ static uint64_t add_buckets(struct walk *walk, uint64_t cursor) {
     unsigned buckets = 0;
     bzd_rwlock_read_acquire(&walk->shard->lock);
     do
-        cursor = bzd_table_scan(&walk->shard->table, cursor, visit, walk);
+        cursor = bzd_table_scan(&walk->partition->table, cursor, visit, walk);
     while (cursor != 0 && ++buckets < BUCKETS_AT_ONCE && block->size < enough &&
            block->size < BZD_SNAPSHOT_BLOCK_SIZE);
     bzd_rwlock_read_release(&walk->shard->lock);
@@ -123,12 +124,27 @@ static void add_copy_sources(struct walk *walk) {
     }
 }
 
+/** Adds what belongs to no key: the attachments, and a keyspace map that does not fit into the header. */
 static void add_attachments(struct walk *walk, struct bzd_store *store) {
+    uint8_t room[BZD_MAP_BYTES_MAX];
     bzd_rwlock_read_acquire(&store->shards->lock);
+    const struct bzd_record map = bzd_keyspaces_map_record(&store->keyspaces, 0, 0, room);
+    if (map.type == BZD_RECORD_WIDE_MAP)
+        walk->status = bzd_snapshot_writer_add(walk->writer, &map);
     for (const struct bzd_attachment *at = store->attachments; at != NULL && walk->status == BLITZDB_OK;
          at = at->next)
         walk->status = bzd_snapshot_writer_add(walk->writer, &at->record);
     bzd_rwlock_read_release(&store->shards->lock);
+}
+
+static void add_partition(struct walk *walk) {
+    uint64_t cursor = 0;
+    do {
+        cursor = add_buckets(walk, cursor);
+        while (walk->waiting != NULL)
+            add_frozen(walk);
+        end_piece(walk);
+    } while (cursor != 0 && walk->status == BLITZDB_OK);
 }
 
 blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
@@ -137,14 +153,12 @@ blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store 
     struct walk walk = {.writer = writer, .sources = sources, .pause = pause, .user = user, .error = error};
     bzd_buffer_init(&walk.edits, store->env);
     add_attachments(&walk, store);
-    uint64_t cursor = 0;
-    for (uint32_t i = 0; i < store->shard_count && walk.status == BLITZDB_OK; i += cursor == 0) {
+    for (uint32_t i = 0; i < store->shard_count; i++) {
         walk.shard = &store->shards[i];
-        cursor = add_buckets(&walk, cursor);
-        while (walk.waiting != NULL)
-            add_frozen(&walk);
-        end_piece(&walk);
-        if (cursor == 0 && sources != NULL)
+        for (walk.partition = &walk.shard->first; walk.partition != NULL && walk.status == BLITZDB_OK;
+             walk.partition = bzd_partition_next(walk.partition))
+            add_partition(&walk);
+        if (sources != NULL && walk.status == BLITZDB_OK)
             add_copy_sources(&walk);
     }
     bzd_buffer_deinit(&walk.edits);

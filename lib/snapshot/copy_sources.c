@@ -34,7 +34,8 @@ bool bzd_copy_sources_cover(const struct bzd_copy_sources *sources, const struct
     const uint64_t hash = bzd_store_hash(sources->store, parts.keyspace, parts.key);
     for (const struct bzd_watch *name = bzd_watchers_chain(own->names, hash); name != NULL; name = name->next)
         if (name->hash == hash &&
-            bzd_entry_has_key(((const struct bzd_copy_source *)name)->entry, parts.keyspace, parts.key))
+            bzd_entry_has_key(((const struct bzd_copy_source *)name)->entry, parts.key) &&
+            bzd_entry_keyspace(((const struct bzd_copy_source *)name)->entry) == parts.keyspace)
             return true;
     return false;
 }

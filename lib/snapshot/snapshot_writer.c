@@ -91,7 +91,8 @@ blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const
     bzd_put_u32(header + 4, (uint32_t)(block->size - writer->last_block - BZD_SNAPSHOT_BLOCK_HEADER_SIZE));
     bzd_put_u32(header + 8, ++writer->block_records);
     writer->info.record_count++;
-    writer->entries += record->type != BZD_RECORD_PART && record->type != BZD_RECORD_ATTACH;
+    writer->entries += record->type != BZD_RECORD_PART && record->type != BZD_RECORD_ATTACH &&
+                       record->type != BZD_RECORD_WIDE_MAP;
     return BLITZDB_OK;
 }
 

@@ -2,9 +2,14 @@
 target_sources(
     blitzdb_internal
     PRIVATE watch.c
-            deadlines.c shard.c shard_deadlines.c
+            deadlines.c
+            partition.c
+            keyspaces.c
+            shard.c
+            shard_deadlines.c
             attachment.c
             store.c
+            flush.c
             follower.c
             kept.c
             patched.c

@@ -1,6 +1,7 @@
 #include "store/apply.h"
 
 #include "base/alloc.h"
+#include "store/flush.h"
 #include "store/patched.h"
 
 /** A key in its shard, which is locked and has room for it. */
@@ -74,7 +75,8 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
 }
 
 static struct target target_of(struct bzd_shard *shard, uint64_t hash, const struct bzd_record *record) {
-    return (struct target){shard, hash, bzd_table_find(&shard->table, hash, record->keyspace, record->key)};
+    return (struct target){shard, hash,
+                           bzd_table_find(bzd_shard_table(shard, record->keyspace), hash, record->key)};
 }
 
 /** Writes one range into a string, which is that of the target or an empty one. */
@@ -134,11 +136,11 @@ static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_rec
     struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
     if (locks)
         bzd_rwlock_write_acquire(&shard->lock);
-    blitzdb_status status = bzd_table_reserve(&shard->table, 1);
+    blitzdb_status status = bzd_shard_reserve(shard, record->keyspace, 1);
     if (status == BLITZDB_OK)
         status = entry != NULL ? put_entry(target_of(shard, hash, record), entry)
                                : bzd_store_apply_to_shard(shard, hash, record);
-    bzd_shard_maintain(shard);
+    bzd_shard_maintain(shard, record->keyspace);
     if (locks)
         bzd_rwlock_write_release(&shard->lock);
     return status;
@@ -200,7 +202,7 @@ static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *rec
     unsigned keyspace = (unsigned)record->number;
     uint64_t hash = bzd_store_hash(store, keyspace, record->value);
     const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_ref ref = bzd_table_find(&shard->table, hash, keyspace, record->value);
+    bzd_ref ref = bzd_table_find(bzd_shard_table(shard, keyspace), hash, record->value);
     if (ref == 0 ||
         bzd_entry_is_string(bzd_arena_at(shard->arena, ref)) != (record->type == BZD_RECORD_COPY_STRING))
         return remove_key(store, record, locks);
@@ -212,15 +214,27 @@ static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *rec
     return apply_to_key(store, record, &entry, locks);
 }
 
+static void flush_keyspaces(struct bzd_store *store, const struct bzd_record *record) {
+    if (record->type == BZD_RECORD_WIDE_FLUSH)
+        bzd_flush_detach(store, (unsigned)record->number);
+    else if (record->number == BZD_FLUSH_ALL)
+        bzd_flush_detach(store, BZD_ALL_KEYSPACES);
+    else
+        for (uint64_t rest = record->number; rest != 0; rest &= rest - 1)
+            bzd_flush_detach(store, (unsigned)__builtin_ctzll(rest));
+}
+
 static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     if (locks)
         bzd_store_write_acquire_all(store);
-    if (record->type == BZD_RECORD_FLUSH)
-        bzd_store_flush(store, record->number);
+    if (bzd_record_is_map(record->type))
+        bzd_keyspaces_apply_map(&store->keyspaces, record);
     else
-        atomic_store_explicit(&store->keyspace_map, record->number, memory_order_release);
-    if (locks)
+        flush_keyspaces(store, record);
+    if (locks) {
         bzd_store_write_release_all(store);
+        bzd_flush_free_all(store);
+    }
     return BLITZDB_OK;
 }
 
@@ -238,9 +252,11 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
     case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
         return BLITZDB_OK;
     case BZD_RECORD_FLUSH:
+    case BZD_RECORD_WIDE_FLUSH:
         return apply_to_all(store, record, locks);
     case BZD_RECORD_MAP:
-        return bzd_map_is_valid(record->number) ? apply_to_all(store, record, locks) : BLITZDB_CORRUPT;
+    case BZD_RECORD_WIDE_MAP:
+        return bzd_map_record_is_valid(record) ? apply_to_all(store, record, locks) : BLITZDB_CORRUPT;
     case BZD_RECORD_PART:
         return add_part(store, record);
     case BZD_RECORD_ADOPT:

@@ -79,17 +79,24 @@ static bool tidy_shard(struct piece *piece) {
     struct bzd_compaction *at = piece->at;
     struct bzd_shard *shard = piece->shard;
     bzd_rwlock_write_acquire(&shard->lock);
-    uint32_t end = shard->collections > 0 ? shard->table.bucket_count : 0;
-    while (at->bucket < end && piece->cost < BZD_TIDY_BYTES) {
+    if (at->partition == NULL)
+        at->partition = &shard->first;
+    while (at->partition != NULL && piece->cost < BZD_TIDY_BYTES) {
+        const struct bzd_partition *partition = at->partition;
+        if (partition->collections == 0 || at->bucket >= partition->table.bucket_count) {
+            at->partition = bzd_partition_next(partition);
+            at->bucket = at->entries_done = 0;
+            continue;
+        }
         piece->entries_seen = 0;
-        bzd_table_visit_bucket(&shard->table, at->bucket, visit, piece);
+        bzd_table_visit_bucket(&partition->table, at->bucket, visit, piece);
         if (at->entries_done >= piece->entries_seen) {
             at->bucket++;
             at->entries_done = 0;
         }
     }
     bzd_rwlock_write_release(&shard->lock);
-    return at->bucket >= end;
+    return at->partition == NULL;
 }
 
 /** That of the arenas that are too small for a drain. */
@@ -126,7 +133,7 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
 static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
     struct piece piece = {.at = at};
     at->pieces++;
-    for (; at->shard < store->shard_count; at->shard++, at->bucket = 0) {
+    for (; at->shard < store->shard_count; at->shard++) {
         piece.shard = &store->shards[at->shard];
         if (!tidy_shard(&piece))
             return;

@@ -17,6 +17,7 @@ struct bzd_compaction {
     _Atomic bool has_more; /**< the last answer of bzd_compact() */
     bool is_passing;
     uint32_t shard;
+    const struct bzd_partition *partition; /**< of that shard; NULL: the pass has not begun there */
     uint32_t bucket;
     uint32_t entries_done; /**< of that bucket */
     unsigned tree;         /**< of the next entry */

@@ -23,6 +23,13 @@ void bzd_deadlines_deinit(struct bzd_deadlines *index, const blitzdb_env *env) {
     bzd_deadlines_init(index);
 }
 
+void bzd_deadlines_move(struct bzd_deadlines *to, struct bzd_deadlines *from) {
+    *to = *from;
+    if (to->range_count == 1)
+        to->nodes = to->single;
+    bzd_deadlines_init(from);
+}
+
 static uint32_t ranges_for(uint32_t bucket_count) {
     return bucket_count < BUCKETS_MIN ? 1 : UINT32_C(1) << (31 - __builtin_clz(bucket_count));
 }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief An index of deadlines: tells which buckets of a shard's table have something that is due.
+ * @brief An index of deadlines: tells which buckets of a table have something that is due.
  *
  * The keys of a table are divided into *ranges* by the low bits of their hashes, so a range is one or two
  * buckets. The index stores one time for each range: no deadline in the range is earlier. These times are the
@@ -35,6 +35,9 @@ struct bzd_deadlines {
 void bzd_deadlines_init(struct bzd_deadlines *index);
 /** Frees the memory and leaves the index empty. */
 void bzd_deadlines_deinit(struct bzd_deadlines *index, const blitzdb_env *env);
+
+/** Moves an index to uninitialized memory, and leaves the old one empty. */
+void bzd_deadlines_move(struct bzd_deadlines *to, struct bzd_deadlines *from);
 
 /** Returns a time before which nothing is due, or ::BZD_NEVER. */
 static inline int64_t bzd_deadlines_earliest(const struct bzd_deadlines *index) {

@@ -6,6 +6,8 @@
 #ifndef BZD_HOOKS_H
 #define BZD_HOOKS_H
 
+#include <blitzdb/types.h>
+
 #include "base/bytes.h"
 #include "memory/arena.h"
 
@@ -13,15 +15,23 @@ struct bzd_patch;
 struct bzd_shard;
 struct bzd_txn;
 
+/** Stands for every stored keyspace in a flush. */
+enum { BZD_ALL_KEYSPACES = BLITZDB_KEYSPACES_MAX };
+
+/** Tables that a flush has detached (flush.h). The list is empty if `first` is NULL. */
+struct bzd_detached_list {
+    struct bzd_detached *first, *last;
+};
+
 /** Follows keys. It is not told when a value changes in place, which leaves the key's expiry as it is. */
 struct bzd_follower {
     /** A key had the bytes `before` (NULL: it is new), and has the entry `after` now (0: it is gone). */
     void (*change)(struct bzd_follower *follower, struct bzd_shard *shard, const uint8_t *before,
                    bzd_ref after);
-    /** Stored keyspaces, a bit each, are about to be emptied. Their keys may still be told as gone. */
-    void (*flush)(struct bzd_follower *follower, uint64_t keyspaces);
-    /** Stored keyspaces in which it has found that nothing can expire. A deadline of an element clears it. */
-    _Atomic uint32_t timeless;
+    /** A stored keyspace, or all of them, is about to be emptied. Its keys may still be told as gone. */
+    void (*flush)(struct bzd_follower *follower, unsigned keyspace);
+    /** By stored keyspace: it has found that nothing there can expire. A deadline of an element clears it. */
+    _Atomic bool is_timeless[BLITZDB_KEYSPACES_MAX];
 };
 
 /** What has become of an entry that was to leave its table. */
@@ -45,8 +55,10 @@ struct bzd_guard {
                     const struct bzd_patch *patch, size_t size, bool must);
     /** Takes over an entry that has left its table, and frees it when nobody reads it any more. */
     void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
-    /** As a follower's. True: entries are being read, and have to go one by one. */
-    bool (*flush)(struct bzd_guard *guard, uint64_t keyspaces);
+    /** As a follower's. */
+    void (*flush)(struct bzd_guard *guard, unsigned keyspace);
+    /** Takes over the tables of a list if their entries, which have so many bytes, are still being read. */
+    void (*retire_tables)(struct bzd_guard *guard, struct bzd_detached_list *tables, uint64_t entry_bytes);
     /** Whether a transaction may be published. May set its `held_guard`, or that of its section. */
     blitzdb_status (*admit)(struct bzd_guard *guard, struct bzd_txn *txn);
     /** Lets other writers go on that a held guard has kept waiting. No shard is locked. */
@@ -62,9 +74,10 @@ struct bzd_guard {
 struct bzd_followers {
     struct bzd_follower *order;
     struct bzd_guard *guard;
-    /* the stored keyspaces that concern them, a bit each */
-    _Atomic uint32_t ordered; /**< changes at any time, before the shards are gone through */
-    uint32_t guarded;
+    /* by stored keyspace: whether it concerns them */
+    _Atomic bool
+        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< changes at any time, before the shards are gone through */
+    bool is_guarded[BLITZDB_KEYSPACES_MAX];
 };
 
 #endif

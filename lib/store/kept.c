@@ -39,7 +39,7 @@ void bzd_kept_destroy(struct bzd_kept *kept) {
 
 static bzd_ref look_up(const struct bzd_kept *kept, const uint8_t **block_out) {
     const struct bzd_spot *spot = &kept->spot;
-    return bzd_table_look_up(&spot->shard->table, spot->hash, spot->keyspace, kept->key, block_out);
+    return bzd_table_look_up(bzd_spot_table(spot), spot->hash, kept->key, block_out);
 }
 
 const uint8_t *bzd_kept_entry(const struct bzd_kept *kept) {
@@ -175,7 +175,7 @@ static blitzdb_status prepare(struct bzd_kept *kept) {
     struct bzd_entry entry;
     bzd_entry_decode(kept->other, &entry);
     if (kept->leaving == NULL)
-        status = bzd_table_reserve(&shard->table, ++shard->pending_inserts);
+        status = bzd_shard_reserve(shard, kept->spot.keyspace, ++shard->pending_inserts);
     return status == BLITZDB_OK ? bzd_shard_make_entry(shard, &entry, &kept->coming) : status;
 }
 
@@ -202,7 +202,7 @@ static void clear_up(struct bzd_kept *kept) {
     kept->coming = 0;
     kept->leaving = NULL;
     shard->pending_inserts = 0;
-    bzd_shard_maintain(shard);
+    bzd_shard_maintain(shard, kept->spot.keyspace);
 }
 
 blitzdb_status bzd_kept_exchange(struct bzd_kept *first, const struct bzd_kept *end) {

@@ -1,16 +1,8 @@
 #include "store/key_events.h"
 
-/** The number under which users see a stored keyspace. */
-static unsigned selected_keyspace(uint64_t map, unsigned stored) {
-    unsigned selected = 0;
-    while (selected + 1 < BLITZDB_KEYSPACES && bzd_map_keyspace(map, selected) != stored)
-        selected++;
-    return selected;
-}
-
 void bzd_key_events_tell(const struct bzd_store *store, const struct bzd_shard *shard,
                          unsigned stored_keyspace, struct bzd_slice key, unsigned event) {
-    unsigned selected = selected_keyspace(bzd_store_map(store), stored_keyspace);
+    unsigned selected = store->keyspaces.selected_of[stored_keyspace];
     shard->key_fn(shard->key_user, selected, key.data, key.size, event);
 }
 

@@ -1,34 +1,68 @@
 #include "store/shard.h"
 
+#include "base/alloc.h"
 #include "base/invariant.h"
+#include "base/slot.h"
 
 /* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
  * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
 enum { EXPIRY_UNIT_MS = 256 };
 
-blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_arena *arena,
-                              const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
-    memset(shard, 0, sizeof *shard);
-    shard->arena = arena;
-    shard->table_claim = table_claim;
+/** Makes a partition that was initialized a part of its keyspace. */
+static void enrol_partition(struct bzd_shard *shard, struct bzd_partition *partition, unsigned stored) {
+    struct bzd_keyspace *keyspace = bzd_keyspaces_find(shard->keyspaces, stored);
+    partition->keyspace = stored;
+    partition->slot_counts = keyspace->slot_counts;
+    atomic_store_explicit(&keyspace->partitions[shard->index], partition, memory_order_release);
+}
+
+blitzdb_status bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key,
+                              _Atomic uint64_t *table_claim) {
+    const blitzdb_env *env = shard->arena->env;
     shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
-    bzd_table_init(&shard->table, env, arena, hash_key);
-    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
-        bzd_deadlines_init(&shard->deadlines[kind]);
+    bzd_partition_init(&shard->first, shard->arena, hash_key, table_claim);
+    enrol_partition(shard, &shard->first, 0);
+    bzd_deadlines_init(&shard->schedule);
     shard->due_ms = BZD_NEVER;
     return bzd_rwlock_init(&shard->lock, &shard->gate);
 }
 
-static void empty_table(struct bzd_shard *shard) {
-    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
-        bzd_deadlines_deinit(&shard->deadlines[kind], shard->table.env);
-    atomic_store_explicit(&shard->due_ms, BZD_NEVER, memory_order_relaxed);
-    bzd_table_deinit(&shard->table);
+void bzd_shard_deinit(struct bzd_shard *shard) {
+    for (struct bzd_partition *partition = &shard->first, *next; partition != NULL; partition = next) {
+        next = bzd_partition_next(partition);
+        bzd_partition_clear(partition);
+        if (partition != &shard->first)
+            bzd_free(shard->arena->env, partition);
+    }
+    bzd_deadlines_deinit(&shard->schedule, shard->arena->env);
+    bzd_rwlock_deinit(&shard->lock);
 }
 
-void bzd_shard_deinit(struct bzd_shard *shard) {
-    empty_table(shard);
-    bzd_rwlock_deinit(&shard->lock);
+/** Returns NULL if there is no memory. */
+static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_shard *shard,
+                                                                    unsigned keyspace) {
+    if (bzd_keyspaces_create(shard->keyspaces, keyspace) == NULL)
+        return NULL;
+    struct bzd_partition *partition = bzd_alloc(shard->arena->env, sizeof *partition);
+    if (partition == NULL)
+        return NULL;
+    bzd_partition_init(partition, shard->arena, shard->first.table.hash_key, shard->first.table_claim);
+    atomic_init(&partition->next, bzd_partition_next(&shard->first));
+    enrol_partition(shard, partition, keyspace);
+    atomic_store_explicit(&shard->first.next, partition, memory_order_release);
+    return partition;
+}
+
+blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count) {
+    struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
+    if (partition == &shard->keyspaces->none)
+        partition = create_partition(shard, keyspace);
+    return partition != NULL ? bzd_table_reserve(&partition->table, count) : BLITZDB_NO_MEMORY;
+}
+
+/** Returns the partition of an entry, which exists if the entry is counted or room was reserved for it. */
+static inline struct bzd_partition *partition_of(const struct bzd_shard *shard, bzd_ref ref) {
+    return bzd_shard_partition(shard, bzd_entry_keyspace(bzd_arena_at(shard->arena, ref)));
 }
 
 void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out) {
@@ -41,8 +75,9 @@ static inline void note_deadlines(struct bzd_shard *shard, const struct bzd_valu
     if (!bzd_value_has_deadlines(value) || shard->has_deadlines)
         return;
     atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
-    if (shard->followers != NULL && shard->followers->order != NULL)
-        shard->followers->order->timeless = 0;
+    struct bzd_follower *order = shard->followers != NULL ? shard->followers->order : NULL;
+    for (unsigned keyspace = 0; order != NULL && keyspace < BLITZDB_KEYSPACES_MAX; keyspace++)
+        atomic_store_explicit(&order->is_timeless[keyspace], false, memory_order_relaxed);
 }
 
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
@@ -84,14 +119,9 @@ static void retain_value(struct bzd_shard *shard, const struct bzd_entry *entry)
     note_deadlines(shard, &value);
 }
 
-static void release_value(void *user, bzd_ref ref) {
-    const struct bzd_shard *shard = user;
-    bzd_value_release_anchor(shard->home, bzd_arena_at(shard->arena, ref));
-}
-
 static inline void free_block(struct bzd_shard *shard, bzd_ref ref, const uint8_t *block, size_t size) {
     if (bzd_entry_has_anchor(block))
-        release_value(shard, ref);
+        bzd_value_release_anchor(shard->home, block);
     bzd_arena_free(shard->arena, ref, size);
 }
 
@@ -133,27 +163,29 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
     free_block(shard, ref, block, bzd_entry_block_size(block));
 }
 
-/** Adds to a counter that only the holder of the write lock changes. */
-static void add(_Atomic uint64_t *counter, uint64_t difference) {
-    uint64_t now = atomic_load_explicit(counter, memory_order_relaxed);
-    atomic_store_explicit(counter, now + difference, memory_order_relaxed);
-}
-
 /** Counts an entry of `size` bytes in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
-static void count_entry(struct bzd_shard *shard, const uint8_t *block, size_t size, uint64_t sign) {
-    unsigned keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
-    add(&shard->keys[keyspace], sign);
+static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, const uint8_t *block,
+                        size_t size, uint64_t sign) {
+    bzd_counter_add(&partition->keys, sign);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
-        add(&shard->expiring[keyspace], sign);
+        bzd_counter_add(&partition->expiring, sign);
         uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
-        add(&shard->expiry_sum[keyspace], sign * (expiry - shard->expiry_epoch));
+        bzd_counter_add(&partition->expiry_sum, sign * (expiry - shard->expiry_epoch));
     }
     if (bzd_entry_has_anchor(block)) {
-        shard->collections += sign;
+        partition->collections += sign;
         if ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)
-            add(&shard->with_deadlines[keyspace], sign);
+            bzd_counter_add(&partition->with_deadlines, sign);
     }
-    add(&shard->entry_bytes, sign * size);
+    bzd_counter_add(&partition->entry_bytes, sign * size);
+}
+
+/** Counts a key that comes or goes in its hash slot. Writers in other shards share the counter. */
+static __attribute__((noinline)) void count_in_slot(struct bzd_partition *partition, const uint8_t *block,
+                                                    uint32_t sign) {
+    struct bzd_entry entry;
+    bzd_entry_decode(block, &entry);
+    atomic_fetch_add_explicit(&partition->slot_counts[bzd_slot_of(entry.key)], sign, memory_order_relaxed);
 }
 
 int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum bzd_deadline_kind kind) {
@@ -167,23 +199,34 @@ int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum b
     return bzd_tree_earliest_ms(value.trees);
 }
 
+void bzd_shard_schedule(struct bzd_shard *shard, const struct bzd_partition *partition) {
+    int64_t due_ms = bzd_partition_due_ms(partition);
+    if (due_ms == BZD_NEVER)
+        return;
+    while (partition->keyspace >= shard->schedule_size)
+        shard->schedule_size = shard->schedule_size > 0 ? 2 * shard->schedule_size : 1;
+    bzd_deadlines_add(&shard->schedule, shard->arena->env, shard->schedule_size, partition->keyspace, due_ms);
+    atomic_store_explicit(&shard->due_ms, bzd_deadlines_earliest(&shard->schedule), memory_order_relaxed);
+}
+
 static void add_deadline(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, enum bzd_deadline_kind kind) {
-    struct bzd_deadlines *index = &shard->deadlines[kind];
-    int64_t deadline_ms = bzd_shard_deadline_of(shard, ref, kind);
+    struct bzd_partition *partition = partition_of(shard, ref);
+    struct bzd_deadlines *index = &partition->deadlines[kind];
+    int64_t deadline_ms = bzd_shard_deadline_of(shard, ref, kind), before_ms = bzd_deadlines_earliest(index);
     uint32_t range_count = index->range_count;
     if (deadline_ms == BZD_NEVER)
         return;
-    bzd_deadlines_add(index, shard->table.env, shard->table.bucket_count, hash, deadline_ms);
-    if (deadline_ms < atomic_load_explicit(&shard->due_ms, memory_order_relaxed))
-        atomic_store_explicit(&shard->due_ms, deadline_ms, memory_order_relaxed);
+    bzd_deadlines_add(index, partition->table.env, partition->table.bucket_count, hash, deadline_ms);
     if (index->range_count != range_count)
-        bzd_shard_fit_deadlines(shard);
+        bzd_partition_fit_deadlines(partition);
+    if (index->range_count != range_count || deadline_ms < before_ms)
+        bzd_shard_schedule(shard, partition);
 }
 
 static uint64_t hash_of(const struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_entry entry;
     bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
-    return bzd_hash(shard->table.hash_key, entry.keyspace, entry.key);
+    return bzd_hash(shard->first.table.hash_key, entry.keyspace, entry.key);
 }
 
 void bzd_shard_add_deadlines(struct bzd_shard *shard, bzd_ref ref) {
@@ -196,7 +239,7 @@ void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_va
     bool has_deadlines = bzd_value_has_deadlines(value);
     if (has_deadlines != ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)) {
         block[1] ^= BZD_ENTRY_HAS_DEADLINES;
-        add(&shard->with_deadlines[block[0] & BZD_ENTRY_KEYSPACE_MASK], has_deadlines ? 1 : (uint64_t)-1);
+        bzd_counter_add(&partition_of(shard, ref)->with_deadlines, has_deadlines ? 1 : (uint64_t)-1);
     }
     if (has_deadlines)
         add_deadline(shard, hash_of(shard, ref), ref, BZD_ELEMENT_DEADLINES);
@@ -210,29 +253,27 @@ static void count_new_collection(struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /** Counts an entry out that is in no table any more, and frees it. */
-static void free_entry(struct bzd_shard *shard, bzd_ref ref) {
+static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
-    count_entry(shard, block, size, (uint64_t)-1);
+    count_entry(shard, partition, block, size, (uint64_t)-1);
     free_block(shard, ref, block, size);
 }
 
 /** The same for an entry that a large string has replaced: the next such write can reuse its blob. */
-static void free_replaced_entry(struct bzd_shard *shard, bzd_ref ref) {
+static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, bzd_ref ref) {
     struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
     if (blob != NULL)
         bzd_string_blob_retain(blob);
-    free_entry(shard, ref);
+    free_entry(shard, partition, ref);
     if (blob != NULL)
         bzd_string_blob_recycle(shard->home.heap, blob);
 }
 
-static inline bool is_followed(const struct bzd_shard *shard, bzd_ref ref) {
+static inline bool is_followed(const struct bzd_shard *shard, const struct bzd_partition *partition) {
     const struct bzd_followers *followers = shard->followers;
-    if (followers == NULL)
-        return false;
-    unsigned keyspace = *bzd_arena_at(shard->arena, ref) & BZD_ENTRY_KEYSPACE_MASK;
-    return ((followers->ordered | followers->guarded) >> keyspace & 1) != 0;
+    return followers != NULL &&
+           (followers->is_ordered[partition->keyspace] || followers->is_guarded[partition->keyspace]);
 }
 
 /** Puts one entry in the place of another, either of which may be 0, and tells the followers. Returns the one
@@ -241,21 +282,22 @@ static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref o
                                bool may_exchange) {
     struct bzd_guard *guard = shard->followers->guard;
     struct bzd_follower *order = shard->followers->order;
+    struct bzd_partition *partition = partition_of(shard, old_ref != 0 ? old_ref : new_ref);
     enum bzd_fate fate = BZD_FATE_FREE;
     const uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     if (before != NULL)
-        count_entry(shard, before, bzd_entry_block_size(before), (uint64_t)-1);
+        count_entry(shard, partition, before, bzd_entry_block_size(before), (uint64_t)-1);
     if (guard != NULL)
         fate = guard->change(guard, shard, old_ref, new_ref, may_exchange);
     bzd_ref stays = fate == BZD_FATE_EXCHANGED ? old_ref : new_ref;
     if (fate == BZD_FATE_EXCHANGED)
         before = bzd_arena_at(shard->arena, new_ref);
     else if (old_ref == 0)
-        bzd_table_insert(&shard->table, hash, new_ref);
+        bzd_table_insert(&partition->table, hash, new_ref);
     else if (new_ref == 0)
-        bzd_table_remove(&shard->table, hash, old_ref);
+        bzd_table_remove(&partition->table, hash, old_ref);
     else
-        bzd_table_replace(&shard->table, hash, old_ref, new_ref);
+        bzd_table_replace(&partition->table, hash, old_ref, new_ref);
     if (order != NULL)
         order->change(order, shard, before, stays);
     if (fate == BZD_FATE_KEPT)
@@ -281,7 +323,7 @@ static bzd_ref make_twin(struct bzd_shard *shard, bzd_ref ref) {
     bzd_entry_decode_general(block, &entry);
     if (bzd_shard_make_entry(shard, &entry, &twin) != BLITZDB_OK)
         return 0;
-    count_entry(shard, bzd_arena_at(shard->arena, twin), bzd_entry_size(&entry), 1);
+    count_entry(shard, partition_of(shard, ref), bzd_arena_at(shard->arena, twin), bzd_entry_size(&entry), 1);
     if (entry.collection != 0)
         count_new_collection(shard, twin);
     return twin;
@@ -304,26 +346,29 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
+    struct bzd_partition *partition = partition_of(shard, new_ref);
     size_t size = bzd_entry_block_size(block);
-    count_entry(shard, block, size, 1);
+    count_entry(shard, partition, block, size, 1);
+    if (old_ref == 0 && partition->slot_counts != NULL)
+        count_in_slot(partition, block, 1);
     if (!bzd_entry_is_string(block))
         count_new_collection(shard, new_ref);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0)
         add_deadline(shard, hash, new_ref, BZD_KEY_DEADLINES);
-    bzd_table_expect_size(&shard->table, size);
-    if (is_followed(shard, new_ref)) {
+    bzd_table_expect_size(&partition->table, size);
+    if (is_followed(shard, partition)) {
         (void)change_followed(shard, hash, old_ref, new_ref, true);
         return;
     }
     if (old_ref == 0) {
-        bzd_table_insert(&shard->table, hash, new_ref);
+        bzd_table_insert(&partition->table, hash, new_ref);
         return;
     }
-    bzd_table_replace(&shard->table, hash, old_ref, new_ref);
+    bzd_table_replace(&partition->table, hash, old_ref, new_ref);
     if (bzd_entry_has_anchor(block) && bzd_entry_is_string(block))
-        free_replaced_entry(shard, old_ref);
+        free_replaced_entry(shard, partition, old_ref);
     else
-        free_entry(shard, old_ref);
+        free_entry(shard, partition, old_ref);
 }
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
@@ -336,39 +381,37 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
-    if (is_followed(shard, ref)) {
+    struct bzd_partition *partition = partition_of(shard, ref);
+    if (partition->slot_counts != NULL)
+        count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
+    if (is_followed(shard, partition)) {
         (void)change_followed(shard, hash, ref, 0, false);
         return;
     }
-    bzd_table_remove(&shard->table, hash, ref);
-    free_entry(shard, ref);
-}
-
-bool bzd_shard_has_expiring(const struct bzd_shard *shard) {
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
-        if (atomic_load_explicit(&shard->expiring[keyspace], memory_order_relaxed) > 0)
-            return true;
-    return false;
+    bzd_table_remove(&partition->table, hash, ref);
+    free_entry(shard, partition, ref);
 }
 
 double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms) {
     double age_ms = (double)now_ms - (double)(shard->expiry_epoch * EXPIRY_UNIT_MS);
-    int64_t sum = (int64_t)atomic_load_explicit(&shard->expiry_sum[keyspace], memory_order_relaxed);
-    uint64_t count = atomic_load_explicit(&shard->expiring[keyspace], memory_order_relaxed);
+    const struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
+    int64_t sum = (int64_t)bzd_counter_get(&partition->expiry_sum);
+    uint64_t count = bzd_counter_get(&partition->expiring);
     return (double)sum * EXPIRY_UNIT_MS - (double)count * age_ms;
 }
 
 void bzd_shard_count_expired(struct bzd_shard *shard) {
-    add(&shard->expired, 1);
+    bzd_counter_add(&shard->expired, 1);
 }
 
 void bzd_shard_count_evicted(struct bzd_shard *shard) {
-    add(&shard->evicted, 1);
+    bzd_counter_add(&shard->evicted, 1);
 }
 
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
-    if (is_followed(shard, ref)) {
+    struct bzd_partition *partition = partition_of(shard, ref);
+    if (is_followed(shard, partition)) {
         bzd_ref twin = make_twin(shard, ref);
         return twin != 0 && change_followed(shard, hash, ref, twin, false) == twin;
     }
@@ -378,91 +421,18 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     if (bzd_arena_alloc(shard->arena, size, &moved) != BLITZDB_OK)
         return false;
     memcpy(bzd_arena_at(shard->arena, moved), block, size);
-    bzd_table_replace(&shard->table, hash, ref, moved);
+    bzd_table_replace(&partition->table, hash, ref, moved);
     bzd_arena_free(shard->arena, ref, size);
     return true;
 }
 
-/** Whether the table has the memory that was noted last. */
-static bool is_as_noted(const struct bzd_shard *shard) {
-    const struct bzd_table *table = &shard->table;
-    const struct bzd_noted_table *noted = &shard->noted;
-    return table->bytes == noted->bytes && table->bucket_count == noted->bucket_count &&
-           table->overflow_count == noted->overflow_count &&
-           table->overflow_free_count == noted->overflow_free_count;
-}
-
-/** Notes the size of the table; returns whether it has changed. The sum over all shards is one number that
- * changes when a table grows, so that a write at the memory limit need not look at every shard. */
-static bool note_table(struct bzd_shard *shard) {
-    const struct bzd_table *table = &shard->table;
-    uint64_t index_bytes = 0, index_claim = 0;
-    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
-        index_bytes += bzd_deadlines_bytes(&shard->deadlines[kind]);
-        index_claim += bzd_deadlines_bytes_claimed(&shard->deadlines[kind], table->bucket_count);
-    }
-    if (is_as_noted(shard) && shard->noted.index_bytes == index_bytes &&
-        shard->noted.index_claim == index_claim)
+bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
+    struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
+    if (bzd_partition_rests(partition) || partition == &shard->keyspaces->none)
         return false;
-    shard->noted = (struct bzd_noted_table){table->bytes,          table->bucket_count,
-                                            table->overflow_count, table->overflow_free_count,
-                                            index_bytes,           index_claim};
-    uint64_t claimed = table->bytes + bzd_table_bytes_ahead(table) + index_claim;
-    atomic_store_explicit(&shard->table_bytes, table->bytes + index_bytes, memory_order_relaxed);
-    if (claimed != shard->claimed_bytes)
-        atomic_fetch_add_explicit(shard->table_claim, claimed - shard->claimed_bytes, memory_order_relaxed);
-    shard->claimed_bytes = claimed;
-    return true;
-}
-
-static void fit_deadlines(struct bzd_shard *shard) {
-    int64_t due_ms = BZD_NEVER;
-    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
-        struct bzd_deadlines *index = &shard->deadlines[kind];
-        if (!bzd_deadlines_is_in_use(index))
-            continue;
-        bzd_deadlines_fit(index, shard->table.env, shard->table.bucket_count);
-        due_ms = bzd_deadlines_earliest(index) < due_ms ? bzd_deadlines_earliest(index) : due_ms;
-        if (index->unchecked > 0)
-            atomic_store(&shard->has_ranges_to_visit, true);
-    }
-    atomic_store_explicit(&shard->due_ms, due_ms, memory_order_relaxed);
-}
-
-void bzd_shard_fit_deadlines(struct bzd_shard *shard) {
-    fit_deadlines(shard);
-    if (note_table(shard))
-        shard->table_rests = false;
-}
-
-bool bzd_shard_maintain(struct bzd_shard *shard) {
-    enum { CHECKED_ENTRIES_MAX = 100 }; /* the check walks through the whole table */
-    if (shard->table_rests && is_as_noted(shard) && bzd_table_fits(&shard->table))
-        return false; /* most writes change nothing but a bucket */
-    bool has_more = bzd_table_maintain(&shard->table);
-    fit_deadlines(shard);
-    BZD_INVARIANT(shard->table.entry_count > CHECKED_ENTRIES_MAX || bzd_table_is_valid(&shard->table));
-    shard->table_rests = !note_table(shard) && !has_more;
+    bool has_more = bzd_partition_maintain(partition);
+    bzd_shard_schedule(shard, partition);
     return has_more;
-}
-
-void bzd_shard_forget(struct bzd_shard *shard) {
-    bzd_rwlock_assert_write_held(&shard->lock);
-    for (uint32_t bucket = 0; shard->collections > 0 && bucket < shard->table.bucket_count; bucket++)
-        bzd_table_visit_bucket(&shard->table, bucket, release_value, shard);
-    if (shard->watchers != NULL)
-        bzd_watchers_note_flush(shard->watchers);
-    shard->collections = 0;
-    atomic_store_explicit(&shard->has_deadlines, false, memory_order_relaxed);
-    empty_table(shard);
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
-        atomic_store_explicit(&shard->keys[keyspace], 0, memory_order_relaxed);
-        atomic_store_explicit(&shard->expiring[keyspace], 0, memory_order_relaxed);
-        atomic_store_explicit(&shard->expiry_sum[keyspace], 0, memory_order_relaxed);
-        atomic_store_explicit(&shard->with_deadlines[keyspace], 0, memory_order_relaxed);
-    }
-    atomic_store_explicit(&shard->entry_bytes, 0, memory_order_relaxed);
-    (void)note_table(shard);
 }
 
 /** Returns true for the only watch of a caller on its key. The watches of tentative sections have alarms. */
@@ -480,13 +450,13 @@ blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, 
     if (status != BLITZDB_OK)
         return status;
     shard->watched |= UINT64_C(1) << watch->hash % 64;
-    add(&shard->watched_keys, is_only_watch(shard, watch));
+    bzd_counter_add(&shard->watched_keys, is_only_watch(shard, watch));
     return BLITZDB_OK;
 }
 
 void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
     if (is_only_watch(shard, watch))
-        add(&shard->watched_keys, (uint64_t)-1);
+        bzd_counter_add(&shard->watched_keys, (uint64_t)-1);
     bzd_watchers_remove(&shard->watchers, env, watch);
     if (shard->watchers == NULL)
         shard->watched = 0;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief One shard: a reader-writer lock, the table it guards, and its counters.
+ * @brief One shard: a reader-writer lock, the partitions it guards (partition.h), and its counters.
  *
  * Some shards share an arena, and nothing else. The functions here change table, counters and memory in
  * one step that cannot fail: whoever calls them holds the write lock and has reserved room.
@@ -15,64 +15,46 @@
 
 #include "memory/arena.h"
 #include "os/rwlock.h"
-#include "store/deadlines.h"
 #include "store/hooks.h"
+#include "store/keyspaces.h"
 #include "store/watch.h"
-#include "table/table.h"
 #include "types/value.h"
-
-/** What the memory of a table depends on, as of the last time that it was noted. */
-struct bzd_noted_table {
-    uint64_t bytes;
-    uint32_t bucket_count;
-    uint32_t overflow_count;
-    uint32_t overflow_free_count;
-    uint64_t index_bytes, index_claim; /**< of the indexes of deadlines */
-};
-
-/** A shard indexes the deadlines of keys and of elements apart, because eviction asks only for the first. */
-enum bzd_deadline_kind { BZD_KEY_DEADLINES, BZD_ELEMENT_DEADLINES, BZD_DEADLINE_KINDS };
 
 /** A shard remembers so many expired keys that reads have met. */
 enum { BZD_REPORTED_MAX = 4 };
 
 struct bzd_shard {
-    /* the lock, what a look-up needs of the table and what every write counts are one cache line */
+    /* the lock, what a look-up needs of the first table and what every write counts are one cache line */
     _Alignas(64) struct bzd_rwlock lock;
     _Atomic uint64_t
         writes; /**< changes by callers, not by expiry, eviction or recovery; read without the lock */
     /* guarded by `lock` */
-    struct bzd_table table;
+    struct bzd_partition first; /**< of keyspace 0, and the head of the list of all */
     struct bzd_arena *arena;
+    struct bzd_keyspaces *keyspaces; /**< of the store */
+    uint32_t index;                  /**< among the shards */
     uint64_t watched; /**< a bit for each remainder by 64 that a watched hash has had since nobody watched */
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_followers *followers; /**< of the store; NULL: it has none */
     struct bzd_home home;                  /**< of the pages that writes to its collections make */
-    uint64_t collections;                  /**< entries with an anchor: collections and large strings */
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
+    struct bzd_partition *sweep_partition; /**< where the sweep is; NULL: between two passes */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;                   /**< entries it has seen */
     uint32_t sweep_changed;                /**< of these, those it moved */
     uint32_t sweep_drain; /**< the drain of the arena that went on when the pass began, 0: none */
     bool sweep_repeats;   /**< the pass before changed so much that this one is made at once */
-    bool table_rests;     /**< bzd_table_maintain() found nothing to do, the last time */
     bool is_muted;        /**< changes may be taken back: `watchers` are not told */
-    struct bzd_noted_table noted;
-    struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
-    blitzdb_key_fn key_fn;         /**< told about keys that come and go by themselves; NULL: nobody is */
-    void *key_user;                /**< handed to it */
-    struct bzd_gate gate;          /**< of `lock` */
-    uint64_t claimed_bytes;        /**< this table's part of `*table_claim` */
-    _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
-    uint64_t expiry_epoch;         /**< constant: the time of its creation, in the unit of `expiry_sum` */
+    /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
+     * buckets. */
+    struct bzd_deadlines schedule;
+    uint32_t schedule_size; /**< Every keyspace in the schedule is below this. */
+    blitzdb_key_fn key_fn;  /**< told about keys that come and go by themselves; NULL: nobody is */
+    void *key_user;         /**< handed to it */
+    struct bzd_gate gate;   /**< of `lock` */
+    uint64_t expiry_epoch;  /**< constant: the time of its creation, in the unit of `expiry_sum` */
     /* written under `lock`, read without */
-    _Atomic uint64_t keys[BLITZDB_KEYSPACES];
-    _Atomic uint64_t expiring[BLITZDB_KEYSPACES];
-    _Atomic uint64_t expiry_sum[BLITZDB_KEYSPACES];     /**< see bzd_shard_ttl_sum_ms() */
-    _Atomic uint64_t with_deadlines[BLITZDB_KEYSPACES]; /**< collections that have expiring elements */
-    _Atomic int64_t due_ms;                             /**< the earliest time in `deadlines` */
-    _Atomic uint64_t entry_bytes;
-    _Atomic uint64_t table_bytes;
+    _Atomic int64_t due_ms; /**< the earliest time in `schedule` */
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
     _Atomic uint64_t expired_elements;
@@ -81,13 +63,33 @@ struct bzd_shard {
     _Atomic bool has_deadlines;    /**< elements of its collections may expire */
     _Atomic bool sweep_is_busy;    /**< the sweep should go on here at once */
     /* written under `lock` by readers too */
-    _Atomic bool has_ranges_to_visit;            /**< Some ranges were reported, or are unchecked. */
-    _Atomic uint32_t reported[BZD_REPORTED_MAX]; /**< hashes of expired keys, or 0 */
+    _Atomic bool has_reports;
+    _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0: none */
 };
 
-blitzdb_status bzd_shard_init(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_arena *arena,
-                              const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim);
+/** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */
+blitzdb_status bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key,
+                              _Atomic uint64_t *table_claim);
 void bzd_shard_deinit(struct bzd_shard *shard);
+
+/** Returns the partition of a stored keyspace. If there is none, it returns an empty one that must not be
+ * changed. It needs no lock. */
+static inline struct bzd_partition *bzd_shard_partition(const struct bzd_shard *shard, unsigned keyspace) {
+    if (__builtin_expect(keyspace == 0, 1))
+        return (struct bzd_partition *)(uintptr_t)&shard->first;
+    struct bzd_partition *partition =
+        bzd_keyspace_partition(bzd_keyspaces_find(shard->keyspaces, keyspace), shard->index);
+    return partition != NULL ? partition : &shard->keyspaces->none;
+}
+
+/** Returns the table of that partition. */
+static inline struct bzd_table *bzd_shard_table(const struct bzd_shard *shard, unsigned keyspace) {
+    return &bzd_shard_partition(shard, keyspace)->table;
+}
+
+/** Makes sure that the next `count` inserts into a keyspace cannot fail, until bzd_shard_maintain() is called
+ * for it. */
+blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count);
 
 /** Allocates and fills the block of an entry that is not in the table yet; it is one more owner of a
  * collection or of a blob. A large string without a blob is copied into a new one. */
@@ -147,7 +149,7 @@ static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
 static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
                                         struct bzd_slice key, unsigned type) {
     const struct bzd_guard *guard = bzd_shard_guard(shard);
-    return guard != NULL && (shard->followers->guarded >> keyspace & 1) != 0 &&
+    return guard != NULL && shard->followers->is_guarded[keyspace] &&
            guard->covers(guard, keyspace, key, type);
 }
 
@@ -166,23 +168,18 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);
 /** Removes an entry and frees its block. */
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
-/** True if any entry has an expiry. No lock. */
-bool bzd_shard_has_expiring(const struct bzd_shard *shard);
 /** Counts a caller's change. */
 static inline void bzd_shard_count_write(struct bzd_shard *shard) {
-    uint64_t writes = atomic_load_explicit(&shard->writes, memory_order_relaxed);
-    atomic_store_explicit(&shard->writes, writes + 1, memory_order_relaxed);
+    bzd_counter_add(&shard->writes, 1);
 }
 /** Counts an expired or an evicted entry. */
 void bzd_shard_count_expired(struct bzd_shard *shard);
 void bzd_shard_count_evicted(struct bzd_shard *shard);
 /** Moves an entry of which its arena says that it should move; false: lack of memory, which is harmless. */
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
-/** Lets the table grow or shrink a step and notes its size; returns whether another step would do more. */
-bool bzd_shard_maintain(struct bzd_shard *shard);
-/** Lets the indexes of deadlines follow the table, and notes their size and their earliest time. */
-void bzd_shard_fit_deadlines(struct bzd_shard *shard);
-/** Forgets every entry without freeing its own block: the arena is reset by the caller. */
-void bzd_shard_forget(struct bzd_shard *shard);
+/** Lets the table of a keyspace grow or shrink a step; returns whether another step would do more. */
+bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace);
+/** Enters a partition into the schedule with the time that bzd_partition_due_ms() returns. */
+void bzd_shard_schedule(struct bzd_shard *shard, const struct bzd_partition *partition);
 
 #endif

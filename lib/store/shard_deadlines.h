@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Connects the entries of a shard with its indexes of deadlines (deadlines.h).
+ * @brief Connects the entries of a shard with the indexes of deadlines of its partitions (deadlines.h).
  *
  * The shard is locked for writing unless a function says otherwise.
  */
@@ -26,19 +26,27 @@ static inline int64_t bzd_shard_due_ms(const struct bzd_shard *shard) {
  * Lists entries of a range whose deadlines of this kind have come, and sets the time of the range from all
  * other entries. The caller must remove each listed entry, change its collection, or add its deadlines again.
  */
-void bzd_shard_take_due(struct bzd_shard *shard, enum bzd_deadline_kind kind, uint32_t range, int64_t now_ms,
-                        struct bzd_due_entries *due_out);
+void bzd_shard_take_due(struct bzd_shard *shard, struct bzd_partition *partition, enum bzd_deadline_kind kind,
+                        uint32_t range, int64_t now_ms, struct bzd_due_entries *due_out);
 
 /**
  * Returns the distance from a bucket to the next one that may hold a key with an expiry, going round the end
  * of the table. The result is at least the number of buckets if there is no such key.
  */
-uint32_t bzd_shard_distance_to_expiring(const struct bzd_shard *shard, uint32_t bucket);
+uint32_t bzd_partition_distance_to_expiring(const struct bzd_partition *partition, uint32_t bucket);
 /** Corrects the index after a bucket turned out to hold no key with an expiry. */
-void bzd_shard_recheck_bucket(struct bzd_shard *shard, uint32_t bucket);
+void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *partition, uint32_t bucket);
 
 /** Remembers an expired key that a read has met. Returns false if it was remembered already. A read lock is
  * enough. */
-bool bzd_shard_report_expired(struct bzd_shard *shard, uint64_t hash);
+bool bzd_shard_report_expired(struct bzd_shard *shard, unsigned keyspace, uint64_t hash);
+/** Takes the key that is remembered in one of the places, and returns its partition, or NULL if there is
+ * none. */
+struct bzd_partition *bzd_shard_take_report(struct bzd_shard *shard, unsigned place, uint32_t *hash_out);
+
+/** Returns the partition that is due first, or NULL if none is due. */
+struct bzd_partition *bzd_shard_find_due(struct bzd_shard *shard, int64_t now_ms);
+/** Corrects the schedule after the indexes of deadlines of a partition were visited. */
+void bzd_shard_reschedule(struct bzd_shard *shard, unsigned keyspace);
 
 #endif

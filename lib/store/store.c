@@ -7,6 +7,8 @@
 static blitzdb_status create_shards(struct bzd_store *store) {
     size_t alignment = _Alignof(struct bzd_shard);
     size_t size = sizeof(struct bzd_shard) + sizeof *store->shard_at;
+    if (bzd_keyspaces_create(&store->keyspaces, 0) == NULL)
+        return BLITZDB_NO_MEMORY;
     store->shards_memory = bzd_alloc(store->env, store->shard_count * size + alignment);
     if (store->shards_memory == NULL)
         return BLITZDB_NO_MEMORY;
@@ -14,42 +16,52 @@ static blitzdb_status create_shards(struct bzd_store *store) {
     store->shards = (struct bzd_shard *)address;
     store->shard_at = (struct bzd_shard **)(void *)&store->shards[store->shard_count];
     for (uint32_t i = 0; i < store->shard_count; i++) {
-        store->shard_at[i] = &store->shards[i];
-        struct bzd_arena *arena = &store->arenas[i % BZD_ENTRY_ARENAS];
-        blitzdb_status status =
-            bzd_shard_init(&store->shards[i], store->env, arena, &store->hash_key, &store->table_claim);
+        struct bzd_shard *shard = store->shard_at[i] = memset(&store->shards[i], 0, sizeof *shard);
+        shard->arena = &store->arenas[i % BZD_ENTRY_ARENAS];
+        shard->home = (struct bzd_home){&store->heap, i % BZD_HEAP_ARENAS};
+        shard->keyspaces = &store->keyspaces;
+        shard->index = i;
+        blitzdb_status status = bzd_shard_init(shard, &store->hash_key, &store->table_claim);
         if (status != BLITZDB_OK) {
             while (i-- > 0)
                 bzd_shard_deinit(&store->shards[i]);
             bzd_free(store->env, store->shards_memory);
             return status;
         }
-        store->shards[i].home = (struct bzd_home){&store->heap, i % BZD_HEAP_ARENAS};
     }
     return BLITZDB_OK;
 }
 
 static void deinit_memory(struct bzd_store *store, unsigned count) {
+    bzd_keyspaces_deinit(&store->keyspaces);
+    bzd_mutex_deinit(&store->detached.mutex);
     bzd_heap_deinit(&store->heap);
     while (count-- > 0)
         bzd_arena_deinit(&store->arenas[count]);
 }
 
-blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, uint32_t shard_count) {
+blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, uint32_t shard_count,
+                              bool counts_slots) {
     BZD_ASSERT(shard_count > 0 && shard_count <= BZD_SHARDS_MAX && (shard_count & (shard_count - 1)) == 0);
     memset(store, 0, sizeof *store);
     store->env = env;
     store->shard_count = shard_count;
-    atomic_init(&store->keyspace_map, BZD_MAP_IDENTITY);
+    bzd_keyspaces_init(&store->keyspaces, env, shard_count);
+    store->keyspaces.counts_slots = counts_slots;
     struct bzd_siphash_key secret;
     int error = env->random(env->user, &secret, sizeof secret);
     if (error != 0)
         return BLITZDB_IO;
     bzd_hash_key_init(&store->hash_key, &secret);
     unsigned arenas = 0;
-    blitzdb_status status = bzd_heap_init(&store->heap, store->arenas + BZD_ENTRY_ARENAS, &store->hash_key);
+    blitzdb_status status = bzd_mutex_init(&store->detached.mutex);
     if (status != BLITZDB_OK)
         return status;
+    status = bzd_heap_init(&store->heap, store->arenas + BZD_ENTRY_ARENAS, &store->hash_key);
+    if (status != BLITZDB_OK) {
+        bzd_mutex_deinit(&store->detached.mutex);
+        return status;
+    }
     for (; arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK;
          arenas++) {
         store->arenas[arenas].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
@@ -63,6 +75,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
 }
 
 void bzd_store_deinit(struct bzd_store *store) {
+    BZD_ASSERT(store->detached.table_bytes == 0);
     bzd_store_clear_away(store);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
@@ -70,13 +83,6 @@ void bzd_store_deinit(struct bzd_store *store) {
         bzd_shard_deinit(&store->shards[i]);
     bzd_free(store->env, store->shards_memory);
     deinit_memory(store, BZD_ARENAS);
-}
-
-bool bzd_map_is_valid(uint64_t map) {
-    unsigned seen = 0;
-    for (unsigned selected = 0; selected < BLITZDB_KEYSPACES; selected++)
-        seen |= 1u << bzd_map_keyspace(map, selected);
-    return seen == 0xFFFF;
 }
 
 /** Lowest shard of a word of the set, which is taken out; lowest first is the order of locking. */
@@ -144,63 +150,9 @@ void bzd_store_expect(struct bzd_store *store, uint64_t entries) {
     for (uint32_t i = 0; i < store->shard_count; i++) {
         struct bzd_shard *shard = &store->shards[i];
         bzd_rwlock_write_acquire(&shard->lock);
-        bzd_table_expect(&shard->table, entries / store->shard_count);
+        bzd_table_expect(&shard->first.table, entries / store->shard_count);
         bzd_rwlock_write_release(&shard->lock);
     }
-}
-
-/** Collects the entries of one bucket that a flush removes. */
-struct doomed {
-    struct bzd_shard *shard;
-    uint64_t keyspaces;
-    size_t count;
-    bzd_ref refs[64];
-};
-
-static void collect_doomed(void *user, bzd_ref ref) {
-    struct doomed *doomed = user;
-    struct bzd_entry entry;
-    bzd_entry_decode(bzd_arena_at(doomed->shard->arena, ref), &entry);
-    bool wanted = (doomed->keyspaces >> entry.keyspace & 1) != 0;
-    if (wanted && doomed->count < sizeof doomed->refs / sizeof doomed->refs[0])
-        doomed->refs[doomed->count++] = ref;
-}
-
-/** Removes the entries of some keyspaces from one shard, bucket by bucket; the table shrinks with them. */
-static void flush_shard(struct bzd_store *store, struct bzd_shard *shard, uint64_t keyspaces) {
-    for (uint32_t bucket = 0; bucket < shard->table.bucket_count;) {
-        struct doomed doomed = {.shard = shard, .keyspaces = keyspaces};
-        bzd_table_visit_bucket(&shard->table, bucket, collect_doomed, &doomed);
-        for (size_t i = 0; i < doomed.count; i++) {
-            struct bzd_entry entry;
-            bzd_entry_decode(bzd_arena_at(shard->arena, doomed.refs[i]), &entry);
-            uint64_t hash = bzd_store_hash(store, entry.keyspace, entry.key);
-            bzd_shard_remove(shard, hash, doomed.refs[i]);
-        }
-        if (doomed.count < sizeof doomed.refs / sizeof doomed.refs[0])
-            bucket++; /* otherwise the bucket may hold more */
-    }
-    while (bzd_shard_maintain(shard))
-        continue;
-}
-
-void bzd_store_flush(struct bzd_store *store, uint64_t keyspaces) {
-    uint64_t others = 0;
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
-        if ((keyspaces >> keyspace & 1) == 0)
-            others += bzd_store_count(store, keyspace, NULL);
-    if (store->followers.order != NULL)
-        store->followers.order->flush(store->followers.order, keyspaces);
-    if (store->followers.guard != NULL)
-        others += store->followers.guard->flush(store->followers.guard, keyspaces);
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        if (others == 0)
-            bzd_shard_forget(&store->shards[i]);
-        else
-            flush_shard(store, &store->shards[i], keyspaces);
-    for (unsigned i = 0; others == 0 && i < BZD_ENTRY_ARENAS; i++)
-        bzd_arena_reset(&store->arenas[i]);
-    bzd_heap_free_spares(&store->heap, false);
 }
 
 void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned second) {
@@ -210,22 +162,55 @@ void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned s
 }
 
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out) {
+    const struct bzd_keyspace *keyspace = bzd_keyspaces_find(&store->keyspaces, stored_keyspace);
     uint64_t keys = 0;
     uint64_t expiring = 0;
-    for (uint32_t i = 0; i < store->shard_count; i++) {
-        const struct bzd_shard *shard = &store->shards[i];
-        keys += atomic_load_explicit(&shard->keys[stored_keyspace], memory_order_relaxed);
-        expiring += atomic_load_explicit(&shard->expiring[stored_keyspace], memory_order_relaxed);
+    for (uint32_t i = 0; keyspace != NULL && i < store->shard_count; i++) {
+        const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);
+        if (partition == NULL)
+            continue;
+        keys += bzd_counter_get(&partition->keys);
+        expiring += bzd_counter_get(&partition->expiring);
     }
     if (expiring_out != NULL)
         *expiring_out = expiring;
     return keys;
 }
 
-uint64_t bzd_store_data_bytes(const struct bzd_store *store) {
-    uint64_t bytes = 0;
+uint32_t bzd_store_next_with_table(const struct bzd_store *store, unsigned selected, uint32_t index) {
+    const struct bzd_keyspace *keyspace =
+        bzd_keyspaces_find(&store->keyspaces, bzd_store_keyspace(store, selected));
+    for (; keyspace != NULL && index < store->shard_count; index++) {
+        const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, index);
+        if (partition != NULL &&
+            (bzd_counter_get(&partition->keys) | bzd_counter_get(&partition->table_bytes)) > 0)
+            return index;
+    }
+    return store->shard_count;
+}
+
+/** Adds up the counter at an offset in all partitions. */
+static uint64_t add_up(const struct bzd_store *store, size_t offset) {
+    uint64_t sum = 0;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        bytes += atomic_load_explicit(&store->shards[i].entry_bytes, memory_order_relaxed);
+        for (const struct bzd_partition *at = &store->shards[i].first; at != NULL;
+             at = bzd_partition_next(at))
+            sum += bzd_counter_get((const void *)((const char *)at + offset));
+    return sum;
+}
+
+uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out) {
+    if (expiring_out != NULL)
+        *expiring_out = add_up(store, offsetof(struct bzd_partition, expiring));
+    return add_up(store, offsetof(struct bzd_partition, keys));
+}
+
+uint64_t bzd_store_table_bytes(const struct bzd_store *store) {
+    return add_up(store, offsetof(struct bzd_partition, table_bytes)) + store->detached.table_bytes;
+}
+
+uint64_t bzd_store_data_bytes(const struct bzd_store *store) {
+    uint64_t bytes = add_up(store, offsetof(struct bzd_partition, entry_bytes));
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         bytes += atomic_load_explicit(&store->heap.arenas[i].used_bytes, memory_order_relaxed);
     uint64_t spare = bzd_heap_spare_bytes(&store->heap);

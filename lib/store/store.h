@@ -1,10 +1,9 @@
 /**
  * @file
- * @brief The data in memory: all shards, their arenas, the hash key and the keyspace map. No log, no files.
+ * @brief The data in memory: all shards, their arenas, the hash key and the keyspaces. No log, no files.
  *
- * A key's hash picks its shard by the top bits. Keyspaces as users number them are *selected* ones; entries
- * and records carry *stored* ones; the map (four bits per selected number) ties them, so that exchanging two
- * keyspaces changes one word. The map changes only while every shard is locked for writing.
+ * A key's hash picks its shard by the top bits, and its keyspace picks the partition in that shard
+ * (keyspaces.h).
  *
  * Point operations lock one shard. Operations on several keys collect their shards in a bzd_shard_set and
  * take the locks in ascending order, which is what makes deadlock impossible.
@@ -37,8 +36,7 @@ struct bzd_store {
     struct bzd_shard *shards;
     struct bzd_shard **shard_at; /**< the address of each */
     void *shards_memory;
-    /* atomic; changes under all write locks. Every call reads it: it stands apart from what calls write. */
-    _Atomic uint64_t keyspace_map;
+    struct bzd_keyspaces keyspaces;
     struct bzd_arena arenas[BZD_ARENAS];
     struct bzd_heap heap;
     struct bzd_parts *parts; /**< a list, while records are applied; see apply.h */
@@ -49,6 +47,14 @@ struct bzd_store {
     _Atomic uint64_t table_claim; /**< bytes of all tables and followers, and what tables are about to take */
     _Atomic uint64_t follower_bytes;
     _Atomic uint64_t retired_bytes; /**< kept for the guard's readers: no eviction would free them */
+    /** The tables that wait to be freed after a flush (flush.h). */
+    struct {
+        struct bzd_mutex mutex;
+        struct bzd_detached_list queue; /**< guarded by `mutex`; lacks the tables that are being worked on */
+        _Atomic uint64_t table_count;   /**< in the queue or being worked on */
+        _Atomic uint64_t table_bytes, keys; /**< of all detached tables, also of those that readers hold */
+        _Atomic uint64_t freed_keys;
+    } detached;
 };
 
 /** Which shards an operation locks. */
@@ -56,23 +62,20 @@ struct bzd_shard_set {
     uint64_t words[BZD_SHARDS_MAX / 64];
 };
 
-blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, uint32_t shard_count);
+blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, uint32_t shard_count,
+                              bool counts_slots);
+/** No detached table may be left: see bzd_flush_free_all(). */
 void bzd_store_deinit(struct bzd_store *store);
 
-static inline uint64_t bzd_store_map(const struct bzd_store *store) {
-    return atomic_load_explicit(&store->keyspace_map, memory_order_acquire);
+/** Returns a number that changes whenever the keyspace map does. */
+static inline uint64_t bzd_store_map_version(const struct bzd_store *store) {
+    return atomic_load_explicit(&store->keyspaces.version, memory_order_acquire);
 }
 
-/** Stored keyspace of a selected one. */
-static inline unsigned bzd_map_keyspace(uint64_t map, unsigned selected) {
-    return (unsigned)(map >> (4 * selected)) & 15u;
+/** Returns the stored keyspace of a selected one. That holds while any shard is locked. */
+static inline unsigned bzd_store_keyspace(const struct bzd_store *store, unsigned selected) {
+    return atomic_load_explicit(&store->keyspaces.stored_of[selected], memory_order_relaxed);
 }
-
-/** Every selected keyspace is stored under its own number. */
-#define BZD_MAP_IDENTITY UINT64_C(0xFEDCBA9876543210)
-
-/** True if each stored keyspace occurs exactly once. */
-bool bzd_map_is_valid(uint64_t map);
 
 static inline uint64_t bzd_store_hash(const struct bzd_store *store, unsigned stored_keyspace,
                                       struct bzd_slice key) {
@@ -100,12 +103,22 @@ struct bzd_spot {
     uint64_t hash;
 };
 
-/** Finds the place of a key under a keyspace map: it holds as long as the map does. */
+/** Returns the table of a place. Its shard is locked. */
+static inline struct bzd_table *bzd_spot_table(const struct bzd_spot *spot) {
+    return bzd_shard_table(spot->shard, spot->keyspace);
+}
+
+/** Returns the table in which a key with this hash is. Its shard is locked. */
+static inline struct bzd_table *bzd_store_table(const struct bzd_store *store, unsigned stored_keyspace,
+                                                uint64_t hash) {
+    return bzd_shard_table(&store->shards[bzd_store_shard_index(store, hash)], stored_keyspace);
+}
+
+/** Finds the place of a key, which holds as long as the keyspace map does. */
 static inline __attribute__((always_inline)) void bzd_store_find_spot(const struct bzd_store *store,
-                                                                      uint64_t map, unsigned selected,
-                                                                      struct bzd_slice key,
+                                                                      unsigned selected, struct bzd_slice key,
                                                                       struct bzd_spot *spot_out) {
-    unsigned keyspace = bzd_map_keyspace(map, selected);
+    unsigned keyspace = bzd_store_keyspace(store, selected);
     uint64_t hash = bzd_store_hash(store, keyspace, key);
     struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
     *spot_out = (struct bzd_spot){shard, keyspace, hash};
@@ -132,10 +145,9 @@ void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
 void bzd_store_drop_all_parts(struct bzd_store *store);
 /** Frees what no key has: parts, and all that the heap has dropped. No other thread applies records. */
 void bzd_store_clear_away(struct bzd_store *store);
-/** Makes the tables ready for so many entries, as far as there is memory. No other thread uses the store. */
+/** Makes the tables of keyspace 0 ready for so many entries, as far as there is memory. No other thread uses
+ * the store. */
 void bzd_store_expect(struct bzd_store *store, uint64_t entries);
-/** Empties stored keyspaces given as a bit set. Every shard is locked for writing by the caller. */
-void bzd_store_flush(struct bzd_store *store, uint64_t keyspaces);
 
 /** Tells who watches keys of two selected keyspaces that these were exchanged. Every shard is locked for
  * writing by the caller. */
@@ -143,6 +155,13 @@ void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned s
 
 /** Entries in a stored keyspace; expired ones that were not reclaimed included. No lock. */
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out);
+/** Returns the first shard from `index` on in which a selected keyspace has a table, or the number of
+ * shards. It takes no lock. A table stays until a flush, whereas a transaction can empty it for a moment. */
+uint32_t bzd_store_next_with_table(const struct bzd_store *store, unsigned selected, uint32_t index);
+/** Counts the entries of all keyspaces, as bzd_store_count() does for one. */
+uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out);
+/** Returns the bytes of all tables with their indexes of deadlines. It needs no lock. */
+uint64_t bzd_store_table_bytes(const struct bzd_store *store);
 /** Bytes of entries, and of the blocks of collections. No lock. */
 uint64_t bzd_store_data_bytes(const struct bzd_store *store);
 /** Changes by callers since open. No lock. */

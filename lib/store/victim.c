@@ -8,6 +8,7 @@ enum {
     BUCKET_ENTRIES_MAX = 64, /* of one bucket; what is behind them has its turn another time */
     TTL_SAMPLE = 32,
     TTL_VICTIMS = 4, /* of a sample, at most: an eighth */
+    DRAWS_MAX = 4,   /* of a keyspace, in one search */
 };
 
 enum kind { BY_NOTHING, BY_USE, BY_CHANCE, BY_EXPIRY };
@@ -43,8 +44,10 @@ bool bzd_eviction_tracks_use(uint32_t eviction) {
 struct looking {
     struct bzd_victims *search;
     struct bzd_shard *shard;
+    struct bzd_partition *partition; /* that is being read */
     const struct policy *policy;
-    bzd_ref weakest; /* of those that would have been kept; 0: none */
+    unsigned sample_end; /* The sample of this partition is complete at so many entries. */
+    bzd_ref weakest;     /* of those that would have been kept; 0: none */
     unsigned weakest_rank;
     uint32_t buckets_left; /* until the search has gone round the table; no entry may be chosen twice */
     bool has_expiring;     /* the bucket that was read last has a key with an expiry */
@@ -78,8 +81,8 @@ static void note_expiring(void *user, bzd_ref ref) {
 
 /** Moves to the next bucket that the index names, and returns whether it really has a key with an expiry. */
 static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
-    const struct bzd_table *table = &looking->shard->table;
-    uint32_t distance = bzd_shard_distance_to_expiring(looking->shard, *bucket);
+    const struct bzd_table *table = &looking->partition->table;
+    uint32_t distance = bzd_partition_distance_to_expiring(looking->partition, *bucket);
     if (distance >= looking->buckets_left) {
         looking->buckets_left = 0;
         return false;
@@ -90,14 +93,14 @@ static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
     bzd_table_visit_bucket(table, *bucket, prefetch_entry, looking);
     bzd_table_visit_bucket(table, *bucket, note_expiring, looking);
     if (!looking->has_expiring)
-        bzd_shard_recheck_bucket(looking->shard, *bucket);
+        bzd_shard_recheck_bucket(looking->shard, looking->partition, *bucket);
     return looking->has_expiring;
 }
 
 /** Finds the first bucket from `*bucket` on that is worth reading. Returns false at the end of the search. */
 static bool find_bucket(struct looking *looking, uint32_t *bucket) {
     for (; looking->search->buckets_read < BUCKETS_MAX && looking->buckets_left > 0; ++*bucket) {
-        if (*bucket >= looking->shard->table.bucket_count)
+        if (*bucket >= looking->partition->table.bucket_count)
             *bucket = 0;
         bool is_found = !looking->policy->is_volatile || skip_to_expiring(looking, bucket);
         if (looking->buckets_left == 0)
@@ -112,7 +115,7 @@ static bool find_bucket(struct looking *looking, uint32_t *bucket) {
 
 /** Moves the hand to the end of the next bucket that is worth reading; false ends the search. */
 static bool move_hand(struct looking *looking, bzd_table_clock_fn decide) {
-    struct bzd_table *table = &looking->shard->table;
+    struct bzd_table *table = &looking->partition->table;
     uint32_t before = table->hand_bucket;
     bool is_found = find_bucket(looking, &table->hand_bucket);
     if (table->hand_bucket != before)
@@ -151,13 +154,10 @@ static unsigned decide_by_use(void *user, bzd_ref ref, unsigned marks) {
     return keeps ? BZD_MARK_PROVEN : 0;
 }
 
-/** If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
 static void search_by_use(struct looking *looking) {
     struct bzd_victims *search = looking->search;
     while (search->count < search->wanted && move_hand(looking, decide_by_use))
         continue;
-    if (search->count == 0 && looking->weakest != 0)
-        search->refs[search->count++] = looking->weakest;
 }
 
 /* -- By expiry --------------------------------------------------------------------------------------- */
@@ -167,6 +167,9 @@ static void keep_first(struct looking *looking, bzd_ref ref, int64_t expire_at_m
     struct bzd_victims *search = looking->search;
     size_t most = search->wanted < TTL_VICTIMS ? search->wanted : TTL_VICTIMS;
     size_t at = search->count;
+    for (size_t i = 0; i < search->count; i++)
+        if (search->refs[i] == ref) /* Its keyspace was drawn twice. */
+            return;
     while (at > 0 && expire_at_ms < bzd_entry_expire_at(block_of(looking, search->refs[at - 1])))
         at--;
     if (at == most)
@@ -178,7 +181,7 @@ static void keep_first(struct looking *looking, bzd_ref ref, int64_t expire_at_m
 
 static unsigned decide_by_expiry(void *user, bzd_ref ref, unsigned marks) {
     struct looking *looking = user;
-    if (looking->sampled == TTL_SAMPLE)
+    if (looking->sampled == looking->sample_end)
         return BZD_CLOCK_STOP;
     int64_t expire_at_ms = bzd_entry_expire_at(block_of(looking, ref));
     if (expire_at_ms != 0) {
@@ -189,7 +192,7 @@ static unsigned decide_by_expiry(void *user, bzd_ref ref, unsigned marks) {
 }
 
 static void search_by_expiry(struct looking *looking) {
-    while (looking->sampled < TTL_SAMPLE && move_hand(looking, decide_by_expiry))
+    while (looking->sampled < looking->sample_end && move_hand(looking, decide_by_expiry))
         continue;
 }
 
@@ -211,7 +214,7 @@ static void collect(void *user, bzd_ref ref) {
 /** One entry of each bucket from a random one on. */
 static void search_by_chance(struct looking *looking) {
     struct bzd_victims *search = looking->search;
-    const struct bzd_table *table = &looking->shard->table;
+    const struct bzd_table *table = &looking->partition->table;
     uint32_t bucket = throw_dice(search, table->bucket_count);
     for (; search->count < search->wanted && find_bucket(looking, &bucket); bucket++) {
         struct bucket_entries entries = {.looking = looking, .count = 0};
@@ -224,28 +227,63 @@ static void search_by_chance(struct looking *looking) {
     }
 }
 
+/* -- The keyspace ------------------------------------------------------------------------------------ */
+
+static uint64_t candidates_in(const struct bzd_partition *partition, const struct policy *policy) {
+    return bzd_counter_get(policy->is_volatile ? &partition->expiring : &partition->keys);
+}
+
+uint64_t bzd_victim_count_candidates(const struct bzd_shard *shard, uint32_t eviction) {
+    uint64_t count = 0;
+    for (const struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
+        count += candidates_in(at, &policies[eviction]);
+    return count;
+}
+
+size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes) {
+    uint64_t entry_bytes = 0, keys = 0;
+    for (const struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at)) {
+        entry_bytes += bzd_counter_get(&at->entry_bytes);
+        keys += bzd_counter_get(&at->keys);
+    }
+    uint64_t count = bytes / (entry_bytes / (keys + 1) + 1) + 1;
+    return count < BZD_VICTIMS_MAX ? (size_t)count : BZD_VICTIMS_MAX;
+}
+
+/** Goes to the partition of one of the shard's candidates, which is drawn at random. */
+static void draw_partition(struct looking *looking, uint64_t candidates) {
+    struct bzd_victims *search = looking->search;
+    struct bzd_partition *partition = &looking->shard->first;
+    uint64_t rank = throw_dice(search, candidates < UINT32_MAX ? (uint32_t)candidates : UINT32_MAX);
+    for (; rank >= candidates_in(partition, looking->policy); partition = bzd_partition_next(partition))
+        rank -= candidates_in(partition, looking->policy);
+    looking->partition = partition;
+    looking->buckets_left = partition->table.bucket_count;
+    search->has_collections |= partition->collections > 0;
+}
+
+/**
+ * Where several keyspaces have candidates, a sample of deadlines is taken from several draws, and a small
+ * keyspace whose keys are all in use loses none while another draw finds an unused one.
+ */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
-    struct looking looking = {.search = search,
-                              .shard = shard,
-                              .policy = &policies[search->eviction],
-                              .buckets_left = shard->table.bucket_count};
+    struct looking looking = {.search = search, .shard = shard, .policy = &policies[search->eviction]};
+    const enum kind kind = looking.policy->kind;
+    const uint64_t candidates = bzd_victim_count_candidates(shard, search->eviction);
     BZD_ASSERT(search->wanted > 0 && search->wanted <= BZD_VICTIMS_MAX);
     bzd_rwlock_assert_write_held(&shard->lock);
     search->count = 0;
     search->buckets_read = 0;
-    if (shard->table.bucket_count == 0)
-        return;
-    switch (looking.policy->kind) {
-    case BY_USE:
-        search_by_use(&looking);
-        break;
-    case BY_EXPIRY:
-        search_by_expiry(&looking);
-        break;
-    case BY_CHANCE:
-        search_by_chance(&looking);
-        break;
-    case BY_NOTHING:
-        break;
+    search->has_collections = false;
+    for (unsigned draws = 1; candidates > 0 && kind != BY_NOTHING && draws <= DRAWS_MAX; draws++) {
+        draw_partition(&looking, candidates);
+        bool is_alone = candidates_in(looking.partition, looking.policy) == candidates;
+        looking.sample_end = is_alone ? TTL_SAMPLE : draws * TTL_SAMPLE / DRAWS_MAX;
+        (kind == BY_USE ? search_by_use : kind == BY_EXPIRY ? search_by_expiry : search_by_chance)(&looking);
+        if (is_alone || (search->count > 0 && kind != BY_EXPIRY))
+            break;
     }
+    /* If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
+    if (search->count == 0 && looking.weakest != 0)
+        search->refs[search->count++] = looking.weakest;
 }

@@ -39,6 +39,7 @@ struct bzd_victims {
     uint64_t dice;     /**< state of the random numbers: anything unpredictable */
     size_t wanted;     /**< entries, from 1 to ::BZD_VICTIMS_MAX */
     /* filled by the search */
+    bool has_collections; /**< A table that was read has entries that are larger than they look. */
     uint32_t buckets_read;
     size_t count;
     bzd_ref refs[BZD_VICTIMS_MAX];
@@ -47,9 +48,15 @@ struct bzd_victims {
 /**
  * Looks for `wanted` entries of a shard that the policy gives up first, in some buckets that follow those of
  * the last search. If it finds any it returns at least one, however many are in use: the work is bounded.
- * The volatile policies read only the buckets that the index of deadlines names.
+ * The volatile policies read only the buckets that the index of deadlines names. The keyspace is drawn
+ * by the number of its candidates, so that each key has the same chance to be looked at.
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard);
+
+/** Returns the `wanted` for so many bytes, judging by the average size of the entries in a shard. */
+size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes);
+/** Returns how many keys of a shard the policy may evict. It needs no lock. */
+uint64_t bzd_victim_count_candidates(const struct bzd_shard *shard, uint32_t eviction);
 
 /** True if the policy spares keys without an expiry. */
 bool bzd_eviction_is_volatile(uint32_t eviction);

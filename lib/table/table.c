@@ -17,14 +17,14 @@ uint64_t bzd_table_hash_entry(const struct bzd_table *table, bzd_ref ref) {
 /* -- Looking up ----------------------------------------------------------------------------------- */
 
 bzd_ref bzd_table_find_in_overflow(const struct bzd_table *table, uint32_t index, uint64_t hash,
-                                   unsigned keyspace, struct bzd_slice key, const uint8_t **block_out) {
+                                   struct bzd_slice key, const uint8_t **block_out) {
     uint8_t tag = bzd_tag_of(hash);
     while (index != 0) {
         const struct bzd_overflow *node = bzd_overflow_at(table, index);
         for (unsigned match = bzd_overflow_match(node, tag); match != 0; match &= match - 1) {
             bzd_ref ref = bzd_overflow_ref(node, (unsigned)__builtin_ctz(match));
             *block_out = bzd_arena_at(table->arena, ref);
-            if (bzd_entry_has_key(*block_out, keyspace, key))
+            if (bzd_entry_has_key(*block_out, key))
                 return ref;
         }
         index = node->next;
@@ -32,10 +32,9 @@ bzd_ref bzd_table_find_in_overflow(const struct bzd_table *table, uint32_t index
     return 0;
 }
 
-bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, unsigned keyspace,
-                       struct bzd_slice key) {
+bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_slice key) {
     const uint8_t *block;
-    return bzd_table_look_up(table, hash, keyspace, key, &block);
+    return bzd_table_look_up(table, hash, key, &block);
 }
 
 /* -- Many look-ups at once ---------------------------------------------------------------------------- */

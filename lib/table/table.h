@@ -9,9 +9,10 @@
  *
  *     hash: | shard (taken by the caller) | tag: bits 40-47 | ... | bucket: low bits |
  *
- * Lookup touches the bucket's line, then the entry's first line. A table belongs to one shard: changes need
- * its write lock, everything `const` its read lock; bzd_table_touch() is atomic and needs the read lock only.
- * Keys are hashed by the caller; one split in three hashes the entries' keys again with the key from init.
+ * Lookup touches the bucket's line, then the entry's first line. A table holds one keyspace of one shard:
+ * changes need its write lock, everything `const` its read lock; bzd_table_touch() is atomic and needs the
+ * read lock only. Keys are hashed by the caller; one split in three hashes the entries' keys again with the
+ * key from init.
  *
  * For eviction the table is a clock (F. Corbato, "A paging experiment with the Multics system", 1968): a
  * look-up leaves a mark at its entry, and a hand goes round the buckets and asks at each entry what becomes
@@ -58,7 +59,7 @@ void bzd_table_init(struct bzd_table *table, const blitzdb_env *env, struct bzd_
 void bzd_table_deinit(struct bzd_table *table);
 
 /** Finds an entry, 0: none. */
-bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, unsigned keyspace, struct bzd_slice key);
+bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_slice key);
 /** Marks an entry as used lately: writes only if the bit is not set. Atomic beside other readers. */
 void bzd_table_touch(struct bzd_table *table, uint64_t hash, bzd_ref ref);
 

@@ -14,11 +14,11 @@
 
 /** Goes on in the chain of overflow nodes from `index` on. */
 bzd_ref bzd_table_find_in_overflow(const struct bzd_table *table, uint32_t index, uint64_t hash,
-                                   unsigned keyspace, struct bzd_slice key, const uint8_t **block_out);
+                                   struct bzd_slice key, const uint8_t **block_out);
 
 /** Finds an entry, 0: none. `block_out` is where it stands. */
-static inline bzd_ref bzd_table_look_up(const struct bzd_table *table, uint64_t hash, unsigned keyspace,
-                                        struct bzd_slice key, const uint8_t **block_out) {
+static inline bzd_ref bzd_table_look_up(const struct bzd_table *table, uint64_t hash, struct bzd_slice key,
+                                        const uint8_t **block_out) {
     if (table->bucket_count == 0)
         return 0;
     const struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
@@ -26,14 +26,14 @@ static inline bzd_ref bzd_table_look_up(const struct bzd_table *table, uint64_t 
         bzd_ref ref = bzd_bucket_ref(bucket, (unsigned)__builtin_ctz(match));
         const uint8_t *block = bzd_arena_at(table->arena, ref);
         __builtin_prefetch(block + table->entry_reach);
-        if (bzd_entry_has_key(block, keyspace, key)) {
+        if (bzd_entry_has_key(block, key)) {
             *block_out = block;
             return ref;
         }
     }
     if (bucket->overflow == 0)
         return 0;
-    return bzd_table_find_in_overflow(table, bucket->overflow, hash, keyspace, key, block_out);
+    return bzd_table_find_in_overflow(table, bucket->overflow, hash, key, block_out);
 }
 
 /** One of several look-ups whose cache misses overlap. */
@@ -63,15 +63,15 @@ static inline void bzd_probe_begin(struct bzd_probe *probe, const struct bzd_tab
 void bzd_probe_entries(struct bzd_probe *probes, size_t count);
 
 /** Ends one of them as bzd_table_look_up() does. */
-static inline bzd_ref bzd_probe_finish(const struct bzd_probe *probe, unsigned keyspace, struct bzd_slice key,
+static inline bzd_ref bzd_probe_finish(const struct bzd_probe *probe, struct bzd_slice key,
                                        const uint8_t **block_out) {
     if (probe->ref == 0)
         return 0;
-    if (bzd_entry_has_key(probe->block, keyspace, key)) {
+    if (bzd_entry_has_key(probe->block, key)) {
         *block_out = probe->block;
         return probe->ref;
     }
-    return bzd_table_look_up(probe->table, probe->hash, keyspace, key, block_out);
+    return bzd_table_look_up(probe->table, probe->hash, key, block_out);
 }
 
 #endif

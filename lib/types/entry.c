@@ -45,15 +45,17 @@ size_t bzd_entry_size(const struct bzd_entry *entry) {
     size_t header = 1u + has_anchor(entry) + width_sizes[width_class(entry)];
     if (entry->expire_at_ms != 0)
         header += BZD_ENTRY_EXPIRY_SIZE;
+    if (entry->keyspace >= BZD_ENTRY_KEYSPACE_MASK)
+        header += BZD_ENTRY_KEYSPACE_SIZE;
     return header + entry->key.size + stored_value(entry).size;
 }
 
 void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
-    BZD_ASSERT(entry->keyspace <= BZD_ENTRY_KEYSPACE_MASK);
+    BZD_ASSERT(entry->keyspace < BLITZDB_KEYSPACES_MAX);
     BZD_ASSERT(entry->key.size <= UINT32_MAX);
     BZD_ASSERT(entry->value.size <= UINT32_MAX);
     BZD_ASSERT(entry->expire_at_ms >= 0 && entry->expire_at_ms <= BLITZDB_EXPIRE_MAX_MS);
-    if (entry->expire_at_ms == 0 && entry->collection == 0 &&
+    if (entry->expire_at_ms == 0 && entry->collection == 0 && entry->keyspace < BZD_ENTRY_KEYSPACE_MASK &&
         (entry->key.size | entry->value.size) <= UINT8_MAX) {
         to[0] = (uint8_t)entry->keyspace; /* most entries are like that */
         to[1] = (uint8_t)entry->key.size;
@@ -64,7 +66,7 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
 
     unsigned width = width_class(entry);
     unsigned key_width = width == 3 ? 4 : 1;
-    unsigned flags = entry->keyspace | width << BZD_ENTRY_WIDTH_SHIFT;
+    unsigned flags = bzd_entry_keyspace_bits(entry->keyspace) | width << BZD_ENTRY_WIDTH_SHIFT;
     if (entry->expire_at_ms != 0)
         flags |= BZD_ENTRY_HAS_EXPIRY;
     *to++ = (uint8_t)(flags | (unsigned)has_anchor(entry) << BZD_ENTRY_TYPE_SHIFT);
@@ -74,7 +76,9 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     to = put_number(to, stored_value(entry).size, width_sizes[width] - key_width);
     if (entry->expire_at_ms != 0)
         to = put_number(to, (uint64_t)entry->expire_at_ms, BZD_ENTRY_EXPIRY_SIZE);
-    put_bytes(put_bytes(to, entry->key), stored_value(entry));
+    to = put_bytes(put_bytes(to, entry->key), stored_value(entry));
+    if (entry->keyspace >= BZD_ENTRY_KEYSPACE_MASK)
+        put_number(to, entry->keyspace, BZD_ENTRY_KEYSPACE_SIZE);
 }
 
 /** Reads the two sizes and returns the address behind them, where the expiry or the key begins. */
@@ -111,6 +115,8 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     entry_out->key = bzd_slice_of(at, key_size);
     entry_out->value = bzd_slice_of(at + key_size, value_size);
     entry_out->blob = NULL;
+    if (bzd_entry_trailer_size(block) > 0)
+        entry_out->keyspace = bzd_load_u16(at + key_size + value_size);
     if (bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_STRING) {
         memcpy(&entry_out->blob, at + key_size, sizeof(void *));
         entry_out->value = bzd_string_blob_value(entry_out->blob);
@@ -126,24 +132,28 @@ static const uint8_t *load_key(const uint8_t *block, size_t *key_size_out, size_
 size_t bzd_entry_block_size_general(const uint8_t *block) {
     size_t key_size, value_size;
     const uint8_t *key = load_key(block, &key_size, &value_size);
-    return (size_t)(key - block) + key_size + value_size;
+    return (size_t)(key - block) + key_size + value_size + bzd_entry_trailer_size(block);
+}
+
+/** Returns where the entry of a large string has the address of its blob. */
+static size_t blob_offset(const uint8_t *block) {
+    return bzd_entry_block_size_general(block) - bzd_entry_trailer_size(block) - sizeof(void *);
 }
 
 struct bzd_string_blob *bzd_entry_blob(const uint8_t *block) {
     struct bzd_string_blob *blob = NULL;
     if (bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_STRING)
-        memcpy(&blob, block + bzd_entry_block_size_general(block) - sizeof(void *), sizeof(void *));
+        memcpy(&blob, block + blob_offset(block), sizeof(void *));
     return blob;
 }
 
 void bzd_entry_set_blob(uint8_t *block, struct bzd_string_blob *blob) {
     BZD_ASSERT(bzd_entry_blob(block) != NULL);
-    memcpy(block + bzd_entry_block_size_general(block) - sizeof(void *), &blob, sizeof(void *));
+    memcpy(block + blob_offset(block), &blob, sizeof(void *));
 }
 
-bool bzd_entry_has_key_general(const uint8_t *block, unsigned keyspace, struct bzd_slice key) {
+bool bzd_entry_has_key_general(const uint8_t *block, struct bzd_slice key) {
     size_t key_size, value_size;
     const uint8_t *at = load_key(block, &key_size, &value_size);
-    return (block[0] & BZD_ENTRY_KEYSPACE_MASK) == keyspace &&
-           bzd_slice_equal(bzd_slice_of(at, key_size), key);
+    return bzd_slice_equal(bzd_slice_of(at, key_size), key);
 }

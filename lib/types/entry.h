@@ -14,6 +14,7 @@
  *     ..      0..6  expiry, Unix time in milliseconds, 48 bits, only if bit 4 is set; one that does not fit
  *                   (BLITZDB_EXPIRE_MAX_MS) is refused where it comes in
  *     ..            key bytes, then value bytes
+ *     ..      0..2  keyspace, only if it is 15 or more; the flags then say 15
  *
  * A small entry has 3 bytes of header. All integers are little endian and unaligned. Nothing here allocates
  * or locks; the layout is private to the process and never written to disk.
@@ -33,6 +34,7 @@
 /** Parts of the flags byte. */
 enum {
     BZD_ENTRY_KEYSPACE_MASK = 0x0F,
+    BZD_ENTRY_KEYSPACE_SIZE = 2, /**< of a keyspace that does not fit into the flags */
     BZD_ENTRY_HAS_EXPIRY = 0x10,
     BZD_ENTRY_WIDTH_SHIFT = 5,
     BZD_ENTRY_WIDTH_MASK = 0x03,
@@ -40,7 +42,7 @@ enum {
     BZD_ENTRY_HAS_DEADLINES = 0x80, /**< in the type byte: the shard counts it as having expiring elements */
     BZD_ENTRY_EXPIRY_SIZE = 6,
     BZD_ENTRY_SMALL_HEADER = 3, /**< of a string without an expiry whose sizes have one byte each */
-    BZD_ENTRY_HEADER_MAX = 16,
+    BZD_ENTRY_HEADER_MAX = 18,  /**< all that is neither key nor value */
 };
 
 /** An entry taken apart; the slices point into it. */
@@ -55,6 +57,16 @@ struct bzd_entry {
 
 static inline unsigned bzd_entry_type(const struct bzd_entry *entry) {
     return entry->collection != 0 ? entry->collection : BLITZDB_TYPE_STRING;
+}
+
+/** Returns what the flags say of a keyspace. */
+static inline unsigned bzd_entry_keyspace_bits(unsigned keyspace) {
+    return keyspace < BZD_ENTRY_KEYSPACE_MASK ? keyspace : BZD_ENTRY_KEYSPACE_MASK;
+}
+
+/** Returns the number of bytes that follow the value. */
+static inline size_t bzd_entry_trailer_size(const uint8_t *block) {
+    return (block[0] & BZD_ENTRY_KEYSPACE_MASK) == BZD_ENTRY_KEYSPACE_MASK ? BZD_ENTRY_KEYSPACE_SIZE : 0;
 }
 
 /** Returns true if the entry owns blocks of the heap: it is a collection or a large string. */
@@ -76,7 +88,7 @@ size_t bzd_entry_size(const struct bzd_entry *entry);
 /** Writes the block; `to` has bzd_entry_size() bytes. */
 void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry);
 /** Compares with an entry of any kind, without taking the value apart. */
-bool bzd_entry_has_key_general(const uint8_t *block, unsigned keyspace, struct bzd_slice key);
+bool bzd_entry_has_key_general(const uint8_t *block, struct bzd_slice key);
 /** Takes a block of any kind apart. */
 void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out);
 /** Returns the bytes that a block of any kind occupies. */
@@ -106,7 +118,7 @@ static inline int64_t bzd_entry_load_expiry(const uint8_t *from) {
 
 /** Takes a block apart. */
 static inline void bzd_entry_decode(const uint8_t *block, struct bzd_entry *entry_out) {
-    if (!bzd_entry_is_small(block)) {
+    if (!bzd_entry_is_small(block) || bzd_entry_trailer_size(block) > 0) {
         bzd_entry_decode_general(block, entry_out);
         return;
     }
@@ -134,19 +146,26 @@ static inline bool bzd_entry_can_take(const uint8_t *block, size_t value_size) {
            bzd_entry_value(block).size == value_size;
 }
 
-/** Compares without taking the value apart. */
-static inline bool bzd_entry_has_key(const uint8_t *block, unsigned keyspace, struct bzd_slice key) {
+/** Compares the key, but not the keyspace, without taking the value apart. */
+static inline bool bzd_entry_has_key(const uint8_t *block, struct bzd_slice key) {
     if (!bzd_entry_is_small(block))
-        return bzd_entry_has_key_general(block, keyspace, key);
-    return (block[0] & BZD_ENTRY_KEYSPACE_MASK) == keyspace &&
-           bzd_slice_equal(bzd_slice_of(bzd_entry_small_key(block), block[1]), key);
+        return bzd_entry_has_key_general(block, key);
+    return bzd_slice_equal(bzd_slice_of(bzd_entry_small_key(block), block[1]), key);
 }
 
 /** Bytes a block occupies. */
 static inline size_t bzd_entry_block_size(const uint8_t *block) {
     if (bzd_entry_is_small(block))
-        return (size_t)(bzd_entry_small_key(block) - block) + block[1] + block[2];
+        return (size_t)(bzd_entry_small_key(block) - block) + block[1] + block[2] +
+               bzd_entry_trailer_size(block);
     return bzd_entry_block_size_general(block);
+}
+
+/** Returns the stored keyspace alone. */
+static inline unsigned bzd_entry_keyspace(const uint8_t *block) {
+    if (__builtin_expect(bzd_entry_trailer_size(block) == 0, 1))
+        return block[0] & BZD_ENTRY_KEYSPACE_MASK;
+    return bzd_load_u16(block + bzd_entry_block_size_general(block) - BZD_ENTRY_KEYSPACE_SIZE);
 }
 
 /** The expiry alone, 0: never. */

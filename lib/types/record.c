@@ -35,13 +35,15 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_PATCH] = HAS_KEY | HAS_RANGES,
     [BZD_RECORD_PATCH_NEW] = HAS_KEY | HAS_RANGES,
     [BZD_RECORD_COPY_STRING] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
+    [BZD_RECORD_WIDE_FLUSH] = HAS_NUMBER,
+    [BZD_RECORD_WIDE_MAP] = HAS_VALUE,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {
     unsigned fields = fields_of[record->type];
     size_t size = 1u + ((fields & HAS_TYPE) != 0);
     if ((fields & HAS_KEY) != 0)
-        size += 1 + bzd_varint_size(record->key.size) + record->key.size;
+        size += bzd_varint_size(record->keyspace) + bzd_varint_size(record->key.size) + record->key.size;
     if ((fields & HAS_VERSION) != 0)
         size += bzd_varint_size(record->version);
     if ((fields & HAS_NUMBER) != 0)
@@ -68,8 +70,8 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
     unsigned fields = fields_of[record->type];
     *to++ = (uint8_t)record->type;
     if ((fields & HAS_KEY) != 0) {
-        BZD_ASSERT(record->keyspace < BLITZDB_KEYSPACES);
-        *to++ = (uint8_t)record->keyspace;
+        BZD_ASSERT(record->keyspace < BLITZDB_KEYSPACES_MAX);
+        to = bzd_put_varint(to, record->keyspace);
         to = bzd_put_sized(to, record->key);
     }
     if ((fields & HAS_TYPE) != 0)
@@ -122,8 +124,8 @@ static inline uint64_t take_number(struct bzd_cursor *cursor, unsigned has_it, u
 
 static uint64_t greatest_number(enum bzd_record_type type) {
     if (type == BZD_RECORD_FLUSH)
-        return (1u << BLITZDB_KEYSPACES) - 1;
-    return bzd_record_is_copy(type) ? BLITZDB_KEYSPACES - 1 : UINT64_MAX;
+        return BZD_FLUSH_ALL;
+    return bzd_record_is_copy(type) || type == BZD_RECORD_WIDE_FLUSH ? BLITZDB_KEYSPACES_MAX - 1 : UINT64_MAX;
 }
 
 static bool has_valid_edits(const struct bzd_record *record) {
@@ -139,7 +141,8 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     struct bzd_record record = {.type = (enum bzd_record_type)type};
     bool has_edits = (fields & HAS_TYPE) != 0;
     if ((fields & HAS_KEY) != 0) {
-        record.keyspace = bzd_cursor_u8(cursor);
+        record.keyspace =
+            (unsigned)take_number(cursor, HAS_KEY, type == BZD_RECORD_ATTACH ? 0 : BLITZDB_KEYSPACES_MAX - 1);
         record.key = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
     }
     if (has_edits)
@@ -152,8 +155,7 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     if ((fields & HAS_RANGES) != 0)
         record.value = take_ranges(cursor);
     record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
-    unsigned keyspaces = type == BZD_RECORD_ATTACH ? 1 : BLITZDB_KEYSPACES;
-    if (cursor->failed || record.keyspace >= keyspaces || (has_edits && !has_valid_edits(&record)))
+    if (cursor->failed || (has_edits && !has_valid_edits(&record)))
         return false;
     *record_out = record;
     return true;

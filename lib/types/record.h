@@ -2,14 +2,14 @@
  * @file
  * @brief The records of the log: what a write did, resolved so that replaying needs no clock and no chance.
  *
- * Encoded as a type byte, then by type (v = varint, see codec.h; k = keyspace byte 0 to 15):
+ * Encoded as a type byte, then by type (v = varint, see codec.h; k = keyspace, a varint):
  *
  *     1 SET           k  v key size  key  v value size  value
  *     2 SET_EXPIRING  k  v key size  key  v value size  value  v expiry (Unix ms)
  *     3 DEL           k  v key size  key
  *     4 EXPIRE_AT     k  v key size  key  v expiry (Unix ms, 0: never)
  *     5 BATCH         v number of records that follow and belong together (no batch inside)
- *     6 FLUSH         v bit set of keyspaces to empty
+ *     6 FLUSH         v bit set of keyspaces to empty; all 16 bits: every keyspace there is
  *     7 MAP           v keyspace map: four bits for each number a user selects, lowest first
  *
  * Format 2 adds those of collections (t = ::blitzdb_type, a byte; edits: see edit.h; expiry 0: never):
@@ -25,11 +25,13 @@
  *
  *     14 ATTACH       0  v name size  name  v value size  value (empty: removes it)
  *
- * Format 7 adds the edit EXPIRE (edit.h), and:
+ * Format 7 adds the edit EXPIRE (edit.h), the keyspaces from 16 on, and:
  *
  *     15 PATCH        k  v key size  key  ranges  0
  *     16 PATCH_NEW    as PATCH
  *     17 COPY_STRING  as COPY
+ *     18 WIDE_FLUSH   v keyspace to empty
+ *     19 WIDE_MAP     v size  pairs of v selected  v stored, for the keyspaces in which the two differ
  *
  *     range:          v size (not 0)  bytes  v offset
  *
@@ -45,9 +47,9 @@
  *
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit
- * (keys and values 512 MiB), the keyspace is below 16, a FLUSH names none above 15, and the expiry is at most
- * 2^47, the version below 2^48, and the edits are such as their type takes. What a map says and whether a
- * batch is complete is for those to judge who know more than one record.
+ * (keys and values 512 MiB), the keyspace is below 1024, a FLUSH names none above 15, and the expiry is at
+ * most 2^47, the version below 2^48, and the edits are such as their type takes. What a map says and whether
+ * a batch is complete is for those to judge who know more than one record.
  */
 #ifndef BZD_RECORD_H
 #define BZD_RECORD_H
@@ -79,6 +81,13 @@ enum bzd_record_type {
     BZD_RECORD_PATCH = 15,
     BZD_RECORD_PATCH_NEW = 16,
     BZD_RECORD_COPY_STRING = 17,
+    BZD_RECORD_WIDE_FLUSH = 18,
+    BZD_RECORD_WIDE_MAP = 19,
+};
+
+enum {
+    BZD_NARROW_KEYSPACES = 16,                       /**< all that the formats before 7 can name */
+    BZD_FLUSH_ALL = (1 << BZD_NARROW_KEYSPACES) - 1, /**< the number of a FLUSH of every keyspace */
 };
 
 /** A record taken apart; the slices are borrowed. */
@@ -88,7 +97,8 @@ struct bzd_record {
     struct bzd_slice key;
     struct bzd_slice value; /**< or edits, or ranges without their final 0, or the key that is copied */
     int64_t expire_at_ms;
-    uint64_t number; /**< BATCH: count, FLUSH: bit set, MAP: map, COPY: keyspace; or that of parts */
+    uint64_t
+        number; /**< BATCH: count, FLUSH: bit set, MAP: map, COPY, WIDE_FLUSH: keyspace; or that of parts */
     uint64_t version;
     uint32_t count;      /**< of elements */
     unsigned collection; /**< the ::blitzdb_type that the edits are for */
@@ -97,11 +107,6 @@ struct bzd_record {
 /** The oldest format that has a type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
     return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : type < BZD_RECORD_PATCH ? 4 : 7;
-}
-
-/** The same for a record, whose edits may be for a later type of collection. */
-static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
-    return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
 }
 
 static inline bool bzd_record_is_patch(enum bzd_record_type type) {
@@ -113,6 +118,18 @@ static inline bool bzd_record_is_copy(enum bzd_record_type type) {
     return type == BZD_RECORD_COPY || type == BZD_RECORD_COPY_STRING;
 }
 
+static inline bool bzd_record_is_map(enum bzd_record_type type) {
+    return type == BZD_RECORD_MAP || type == BZD_RECORD_WIDE_MAP;
+}
+
+/** Returns the oldest format that has a record, with its keyspaces and its type of collection. */
+static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
+    if (record->keyspace >= BZD_NARROW_KEYSPACES ||
+        (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES))
+        return 7;
+    return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
+}
+
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */
 static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
     return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT ||
@@ -121,7 +138,7 @@ static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
 
 static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
     return type <= BZD_RECORD_SET_EXPIRING || type == BZD_RECORD_MAKE || type == BZD_RECORD_PART ||
-           type == BZD_RECORD_ADOPT || type == BZD_RECORD_ATTACH;
+           type == BZD_RECORD_ADOPT || type == BZD_RECORD_ATTACH || type == BZD_RECORD_WIDE_MAP;
 }
 
 /** Bytes bzd_record_encode() writes. */

@@ -91,7 +91,7 @@ static enum key_state examine(struct bzd_wait_queue *queue) {
     struct bzd_value value;
     const uint8_t *block;
     queue->watch.changed = false;
-    bzd_store_find_spot(store, bzd_store_map(store), waiter->db->keyspace, waiter->awaited.key, &spot);
+    bzd_store_find_spot(store, waiter->db->keyspace, waiter->awaited.key, &spot);
     if (spot.hash != queue->watch.hash)
         return KEY_HAS_MOVED;
     bzd_ref ref = bzd_spot_find(waiter->db, &spot, waiter->awaited.key, &block);

@@ -1,5 +1,6 @@
 #include "write/admit.h"
 
+#include "store/flush.h"
 #include "write/evict.h"
 #include "write/journal.h"
 
@@ -10,6 +11,9 @@ static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
         return bzd_refuse(db, "the section only reads; begin one that writes");
     if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
+    while (bzd_flush_free_piece(&section->core->store) > 0) /* The section may have flushed to make room. */
+        if (bzd_evict_has_room(section->core, growth))
+            return BLITZDB_OK;
     bool may_grow = section->may_grow && bzd_evict_can_make_room(section->core, growth);
     return may_grow ? BLITZDB_OK : BLITZDB_MEMORY_LIMIT;
 }

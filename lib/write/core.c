@@ -1,17 +1,27 @@
 #include "write/core.h"
 
+#include "store/flush.h"
 #include "store/shard_deadlines.h"
 
 void bzd_core_choose_lanes(struct bzd_core *core) {
-    uint64_t map = bzd_store_map(&core->store);
-    for (unsigned i = 0; i < BZD_DURABILITIES; i++)
-        for (unsigned k = 0; k < BLITZDB_KEYSPACES; k++)
-            atomic_store_explicit(&core->handles[i][k].lane, &core->lanes->of[bzd_map_keyspace(map, k)],
-                                  memory_order_relaxed);
+    for (unsigned selected = 0; selected < core->keyspace_count; selected++) {
+        unsigned stored = bzd_store_keyspace(&core->store, selected);
+        const struct bzd_lane *lane = stored < BZD_LANES ? &core->lanes->of[stored] : &bzd_lane_closed;
+        for (unsigned i = 0; i < BZD_DURABILITIES; i++)
+            atomic_store_explicit(&core->handles[i][selected].lane, lane, memory_order_relaxed);
+    }
 }
 
-void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uint64_t hash) {
+void bzd_core_free_detached(struct bzd_core *core) {
+    if (!core->has_thread)
+        bzd_flush_free_all(&core->store);
+    else if (bzd_flush_is_pending(&core->store))
+        bzd_condition_signal_all(&core->wake);
+}
+
+void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace,
+                             uint64_t hash) {
     /* If the thread is about to wait it misses the signal, and sleeps until the deadline that it knows. */
-    if (!core->is_copy && bzd_shard_report_expired(shard, hash) && core->has_thread)
+    if (!core->is_copy && bzd_shard_report_expired(shard, keyspace, hash) && core->has_thread)
         bzd_condition_signal_all(&core->wake);
 }

@@ -72,7 +72,8 @@ struct bzd_core {
     /* constant after open */
     blitzdb_env env;
     struct bzd_logger logger;
-    struct blitzdb handles[BZD_DURABILITIES][BLITZDB_KEYSPACES];
+    uint32_t keyspace_count;
+    struct blitzdb *handles[BZD_DURABILITIES]; /**< by selected keyspace; they are in `handle_room` */
     struct bzd_lanes *lanes;
     uint32_t durability;
     uint32_t sync_interval_ms;
@@ -122,6 +123,7 @@ struct bzd_core {
     /* while `is_copy` */
     struct bzd_copy copy;
     struct bzd_proposal proposal; /**< while an agreed one leads; for who has set `copy.is_busy` */
+    struct blitzdb handle_room[];
 };
 
 /** Points all handles to the lanes of their keyspaces. Every shard is locked for writing, or nobody else uses
@@ -168,9 +170,9 @@ static inline blitzdb_status bzd_check_bytes(const void *data, size_t size) {
     return bzd_size_is_valid(data, size) ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
-static inline blitzdb_status bzd_check_key(const blitzdb_key *key) {
+static inline blitzdb_status bzd_check_key(const struct bzd_core *core, const blitzdb_key *key) {
     blitzdb_status status = key != NULL ? bzd_check_bytes(key->data, key->size) : BLITZDB_INVALID;
-    return status == BLITZDB_OK && key->keyspace >= BLITZDB_KEYSPACES ? BLITZDB_INVALID : status;
+    return status == BLITZDB_OK && key->keyspace >= core->keyspace_count ? BLITZDB_INVALID : status;
 }
 
 static inline int64_t bzd_now_ms(const struct bzd_core *core) {
@@ -183,18 +185,23 @@ static inline uint64_t bzd_ms_since(const struct bzd_core *core, uint64_t then_n
 }
 
 /** Notes that an entry is used, for the policies that want to know. Its shard is locked. */
-static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace, uint64_t hash,
+                             bzd_ref ref) {
     if (atomic_load_explicit(&core->tracks_use, memory_order_relaxed))
-        bzd_table_touch(&shard->table, hash, ref);
+        bzd_table_touch(bzd_shard_table(shard, keyspace), hash, ref);
 }
 
 /** Has the upkeep remove an expired key that a call has met, before any other one. Its shard is locked. */
-void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uint64_t hash);
+void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace,
+                             uint64_t hash);
+
+/** Has the tables freed that a flush has detached: by the background thread, or else now. No lock is held. */
+void bzd_core_free_detached(struct bzd_core *core);
 
 /** A well-mixed number from a counter, under the database's secret. */
 static inline uint64_t bzd_random(struct bzd_core *core) {
     uint64_t count = atomic_fetch_add_explicit(&core->random, 1, memory_order_relaxed);
-    return bzd_hash(&core->store.hash_key, BLITZDB_KEYSPACES, bzd_slice_of(&count, sizeof count));
+    return bzd_hash(&core->store.hash_key, BLITZDB_KEYSPACES_MAX, bzd_slice_of(&count, sizeof count));
 }
 
 #endif

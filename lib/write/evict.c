@@ -1,5 +1,6 @@
 #include "write/evict.h"
 
+#include "store/flush.h"
 #include "store/key_events.h"
 #include "store/victim.h"
 #include "write/journal.h"
@@ -61,26 +62,18 @@ static blitzdb_status evict_entry(struct bzd_core *core, struct bzd_shard *shard
         bzd_key_events_tell(&core->store, shard, entry.keyspace, entry.key, BLITZDB_KEY_EVICTED);
     bzd_shard_remove(shard, hash, ref);
     bzd_shard_count_evicted(shard);
-    bzd_shard_maintain(shard);
+    bzd_shard_maintain(shard, entry.keyspace);
     return BLITZDB_OK;
-}
-
-/** How many entries of a shard's average size make up what is wanted. */
-static size_t count_wanted(const struct hunt *hunt, const struct bzd_shard *shard) {
-    uint64_t bytes = atomic_load_explicit(&shard->entry_bytes, memory_order_relaxed);
-    uint64_t average = bytes / (shard->table.entry_count + 1) + 1;
-    uint64_t count = hunt->wanted_bytes / average + 1;
-    return count < BZD_VICTIMS_MAX ? (size_t)count : BZD_VICTIMS_MAX;
 }
 
 /** Evicts what a search in one shard finds. */
 static blitzdb_status evict_from(struct hunt *hunt, struct bzd_shard *shard) {
     blitzdb_status status = BLITZDB_OK;
     bzd_rwlock_write_acquire(&shard->lock);
-    hunt->search.wanted = count_wanted(hunt, shard);
+    hunt->search.wanted = bzd_victim_count_for(shard, hunt->wanted_bytes);
     bzd_victim_search(&hunt->search, shard);
     /* The number was guessed from the entries, which say nothing of how large collections are. */
-    uint64_t enough = shard->collections > 0 ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
+    uint64_t enough = hunt->search.has_collections ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
     for (size_t i = 0; i < hunt->search.count && status == BLITZDB_OK && hunt->freed_bytes <= enough; i++) {
         bzd_ref ref = hunt->search.refs[i];
         uint64_t size = bzd_shard_memory_of(shard, ref);
@@ -92,13 +85,6 @@ static blitzdb_status evict_from(struct hunt *hunt, struct bzd_shard *shard) {
     return status;
 }
 
-/** True if a shard may hold something that the policy lets go. No lock. */
-static bool is_worth_a_look(const struct bzd_shard *shard, uint32_t eviction) {
-    if (bzd_eviction_is_volatile(eviction))
-        return bzd_shard_has_expiring(shard);
-    return atomic_load_explicit(&shard->entry_bytes, memory_order_relaxed) > 0;
-}
-
 /** Goes through the shards in turn until one has given something. MEMORY_LIMIT: no shard has a key that
  * the policy lets go. A search that finds nothing has corrected the index of deadlines, so the loop ends. */
 static blitzdb_status evict_some(struct hunt *hunt) {
@@ -108,7 +94,7 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     for (uint32_t skipped = 0; skipped < core->store.shard_count;) {
         uint32_t index = atomic_fetch_add(&core->evict_shard, 1) % core->store.shard_count;
         struct bzd_shard *shard = &core->store.shards[index];
-        if (!is_worth_a_look(shard, hunt->search.eviction)) {
+        if (bzd_victim_count_candidates(shard, hunt->search.eviction) == 0) {
             skipped++;
             continue;
         }
@@ -120,10 +106,13 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     return BLITZDB_MEMORY_LIMIT;
 }
 
-/** Frees what is left of large collections that are gone; true: a write fits now, or has freed its demand. */
+/** Frees what is left of flushed keys and of large collections that are gone; true: a write fits now, or has
+ * freed its demand. */
 static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand) {
     for (uint64_t freed = 0; freed <= demand && !fits(core, limit, demand);) {
-        uint64_t bytes = bzd_heap_collect(&core->store.heap);
+        uint64_t bytes = bzd_flush_free_piece(&core->store);
+        if (bytes == 0)
+            bytes = bzd_heap_collect(&core->store.heap);
         if (bytes == 0)
             return false;
         freed += bytes;
@@ -170,7 +159,7 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
     atomic_store(&core->memory_limit, limit_bytes);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
+    for (unsigned i = 0; i < BZD_LANES; i++) {
         atomic_store(&core->lanes->of[i].tracks_use, core->tracks_use);
         do { /* again if another thread has set the limit meanwhile */
             limit_bytes = core->memory_limit;

@@ -1,5 +1,5 @@
 /**
- * Each shard has an index of its deadlines (store/deadlines.h), so only the ranges of keys that have
+ * Each partition has an index of its deadlines (store/deadlines.h), so only the ranges of keys that have
  * something due are visited, earliest first. A *piece* is a few ranges under one hold of the write lock. The
  * shards take turns, so that the same lock is not wanted again at once.
  *
@@ -27,10 +27,11 @@ enum {
 struct piece {
     struct bzd_core *core;
     struct bzd_shard *shard;
+    struct bzd_partition *partition; /**< that is being visited; NULL: none */
     int64_t now_ms;
     uint64_t mappings; /**< The arena's count of mapped and unmapped regions when it was last charged. */
     uint32_t cost;
-    uint32_t removed; /**< keys */
+    uint32_t removed; /**< keys of `partition` */
     bool has_failed;  /**< Memory or the log refused a removal, so trying again at once would not help. */
 };
 
@@ -81,6 +82,7 @@ static bool expire_as_recorded(const struct piece *piece, struct bzd_value *valu
         bzd_log_withdraw(log, size);
         return false;
     }
+    bzd_log_need_format(log, bzd_record_format_of(record));
     (void)bzd_record_encode(bzd_log_append_anyway(log, size), record);
     (void)bzd_log_append_end(log, size, 1);
     value->version++;
@@ -162,7 +164,7 @@ static bool is_over(struct piece *piece) {
 static void visit_range(struct piece *piece, enum bzd_deadline_kind kind, uint32_t range) {
     struct bzd_shard *shard = piece->shard;
     struct bzd_due_entries due;
-    bzd_shard_take_due(shard, kind, range, piece->now_ms, &due);
+    bzd_shard_take_due(shard, piece->partition, kind, range, piece->now_ms, &due);
     for (size_t i = 0; i < due.count; i++)
         if (i > 0 && is_over(piece))
             bzd_shard_add_deadlines(shard, due.refs[i]);
@@ -174,21 +176,37 @@ static void visit_range(struct piece *piece, enum bzd_deadline_kind kind, uint32
     piece->cost += COST_RANGE;
 }
 
+/** Lets the table and the schedule follow what was removed from the present partition, and goes to another.
+ */
+static void switch_partition(struct piece *piece, struct bzd_partition *next) {
+    struct bzd_partition *partition = piece->partition;
+    if (partition != NULL) {
+        for (uint32_t i = 0; i < piece->removed && bzd_shard_maintain(piece->shard, partition->keyspace); i++)
+            continue;
+        bzd_partition_fit_deadlines(partition);
+        bzd_shard_reschedule(piece->shard, partition->keyspace);
+    }
+    piece->partition = next;
+    piece->removed = 0;
+}
+
 /** Visits the ranges in which reads have met expired keys. They come before all others that are due. */
 static void visit_reported(struct piece *piece) {
     for (unsigned i = 0; i < BZD_REPORTED_MAX; i++) {
-        uint32_t hash = atomic_exchange(&piece->shard->reported[i], 0);
-        for (unsigned kind = 0; hash != 0 && kind < BZD_DEADLINE_KINDS; kind++) {
-            const struct bzd_deadlines *index = &piece->shard->deadlines[kind];
+        uint32_t hash;
+        switch_partition(piece, bzd_shard_take_report(piece->shard, i, &hash));
+        for (unsigned kind = 0; piece->partition != NULL && kind < BZD_DEADLINE_KINDS; kind++) {
+            const struct bzd_deadlines *index = &piece->partition->deadlines[kind];
             if (bzd_deadlines_earliest(index) <= piece->now_ms)
                 visit_range(piece, kind, bzd_deadlines_range_of(index, hash));
         }
     }
+    switch_partition(piece, NULL);
 }
 
 /** Visits the earliest range if it is due, or else an unchecked one. Returns false if there is neither. */
 static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
-    struct bzd_deadlines *index = &piece->shard->deadlines[kind];
+    struct bzd_deadlines *index = &piece->partition->deadlines[kind];
     uint32_t range;
     if (bzd_deadlines_earliest(index) <= piece->now_ms)
         range = bzd_deadlines_find_earliest(index);
@@ -208,22 +226,23 @@ static void begin_piece(struct piece *piece, struct bzd_core *core, struct bzd_s
 }
 
 static void end_piece(struct piece *piece) {
-    struct bzd_shard *shard = piece->shard;
-    for (uint32_t i = 0; i < piece->removed && bzd_shard_maintain(shard); i++)
-        continue;
-    bzd_shard_fit_deadlines(shard);
-    bzd_rwlock_write_release(&shard->lock);
+    switch_partition(piece, NULL);
+    bzd_rwlock_write_release(&piece->shard->lock);
 }
 
 /** Does one piece and adds its cost to the round. Returns false if it could not remove what is due. */
 static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms, uint32_t *cost) {
     struct piece piece;
     begin_piece(&piece, core, shard, now_ms);
-    atomic_store(&shard->has_ranges_to_visit, false);
-    visit_reported(&piece);
-    for (bool has_more = true; has_more && !piece.has_failed && !is_over(&piece);) {
-        has_more = visit_next(&piece, BZD_KEY_DEADLINES);
-        has_more |= visit_next(&piece, BZD_ELEMENT_DEADLINES);
+    if (atomic_exchange(&shard->has_reports, false))
+        visit_reported(&piece);
+    while (!piece.has_failed && !is_over(&piece) &&
+           (piece.partition = bzd_shard_find_due(shard, piece.now_ms)) != NULL) {
+        for (bool has_more = true; has_more && !piece.has_failed && !is_over(&piece);) {
+            has_more = visit_next(&piece, BZD_KEY_DEADLINES);
+            has_more |= visit_next(&piece, BZD_ELEMENT_DEADLINES);
+        }
+        switch_partition(&piece, NULL);
     }
     end_piece(&piece);
     *cost += COST_RANGE + piece.cost;
@@ -238,7 +257,7 @@ bool bzd_expire_round(struct bzd_core *core) {
     uint32_t index = atomic_load_explicit(&core->expire_shard, memory_order_relaxed);
     for (uint32_t idle = 0; idle < store->shard_count && cost < ROUND_COST_MAX;) {
         struct bzd_shard *shard = &store->shards[index++ % store->shard_count];
-        bool has_work = bzd_shard_due_ms(shard) <= now_ms || atomic_load(&shard->has_ranges_to_visit);
+        bool has_work = bzd_shard_due_ms(shard) <= now_ms || atomic_load(&shard->has_reports);
         has_failed |= has_work && !expire_in_shard(core, shard, now_ms, &cost);
         idle = has_work && !has_failed ? 0 : idle + 1;
     }
@@ -260,8 +279,11 @@ void bzd_expire_elements(struct bzd_core *core) {
     for (uint32_t i = 0; i < core->store.shard_count; i++) {
         struct piece piece;
         begin_piece(&piece, core, &core->store.shards[i], now_ms);
-        while (!piece.has_failed && visit_next(&piece, BZD_ELEMENT_DEADLINES))
-            piece.cost = 0; /* Nobody else uses the database yet, so a piece may be long. */
+        for (struct bzd_partition *at = &piece.shard->first; at != NULL; at = bzd_partition_next(at)) {
+            switch_partition(&piece, at);
+            while (!piece.has_failed && visit_next(&piece, BZD_ELEMENT_DEADLINES))
+                piece.cost = 0; /* Nobody else uses the database yet, so a piece may be long. */
+        }
         end_piece(&piece);
     }
 }

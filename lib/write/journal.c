@@ -69,13 +69,25 @@ void bzd_journal_append_end(const blitzdb *db, size_t size, uint32_t count, uint
     *position_out = bzd_log_append_end(&db->core->log, bracket_size(count) + size, count + (count > 1));
 }
 
+blitzdb_status bzd_journal_need_format(const blitzdb *db, uint32_t format) {
+    if (!db->core->logging)
+        return BLITZDB_OK;
+    if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && db->core->logs_whole_values)
+        return bzd_refuse(
+            db, "keyspaces from 16 on need format 7, which blitzdb_format_limit() has not allowed yet");
+    bzd_log_need_format(&db->core->log, format);
+    return BLITZDB_OK;
+}
+
 blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *record,
                                   uint64_t *position_out) {
     uint8_t *to;
     if (!db->core->logging)
         return BLITZDB_OK;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = bzd_journal_append_begin(db, size, 1, 0, &to);
+    blitzdb_status status = bzd_journal_need_format(db, bzd_record_format_of(record));
+    if (status == BLITZDB_OK)
+        status = bzd_journal_append_begin(db, size, 1, 0, &to);
     if (status != BLITZDB_OK || to == NULL)
         return status;
     (void)bzd_record_encode(to, record);

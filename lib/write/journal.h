@@ -32,6 +32,8 @@ blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t
 /** Ends it; `position_out` is behind the change, or stays as it was, as it does in a section. */
 void bzd_journal_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out);
 
+/** Announces a record of this format. It returns INVALID if blitzdb_format_limit() forbids the format. */
+blitzdb_status bzd_journal_need_format(const blitzdb *db, uint32_t format);
 /** All of that for a single record, if writes are logged. */
 blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
 

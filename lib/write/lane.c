@@ -25,11 +25,11 @@ void bzd_lanes_destroy(const blitzdb_env *env, struct bzd_lanes *lanes) {
 void bzd_lanes_open(struct bzd_lanes *lanes, const struct bzd_store *store) {
     if (!store->hash_key.uses_aes)
         return;
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++) {
+    for (unsigned keyspace = 0; keyspace < BZD_LANES; keyspace++) {
         struct bzd_lane *lane = &lanes->of[keyspace];
         lane->keyspace = (uint8_t)keyspace;
         lane->shard_mask = store->shard_count - 1;
         bzd_name_key_init(&lane->name_key, &store->hash_key, keyspace);
-        lane->shards = store->shard_at;
+        *(keyspace == 0 ? &lane->shards : &lane->other_shards) = store->shard_at;
     }
 }

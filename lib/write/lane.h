@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The fast lane: all that a call on one string needs before it has a shard, one lane for each stored
- * keyspace.
+ * @brief The fast lane: all that a call on one string needs before it has a shard, one lane for each of the
+ * first stored keyspaces.
  *
  * The lanes are in memory that a forked child finds wiped, so a lane without shards says at once that the
  * call has to take the ordinary way: the process is a child, the handle belongs to a section, or the
@@ -15,11 +15,16 @@
 
 #include "store/store.h"
 
+/** Only the keyspaces that fit into the flags of an entry have lanes. */
+enum { BZD_LANES = BZD_ENTRY_KEYSPACE_MASK };
+
 /** Why a write must not take the short path. */
 enum bzd_detour { BZD_DETOUR_LIMIT = 1, BZD_DETOUR_GUARD = 2 };
 
 struct bzd_lane {
-    struct bzd_shard *const *shards; /**< by shard index; NULL: closed */
+    /* The shards by index: in the first field for keyspace 0, whose table is at a known place in its shard,
+     * and in the second for any other. Both are NULL in a closed lane. */
+    struct bzd_shard *const *shards, *const *other_shards;
     uint32_t shard_mask;
     uint8_t keyspace;           /**< as stored */
     _Atomic uint8_t tracks_use; /**< as in the database */
@@ -32,7 +37,7 @@ extern const struct bzd_lane bzd_lane_closed;
 void bzd_lane_set_detour(struct bzd_lane *lane, enum bzd_detour detour, bool holds);
 
 struct bzd_lanes {
-    struct bzd_lane of[BLITZDB_KEYSPACES];
+    struct bzd_lane of[BZD_LANES];
     volatile uint8_t is_alive; /**< holds 1; reads as 0 in a forked child */
 };
 

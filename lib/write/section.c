@@ -12,7 +12,7 @@ bool bzd_section_has_shards(const struct bzd_section *section, const struct bzd_
 
 blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out) {
     const struct bzd_store *store = &db->core->store;
-    bzd_store_find_spot(store, bzd_store_map(store), db->keyspace, key, spot_out);
+    bzd_store_find_spot(store, db->keyspace, key, spot_out);
     uint32_t index = (uint32_t)(spot_out->shard - store->shards);
     return bzd_shard_set_has(&db->section->shards, index) ? BLITZDB_OK : bzd_section_refuse_key(db);
 }

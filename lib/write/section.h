@@ -36,7 +36,7 @@ struct bzd_section {
     struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
     struct bzd_guard *held_guard;    /**< to be released at the end */
     const char *refusal;             /**< for blitzdb_handle_error() */
-    struct blitzdb handles[BLITZDB_KEYSPACES]; /**< the first, and those that were asked for, are filled in */
+    struct blitzdb *handles; /**< by keyspace; the first, and those that were asked for, are filled in */
 };
 
 static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned keyspace) {

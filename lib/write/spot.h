@@ -17,10 +17,10 @@ bzd_spot_lock_outside(const blitzdb *db, struct bzd_slice key, void (*acquire)(s
                       void (*release)(struct bzd_rwlock *lock), struct bzd_spot *spot_out) {
     struct bzd_store *store = &db->core->store;
     for (;;) {
-        uint64_t map = bzd_store_map(store);
-        bzd_store_find_spot(store, map, db->keyspace, key, spot_out);
+        uint64_t version = bzd_store_map_version(store);
+        bzd_store_find_spot(store, db->keyspace, key, spot_out);
         acquire(&spot_out->shard->lock);
-        if (bzd_store_map(store) == map)
+        if (bzd_store_map_version(store) == version)
             return;
         release(&spot_out->shard->lock);
     }
@@ -40,10 +40,10 @@ bzd_spot_lock(const blitzdb *db, struct bzd_slice key, void (*acquire)(struct bz
 static inline bzd_ref bzd_spot_find(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                                     const uint8_t **block_out) {
     struct bzd_shard *shard = spot->shard;
-    bzd_ref ref = bzd_table_look_up(&shard->table, spot->hash, spot->keyspace, key, block_out);
+    bzd_ref ref = bzd_table_look_up(bzd_spot_table(spot), spot->hash, key, block_out);
     if (ref != 0 && bzd_shard_may_expire(shard, *block_out) &&
         bzd_shard_has_expired(shard, *block_out, bzd_clock_ms(db))) {
-        bzd_core_report_expired(db->core, shard, spot->hash);
+        bzd_core_report_expired(db->core, shard, spot->keyspace, spot->hash);
         return 0;
     }
     return ref;

@@ -1,8 +1,8 @@
 /**
- * Each shard is swept in passes, from its last bucket down to its first. In this order a merge, which moves
- * the entries of the last bucket into a lower one, never takes one from before the sweep to behind it. A
- * piece is a few buckets under one hold of the lock; the shards take turns, so that the same lock is not
- * wanted again at once.
+ * Each shard is swept in passes, one table after the other, from its last bucket down to its first. In this
+ * order a merge, which moves the entries of the last bucket into a lower one, never takes one from before the
+ * sweep to behind it. A piece is a few buckets under one hold of the lock; the shards take turns, so that the
+ * same lock is not wanted again at once.
  *
  * A shard is busy, and has a piece in every turn, while its arena is being drained. A small arena is not
  * drained but tidied. Entries are spread over the buckets at random, so what a pass has found so far is a
@@ -10,6 +10,7 @@
  */
 #include "write/sweep.h"
 
+#include "store/flush.h"
 #include "write/expire.h"
 
 enum {
@@ -57,7 +58,7 @@ static void collect(void *user, bzd_ref ref) {
 /** Collects the entries of the next buckets and has them loaded; `end` is behind the first of these buckets.
  */
 static uint32_t collect_buckets(struct piece *piece, uint32_t end) {
-    const struct bzd_table *table = &piece->shard->table;
+    const struct bzd_table *table = &piece->shard->sweep_partition->table;
     uint32_t begin = end > BUCKETS_PER_PIECE ? end - BUCKETS_PER_PIECE : 0;
     bzd_table_prefetch_buckets(table, begin, end);
     while (end > begin && piece->count + GROUP_MAX <= ENTRIES_MAX) {
@@ -104,7 +105,7 @@ static uint32_t sweep_entries(struct piece *piece, uint32_t next) {
 static bool maintain(struct bzd_shard *shard) {
     bool has_more = true;
     for (unsigned i = 0; i < BUCKETS_PER_PIECE && has_more; i++)
-        has_more = bzd_shard_maintain(shard);
+        has_more = bzd_shard_maintain(shard, shard->sweep_partition->keyspace);
     return has_more;
 }
 
@@ -113,7 +114,8 @@ static bool is_fruitful(const struct bzd_shard *shard) {
 }
 
 static void begin_pass(struct bzd_shard *shard) {
-    shard->sweep_bucket = shard->table.bucket_count;
+    shard->sweep_partition = &shard->first;
+    shard->sweep_bucket = UINT32_MAX;
     shard->sweep_seen = 0;
     shard->sweep_changed = 0;
     shard->sweep_drain = bzd_arena_drain(shard->arena);
@@ -131,7 +133,11 @@ static bool note_piece(struct bzd_shard *shard, const struct piece *piece, bool 
     /* What a drain moves is no sign that there is more of it: it ends when everything was looked at. */
     shard->sweep_changed += is_draining ? 0 : piece->moved;
     bool is_busy = is_fruitful(shard);
-    bool is_over = shard->sweep_bucket == 0;
+    if (shard->sweep_bucket == 0) {
+        shard->sweep_partition = bzd_partition_next(shard->sweep_partition);
+        shard->sweep_bucket = UINT32_MAX;
+    }
+    bool is_over = shard->sweep_partition == NULL;
     if (is_over) {
         end_pass(shard);
         is_busy = false;
@@ -166,10 +172,10 @@ static bool sweep_in_shard(struct bzd_core *core, struct bzd_shard *shard, uint3
     struct piece piece;    /* not cleared: most of it is entries */
     start_piece(&piece, core, shard);
     bzd_rwlock_write_acquire(&shard->lock);
-    if (shard->sweep_bucket == 0)
+    if (shard->sweep_partition == NULL)
         begin_pass(shard);
-    else if (shard->sweep_bucket > shard->table.bucket_count)
-        shard->sweep_bucket = shard->table.bucket_count;
+    if (shard->sweep_bucket > shard->sweep_partition->table.bucket_count)
+        shard->sweep_bucket = shard->sweep_partition->table.bucket_count;
     bool is_draining = bzd_arena_drain(shard->arena) != 0;
     bool may_move = is_draining || bzd_arena_wants_tidying(shard->arena);
     uint32_t next = collect_buckets(&piece, shard->sweep_bucket);
@@ -258,6 +264,15 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena,
     return with_signs == 0 && bzd_arena_drain(arena) == 0 && bzd_arena_trim(arena);
 }
 
+/** Frees some of what flushes have detached, and returns whether more is left. */
+static bool free_detached(struct bzd_store *store) {
+    enum { PIECES_PER_ROUND = 64, BYTES_PER_ROUND = 4 << 20 };
+    uint64_t freed = 0, bytes = 1;
+    for (unsigned i = 0; i < PIECES_PER_ROUND && freed < BYTES_PER_ROUND && bytes > 0; i++)
+        freed += bytes = bzd_flush_free_piece(store);
+    return bytes > 0;
+}
+
 bool bzd_sweep_round(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
     uint32_t cost = 0;
@@ -265,6 +280,7 @@ bool bzd_sweep_round(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
     bool is_expiring = bzd_expire_round(core);
+    is_expiring |= free_detached(store);
     look_around(core, is_expiring ? LOOKS_IF_BUSY : looks_due(core, bzd_now_ms(core)), &cost);
     work(core, &cost);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)

@@ -46,7 +46,7 @@ static struct bzd_kept *find_or_add(struct bzd_section *section, const struct bz
         bzd_kept_destroy(kept);
         return NULL;
     }
-    bzd_probe_begin(&(struct bzd_probe){0}, &spot->shard->table, spot->hash); /* loads its bucket */
+    bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash); /* loads its bucket */
     kept->next = tentative->keys;
     tentative->keys = kept;
     list_in_use(tentative, kept);
@@ -197,7 +197,7 @@ static blitzdb_status work(struct bzd_section *section) {
             return BLITZDB_NO_MEMORY;
     if (tentative->is_working)
         return BLITZDB_OK;
-    if (tentative->map != bzd_store_map(&section->core->store) ||
+    if (tentative->map_version != bzd_store_map_version(&section->core->store) ||
         (has_seen_something(tentative) && !can_go_on(section))) {
         atomic_store(&tentative->has_lost, has_seen_something(tentative));
         unlock(section);
@@ -213,8 +213,7 @@ static blitzdb_status work(struct bzd_section *section) {
 
 static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_key *key) {
     struct bzd_spot spot;
-    bzd_store_find_spot(&section->core->store, section->tentative->map, key->keyspace,
-                        bzd_slice_of(key->data, key->size), &spot);
+    bzd_store_find_spot(&section->core->store, key->keyspace, bzd_slice_of(key->data, key->size), &spot);
     return spot;
 }
 
@@ -224,7 +223,7 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
     const struct bzd_store *store = &section->core->store;
     for (;;) {
         if (!has_seen_something(tentative))
-            tentative->map = bzd_store_map(store);
+            tentative->map_version = bzd_store_map_version(store);
         for (size_t i = 0; i < (keys != NULL ? count : store->shard_count); i++)
             bzd_shard_set_add(&tentative->shards,
                               keys != NULL ? bzd_store_shard_index(store, spot_of(section, &keys[i]).hash)
@@ -236,12 +235,13 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
 }
 
 /** Most calls are about one of the last keys, which is found without a hash. */
-static bool is_at_hand(const struct bzd_tentative *tentative, const blitzdb_key *key) {
+static bool is_at_hand(const struct bzd_section *section, const blitzdb_key *key) {
+    const struct bzd_tentative *tentative = section->tentative;
     enum { LAST_KEYS = 4 };
     const struct bzd_kept *kept = tentative->due_ms > tentative->resumed_ms ? tentative->in_use : NULL;
     for (unsigned i = 0; i < LAST_KEYS && kept != NULL; i++, kept = kept->next_in_use)
         if (bzd_slice_equal(kept->key, bzd_slice_of(key->data, key->size)))
-            return kept->spot.keyspace == bzd_map_keyspace(tentative->map, key->keyspace);
+            return kept->spot.keyspace == bzd_store_keyspace(&section->core->store, key->keyspace);
     return false;
 }
 
@@ -249,7 +249,7 @@ static bool is_at_hand(const struct bzd_tentative *tentative, const blitzdb_key 
 static bool concerns_all(const struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     const struct bzd_guard *guard = section->core->store.followers.guard;
     for (size_t i = 0; guard != NULL && i < count; i++)
-        if (guard->covers(guard, bzd_map_keyspace(section->tentative->map, keys[i].keyspace),
+        if (guard->covers(guard, bzd_store_keyspace(&section->core->store, keys[i].keyspace),
                           bzd_slice_of(keys[i].data, keys[i].size), 0))
             return true;
     return false;
@@ -257,7 +257,7 @@ static bool concerns_all(const struct bzd_section *section, const blitzdb_key *k
 
 blitzdb_status bzd_tentative_reach(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     struct bzd_tentative *tentative = section->tentative;
-    if (keys != NULL && (count == 0 || (count == 1 && is_at_hand(tentative, keys))))
+    if (keys != NULL && (count == 0 || (count == 1 && is_at_hand(section, keys))))
         return BLITZDB_OK;
     blitzdb_status status = lock_keys(section, keys, count);
     bool wants_all = keys == NULL;

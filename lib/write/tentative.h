@@ -32,7 +32,7 @@ struct bzd_tentative {
     /* what has to be true after a pause */
     _Atomic bool has_lost; /**< the alarm of its watches */
     int64_t due_ms;        /**< none of its keys expires before */
-    uint64_t map, window, writes;
+    uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
 };
 

@@ -17,9 +17,9 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     return txn->now_ms;
 }
 
-/** Finds hash and shard of a draft under a keyspace map; returns the shard's number. */
-static uint32_t place_draft(struct bzd_store *store, struct bzd_draft *draft, uint64_t map) {
-    draft->keyspace = bzd_map_keyspace(map, draft->selected);
+/** Finds hash and shard of a draft under the present keyspace map; returns the shard's number. */
+static uint32_t place_draft(struct bzd_store *store, struct bzd_draft *draft) {
+    draft->keyspace = bzd_store_keyspace(store, draft->selected);
     if (!draft->is_hashed || draft->keyspace != draft->selected) {
         draft->hash = bzd_store_hash(store, draft->keyspace, draft->key);
         draft->is_hashed = draft->keyspace == draft->selected;
@@ -30,16 +30,16 @@ static uint32_t place_draft(struct bzd_store *store, struct bzd_draft *draft, ui
 }
 
 /** Places all drafts and takes the locks of their shards. */
-static void acquire(struct bzd_txn *txn, uint64_t map) {
+static void acquire(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->count == 1) {
-        (void)place_draft(store, &txn->drafts[0], map);
+        (void)place_draft(store, &txn->drafts[0]);
         bzd_rwlock_write_acquire(&txn->drafts[0].shard->lock);
         return;
     }
     memset(&txn->shards, 0, sizeof txn->shards);
     for (size_t i = 0; i < txn->count; i++)
-        bzd_shard_set_add(&txn->shards, place_draft(store, &txn->drafts[i], map));
+        bzd_shard_set_add(&txn->shards, place_draft(store, &txn->drafts[i]));
     bzd_store_write_acquire(store, &txn->shards);
 }
 
@@ -55,9 +55,8 @@ static inline void unlock(struct bzd_txn *txn) {
 /** Places all drafts in shards that a section has locked; INVALID: it has not. */
 static blitzdb_status find_drafts(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
-    uint64_t map = bzd_store_map(store); /* changes under all locks only */
     for (size_t i = 0; i < txn->count; i++)
-        if (!bzd_shard_set_has(&txn->db->section->shards, place_draft(store, &txn->drafts[i], map)))
+        if (!bzd_shard_set_has(&txn->db->section->shards, place_draft(store, &txn->drafts[i])))
             return bzd_section_refuse_key(txn->db);
     return BLITZDB_OK;
 }
@@ -68,9 +67,9 @@ static blitzdb_status lock_drafts(struct bzd_txn *txn) {
     if (txn->db->section != NULL)
         return find_drafts(txn);
     for (;;) {
-        uint64_t map = bzd_store_map(store);
-        acquire(txn, map);
-        if (bzd_store_map(store) == map)
+        uint64_t version = bzd_store_map_version(store);
+        acquire(txn);
+        if (bzd_store_map_version(store) == version)
             return BLITZDB_OK;
         unlock(txn);
     }
@@ -101,14 +100,14 @@ static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
     draft->present = !bzd_shard_may_expire(draft->shard, draft->old_block) ||
                      !bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn));
     if (!draft->present)
-        bzd_core_report_expired(txn->core, draft->shard, draft->hash);
-    bzd_touch(txn->core, draft->shard, draft->hash, draft->old_ref);
+        bzd_core_report_expired(txn->core, draft->shard, draft->keyspace, draft->hash);
+    bzd_touch(txn->core, draft->shard, draft->keyspace, draft->hash, draft->old_ref);
 }
 
 static void look_up_one(struct bzd_txn *txn, struct bzd_draft *draft) {
-    bzd_deadlines_prefetch(&draft->shard->deadlines[BZD_KEY_DEADLINES], draft->hash);
-    draft->old_ref =
-        bzd_table_look_up(&draft->shard->table, draft->hash, draft->keyspace, draft->key, &draft->old_block);
+    const struct bzd_partition *partition = bzd_shard_partition(draft->shard, draft->keyspace);
+    bzd_deadlines_prefetch(&partition->deadlines[BZD_KEY_DEADLINES], draft->hash);
+    draft->old_ref = bzd_table_look_up(&partition->table, draft->hash, draft->key, &draft->old_block);
     show(txn, draft);
 }
 
@@ -119,11 +118,10 @@ static void look_up_all(struct bzd_txn *txn) {
         struct bzd_draft *drafts = txn->drafts + begin;
         count = txn->count - begin < PROBES_MAX ? txn->count - begin : PROBES_MAX;
         for (size_t i = 0; i < count; i++)
-            bzd_probe_begin(&probes[i], &drafts[i].shard->table, drafts[i].hash);
+            bzd_probe_begin(&probes[i], bzd_shard_table(drafts[i].shard, drafts[i].keyspace), drafts[i].hash);
         bzd_probe_entries(probes, count);
         for (size_t i = 0; i < count; i++) {
-            drafts[i].old_ref =
-                bzd_probe_finish(&probes[i], drafts[i].keyspace, drafts[i].key, &drafts[i].old_block);
+            drafts[i].old_ref = bzd_probe_finish(&probes[i], drafts[i].key, &drafts[i].old_block);
             show(txn, &drafts[i]);
         }
     }
@@ -367,8 +365,11 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count; i++) {
         struct bzd_draft *draft = &txn->drafts[i];
         bool inserts = draft->staged != 0 && draft->old_ref == 0;
+        if (draft->keyspace >= BZD_NARROW_KEYSPACES && draft->change != BZD_CHANGE_NONE &&
+            status == BLITZDB_OK)
+            status = bzd_journal_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
         if (inserts && status == BLITZDB_OK)
-            status = bzd_table_reserve(&draft->shard->table, ++draft->shard->pending_inserts);
+            status = bzd_shard_reserve(draft->shard, draft->keyspace, ++draft->shard->pending_inserts);
     }
     for (size_t i = 0; i < txn->count; i++)
         txn->drafts[i].shard->pending_inserts = 0;
@@ -468,7 +469,7 @@ static void publish(struct bzd_txn *txn) {
     }
     for (size_t i = 0; i < txn->count; i++)
         if (txn->drafts[i].change != BZD_CHANGE_NONE)
-            bzd_shard_maintain(txn->drafts[i].shard);
+            bzd_shard_maintain(txn->drafts[i].shard, txn->drafts[i].keyspace);
 }
 
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {

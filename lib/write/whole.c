@@ -21,7 +21,6 @@ static blitzdb_status append_part(struct bzd_core *core, const struct bzd_whole 
     uint64_t position;
     if (!core->logging || core->checkpoint.windows != whole->windows)
         return BLITZDB_CANCELED;
-    bzd_log_need_format(&core->log, bzd_record_format_of(part));
     return bzd_journal_append(&core->handles[0][0], part, &position);
 }
 

@@ -216,7 +216,8 @@ void bzs_office_lift(struct bzs_office *office) {
 /* ---- The keys ---- */
 
 bool bzs_office_is_empty(struct bzs_office *office, unsigned first_keyspace) {
-    for (unsigned keyspace = first_keyspace; keyspace < BLITZDB_KEYSPACES; keyspace++) {
+    for (unsigned keyspace = first_keyspace; keyspace < blitzdb_keyspace_count(office->cluster->place.db);
+         keyspace++) {
         blitzdb *db;
         uint64_t count;
         if (blitzdb_keyspace(office->cluster->place.db, keyspace, &db) != BLITZDB_OK ||

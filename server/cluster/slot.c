@@ -1,6 +1,5 @@
 #include "cluster/slot.h"
 
-#include <stdint.h>
 #include <string.h>
 
 /** Empty if there is none. */
@@ -12,20 +11,8 @@ static struct bzs_slice tag_of(struct bzs_slice key) {
     return (struct bzs_slice){open + 1, (size_t)(close - open) - 1};
 }
 
-/** The polynomial x^16 + x^12 + x^5 + 1 has so few terms that a byte is divided without a table. */
-static uint16_t crc_of(struct bzs_slice bytes) {
-    unsigned crc = 0;
-    for (size_t i = 0; i < bytes.size; i++) {
-        unsigned quotient = (crc >> 8) ^ (uint8_t)bytes.data[i];
-        quotient ^= quotient >> 4;
-        crc = ((crc << 8) ^ (quotient << 12) ^ (quotient << 5) ^ quotient) & UINT16_MAX;
-    }
-    return (uint16_t)crc;
-}
-
 int bzs_slot_of(struct bzs_slice key) {
-    struct bzs_slice tag = tag_of(key);
-    return crc_of(tag.size > 0 ? tag : key) % BZS_SLOTS;
+    return (int)blitzdb_slot_of(key.data, key.size);
 }
 
 int bzs_slot_of_pattern(struct bzs_slice pattern) {

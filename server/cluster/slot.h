@@ -5,9 +5,11 @@
 #ifndef BLITZDB_SERVER_SLOT_H
 #define BLITZDB_SERVER_SLOT_H
 
+#include <blitzdb/keyspace.h>
+
 #include "base/slice.h"
 
-enum { BZS_SLOTS = 16384, BZS_NO_SLOT = -1 };
+enum { BZS_SLOTS = BLITZDB_SLOTS, BZS_NO_SLOT = -1 };
 
 /** CRC-16/XMODEM of the key, or of its tag: what stands between the first '{' and the next '}', if any. */
 int bzs_slot_of(struct bzs_slice key);

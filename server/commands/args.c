@@ -45,7 +45,7 @@ bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_ou
                         INT_MAX);
         return false;
     }
-    if (number < 0 || number >= BLITZDB_KEYSPACES) {
+    if (number < 0 || number >= call->server->config->databases) {
         bzs_reply_error(call->reply, "ERR DB index is out of range");
         return false;
     }

@@ -108,11 +108,12 @@ static void open_database(struct bzs_opener *loader) {
         .error = &loader->error,
         .progress = say_progress,
         .progress_user = &report,
+        .keyspaces = (uint32_t)config->databases,
     };
     bzs_compact_limits_fill(config, &options);
     bool is_member = config->group.address != NULL;
     if (is_member) {
-        options.flags = BLITZDB_OPEN_AGREED;
+        options.flags = BLITZDB_OPEN_AGREED | BLITZDB_OPEN_COUNT_SLOTS;
         options.durability = BLITZDB_DURABILITY_NONE;
     }
     loader->status = blitzdb_open(is_member ? NULL : config->dir, &options, &db);

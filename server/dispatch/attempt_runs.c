@@ -41,7 +41,8 @@ static void begin_run(struct bzs_attempt *attempt) {
 static void run_queue(struct bzs_attempt *attempt, struct bzs_call *call) {
     const struct bzs_multi *queue = attempt->queue;
     struct bzs_scope scope;
-    bzs_scope_of_queue(&scope, queue, attempt->session.keyspace);
+    bzs_scope_of_queue(&scope, queue, attempt->session.keyspace,
+                       attempt->session.worker->server->config->databases);
     if (bzs_attempt_open(attempt, &scope, 0))
         bzs_reply_array(call->reply, queue->command_count);
     bzs_scope_deinit(&scope);

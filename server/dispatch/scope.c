@@ -44,20 +44,21 @@ void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call) {
 }
 
 /** The keyspace behind a SELECT; one that will be refused changes nothing. */
-static unsigned select_keyspace(const struct bzs_queued *queued, unsigned keyspace) {
+static unsigned select_keyspace(const struct bzs_queued *queued, unsigned keyspace, int64_t databases) {
     int64_t number;
-    bool is_valid = queued->argc == 2 && bzs_parse_integer(queued->argv[1], &number) && number >= 0 &&
-                    number < BLITZDB_KEYSPACES;
+    bool is_valid =
+        queued->argc == 2 && bzs_parse_integer(queued->argv[1], &number) && number >= 0 && number < databases;
     return is_valid ? (unsigned)number : keyspace;
 }
 
-void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace) {
+void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace,
+                        int64_t databases) {
     init(scope);
     for (size_t i = 0; i < multi->command_count; i++) {
         const struct bzs_queued *queued = multi->commands[i];
         add(scope, queued->command, queued->argv, queued->argc, keyspace);
         if ((queued->command->traits & BZS_SELECTS) != 0)
-            keyspace = select_keyspace(queued, keyspace);
+            keyspace = select_keyspace(queued, keyspace, databases);
     }
 }
 

@@ -21,8 +21,10 @@ struct bzs_scope {
 
 void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call);
 
-/** For a queue that begins in this keyspace. Of its scripts the declared keys are known. */
-void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace);
+/** For a queue that begins in this keyspace, one of `databases`. Of its scripts the declared keys are known.
+ */
+void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace,
+                        int64_t databases);
 
 static inline void bzs_scope_deinit(struct bzs_scope *scope) {
     if (scope->keys != scope->few)

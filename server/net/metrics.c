@@ -236,15 +236,17 @@ static void put_keyspaces(blitzdb *db, struct bzs_reply *text) {
     static const char *const helps[] = {"Keys by keyspace", "Keys that have an expiry, by keyspace"};
     for (int metric = 0; metric < 2; metric++) {
         put_head(text, names[metric], GAUGE, helps[metric]);
-        for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
-            char name[] = "db00";
+        for (unsigned i = 0; i < blitzdb_keyspace_count(db); i++) {
+            char name[16];
             blitzdb *keyspace;
             uint64_t counts[2] = {0, 0};
-            name[2] = (char)(i < 10 ? '0' + i : '1');
-            name[3] = (char)(i < 10 ? '\0' : '0' + i % 10);
-            if (blitzdb_keyspace(db, i, &keyspace) == BLITZDB_OK &&
-                blitzdb_count(keyspace, &counts[0], &counts[1]) == BLITZDB_OK)
-                put_labelled(text, names[metric], "db", name, (double)counts[metric]);
+            if (blitzdb_keyspace(db, i, &keyspace) != BLITZDB_OK ||
+                blitzdb_count(keyspace, &counts[0], &counts[1]) != BLITZDB_OK)
+                continue;
+            if (i >= BLITZDB_KEYSPACES && counts[0] == 0) /* A thousand empty series would only be noise. */
+                continue;
+            snprintf(name, sizeof name, "db%u", i);
+            put_labelled(text, names[metric], "db", name, (double)counts[metric]);
         }
     }
 }

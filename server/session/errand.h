@@ -53,7 +53,7 @@ struct bzs_errand {
     struct bzs_reply reply;
     uint64_t log_begin; /**< where the log ended before */
     uint64_t hits, misses;
-    uint8_t keyspace;       /**< a transaction may change it */
+    uint16_t keyspace;      /**< a transaction may change it */
     uint8_t login_stage;    /**< of a login, see dispatch/login.h */
     bool wrote;             /**< a script did */
     struct bzs_reply tally; /**< of the commands of a script, see dispatch/accounting.h */

@@ -140,7 +140,7 @@ bool bzs_session_select(struct bzs_session *session, unsigned keyspace) {
     if (blitzdb_keyspace(session->db, keyspace, &db) != BLITZDB_OK)
         return false;
     session->db = db;
-    atomic_store_explicit(&session->keyspace, (uint8_t)keyspace, memory_order_relaxed);
+    atomic_store_explicit(&session->keyspace, (uint16_t)keyspace, memory_order_relaxed);
     return true;
 }
 

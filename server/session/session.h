@@ -104,7 +104,7 @@ struct bzs_session {
     bool ends_server : 1;         /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
-    _Atomic uint8_t keyspace;
+    _Atomic uint16_t keyspace;
     _Atomic uint8_t protocol;
     _Atomic uint8_t modes;        /**< ::bzs_session_modes */
     _Atomic uint8_t blocked;      /**< ::bzs_session_blocked; others may end it */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include <blitzdb/durability.h>
+#include <blitzdb/keyspace.h>
 #include <blitzdb/stats.h>
 
 #include "settings/config_place.h"
@@ -36,6 +37,7 @@ static bool take_defaults(struct bzs_config *config, const struct bzs_config_pla
         return bzs_config_refuse(place, "there is no database");
     bzs_config_guest_follow(config);
     config->threads = 1;
+    config->databases = blitzdb_keyspace_count(config->host_db);
     config->appendonly = host.durability != 0;
     config->appendonly_was_set = config->save_was_set = true;
     config->appendfsync = host.durability == BLITZDB_DURABILITY_ALWAYS ? BZS_APPENDFSYNC_ALWAYS
@@ -63,6 +65,7 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
     } rules[] = {
         {"dir", true, opened},
         {"appendonly", true, opened},
+        {"databases", config->databases != blitzdb_keyspace_count(config->host_db), opened},
         {"group", config->group.members != NULL, opened},
         {"group-join", config->group.join != NULL, opened},
         {"group-address", config->group.address != NULL, opened},

@@ -2,6 +2,8 @@
 
 #include <strings.h>
 
+#include <blitzdb/types.h>
+
 static const char *const yes_no[] = {"no", "yes", NULL};
 static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
 static const char *const auth_names[] = {"no", "yes", "optional", NULL};
@@ -81,8 +83,8 @@ const struct bzs_setting bzs_settings[] = {
      "connections at once", BZS_CHANGES},
     {"threads", BZS_NUMBER, AT(threads), 0, BZS_THREADS_MAX, NULL, "0", NULL, "NUMBER",
      "threads that run commands; 0: one for each processor it may use", BZS_FIXED},
-    {"databases", BZS_NUMBER, AT(databases), 16, 16, NULL, "16", "there are always 16 databases", "NUMBER",
-     "always 16", BZS_FIXED},
+    {"databases", BZS_NUMBER, AT(databases), 1, BLITZDB_KEYSPACES_MAX, NULL, "16", NULL, "NUMBER",
+     "number of databases, from 1 to 1024 (default: 16)", BZS_FIXED},
     {"proto-max-bulk-len", BZS_SIZE, AT(bulk_size_max), MEBIBYTE, 512 * MEBIBYTE, NULL, "512mb",
      "must be between 1mb and 512mb, the largest value of the database", "SIZE",
      "largest argument of a command", BZS_CHANGES},

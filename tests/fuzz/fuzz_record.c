@@ -38,7 +38,7 @@ static void check_applied(struct bzd_store *store, const struct bzd_record *reco
     if (record->type < BZD_RECORD_MAKE || record->type == BZD_RECORD_PART)
         return;
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
-    bzd_ref ref = bzd_table_find(&store->shards->table, hash, record->keyspace, record->key);
+    bzd_ref ref = bzd_table_find(bzd_shard_table(store->shards, record->keyspace), hash, record->key);
     struct bzd_value value;
     if (ref == 0)
         return;
@@ -50,11 +50,12 @@ static void check_applied(struct bzd_store *store, const struct bzd_record *reco
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct mem_env *env = mem_env_create(1);
     struct bzd_store store = {0};
-    require(bzd_store_init(&store, mem_env_table(env), 1) == BLITZDB_OK);
+    require(bzd_store_init(&store, mem_env_table(env), 1, false) == BLITZDB_OK);
     struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(data, size));
     struct bzd_record record;
     while (bzd_cursor_left(&cursor) > 0 && bzd_record_decode(&cursor, &record)) {
-        require(record.keyspace < BLITZDB_KEYSPACES && record.key.size <= size && record.value.size <= size);
+        require(record.keyspace < BLITZDB_KEYSPACES_MAX && record.key.size <= size &&
+                record.value.size <= size);
         check_round_trip(&record);
         check_applied(&store, &record);
     }

@@ -136,6 +136,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+        blitzdb_add_script(integration 300 databases ${BLITZDB_PYTHON} ${scripts}/databases.py ${server})
         blitzdb_add_script(
             integration 300 group_leases ${BLITZDB_PYTHON} ${scripts}/group_leases.py ${server}
             --suspend $<TARGET_FILE:suspend_clock>)

@@ -56,7 +56,7 @@ static inline uint64_t hash_of(uint32_t number) {
 
 static inline bzd_ref find(uint32_t number) {
     uint32_t bytes = number / 2;
-    return bzd_table_find(&table, hash_of(number), keyspace_of(number), bzd_slice_of(&bytes, sizeof bytes));
+    return bzd_table_find(&table, hash_of(number), bzd_slice_of(&bytes, sizeof bytes));
 }
 
 static inline uint32_t number_of(bzd_ref ref) {

@@ -13,9 +13,7 @@ static inline uint64_t used_bytes_of(const struct bzd_store *store) {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bytes += atomic_load_explicit(&store->arenas[i].used_bytes, memory_order_relaxed);
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        bytes += atomic_load_explicit(&store->shards[i].table_bytes, memory_order_relaxed);
-    return bytes;
+    return bytes + bzd_store_table_bytes(store);
 }
 
 #endif

@@ -51,29 +51,46 @@ static void reply_keys(struct bzs_call *call, const struct bzs_key_set *keys, si
         bzs_reply_bulk(call->reply, key->data, key->size);
 }
 
-/** GETKEYSINSLOT, and COUNTKEYSINSLOT, which needs the names as well: a scan may show one twice. */
-static void run_keys_in_slot(struct bzs_call *call) {
+/** Counts the keys of the slot that argument 2 names. Returns false after an error reply. */
+static bool count_slot(struct bzs_call *call, int64_t *slot_out, int64_t *most_out, uint64_t *count_out) {
     bool lists = call->argc == 4;
-    int64_t slot = 0, most = INT64_MAX;
-    if (!bzs_call_has_cluster(call) || !bzs_arg_integer(call, 2, &slot) ||
-        (lists && !bzs_arg_integer(call, 3, &most)))
-        return;
-    if (slot < 0 || slot >= BZS_SLOTS || most < 0) {
+    if (!bzs_call_has_cluster(call) || !bzs_arg_integer(call, 2, slot_out) ||
+        (lists && !bzs_arg_integer(call, 3, most_out)))
+        return false;
+    if (*slot_out < 0 || *slot_out >= BZS_SLOTS || *most_out < 0) {
         bzs_reply_error(call->reply, "ERR Invalid slot%s", lists ? " or number of keys" : "");
-        return;
+        return false;
     }
-    struct bzs_key_set keys = {.secret = &call->server->hash_key};
-    struct bzs_slot_walk walk = {call->db, is_slot, &slot, 0};
-    blitzdb_status status;
-    do
-        status = bzs_key_set_gather(&keys, &walk);
-    while (status == BLITZDB_OK && walk.cursor != 0 && keys.map.count < (size_t)most);
+    blitzdb_status status = blitzdb_count_slot(call->db, (unsigned)*slot_out, count_out);
     if (status != BLITZDB_OK)
         bzs_reply_status(call, status);
-    else if (lists)
+    return status == BLITZDB_OK;
+}
+
+static void run_countkeysinslot(struct bzs_call *call) {
+    int64_t slot = 0, unused = 0;
+    uint64_t count = 0;
+    if (count_slot(call, &slot, &unused, &count))
+        bzs_reply_integer(call->reply, (int64_t)count);
+}
+
+/** The scan ends as soon as it has found as many keys as are wanted, or as the slot has. */
+static void run_getkeysinslot(struct bzs_call *call) {
+    int64_t slot = 0, most = 0;
+    uint64_t count = 0;
+    if (!count_slot(call, &slot, &most, &count))
+        return;
+    size_t wanted = count < (uint64_t)most ? (size_t)count : (size_t)most;
+    struct bzs_key_set keys = {.secret = &call->server->hash_key};
+    struct bzs_slot_walk walk = {call->db, is_slot, &slot, 0};
+    blitzdb_status status = BLITZDB_OK;
+    for (bool has_more = true; has_more && status == BLITZDB_OK && keys.map.count < wanted;
+         has_more = walk.cursor != 0)
+        status = bzs_key_set_gather(&keys, &walk);
+    if (status == BLITZDB_OK)
         reply_keys(call, &keys, (size_t)most);
     else
-        bzs_reply_integer(call->reply, (int64_t)keys.map.count);
+        bzs_reply_status(call, status);
     bzs_key_set_clear(&keys);
 }
 
@@ -98,9 +115,9 @@ static const struct bzs_command cluster_commands[] = {
     REFUSED("bumpepoch", .arity = 2, .flags = STEERS, .since = "3.0.0", .tips = "nondeterministic_output"),
     REFUSED("count-failure-reports", .arity = 3, .flags = BZS_ADMIN | BZS_STALE, .since = "3.0.0",
             .arguments = "node-id", .tips = "nondeterministic_output"),
-    CLUSTER("countkeysinslot", run_keys_in_slot, "Counts the keys of a slot.", .is_long = is_long,
-            .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .complexity = "O(N) for N keys of the database",
-            .arity = 3, .flags = TELLS, .since = "3.0.0", .arguments = "slot:integer"),
+    CLUSTER("countkeysinslot", run_countkeysinslot, "Counts the keys of a slot.",
+            .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .arity = 3, .flags = TELLS, .since = "3.0.0",
+            .arguments = "slot:integer"),
     REFUSED("delslots", .arity = -3, .flags = STEERS, .since = "3.0.0", .arguments = "*slot:integer"),
     REFUSED("delslotsrange", .arity = -4, .flags = STEERS, .since = "7.0.0",
             .arguments = "*start-slot_end-slot{start-slot:integer end-slot:integer}"),
@@ -109,7 +126,7 @@ static const struct bzs_command cluster_commands[] = {
     REFUSED("flushslots", .arity = 2, .flags = STEERS, .since = "3.0.0"),
     CLUSTER("forget", bzs_run_cluster_forget, "Drops a group without slots.", .is_long = is_long, .arity = 3,
             .flags = STEERS, .since = "3.0.0", .arguments = "node-id"),
-    CLUSTER("getkeysinslot", run_keys_in_slot, "Lists keys of a slot.", .is_long = is_long,
+    CLUSTER("getkeysinslot", run_getkeysinslot, "Lists keys of a slot.", .is_long = is_long,
             .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .complexity = "O(N) for N keys of the database",
             .arity = 4, .flags = TELLS, .since = "3.0.0", .arguments = "slot:integer count:integer",
             .tips = "nondeterministic_output"),

@@ -3,6 +3,7 @@
  * @brief DBSIZE, FLUSHDB, FLUSHALL and SWAPDB: commands on whole keyspaces, which Redis calls databases.
  */
 #include "commands/data.h"
+#include "commands/long.h"
 #include "engine/server.h"
 #include "search/schema.h"
 #include "session/changes.h"
@@ -37,40 +38,45 @@ static blitzdb_status drop_indexes(blitzdb *db) {
     return status == BLITZDB_OK ? dropping.status : status;
 }
 
-static blitzdb_status flush_keyspace(blitzdb *db) {
-    blitzdb_status status = drop_indexes(db);
-    return status == BLITZDB_OK ? blitzdb_flush_keyspace(db) : status;
-}
-
-static blitzdb_status flush_all(blitzdb *db) {
+static blitzdb_status drop_all_indexes(blitzdb *db) {
     blitzdb_status status = BLITZDB_OK;
-    for (unsigned i = 0; status == BLITZDB_OK && i < BLITZDB_KEYSPACES; i++) {
+    for (unsigned i = 0; status == BLITZDB_OK && i < blitzdb_keyspace_count(db); i++) {
         status = blitzdb_keyspace(db, i, &db);
         if (status == BLITZDB_OK)
             status = drop_indexes(db);
     }
-    return status == BLITZDB_OK ? blitzdb_flush_all(db) : status;
+    return status;
 }
 
-/** FLUSHDB and FLUSHALL. ASYNC and SYNC are accepted and mean the same: the keys are gone when the reply
- * comes. Returns false after an error reply. */
-static bool flush(struct bzs_call *call, blitzdb_status (*flush_keys)(blitzdb *db)) {
-    bool known_option =
-        call->argc == 2 && (bzs_arg_is(call->argv[1], "async") || bzs_arg_is(call->argv[1], "sync"));
+static bool is_async(const struct bzs_call *call) {
+    return call->argc == 2 && bzs_arg_is(call->argv[1], "async");
+}
 
-    if (call->argc > 1 && !known_option) {
+/** FLUSHDB and FLUSHALL. The keys are gone when the reply comes, and without ASYNC their memory is free too.
+ * Returns false after an error reply. */
+static bool flush(struct bzs_call *call, uint32_t flags) {
+    if (call->argc > 1 && !is_async(call) && (call->argc > 2 || !bzs_arg_is(call->argv[1], "sync"))) {
         bzs_reply_syntax_error(call);
         return false;
     }
-    if (!bzs_data_succeeded(call, flush_keys(call->db)))
+    blitzdb_status status = flags == BLITZDB_FLUSH_ALL ? drop_all_indexes(call->db) : drop_indexes(call->db);
+    if (status == BLITZDB_OK)
+        status = blitzdb_flush(call->db, flags | (is_async(call) ? BLITZDB_FLUSH_ASYNC : 0));
+    if (!bzs_data_succeeded(call, status))
         return false;
     bzs_call_flushed(call);
     bzs_reply_simple(call->reply, "OK");
     return true;
 }
 
+/** Freeing many keys would keep the other clients of this thread waiting. */
+static bool flushdb_is_long(const struct bzs_call *call) {
+    uint64_t keys = 0;
+    return !is_async(call) && blitzdb_count(call->db, &keys, NULL) == BLITZDB_OK && keys >= BZS_LONG_ELEMENTS;
+}
+
 static void run_flushdb(struct bzs_call *call) {
-    (void)flush(call, flush_keyspace);
+    (void)flush(call, 0);
 }
 
 /** Without a log the keys would return after a crash, so FLUSHALL writes a snapshot, as in Redis. */
@@ -78,8 +84,14 @@ static bool flushall_saves(const struct bzs_call *call) {
     return !call->server->is_guest && bzs_server_relies_on_snapshots(call->server);
 }
 
+static bool flushall_is_long(const struct bzs_call *call) {
+    blitzdb_stats_info stats = {.struct_size = sizeof stats};
+    return flushall_saves(call) || (!is_async(call) && blitzdb_stats(call->db, &stats) == BLITZDB_OK &&
+                                    stats.keys >= BZS_LONG_ELEMENTS);
+}
+
 static void run_flushall(struct bzs_call *call) {
-    if (!flush(call, flush_all) || !flushall_saves(call))
+    if (!flush(call, BLITZDB_FLUSH_ALL) || !flushall_saves(call))
         return;
     call->session->must_save = true;
     bzs_session_save_flush(call->session);
@@ -104,7 +116,8 @@ static void run_swapdb(struct bzs_call *call) {
     if (!bzs_call_has_keyspaces(call, "SWAPDB") || !parse_index(call, 1, "first", &first) ||
         !parse_index(call, 2, "second", &second))
         return;
-    if (first < 0 || first >= BLITZDB_KEYSPACES || second < 0 || second >= BLITZDB_KEYSPACES) {
+    const int64_t databases = call->server->config->databases;
+    if (first < 0 || first >= databases || second < 0 || second >= databases) {
         bzs_reply_error(call->reply, "ERR DB index is out of range");
         return;
     }
@@ -124,7 +137,7 @@ const struct bzs_command bzs_commands_keyspace[] = {
      .tips = "request_policy:all_shards response_policy:agg_sum"},
     {.name = "flushall",
      .handler = run_flushall,
-     .is_long = flushall_saves,
+     .is_long = flushall_is_long,
      .arity = -1,
      .flags = BZS_WRITE,
      .categories = BZS_AT_DANGEROUS | BZS_AT_KEYSPACE,
@@ -137,6 +150,7 @@ const struct bzs_command bzs_commands_keyspace[] = {
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "flushdb",
      .handler = run_flushdb,
+     .is_long = flushdb_is_long,
      .arity = -1,
      .flags = BZS_WRITE,
      .categories = BZS_AT_DANGEROUS | BZS_AT_KEYSPACE,
@@ -155,7 +169,6 @@ const struct bzs_command bzs_commands_keyspace[] = {
      .group = BZS_GROUP_SERVER,
      .since = "4.0.0",
      .summary = "Exchanges the keys of two databases.",
-     .complexity = "O(N) for N keys of both keyspaces",
      .arguments = "index1:integer index2:integer"},
     {.name = NULL},
 };

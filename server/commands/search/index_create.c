@@ -222,7 +222,7 @@ static bool begin(struct draft *draft, struct bzs_asking *asking, const blitzdb_
 /** Then nothing is to be built, and programs expect FT.INFO to count their next writes at once. */
 static bool is_all_empty(blitzdb *db) {
     uint64_t keys = 0;
-    for (unsigned i = 0; keys == 0 && i < BLITZDB_KEYSPACES; i++)
+    for (unsigned i = 0; keys == 0 && i < blitzdb_keyspace_count(db); i++)
         if (blitzdb_keyspace(db, i, &db) != BLITZDB_OK || blitzdb_count(db, &keys, NULL) != BLITZDB_OK)
             return false;
     return keys == 0;

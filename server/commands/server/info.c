@@ -271,7 +271,7 @@ static void put_cluster(struct report *report) {
 }
 
 static void put_keyspace(struct report *report) {
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
+    for (unsigned i = 0; i < report->server->config->databases; i++) {
         blitzdb *keyspace;
         uint64_t keys = 0, expiring = 0, average_ttl_ms = 0, hashes = 0;
         if (blitzdb_keyspace(report->server->db, i, &keyspace) == BLITZDB_OK &&

@@ -121,7 +121,7 @@ void bzx_damage_spread(struct bzx_damage *damage, struct bzx_aof_command command
     /* A key that went to a keyspace which does not exist here is reported under its old name. */
     if (!bzx_aof_is(command, "COPY"))
         set_state(damage, key_at(damage, command, 1),
-                  target.keyspace < BLITZDB_KEYSPACES ? BZX_KEY_ABSENT : BZX_KEY_DAMAGED);
+                  target.keyspace < BLITZDB_KEYSPACES_MAX ? BZX_KEY_ABSENT : BZX_KEY_DAMAGED);
     set_state(damage, target, BZX_KEY_DAMAGED);
 }
 

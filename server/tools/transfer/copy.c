@@ -71,7 +71,7 @@ static bool name_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
     if (!copy->names_indexes || copy->source->name_indexes == NULL)
         return true;
     enum bzx_step step = BZX_STEP_ENTRY;
-    for (int keyspace = 0; keyspace < BLITZDB_KEYSPACES && step == BZX_STEP_ENTRY; keyspace++)
+    for (int keyspace = 0; keyspace < BLITZDB_KEYSPACES_MAX && step == BZX_STEP_ENTRY; keyspace++)
         if (copy->keyspace < 0 || copy->keyspace == keyspace)
             step = copy->source->name_indexes(copy->source, (unsigned)keyspace, copy->tally, failure);
     return step != BZX_STEP_FAILED;

@@ -22,6 +22,7 @@ blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bz
     blitzdb_error error = {0};
     blitzdb *db = NULL;
     options.error = &error;
+    options.keyspaces = BLITZDB_KEYSPACES_MAX;
     options.flags = use == BZX_DATABASE_READ ? BLITZDB_OPEN_DETACHED : 0;
     options.background = BLITZDB_BACKGROUND_THREAD;
     blitzdb_status status = blitzdb_open(dir, &options, &db);
@@ -174,12 +175,12 @@ struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owne
     if (keyspace < 0 && pattern == NULL)
         bzs_rdb_libraries_open_stored(&self->libraries, db);
     self->keyspace = keyspace >= 0 ? (unsigned)keyspace : 0;
-    self->end = keyspace >= 0 ? self->keyspace + 1 : BLITZDB_KEYSPACES;
+    self->end = keyspace >= 0 ? self->keyspace + 1 : BLITZDB_KEYSPACES_MAX;
     self->source = (struct bzx_source){.next = next, .name_indexes = name_indexes, .close = close_source};
     self->source.total = pattern == NULL ? count_keys(db, self->keyspace, self->end) : 0;
-    if (self->end <= BLITZDB_KEYSPACES)
+    if (self->end <= BLITZDB_KEYSPACES_MAX)
         return &self->source;
-    (void)bzx_fail(failure, BZX_EXIT_USAGE, "a database has keyspaces 0 to %d", BLITZDB_KEYSPACES - 1);
+    (void)bzx_fail(failure, BZX_EXIT_USAGE, "a database has keyspaces 0 to %d", BLITZDB_KEYSPACES_MAX - 1);
     close_source(&self->source);
     return NULL;
 }
@@ -219,10 +220,10 @@ static enum bzx_stored store_entry(const struct bzx_store *store, const struct b
                                                     : store_collection(handle, entry, store->keeps_existing);
     if (status == BLITZDB_OK)
         return BZX_STORED;
-    if (entry->keyspace >= BLITZDB_KEYSPACES)
+    if (entry->keyspace >= BLITZDB_KEYSPACES_MAX)
         (void)bzx_fail(failure, BZX_EXIT_FAILED,
                        "%s: an entry is of keyspace %u, and a database has keyspaces 0 to %d", store->name,
-                       entry->keyspace, BLITZDB_KEYSPACES - 1);
+                       entry->keyspace, BLITZDB_KEYSPACES_MAX - 1);
     else if (status == BLITZDB_CONDITION_FAILED)
         store->tally->existing++;
     else if (status == BLITZDB_INVALID && is_library)
@@ -300,7 +301,7 @@ struct bzx_sink *bzx_database_sink_open(const char *dir, const struct bzx_put_ru
     self->store = (struct bzx_store){NULL, dir, rule->mode == BZX_PUT_SKIP_EXISTING, tally};
     self->store.db = bzx_database_open(dir, BZX_DATABASE_WRITE, failure);
     if (self->store.db != NULL &&
-        bzx_put_rule_admits(rule, dir, count_keys(self->store.db, 0, BLITZDB_KEYSPACES), failure))
+        bzx_put_rule_admits(rule, dir, count_keys(self->store.db, 0, BLITZDB_KEYSPACES_MAX), failure))
         return &self->sink;
     close_sink(&self->sink);
     return NULL;

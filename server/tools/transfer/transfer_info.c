@@ -128,7 +128,7 @@ static void print_contents(unsigned keyspace, const struct contents *contents) {
 
 /* Loads the database and counts. */
 static bool count_entries(struct bzx_work *work, const char *dir) {
-    struct contents all[BLITZDB_KEYSPACES] = {{0, 0, 0, 0}};
+    struct contents all[BLITZDB_KEYSPACES_MAX] = {{0, 0, 0, 0}};
     if (!bzx_work_open_source(work, dir, NULL))
         return false;
     bzx_progress_begin(&work->progress, "counting", "keys", work->options.is_quiet);
@@ -155,7 +155,7 @@ static bool count_entries(struct bzx_work *work, const char *dir) {
         bzx_progress_show(&work->progress, ++keys, bytes);
     }
     progress_line_clear(&work->progress.line);
-    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES; keyspace++)
+    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES_MAX; keyspace++)
         print_contents(keyspace, &all[keyspace]);
     (void)printf("keys together    %" PRIu64 "\n", keys);
     return true;

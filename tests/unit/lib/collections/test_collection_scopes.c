@@ -260,7 +260,7 @@ static bool replay_is_left_with_parts(void) {
     struct bzd_wal_tail tail;
     struct bzd_store store;
     OK(blitzdb_sync(db));
-    OK(bzd_store_init(&store, &core->env, 1));
+    OK(bzd_store_init(&store, &core->env, 1, false));
     OK(bzd_wal_read(&source, apply_record, &store, &tail, NULL));
     bool has_parts = store.parts != NULL;
     bzd_store_deinit(&store);

@@ -260,5 +260,5 @@ static void expect_too_new(const char *name, size_t offset, uint8_t byte) {
 Test(golden, later_versions_are_refused) {
     expect_too_new("MANIFEST", strlen("blitzdb manifest "), '2');
     expect_too_new("log-0000000000000000", 8, 8);
-    expect_too_new("snapshot-0000000000000001", 8, 7);
+    expect_too_new("snapshot-0000000000000001", 8, 8);
 }

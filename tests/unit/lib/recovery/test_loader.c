@@ -119,7 +119,7 @@ static blitzdb_status load(struct bzd_store *store, uint32_t threads, struct wat
     struct bzd_progress progress;
     *error = (blitzdb_error){.status = BLITZDB_OK};
     bzd_progress_init(&progress, &env, watcher != NULL ? watch : NULL, watcher);
-    blitzdb_status status = bzd_store_init(store, &env, 16);
+    blitzdb_status status = bzd_store_init(store, &env, 16, false);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_snapshot_reader_open(&reader, &env, ".", 1, database_id, error);
@@ -139,7 +139,7 @@ static void check_entry(const struct bzd_store *store, uint32_t i) {
     struct bzd_slice key = key_of(i, text);
     uint64_t hash = bzd_store_hash(store, i % 3, key);
     const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_ref ref = bzd_table_find(&shard->table, hash, i % 3, key);
+    bzd_ref ref = bzd_table_find(bzd_shard_table(shard, i % 3), hash, key);
     cr_assert_neq(ref, 0, "%s is missing", text);
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
@@ -153,8 +153,10 @@ static void check_store(const struct bzd_store *store) {
     for (uint32_t i = 0; i < RECORDS; i++)
         check_entry(store, i);
     for (uint32_t i = 0; i < store->shard_count; i++) {
-        cr_assert(bzd_table_is_valid(&store->shards[i].table));
-        cr_assert_not(bzd_table_is_full(&store->shards[i].table));
+        for (struct bzd_partition *at = &store->shards[i].first; at != NULL; at = bzd_partition_next(at)) {
+            cr_assert(bzd_table_is_valid(&at->table));
+            cr_assert_not(bzd_table_is_full(&at->table));
+        }
     }
     cr_assert_geq(bzd_store_claimed_bytes(store), used_bytes_of(store));
 }

@@ -33,7 +33,7 @@ struct fixture {
 };
 
 static void begin(struct fixture *fixture, uint32_t threads) {
-    cr_assert_eq(bzd_store_init(&fixture->store, env, 32), BLITZDB_OK);
+    cr_assert_eq(bzd_store_init(&fixture->store, env, 32, false), BLITZDB_OK);
     fixture->position = 0;
     bzd_progress_init(&fixture->progress, env, NULL, NULL);
     cr_assert_eq(
@@ -56,7 +56,7 @@ static bool find(const struct bzd_store *store, const char *text, struct bzd_ent
     struct bzd_slice key = bzd_slice_of(text, strlen(text));
     uint64_t hash = bzd_store_hash(store, 0, key);
     const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_ref ref = bzd_table_find(&shard->table, hash, 0, key);
+    bzd_ref ref = bzd_table_find(&shard->first.table, hash, key);
     if (ref != 0)
         bzd_entry_decode(bzd_arena_at(shard->arena, ref), entry_out);
     return ref != 0;
@@ -106,7 +106,7 @@ static void compare_entry(void *user, bzd_ref ref) {
     uint64_t hash = bzd_store_hash(comparison->other, entry.keyspace, entry.key);
     const struct bzd_shard *shard =
         &comparison->other->shards[bzd_store_shard_index(comparison->other, hash)];
-    bzd_ref twin_ref = bzd_table_find(&shard->table, hash, entry.keyspace, entry.key);
+    bzd_ref twin_ref = bzd_table_find(bzd_shard_table(shard, entry.keyspace), hash, entry.key);
     cr_assert_neq(twin_ref, 0);
     bzd_entry_decode(bzd_arena_at(shard->arena, twin_ref), &twin);
     cr_assert(bzd_slice_equal(entry.value, twin.value));
@@ -119,9 +119,12 @@ static void assert_same(const struct bzd_store *store, const struct bzd_store *o
     struct comparison comparison = {store, other, NULL, 0};
     for (uint32_t i = 0; i < store->shard_count; i++) {
         comparison.shard = &store->shards[i];
-        cr_assert(bzd_table_is_valid(&comparison.shard->table));
-        for (uint32_t bucket = 0; bucket < comparison.shard->table.bucket_count; bucket++)
-            bzd_table_visit_bucket(&comparison.shard->table, bucket, compare_entry, &comparison);
+        for (const struct bzd_partition *at = &comparison.shard->first; at != NULL;
+             at = bzd_partition_next(at)) {
+            cr_assert(bzd_table_is_valid(&at->table));
+            for (uint32_t bucket = 0; bucket < at->table.bucket_count; bucket++)
+                bzd_table_visit_bucket(&at->table, bucket, compare_entry, &comparison);
+        }
     }
     uint64_t others = 0;
     for (unsigned keyspace = 0; keyspace < 2; keyspace++)
@@ -136,7 +139,7 @@ Test(replay, is_the_same_as_record_by_record) {
         struct bzd_store single;
         struct rng rng = {7};
         begin(&bulk, threads);
-        cr_assert_eq(bzd_store_init(&single, env, 4), BLITZDB_OK);
+        cr_assert_eq(bzd_store_init(&single, env, 4, false), BLITZDB_OK);
         for (unsigned i = 0; i < 60000; i++) {
             struct bzd_record record = random_record(&rng);
             cr_assert_eq(bzd_store_apply(&single, &record), BLITZDB_OK);

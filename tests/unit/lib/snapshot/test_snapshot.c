@@ -288,7 +288,7 @@ Test(snapshot, refuses_what_cannot_be) {
         uint8_t byte;
         blitzdb_status status;
     } changes[] = {
-        {8, 7, BLITZDB_VERSION},      /* version */
+        {8, 8, BLITZDB_VERSION},      /* version */
         {8, 0, BLITZDB_CORRUPT},      /* version */
         {47, 0xfe, BLITZDB_CORRUPT},  /* database id */
         {25, 0x20, BLITZDB_CORRUPT},  /* start position, behind the end */
@@ -297,7 +297,7 @@ Test(snapshot, refuses_what_cannot_be) {
         {72, 3, BLITZDB_CORRUPT},     /* record count of the block */
         {76, 1, BLITZDB_CORRUPT},     /* block number */
         {80, 3, BLITZDB_CORRUPT},     /* a record that may not be in a snapshot */
-        {81, 16, BLITZDB_CORRUPT},    /* keyspace */
+        {81, 0x80, BLITZDB_CORRUPT},  /* a keyspace that runs into the key */
         {106, 15, BLITZDB_CORRUPT},   /* size of the last payload */
         {118, 3, BLITZDB_CORRUPT},    /* record count of all */
         {127, 0x0f, BLITZDB_CORRUPT}, /* end position, before the start */

@@ -68,7 +68,7 @@ static unsigned count_mark(void *user, bzd_ref ref, unsigned marks) {
 /** Entries with a mark. */
 static unsigned count_marked(void) {
     unsigned marked = 0;
-    struct bzd_table *table = &the_shard()->table;
+    struct bzd_table *table = &the_shard()->first.table;
     uint32_t hand_bucket = table->hand_bucket;
     uint32_t hand_place = table->hand_place;
     table->hand_place = 0;

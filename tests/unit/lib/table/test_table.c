@@ -20,7 +20,7 @@ Test(table, begins_empty) {
     bzd_probe_begin(&probe, &table, 1);
     bzd_probe_entries(&probe, 1);
     const uint8_t *block;
-    cr_assert_eq(bzd_probe_finish(&probe, 0, bzd_slice_of("k", 1), &block), 0);
+    cr_assert_eq(bzd_probe_finish(&probe, bzd_slice_of("k", 1), &block), 0);
     bzd_table_maintain(&table);
 
     cr_assert_eq(table.bytes, 0);
@@ -66,9 +66,9 @@ Test(table, equal_hashes) {
     }
     for (uint32_t number = 0; number < 60; number += 2) {
         uint32_t bytes = number / 2;
-        cr_assert_eq(bzd_table_find(&table, 42, 0, bzd_slice_of(&bytes, sizeof bytes)), present[number]);
+        cr_assert_eq(bzd_table_find(&table, 42, bzd_slice_of(&bytes, sizeof bytes)), present[number]);
         bzd_table_remove(&table, 42, present[number]);
-        cr_assert_eq(bzd_table_find(&table, 42, 0, bzd_slice_of(&bytes, sizeof bytes)), 0);
+        cr_assert_eq(bzd_table_find(&table, 42, bzd_slice_of(&bytes, sizeof bytes)), 0);
     }
     cr_assert(bzd_table_is_valid(&table));
 }
@@ -494,7 +494,7 @@ Test(table, merging_needs_nodes) {
 
     for (uint32_t number = 0; number < 9; number++) {
         uint32_t bytes = number;
-        cr_assert_eq(bzd_table_find(&table, 63, 0, bzd_slice_of(&bytes, sizeof bytes)), present[number * 2]);
+        cr_assert_eq(bzd_table_find(&table, 63, bzd_slice_of(&bytes, sizeof bytes)), present[number * 2]);
     }
 }
 

@@ -45,7 +45,8 @@ static void assert_round_trip(const struct bzd_entry *entry) {
     cr_assert_eq(decoded.expire_at_ms, entry->expire_at_ms);
     cr_assert_eq(bzd_entry_expire_at(block), entry->expire_at_ms);
     cr_assert_eq(bzd_entry_block_size(block), bzd_entry_size(entry));
-    cr_assert(bzd_entry_has_key(block, entry->keyspace, entry->key));
+    cr_assert(bzd_entry_has_key(block, entry->key));
+    cr_assert_eq(bzd_entry_keyspace(block), entry->keyspace);
 
     free(block);
 }
@@ -84,14 +85,27 @@ Test(entry, small_layout) {
 /* The layout of one with an expiry and a value of two size bytes. */
 Test(entry, expiring_layout) {
     uint8_t value[258] = {0};
-    struct bzd_entry entry = {15,  bzd_slice_of("k", 1), bzd_slice_of(value, sizeof value), 0x060504030201, 0,
+    struct bzd_entry entry = {14,  bzd_slice_of("k", 1), bzd_slice_of(value, sizeof value), 0x060504030201, 0,
                               NULL};
-    const uint8_t expected[] = {0x3F, 1, 2, 1, 1, 2, 3, 4, 5, 6, 'k'};
+    const uint8_t expected[] = {0x3E, 1, 2, 1, 1, 2, 3, 4, 5, 6, 'k'};
 
     uint8_t *block = encode(&entry);
 
     cr_assert_eq(bzd_entry_size(&entry), sizeof expected + sizeof value);
     cr_assert_arr_eq(block, expected, sizeof expected);
+    free(block);
+}
+
+/* A keyspace that does not fit into the flags follows the value. */
+Test(entry, wide_keyspace_layout) {
+    struct bzd_entry entry = {.keyspace = 0x3FE, .key = bzd_slice_of("k", 1), .value = bzd_slice_of("v", 1)};
+    const uint8_t expected[] = {0x0F, 1, 1, 'k', 'v', 0xFE, 0x03};
+
+    uint8_t *block = encode(&entry);
+
+    cr_assert_eq(bzd_entry_block_size(block), sizeof expected);
+    cr_assert_arr_eq(block, expected, sizeof expected);
+    cr_assert_eq(bzd_entry_keyspace(block), 0x3FE);
     free(block);
 }
 
@@ -124,12 +138,11 @@ Test(entry, tells_keys_apart) {
             memcpy(key, entry.key.data, size);
             key[size] = 'x';
 
-            cr_assert(bzd_entry_has_key(block, 5, bzd_slice_of(key, size)));
-            cr_assert_not(bzd_entry_has_key(block, 4, bzd_slice_of(key, size)));
-            cr_assert_not(bzd_entry_has_key(block, 5, bzd_slice_of(key, size - 1)));
-            cr_assert_not(bzd_entry_has_key(block, 5, bzd_slice_of(key, size + 1)));
+            cr_assert(bzd_entry_has_key(block, bzd_slice_of(key, size)));
+            cr_assert_not(bzd_entry_has_key(block, bzd_slice_of(key, size - 1)));
+            cr_assert_not(bzd_entry_has_key(block, bzd_slice_of(key, size + 1)));
             key[size - 1] ^= 0x80;
-            cr_assert_not(bzd_entry_has_key(block, 5, bzd_slice_of(key, size)));
+            cr_assert_not(bzd_entry_has_key(block, bzd_slice_of(key, size)));
 
             free(key);
             free(block);
@@ -141,8 +154,8 @@ Test(entry, empty_key) {
     struct bzd_entry entry = {0, bzd_slice_of(NULL, 0), bzd_slice_of("v", 1), 0, 0, NULL};
     uint8_t *block = encode(&entry);
 
-    cr_assert(bzd_entry_has_key(block, 0, bzd_slice_of(NULL, 0)));
-    cr_assert_not(bzd_entry_has_key(block, 0, bzd_slice_of("", 1)));
+    cr_assert(bzd_entry_has_key(block, bzd_slice_of(NULL, 0)));
+    cr_assert_not(bzd_entry_has_key(block, bzd_slice_of("", 1)));
     free(block);
 }
 
@@ -157,5 +170,5 @@ Test(entry, skips_the_type_byte) {
     cr_assert(bzd_slice_equal(entry.value, bzd_slice_of("vw", 2)));
     cr_assert_eq(entry.expire_at_ms, 1);
     cr_assert_eq(bzd_entry_block_size(block), sizeof block);
-    cr_assert(bzd_entry_has_key(block, 2, bzd_slice_of("k", 1)));
+    cr_assert(bzd_entry_has_key(block, bzd_slice_of("k", 1)));
 }

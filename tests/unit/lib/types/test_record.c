@@ -136,7 +136,7 @@ Test(record, every_bit_flip_is_harmless) {
             size_t used;
             if (decode(bytes, size, &read, &used)) {
                 cr_assert_leq(used, size);
-                cr_assert_lt(read.keyspace, BLITZDB_KEYSPACES);
+                cr_assert_lt(read.keyspace, BLITZDB_KEYSPACES_MAX);
                 cr_assert_leq(read.expire_at_ms, BLITZDB_EXPIRE_MAX_MS);
                 cr_assert_geq(read.expire_at_ms, 0);
             }
@@ -157,7 +157,10 @@ Test(record, refuses_what_does_not_exist) {
     cr_assert_not(is_valid("\x00\x00\x00", 3));
     cr_assert_not(is_valid("\x0e\x00\x00", 3));
     cr_assert(is_valid("\x03\x0f\x00", 3));
-    cr_assert_not(is_valid("\x03\x10\x00", 3));
+    cr_assert(is_valid("\x03\xff\x07\x00", 4));
+    cr_assert_not(is_valid("\x03\x80\x08\x00", 4));
+    cr_assert(is_valid("\x12\xff\x07", 3));
+    cr_assert_not(is_valid("\x12\x80\x08", 3));
     cr_assert(is_valid("\x06\xff\xff\x03", 4));
     cr_assert_not(is_valid("\x06\x80\x80\x04", 4));
 }
@@ -210,7 +213,7 @@ Test(record, limits_the_numbers_of_collections) {
     cr_assert_not(
         is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_ADOPT, .version = UINT64_C(1) << 48}, bytes)));
     cr_assert_not(is_valid("\x0b\0\0\0\0\x80\x80\x80\x80\x10\0", 11));
-    cr_assert_not(is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_COPY, .number = 16}, bytes)));
+    cr_assert_not(is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_COPY, .number = 1024}, bytes)));
 }
 
 /* The latest expiry is 2^47; one more is refused, and so is what looks negative. */

@@ -58,7 +58,7 @@ static void begin(void) {
     rng = (struct rng){rng_seed(NULL)};
     fprintf(stderr, "value: TEST_SEED=%llu\n", (unsigned long long)rng.state);
     env = mem_env_create(1);
-    cr_assert_eq(bzd_store_init(&store, mem_env_table(env), 1), BLITZDB_OK);
+    cr_assert_eq(bzd_store_init(&store, mem_env_table(env), 1, false), BLITZDB_OK);
     invent_names();
 }
 

@@ -167,7 +167,7 @@ Test(patch_replay, records_are_checked) {
     cr_assert_not(decodes("\x0f\x00\x01k", 5), "no range");
     cr_assert(decodes("\x10\x00\x01k\x01x\xff\xff\xff\xff\x01", 12), "ends at 512 MiB");
     cr_assert_not(decodes("\x10\x00\x01k\x01x\x80\x80\x80\x80\x02", 12), "ends beyond 512 MiB");
-    cr_assert_not(decodes("\x11\x00\x01k\x10\x01s", 8), "a source in keyspace 16");
+    cr_assert_not(decodes("\x11\x00\x01k\x80\x08\x01s", 9), "a source in keyspace 1024");
     cr_assert(decodes("\x09\x00\x01h\x02\x00\x04\x46\x01x\x05", 11), "EXPIRE of a field");
     cr_assert_not(decodes("\x09\x00\x01h\x02\x00\x05\x16\x01x\x01v", 12), "EXPIRE with a value");
     cr_assert_not(decodes("\x09\x00\x01h\x03\x00\x03\x06\x01x", 10), "EXPIRE in a set");

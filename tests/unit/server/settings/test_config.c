@@ -235,7 +235,7 @@ Test(config, refusals) {
     refused("port 1 2", "test.conf:1: 'port' takes exactly one value");
     refused("port 1 # one", "test.conf:1: 'port': a comment needs a line of its own");
     refused("bind ::1 #all", "test.conf:1: 'bind': a comment needs a line of its own");
-    refused("databases 8", "test.conf:1: 'databases': there are always 16 databases");
+    refused("databases 1025", "test.conf:1: 'databases' must be between 1 and 1024");
     refused("appendonly maybe", "test.conf:1: 'appendonly' must be one of no, yes, not 'maybe'");
     refused("maxmemory-policy allkeys-fifo", "test.conf:1: 'maxmemory-policy' must be one of noeviction, "
                                              "allkeys-lru, volatile-lru, allkeys-random, "

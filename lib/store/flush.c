@@ -1,0 +1,211 @@
+#include "store/flush.h"
+
+#include "base/alloc.h"
+
+enum {
+    FEW_KEYS = 256,         /* are removed one by one, under the locks */
+    BUCKETS_PER_PIECE = 16, /* about a hundred entries */
+    BYTES_PER_PIECE = 1 << 20,
+};
+
+/** A table that belongs to no partition any more. Its buckets are freed from the last to the first. */
+struct bzd_detached {
+    struct bzd_detached *next;
+    struct bzd_shard *shard;
+    struct bzd_table table;
+    struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
+    uint32_t buckets_left;
+    uint64_t counted_bytes; /**< of the table and of the indexes of deadlines */
+};
+
+void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from) {
+    if (from->first == NULL)
+        return;
+    *(to->first != NULL ? &to->last->next : &to->first) = from->first;
+    to->last = from->last;
+    *from = (struct bzd_detached_list){NULL, NULL};
+}
+
+static void push_table(struct bzd_detached_list *list, struct bzd_detached *detached) {
+    detached->next = NULL;
+    bzd_flush_splice(list, &(struct bzd_detached_list){detached, detached});
+}
+
+void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables) {
+    uint64_t count = 0;
+    for (const struct bzd_detached *table = tables->first; table != NULL; table = table->next)
+        count++;
+    if (count == 0)
+        return;
+    bzd_mutex_acquire(&store->detached.mutex);
+    store->detached.table_count += count;
+    bzd_flush_splice(&store->detached.queue, tables);
+    bzd_mutex_release(&store->detached.mutex);
+}
+
+/* -- Detaching --------------------------------------------------------------------------------------- */
+
+/** Moves the table of a partition to a list, and returns false if there is no memory for that. */
+static bool detach_table(struct bzd_store *store, struct bzd_shard *shard, struct bzd_partition *partition,
+                         struct bzd_detached_list *tables) {
+    struct bzd_detached *detached = bzd_alloc(store->env, sizeof *detached);
+    if (detached == NULL)
+        return false;
+    *detached = (struct bzd_detached){.shard = shard,
+                                      .table = partition->table,
+                                      .buckets_left = partition->table.bucket_count,
+                                      .counted_bytes = bzd_counter_get(&partition->table_bytes)};
+    bzd_table_init(&partition->table, store->env, shard->arena, &store->hash_key);
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_move(&detached->deadlines[kind], &partition->deadlines[kind]);
+    store->table_claim += detached->counted_bytes;
+    store->detached.table_bytes += detached->counted_bytes;
+    store->detached.keys += detached->table.entry_count;
+    push_table(tables, detached);
+    return true;
+}
+
+static void take_ref(void *user, bzd_ref ref) {
+    *(bzd_ref *)user = ref;
+}
+
+static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct bzd_partition *partition) {
+    for (uint32_t bucket = 0; partition->table.entry_count > 0;) {
+        bzd_ref ref = 0;
+        struct bzd_entry entry;
+        bzd_table_visit_bucket(&partition->table, bucket, take_ref, &ref);
+        bucket += ref == 0;
+        if (ref == 0)
+            continue;
+        bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+        bzd_shard_remove(shard, bzd_store_hash(store, entry.keyspace, entry.key), ref);
+    }
+}
+
+/** Empties one keyspace. Without a list it removes the keys one by one. Returns the bytes of the detached
+ * entries. */
+static uint64_t empty_keyspace(struct bzd_store *store, const struct bzd_keyspace *keyspace,
+                               struct bzd_detached_list *tables) {
+    uint64_t entry_bytes = 0;
+    bool has_detached = false;
+    for (uint32_t i = 0; i < store->shard_count; i++) {
+        struct bzd_shard *shard = &store->shards[i];
+        struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);
+        if (partition == NULL || partition->table.bucket_count == 0)
+            continue;
+        if (tables != NULL && detach_table(store, shard, partition, tables)) {
+            has_detached = true;
+            entry_bytes += bzd_counter_get(&partition->entry_bytes);
+            if (shard->watchers != NULL)
+                bzd_watchers_note_flush(shard->watchers);
+        } else {
+            remove_each(store, shard, partition);
+        }
+        bzd_partition_clear(partition);
+    }
+    for (unsigned slot = 0; has_detached && keyspace->slot_counts != NULL && slot < BLITZDB_SLOTS; slot++)
+        atomic_store_explicit(&keyspace->slot_counts[slot], 0, memory_order_relaxed);
+    return entry_bytes;
+}
+
+void bzd_flush_detach(struct bzd_store *store, unsigned keyspace) {
+    const bool is_all = keyspace == BZD_ALL_KEYSPACES;
+    const uint64_t keys = is_all ? bzd_store_count_all(store, NULL) : bzd_store_count(store, keyspace, NULL);
+    const unsigned end = is_all ? store->keyspaces.end : keyspace + 1;
+    struct bzd_guard *guard = store->followers.guard;
+    if (store->followers.order != NULL)
+        store->followers.order->flush(store->followers.order, keyspace);
+    if (guard != NULL)
+        guard->flush(guard, keyspace);
+    for (unsigned i = is_all ? 0 : keyspace; i < end; i++) {
+        struct bzd_detached_list tables = {NULL, NULL};
+        uint64_t bytes =
+            empty_keyspace(store, bzd_keyspaces_find(&store->keyspaces, i), keys > FEW_KEYS ? &tables : NULL);
+        if (guard != NULL && store->followers.is_guarded[i])
+            guard->retire_tables(guard, &tables, bytes);
+        bzd_flush_enqueue(store, &tables);
+    }
+    for (uint32_t i = 0; is_all && i < store->shard_count; i++)
+        atomic_store_explicit(&store->shards[i].has_deadlines, false, memory_order_relaxed);
+    bzd_heap_free_spares(&store->heap, false);
+}
+
+/* -- Freeing ----------------------------------------------------------------------------------------- */
+
+struct freeing {
+    struct bzd_shard *shard;
+    uint64_t keys;
+    uint64_t bytes;
+};
+
+static void prefetch_entry(void *user, bzd_ref ref) {
+    __builtin_prefetch(bzd_arena_at(((const struct freeing *)user)->shard->arena, ref), 1);
+}
+
+static void free_entry(void *user, bzd_ref ref) {
+    struct freeing *freeing = user;
+    const uint8_t *block = bzd_arena_at(freeing->shard->arena, ref);
+    freeing->keys++;
+    freeing->bytes += bzd_entry_block_size(block) + bzd_string_blob_bytes(bzd_entry_blob(block));
+    bzd_shard_drop_entry(freeing->shard, ref);
+}
+
+/** Frees the entries of the last few buckets that have any, and returns their bytes. */
+static uint64_t free_buckets(struct bzd_store *store, struct bzd_detached *detached) {
+    struct freeing freeing = {.shard = detached->shard};
+    uint32_t end = detached->buckets_left, begin = end > BUCKETS_PER_PIECE ? end - BUCKETS_PER_PIECE : 0;
+    bzd_table_prefetch_buckets(&detached->table, begin, end);
+    for (uint32_t bucket = begin; bucket < end; bucket++)
+        bzd_table_visit_bucket(&detached->table, bucket, prefetch_entry, &freeing);
+    while (detached->buckets_left > begin && freeing.bytes < BYTES_PER_PIECE)
+        bzd_table_visit_bucket(&detached->table, --detached->buckets_left, free_entry, &freeing);
+    store->detached.keys -= freeing.keys;
+    store->detached.freed_keys += freeing.keys;
+    return freeing.bytes;
+}
+
+static uint64_t free_table(struct bzd_store *store, struct bzd_detached *detached) {
+    const uint64_t bytes = detached->counted_bytes;
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_deinit(&detached->deadlines[kind], store->env);
+    bzd_table_deinit(&detached->table);
+    bzd_free(store->env, detached);
+    store->table_claim -= bytes;
+    store->detached.table_bytes -= bytes;
+    store->detached.table_count--;
+    return bytes;
+}
+
+/** The tables take turns, and with them their arenas, so that a writer gets the mutex of its arena soon. */
+uint64_t bzd_flush_free_piece(struct bzd_store *store) {
+    if (!bzd_flush_is_pending(store))
+        return 0;
+    bzd_mutex_acquire(&store->detached.mutex);
+    struct bzd_detached *detached = store->detached.queue.first;
+    if (detached != NULL)
+        store->detached.queue.first = detached->next;
+    bzd_mutex_release(&store->detached.mutex);
+    if (detached == NULL)
+        return 0;
+    uint64_t bytes = 1 + free_buckets(store, detached);
+    if (detached->buckets_left == 0)
+        return bytes + free_table(store, detached);
+    bzd_mutex_acquire(&store->detached.mutex);
+    push_table(&store->detached.queue, detached);
+    bzd_mutex_release(&store->detached.mutex);
+    return bytes;
+}
+
+void bzd_flush_free_all(struct bzd_store *store) {
+    if (!bzd_flush_is_pending(store))
+        return;
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
+        bzd_arena_begin_sweep(&store->arenas[i]);
+    while (bzd_flush_free_piece(store) > 0)
+        continue;
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
+        bzd_arena_end_sweep(&store->arenas[i]);
+        while (bzd_arena_trim(&store->arenas[i]))
+            continue;
+    }
+}

@@ -1,0 +1,36 @@
+/**
+ * @file
+ * @brief Empties keyspaces in a time that does not depend on their size.
+ *
+ * A flush has two steps. Under all write locks it *detaches* the tables from their partitions, which makes
+ * the keys invisible. Afterwards any thread frees the detached tables and their entries, in short pieces and
+ * without the lock of any shard. Their memory counts towards the limit until then.
+ *
+ * A few keys are simply removed one by one. So are the keys of a table for which the allocator refuses the
+ * note that detaches it, so a flush cannot fail.
+ */
+#ifndef BZD_FLUSH_H
+#define BZD_FLUSH_H
+
+#include "store/store.h"
+
+/** Detaches the keys of a stored keyspace, or those of ::BZD_ALL_KEYSPACES. All shards are locked for
+ * writing. */
+void bzd_flush_detach(struct bzd_store *store, unsigned keyspace);
+
+/** Moves the detached tables of one list to the end of another. */
+void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from);
+/** Lets the tables of a list be freed, and empties the list. Nobody reads their entries any more. */
+void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables);
+
+/** Returns true if detached tables wait to be freed. It needs no lock. */
+static inline bool bzd_flush_is_pending(const struct bzd_store *store) {
+    return atomic_load_explicit(&store->detached.table_count, memory_order_relaxed) > 0;
+}
+
+/** Frees about a hundred detached entries and returns their bytes, or 0 if it has found no work. */
+uint64_t bzd_flush_free_piece(struct bzd_store *store);
+/** Frees detached tables until no other thread has left any to free. */
+void bzd_flush_free_all(struct bzd_store *store);
+
+#endif

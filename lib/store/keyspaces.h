@@ -1,0 +1,82 @@
+/**
+ * @file
+ * @brief The keyspaces of a store: where their partitions are, and which one a user's number means.
+ *
+ * Keyspaces as users number them are *selected* ones; entries and records name *stored* ones. The map ties
+ * the two, so that swapping two keyspaces moves no key. The map changes only while every shard is locked for
+ * writing. A caller that has to hash a key before it has a lock reads the version of the map first, and
+ * starts again if the version differs once it has the lock.
+ *
+ * A store can always hold ::BLITZDB_KEYSPACES_MAX keyspaces, so it can apply any record. A keyspace takes
+ * memory from its first key on. The option `keyspaces` only limits the numbers that callers may select.
+ */
+#ifndef BZD_KEYSPACES_H
+#define BZD_KEYSPACES_H
+
+#include "store/partition.h"
+#include "types/record.h"
+
+/** One stored keyspace. It lives until the database is closed. */
+struct bzd_keyspace {
+    _Atomic uint32_t *slot_counts;              /**< keys by hash slot; NULL: they are not counted */
+    struct bzd_partition *_Atomic partitions[]; /**< by shard; NULL: it never had a key there */
+};
+
+struct bzd_keyspaces {
+    /* constant after open */
+    const blitzdb_env *env;
+    uint32_t shard_count;
+    bool counts_slots;
+    struct bzd_partition none; /**< This empty one stands for all that do not exist. Nobody writes it. */
+    /* changed under all write locks */
+    _Atomic uint64_t version;
+    _Atomic uint16_t stored_of[BLITZDB_KEYSPACES_MAX];
+    uint16_t selected_of[BLITZDB_KEYSPACES_MAX];
+    /* atomic */
+    _Atomic uint32_t end;                                    /**< No keyspace from this one on has existed. */
+    struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX]; /**< by stored number; NULL: never used */
+};
+
+/** Every selected keyspace is stored under its own number, in the form of a MAP record. */
+#define BZD_MAP_IDENTITY UINT64_C(0xFEDCBA9876543210)
+
+/** The most bytes that the pairs of a WIDE_MAP record have. */
+enum { BZD_MAP_BYTES_MAX = 4 * BLITZDB_KEYSPACES_MAX };
+
+/** Initializes zeroed keyspaces; it allocates nothing. */
+void bzd_keyspaces_init(struct bzd_keyspaces *keyspaces, const blitzdb_env *env, uint32_t shard_count);
+/** Frees the keyspaces, but not their partitions, which belong to the shards. */
+void bzd_keyspaces_deinit(struct bzd_keyspaces *keyspaces);
+
+/** Returns a stored keyspace, or NULL if it was never used. It needs no lock. */
+static inline struct bzd_keyspace *bzd_keyspaces_find(const struct bzd_keyspaces *keyspaces,
+                                                      unsigned stored) {
+    return atomic_load_explicit(&keyspaces->all[stored], memory_order_acquire);
+}
+
+/** Returns a stored keyspace and creates it if need be, or NULL if there is no memory. It needs no lock. */
+struct bzd_keyspace *bzd_keyspaces_create(struct bzd_keyspaces *keyspaces, unsigned stored);
+
+/** Returns the partition of a keyspace, which may be NULL, in a shard, or NULL. It needs no lock. */
+static inline struct bzd_partition *bzd_keyspace_partition(const struct bzd_keyspace *keyspace,
+                                                           uint32_t shard_index) {
+    return keyspace != NULL ? atomic_load_explicit(&keyspace->partitions[shard_index], memory_order_acquire)
+                            : NULL;
+}
+
+/** Returns true if each of the first 16 keyspaces occurs exactly once in the number of a MAP record. */
+bool bzd_map_is_valid(uint64_t map);
+/** Returns true if a MAP or WIDE_MAP record gives each stored keyspace exactly one number. */
+bool bzd_map_record_is_valid(const struct bzd_record *record);
+/** Replaces the map by that of a valid record. */
+void bzd_keyspaces_apply_map(struct bzd_keyspaces *keyspaces, const struct bzd_record *record);
+/**
+ * Returns the record of the map after two selected keyspaces have been swapped; they may be the same. It is a
+ * MAP if the first 16 keyspaces suffice, and otherwise a WIDE_MAP whose pairs are in `room`.
+ */
+struct bzd_record bzd_keyspaces_map_record(const struct bzd_keyspaces *keyspaces, unsigned first,
+                                           unsigned second, uint8_t room[BZD_MAP_BYTES_MAX]);
+/** Returns the map for the header of a snapshot: the identity if the map needs a WIDE_MAP record. */
+uint64_t bzd_keyspaces_header_map(const struct bzd_keyspaces *keyspaces);
+
+#endif

@@ -1,0 +1,95 @@
+#include "store/partition.h"
+
+#include "base/invariant.h"
+
+void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena,
+                        const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
+    memset(partition, 0, sizeof *partition);
+    partition->table_claim = table_claim;
+    bzd_table_init(&partition->table, arena->env, arena, hash_key);
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_init(&partition->deadlines[kind]);
+}
+
+/** Returns true if the table has the memory that was noted last. */
+static bool is_as_noted(const struct bzd_partition *partition) {
+    const struct bzd_table *table = &partition->table;
+    const struct bzd_noted_table *noted = &partition->noted;
+    return table->bytes == noted->bytes && table->bucket_count == noted->bucket_count &&
+           table->overflow_count == noted->overflow_count &&
+           table->overflow_free_count == noted->overflow_free_count;
+}
+
+/** Notes the size of the table, and returns whether it has changed. The sum over all tables is one number, so
+ * that a write at the memory limit need not look at every shard. */
+static bool note_table(struct bzd_partition *partition) {
+    const struct bzd_table *table = &partition->table;
+    uint64_t index_bytes = 0, index_claim = 0;
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
+        index_bytes += bzd_deadlines_bytes(&partition->deadlines[kind]);
+        index_claim += bzd_deadlines_bytes_claimed(&partition->deadlines[kind], table->bucket_count);
+    }
+    if (is_as_noted(partition) && partition->noted.index_bytes == index_bytes &&
+        partition->noted.index_claim == index_claim)
+        return false;
+    partition->noted = (struct bzd_noted_table){table->bytes,          table->bucket_count,
+                                                table->overflow_count, table->overflow_free_count,
+                                                index_bytes,           index_claim};
+    uint64_t claimed = table->bytes + bzd_table_bytes_ahead(table) + index_claim;
+    atomic_store_explicit(&partition->table_bytes, table->bytes + index_bytes, memory_order_relaxed);
+    if (claimed != partition->claimed_bytes)
+        atomic_fetch_add_explicit(partition->table_claim, claimed - partition->claimed_bytes,
+                                  memory_order_relaxed);
+    partition->claimed_bytes = claimed;
+    return true;
+}
+
+void bzd_partition_clear(struct bzd_partition *partition) {
+    _Atomic uint64_t *const counters[] = {&partition->keys, &partition->entry_bytes, &partition->expiring,
+                                          &partition->expiry_sum, &partition->with_deadlines};
+    for (size_t i = 0; i < sizeof counters / sizeof *counters; i++)
+        atomic_store_explicit(counters[i], 0, memory_order_relaxed);
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        bzd_deadlines_deinit(&partition->deadlines[kind], partition->table.env);
+    bzd_table_deinit(&partition->table);
+    partition->collections = 0;
+    partition->table_rests = false;
+    (void)note_table(partition);
+}
+
+int64_t bzd_partition_due_ms(const struct bzd_partition *partition) {
+    int64_t due_ms = BZD_NEVER;
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
+        const struct bzd_deadlines *index = &partition->deadlines[kind];
+        int64_t earliest_ms = index->unchecked > 0 ? 0 : bzd_deadlines_earliest(index);
+        due_ms = earliest_ms < due_ms ? earliest_ms : due_ms;
+    }
+    return due_ms;
+}
+
+static void fit_indexes(struct bzd_partition *partition) {
+    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+        if (bzd_deadlines_is_in_use(&partition->deadlines[kind]))
+            bzd_deadlines_fit(&partition->deadlines[kind], partition->table.env,
+                              partition->table.bucket_count);
+}
+
+void bzd_partition_fit_deadlines(struct bzd_partition *partition) {
+    fit_indexes(partition);
+    if (note_table(partition))
+        partition->table_rests = false;
+}
+
+bool bzd_partition_rests(const struct bzd_partition *partition) {
+    return partition->table_rests && is_as_noted(partition) && bzd_table_fits(&partition->table);
+}
+
+bool bzd_partition_maintain(struct bzd_partition *partition) {
+    enum { CHECKED_ENTRIES_MAX = 100 }; /* The check walks through the whole table. */
+    bool has_more = bzd_table_maintain(&partition->table);
+    fit_indexes(partition);
+    BZD_INVARIANT(partition->table.entry_count > CHECKED_ENTRIES_MAX ||
+                  bzd_table_is_valid(&partition->table));
+    partition->table_rests = !note_table(partition) && !has_more;
+    return has_more;
+}

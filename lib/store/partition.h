@@ -1,0 +1,88 @@
+/**
+ * @file
+ * @brief A partition: the keys that one keyspace has in one shard.
+ *
+ *                 shard 0      shard 1      ...
+ *     keyspace 0  partition    partition         These are part of their shards.
+ *     keyspace 1  -            partition         These are created with their first key.
+ *
+ * Each partition has its own table, so a scan or a flush reads only the keys of its own keyspace. A partition
+ * lives until the database is closed, which lets any thread read its counters without a lock. The lock of its
+ * shard guards everything else.
+ */
+#ifndef BZD_PARTITION_H
+#define BZD_PARTITION_H
+
+#include <stdatomic.h>
+
+#include "store/deadlines.h"
+#include "table/table.h"
+
+/** The deadlines of keys and of elements are indexed apart, because eviction asks only for the first. */
+enum bzd_deadline_kind { BZD_KEY_DEADLINES, BZD_ELEMENT_DEADLINES, BZD_DEADLINE_KINDS };
+
+/** What the memory of a partition depends on, as of the last time that it was noted. */
+struct bzd_noted_table {
+    uint64_t bytes;
+    uint32_t bucket_count;
+    uint32_t overflow_count;
+    uint32_t overflow_free_count;
+    uint64_t index_bytes, index_claim; /**< of the indexes of deadlines */
+};
+
+struct bzd_partition {
+    struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
+    /* written under the lock, read without */
+    _Atomic uint64_t keys;
+    _Atomic uint64_t entry_bytes;
+    _Atomic uint64_t expiring;
+    _Atomic uint64_t expiry_sum;     /**< see bzd_shard_ttl_sum_ms() */
+    _Atomic uint64_t with_deadlines; /**< collections that have expiring elements */
+    _Atomic uint64_t table_bytes;
+    struct bzd_partition *_Atomic next; /**< in the list of its shard, which keeps its order */
+    /* constant */
+    unsigned keyspace;             /**< as stored */
+    _Atomic uint32_t *slot_counts; /**< of the whole keyspace; NULL: slots are not counted */
+    _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
+    /* guarded by the lock */
+    bool table_rests;       /**< bzd_table_maintain() found nothing to do, the last time */
+    uint64_t collections;   /**< entries with an anchor: collections and large strings */
+    uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
+    struct bzd_noted_table noted;
+    struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
+};
+
+/** Makes an empty partition, which holds no memory. It must not be copied afterwards. */
+void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena,
+                        const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim);
+/** Frees the table and the indexes of deadlines, but no entry, and sets all counters to zero. */
+void bzd_partition_clear(struct bzd_partition *partition);
+
+/** Returns the next partition of the same shard, or NULL. It needs no lock. */
+static inline struct bzd_partition *bzd_partition_next(const struct bzd_partition *partition) {
+    return atomic_load_explicit(&partition->next, memory_order_acquire);
+}
+
+/** Reads a counter of a partition or of a shard. It needs no lock. */
+static inline uint64_t bzd_counter_get(const _Atomic uint64_t *counter) {
+    return atomic_load_explicit(counter, memory_order_relaxed);
+}
+
+/** Adds to a counter that only the holder of the write lock changes. */
+static inline void bzd_counter_add(_Atomic uint64_t *counter, uint64_t difference) {
+    atomic_store_explicit(counter, bzd_counter_get(counter) + difference, memory_order_relaxed);
+}
+
+/** Returns when the upkeep has to visit the partition: at its earliest deadline, at once if an index of
+ * deadlines has unchecked ranges, or at ::BZD_NEVER. */
+int64_t bzd_partition_due_ms(const struct bzd_partition *partition);
+
+/** Lets the indexes of deadlines follow the size of the table, and notes their memory. */
+void bzd_partition_fit_deadlines(struct bzd_partition *partition);
+
+/** Returns true if bzd_partition_maintain() has nothing to do. Most writes change nothing but a bucket. */
+bool bzd_partition_rests(const struct bzd_partition *partition);
+/** Lets the table grow or shrink a step and notes its memory. Returns whether another step would do more. */
+bool bzd_partition_maintain(struct bzd_partition *partition);
+
+#endif
