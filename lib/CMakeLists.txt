@@ -22,7 +22,9 @@ set(folders
     waiting
     index
     questions
-    api)
+    api
+    sort
+    dump)
 
 # Compiled once; the shared and the static library are made of the same objects.
 add_library(blitzdb_internal OBJECT)

@@ -49,6 +49,7 @@
 #include <blitzdb/hash.h>       /* fields with values */
 #include <blitzdb/list.h>       /* elements in a row */
 #include <blitzdb/set.h>        /* different members */
+#include <blitzdb/sort.h>       /* elements sorted by themselves or by other keys */
 #include <blitzdb/sorted_set.h> /* members in the order of their scores */
 #include <blitzdb/stream.h>     /* entries in the order of their ids, groups of consumers */
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
@@ -57,6 +58,7 @@
 /* Now and then: more than one key, more than one moment. */
 #include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>        /* changes done together or not at all */
+#include <blitzdb/dump.h>         /* one value in the format of DUMP and RESTORE */
 #include <blitzdb/expiry.h>       /* keys that end by themselves */
 #include <blitzdb/index.h>        /* indexes over structs and hashes */
 #include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
@@ -80,6 +82,7 @@
 #include <blitzdb/events.h>     /* be told of created, expired and evicted keys */
 #include <blitzdb/eviction.h>   /* the memory limit */
 #include <blitzdb/format.h>     /* the format of the log, for older readers */
+#include <blitzdb/rdb.h>        /* values in RDB files, for tools */
 #include <blitzdb/snapshot.h>   /* snapshots, copies of a running database */
 #include <blitzdb/stats.h>      /* sizes and counters */
 #include <blitzdb/types.h>      /* the handle and the limits */

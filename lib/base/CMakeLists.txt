@@ -9,6 +9,7 @@ target_sources(
             siphash.c
             hash.c
             number.c
+            real.c
             sphere.c
             glob.c
             slot.c

@@ -1,14 +1,25 @@
-#include "rdb/keyed.h"
+/** Serializes the value of a key. A string is read under the key's lock, and a collection from a frozen view.
+ */
+#include "base/struct_size.h"
+#include "collections/scope.h"
+#include "dump/stream_write.h"
 
-/** Notes type and expiry, and packs a string. */
+struct dump_job {
+    blitzdb_dump_options options;
+    struct bzd_rdb_outline outline;
+    struct bzd_rdb_payload payload;
+    int64_t expire_at_ms;
+};
+
+/** Notes the type and the expiry, and serializes a string. */
 static void look_at(void *user, const blitzdb_view_entry *entry) {
-    struct bzs_rdb_packing *packing = user;
-    packing->outline.type = entry->type;
-    packing->expire_at_ms = entry->expire_at_ms;
+    struct dump_job *job = user;
+    job->outline.type = entry->type;
+    job->expire_at_ms = entry->expire_at_ms;
     if (entry->type != BLITZDB_TYPE_STRING)
         return;
-    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
-    (void)bzs_rdb_payload_add(&packing->payload,
+    bzd_rdb_payload_begin(&job->payload, &job->outline);
+    (void)bzd_rdb_payload_add(&job->payload,
                               &(blitzdb_element){.data = entry->value, .size = entry->value_size});
 }
 
@@ -16,90 +27,72 @@ static blitzdb_status show_all(blitzdb *value, blitzdb_element_fn see, void *use
     return blitzdb_collection_range(value, NULL, 0, BLITZDB_TYPE_NONE, NULL, see, user, NULL);
 }
 
-static blitzdb_status pack_collection(blitzdb *value, struct bzs_rdb_packing *packing) {
-    if (packing->outline.type == BLITZDB_TYPE_STREAM)
-        return bzs_rdb_stream_write(&packing->payload, value, packing->options);
-    blitzdb_status status = show_all(value, bzs_rdb_outline_add, &packing->outline);
+static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
+    blitzdb_status status = blitzdb_type_of(value, NULL, 0, &job->outline.type);
+    if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_STREAM)
+        return bzd_rdb_stream_write(&job->payload, value, &job->options);
+    if (status == BLITZDB_OK)
+        status = show_all(value, bzd_rdb_outline_add, &job->outline);
     if (status != BLITZDB_OK)
         return status;
-    if (packing->outline.count == 0)
-        return BLITZDB_NOT_FOUND; /* it has gone since the look at it */
-    bzs_rdb_payload_begin(&packing->payload, &packing->outline);
-    return show_all(value, bzs_rdb_payload_add, &packing->payload);
+    if (job->outline.count == 0)
+        return BLITZDB_NOT_FOUND;
+    bzd_rdb_payload_begin(&job->payload, &job->outline);
+    return show_all(value, bzd_rdb_payload_add, &job->payload);
 }
 
-/** ::BLITZDB_WRONG_TYPE: the key was replaced between the look at it and its freezing. */
-static blitzdb_status pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing) {
+/** Returns WRONG_TYPE if the key was replaced between the first look and the freezing. */
+static blitzdb_status try_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
     blitzdb_value *value = NULL;
-    const void *name = key.data;
-    blitzdb_status status = blitzdb_view(db, 1, &name, &key.size, look_at, packing);
-    uint32_t type = packing->outline.type;
-    if (status != BLITZDB_OK || type == BLITZDB_TYPE_STRING)
+    blitzdb_status status = blitzdb_view(db, 1, &key, &key_size, look_at, job);
+    if (status != BLITZDB_OK || job->outline.type == BLITZDB_TYPE_STRING)
         return status;
-    if (type == BLITZDB_TYPE_NONE)
+    if (job->outline.type == BLITZDB_TYPE_NONE)
         return BLITZDB_NOT_FOUND;
-    status = blitzdb_value_freeze(db, key.data, key.size, type, &value);
+    status = blitzdb_value_freeze(db, key, key_size, job->outline.type, &value);
     if (status == BLITZDB_OK)
-        status = pack_collection(blitzdb_value_handle(value), packing);
+        status = dump_value(job, blitzdb_value_handle(value));
     blitzdb_value_destroy(value);
     return status;
 }
 
-blitzdb_status bzs_rdb_keyed_pack(blitzdb *db, struct bzs_slice key, struct bzs_rdb_packing *packing) {
+static blitzdb_status dump_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
+    if (db->scope != NULL && db->scope->value != NULL)
+        return dump_value(job, db);
     blitzdb_status status;
-    packing->outline.is_for_valkey = packing->options.is_for_valkey;
     do
-        status = pack(db, key, packing);
+        status = try_key(job, db, key, key_size);
     while (status == BLITZDB_WRONG_TYPE);
-    return status != BLITZDB_OK || bzs_rdb_payload_end(&packing->payload) ? status : BLITZDB_NO_MEMORY;
-}
-
-static blitzdb_status unpack_stream(blitzdb *db, struct bzs_rdb_unpacked *value) {
-    struct bzs_rdb_cursor *from = &value->from;
-    blitzdb_status status = blitzdb_value_create(db, &value->collection);
-    if (status == BLITZDB_OK)
-        status = bzs_rdb_stream_read(from, value->unpack.encoding, blitzdb_value_handle(value->collection));
-    bzs_rdb_require(from, from->at == from->end);
-    value->length = 1; /* it is kept without entries, too */
     return status;
 }
 
-static blitzdb_status unpack_elements(blitzdb *db, struct bzs_rdb_unpacked *value) {
-    struct bzs_rdb_cursor *from = &value->from;
-    struct bzs_rdb_unpack *unpack = &value->unpack;
-    blitzdb_element *element = &value->string;
-    if (!bzs_rdb_require(from, bzs_rdb_unpack_next(unpack, element)) || unpack->type == BLITZDB_TYPE_STRING)
-        return BLITZDB_OK;
-    blitzdb_status status = blitzdb_value_create(db, &value->collection);
-    for (bool has_more = true; status == BLITZDB_OK && has_more;
-         has_more = bzs_rdb_unpack_next(unpack, element))
-        status = bzs_rdb_collect(value->collection, unpack->type, element);
-    bzs_rdb_require(from, status == BLITZDB_OK ? from->at == from->end : status != BLITZDB_CORRUPT);
+static bool read_options(const blitzdb_dump_options *given, blitzdb_dump_options *options) {
+    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+        return false;
+    if (given != NULL)
+        memcpy(options, given, given->struct_size);
+    if (options->stream_version == 0)
+        options->stream_version = BLITZDB_RDB_REDIS_8_8;
+    return options->flags < 2 * BLITZDB_DUMP_WITHOUT_ENTRIES && options->replayed_ms >= 0 &&
+           options->stream_version >= BLITZDB_RDB_REDIS_5 && options->stream_version <= BLITZDB_RDB_REDIS_8_8;
+}
+
+blitzdb_status blitzdb_dump(blitzdb *db, const void *key, size_t key_size,
+                            const blitzdb_dump_options *options, void **payload_out, size_t *size_out,
+                            int64_t *expire_at_ms_out) {
+    struct dump_job job = {0};
+    const bool is_valid = payload_out != NULL && size_out != NULL && read_options(options, &job.options);
+    blitzdb_status status = is_valid ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    return blitzdb_collection_length(blitzdb_value_handle(value->collection), NULL, 0, unpack->type,
-                                     &value->length);
-}
-
-blitzdb_status bzs_rdb_keyed_unpack(blitzdb *db, struct bzs_slice payload, struct bzs_rdb_unpacked *value) {
-    *value = (struct bzs_rdb_unpacked){.from = bzs_rdb_over(payload)};
-    bzs_rdb_payload_open(&value->unpack, &value->from);
-    blitzdb_status status =
-        value->unpack.type == BLITZDB_TYPE_STREAM ? unpack_stream(db, value) : unpack_elements(db, value);
-    if (status != BLITZDB_OK || bzs_rdb_is_good(&value->from))
-        return status;
-    return value->from.result == BZS_RDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_CORRUPT;
-}
-
-void bzs_rdb_keyed_release(struct bzs_rdb_unpacked *value) {
-    blitzdb_value_destroy(value->collection);
-    bzs_rdb_unpack_end(&value->unpack);
-}
-
-blitzdb_status bzs_rdb_keyed_store(blitzdb *db, struct bzs_slice key, const struct bzs_rdb_unpacked *value,
-                                   const blitzdb_set_options *how) {
-    if (value->collection == NULL)
-        return blitzdb_set_with(db, key.data, key.size, value->string.data, value->string.size, how);
-    return blitzdb_value_store(db, key.data, key.size, value->collection, how->expire_at_ms,
-                               how->condition == BLITZDB_IF_ANY ? BLITZDB_COPY_REPLACE : 0);
+    job.payload.env = &db->core->env;
+    job.outline.is_for_valkey = (job.options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
+    status = dump_key(&job, db, key, key_size);
+    if (status == BLITZDB_OK)
+        status = bzd_rdb_payload_end(&job.payload, payload_out, size_out);
+    else
+        bzd_free(job.payload.env, job.payload.data);
+    if (status == BLITZDB_OK && expire_at_ms_out != NULL)
+        *expire_at_ms_out = job.expire_at_ms;
+    return status;
 }

@@ -13,65 +13,52 @@
  * forms (packed.h) stand inside a string. Up to version 11 and encoding 21 Redis and Valkey agree; from there
  * each counts by itself.
  */
-#ifndef BLITZDB_SERVER_RDB_FORMAT_H
-#define BLITZDB_SERVER_RDB_FORMAT_H
+#ifndef BZD_RDB_FORMAT_H
+#define BZD_RDB_FORMAT_H
 
-#include <stddef.h>
-#include <stdint.h>
+#include <blitzdb/rdb.h>
 
-enum bzs_rdb_encoding {
-    BZS_RDB_STRING = 0,
-    BZS_RDB_LIST = 1,        /**< n times a string */
-    BZS_RDB_SET = 2,         /**< n times a string */
-    BZS_RDB_SORTED_TEXT = 3, /**< n times: member, a byte of size (253: NaN, 254, 255: infinite), score */
-    BZS_RDB_HASH = 4,        /**< n times: field, value */
-    BZS_RDB_SORTED = 5,      /**< n times: member, a double */
-    BZS_RDB_MODULE = 7,
-    BZS_RDB_HASH_ZIPMAP = 9,
-    BZS_RDB_LIST_ZIPLIST = 10,
-    BZS_RDB_SET_INTSET = 11,
-    BZS_RDB_SORTED_ZIPLIST = 12,
-    BZS_RDB_HASH_ZIPLIST = 13,
-    BZS_RDB_QUICKLIST = 14, /**< n times a ziplist */
-    BZS_RDB_STREAM = 15,
-    BZS_RDB_HASH_LISTPACK = 16,
-    BZS_RDB_SORTED_LISTPACK = 17,
-    BZS_RDB_QUICKLIST_2 = 18, /**< n times: the length 1 and an element, or 2 and a listpack */
-    BZS_RDB_STREAM_2 = 19,
-    BZS_RDB_SET_LISTPACK = 20,
-    BZS_RDB_STREAM_3 = 21,
+enum bzd_rdb_encoding {
+    BZD_RDB_STRING = 0,
+    BZD_RDB_LIST = 1,        /**< n times a string */
+    BZD_RDB_SET = 2,         /**< n times a string */
+    BZD_RDB_SORTED_TEXT = 3, /**< n times: member, a byte of size (253: NaN, 254, 255: infinite), score */
+    BZD_RDB_HASH = 4,        /**< n times: field, value */
+    BZD_RDB_SORTED = 5,      /**< n times: member, a double */
+    BZD_RDB_MODULE = 7,
+    BZD_RDB_HASH_ZIPMAP = 9,
+    BZD_RDB_LIST_ZIPLIST = 10,
+    BZD_RDB_SET_INTSET = 11,
+    BZD_RDB_SORTED_ZIPLIST = 12,
+    BZD_RDB_HASH_ZIPLIST = 13,
+    BZD_RDB_QUICKLIST = 14, /**< n times a ziplist */
+    BZD_RDB_STREAM = 15,
+    BZD_RDB_HASH_LISTPACK = 16,
+    BZD_RDB_SORTED_LISTPACK = 17,
+    BZD_RDB_QUICKLIST_2 = 18, /**< n times: the length 1 and an element, or 2 and a listpack */
+    BZD_RDB_STREAM_2 = 19,
+    BZD_RDB_SET_LISTPACK = 20,
+    BZD_RDB_STREAM_3 = 21,
     /** Valkey: n times field, value and 8 bytes of expiry, -1 being never. */
-    BZS_RDB_HASH_VALKEY = 22,
+    BZD_RDB_HASH_VALKEY = 22,
     /** 8 bytes of the earliest expiry; n times a length (0: never, 1: the earliest, ...), field and value. */
-    BZS_RDB_HASH_EXPIRING = 24,
+    BZD_RDB_HASH_EXPIRING = 24,
     /** 8 bytes of the earliest expiry; a listpack of field, value and expiry, 0 being never. */
-    BZS_RDB_HASH_EXPIRING_LISTPACK = 25,
-    BZS_RDB_STREAM_4 = 26,
-    BZS_RDB_STREAM_5 = 27,
-    BZS_RDB_ARRAY = 28,
-};
-
-enum bzs_rdb_version {
-    BZS_RDB_REDIS_5 = 9,
-    BZS_RDB_REDIS_7 = 10,
-    BZS_RDB_REDIS_7_2 = 11,
-    BZS_RDB_REDIS_7_4 = 12, /**< the first with fields that expire */
-    BZS_RDB_REDIS_8_8 = 14,
-    BZS_RDB_VALKEY_9 = 80,
+    BZD_RDB_HASH_EXPIRING_LISTPACK = 25,
+    BZD_RDB_STREAM_4 = 26,
+    BZD_RDB_STREAM_5 = 27,
+    BZD_RDB_ARRAY = 28,
 };
 
 /** First bytes of lengths and strings. */
 enum {
-    BZS_RDB_LENGTH_14 = 0x40,
-    BZS_RDB_LENGTH_32 = 0x80,
-    BZS_RDB_LENGTH_64 = 0x81,
-    BZS_RDB_INT8 = 0xC0,
-    BZS_RDB_INT16 = 0xC1,
-    BZS_RDB_INT32 = 0xC2,
-    BZS_RDB_LZF = 0xC3,
+    BZD_RDB_LENGTH_14 = 0x40,
+    BZD_RDB_LENGTH_32 = 0x80,
+    BZD_RDB_LENGTH_64 = 0x81,
+    BZD_RDB_INT8 = 0xC0,
+    BZD_RDB_INT16 = 0xC1,
+    BZD_RDB_INT32 = 0xC2,
+    BZD_RDB_LZF = 0xC3,
 };
-
-/** CRC-64 (Jones, reflected) of these bytes, going on from another one (0 to begin). */
-uint64_t bzs_rdb_crc(uint64_t crc, const void *data, size_t size);
 
 #endif

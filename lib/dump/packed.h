@@ -10,23 +10,23 @@
  *
  * Every size, offset and count in them is compared with what is there.
  */
-#ifndef BLITZDB_SERVER_RDB_PACKED_H
-#define BLITZDB_SERVER_RDB_PACKED_H
+#ifndef BZD_RDB_PACKED_H
+#define BZD_RDB_PACKED_H
 
-#include "rdb/cursor.h"
+#include "dump/cursor.h"
 
-enum bzs_rdb_form {
-    BZS_RDB_PLAIN, /**< not packed: the string is its only item */
-    BZS_RDB_ZIPLIST,
-    BZS_RDB_LISTPACK,
-    BZS_RDB_INTSET,
-    BZS_RDB_ZIPMAP,
+enum bzd_rdb_form {
+    BZD_RDB_PLAIN, /**< not packed: the string is its only item */
+    BZD_RDB_ZIPLIST,
+    BZD_RDB_LISTPACK,
+    BZD_RDB_INTSET,
+    BZD_RDB_ZIPMAP,
 };
 
 /** Zeroed, it has no more items. */
-struct bzs_rdb_packed {
-    struct bzs_rdb_cursor cursor; /**< over the items; has the failure */
-    enum bzs_rdb_form form;
+struct bzd_rdb_packed {
+    struct bzd_rdb_cursor cursor; /**< over the items; has the failure */
+    enum bzd_rdb_form form;
     uint64_t count;       /**< as announced; UINT64_MAX: too many to tell */
     uint64_t taken;       /**< items so far */
     uint64_t size_before; /**< ziplist: of the item that was taken last */
@@ -36,12 +36,12 @@ struct bzs_rdb_packed {
 };
 
 /** Reads the head; the bytes are borrowed. */
-void bzs_rdb_packed_begin(struct bzs_rdb_packed *packed, enum bzs_rdb_form form, struct bzs_slice bytes);
+void bzd_rdb_packed_begin(struct bzd_rdb_packed *packed, enum bzd_rdb_form form, struct bzd_slice bytes);
 
 /** Whether an item follows; if not, the cursor tells whether all was well. */
-bool bzs_rdb_packed_has_more(struct bzs_rdb_packed *packed);
+bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 
 /** The next item, an integer as its digits. */
-struct bzs_slice bzs_rdb_packed_take(struct bzs_rdb_packed *packed, struct bzs_rdb_room *room);
+struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room);
 
 #endif

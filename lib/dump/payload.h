@@ -12,21 +12,13 @@
  * LZF, and version 9, which every server since Redis 5 takes. Fields that expire need a later one, and so may
  * streams (stream_write.h).
  */
-#ifndef BLITZDB_SERVER_RDB_PAYLOAD_H
-#define BLITZDB_SERVER_RDB_PAYLOAD_H
+#ifndef BZD_RDB_PAYLOAD_H
+#define BZD_RDB_PAYLOAD_H
 
-#include "rdb/unpack.h"
-
-enum { BZS_RDB_FOOTER_SIZE = 10 };
-
-/** Checks the footer of the payload that the cursor is over, takes it off, and answers its version. */
-unsigned bzs_rdb_take_footer(struct bzs_rdb_cursor *payload);
-
-/** Does that, and begins the value. */
-void bzs_rdb_payload_open(struct bzs_rdb_unpack *unpack, struct bzs_rdb_cursor *payload);
+#include "dump/unpack.h"
 
 /** What has to be known of a value before its first element is written. */
-struct bzs_rdb_outline {
+struct bzd_rdb_outline {
     uint32_t type;       /**< ::blitzdb_type */
     uint64_t count;      /**< of a collection's elements */
     int64_t earliest_ms; /**< of the expiries of its fields; 0: none has one */
@@ -34,34 +26,34 @@ struct bzs_rdb_outline {
 };
 
 /** Takes note of an element in an outline; a ::blitzdb_element_fn. */
-int bzs_rdb_outline_add(void *outline, const blitzdb_element *element);
+int bzd_rdb_outline_add(void *outline, const blitzdb_element *element);
 
-/** A payload that is being written. */
-struct bzs_rdb_payload {
+/** A payload that is being written. The caller sets `env` before it is begun. */
+struct bzd_rdb_payload {
+    const blitzdb_env *env;
     char *data; /**< NULL: memory was refused */
     size_t size, capacity;
-    enum bzs_rdb_encoding encoding;
-    struct bzs_rdb_outline outline;
+    enum bzd_rdb_encoding encoding;
+    struct bzd_rdb_outline outline;
     unsigned version;
 };
 
-void bzs_rdb_payload_begin(struct bzs_rdb_payload *payload, const struct bzs_rdb_outline *outline);
+void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_outline *outline);
 
 /** Writes the encoding alone; the pieces below may follow. */
-void bzs_rdb_payload_begin_as(struct bzs_rdb_payload *payload, enum bzs_rdb_encoding encoding,
+void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_encoding encoding,
                               unsigned version);
 
 /** Writes the next element, or the string; a ::blitzdb_element_fn. */
-int bzs_rdb_payload_add(void *payload, const blitzdb_element *element);
+int bzd_rdb_payload_add(void *payload, const blitzdb_element *element);
 
-/** Writes the footer; then `data` is to be released with free(). False: no memory. */
-bool bzs_rdb_payload_end(struct bzs_rdb_payload *payload);
+/** Writes the footer and hands the payload out. Returns NO_MEMORY if any write has failed. */
+blitzdb_status bzd_rdb_payload_end(struct bzd_rdb_payload *payload, void **data_out, size_t *size_out);
 
-/* The pieces. The last one answers false if memory was refused to any. */
-void bzs_rdb_put_bytes(struct bzs_rdb_payload *payload, const void *data, size_t size);
-void bzs_rdb_put_number(struct bzs_rdb_payload *payload, uint64_t number, unsigned size);
-void bzs_rdb_put_length(struct bzs_rdb_payload *payload, uint64_t length);
-void bzs_rdb_put_string(struct bzs_rdb_payload *payload, const void *data, size_t size);
-bool bzs_rdb_put_checksum(struct bzs_rdb_payload *payload);
+/* The pieces of a value. */
+void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size);
+void bzd_rdb_put_number(struct bzd_rdb_payload *payload, uint64_t number, unsigned size);
+void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length);
+void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size);
 
 #endif

@@ -1,83 +1,80 @@
-#include "rdb/stream_read.h"
+#include "dump/stream_read.h"
 
-#include <stdlib.h>
+#include "dump/packed.h"
 
-#include "rdb/packed.h"
-
-struct reader {
-    struct bzs_rdb_cursor *from;
+struct rdb_reader {
+    struct bzd_rdb_cursor *from;
     unsigned encoding;
     blitzdb *stream;
-    blitzdb_status status;
     blitzdb_stream_info info;
     blitzdb_stream_reader group;
-    struct bzs_rdb_room group_room, room;
+    struct bzd_rdb_room group_room, room;
     blitzdb_element *fields;     /* of one entry */
-    struct bzs_rdb_room *digits; /* two for each field, in the same allocation */
+    struct bzd_rdb_room *digits; /* two for each field, in the same allocation */
     uint64_t fields_max;
 };
 
-struct node {
+struct rdb_node {
     blitzdb_stream_id id;
-    struct bzs_rdb_packed items, names; /* the second stands at the first name */
+    struct bzd_rdb_packed items, names; /* the second stands at the first name */
     uint64_t name_count;
 };
 
-static bool is_building(const struct reader *reader) {
-    return reader->stream != NULL && bzs_rdb_is_good(reader->from);
+static bool is_building(const struct rdb_reader *reader) {
+    return reader->stream != NULL && bzd_rdb_is_good(reader->from);
 }
 
 /** Whatever the library refuses although it has room is bad data. */
-static void note(struct reader *reader, blitzdb_status status) {
-    if (status == BLITZDB_NO_MEMORY || status == BLITZDB_MEMORY_LIMIT) {
-        reader->status = status;
-        bzs_rdb_fail(reader->from, BZS_RDB_NO_MEMORY);
-    }
-    bzs_rdb_require(reader->from, status == BLITZDB_OK);
+static void note(struct rdb_reader *reader, blitzdb_status status) {
+    if (status == BLITZDB_NO_MEMORY || status == BLITZDB_MEMORY_LIMIT)
+        bzd_rdb_fail(reader->from, status);
+    bzd_rdb_require(reader->from, status == BLITZDB_OK);
 }
 
 /** Takes a length and so many things; answers the sum of what they answer. */
-static uint64_t take_each(struct reader *reader, uint64_t (*take)(struct reader *)) {
+static uint64_t take_each(struct rdb_reader *reader, uint64_t (*take)(struct rdb_reader *)) {
     uint64_t sum = 0;
-    for (uint64_t left = bzs_rdb_take_length(reader->from); left > 0 && bzs_rdb_is_good(reader->from); left--)
+    for (uint64_t left = bzd_rdb_take_length(reader->from); left > 0 && bzd_rdb_is_good(reader->from); left--)
         sum += take(reader);
     return sum;
 }
 
-static blitzdb_stream_id take_id(struct bzs_rdb_cursor *from) {
-    uint64_t ms = bzs_rdb_take_length(from);
-    return (blitzdb_stream_id){ms, bzs_rdb_take_length(from)};
+static blitzdb_stream_id take_id(struct bzd_rdb_cursor *from) {
+    uint64_t ms = bzd_rdb_take_length(from);
+    return (blitzdb_stream_id){ms, bzd_rdb_take_length(from)};
 }
 
-static blitzdb_stream_id take_raw_id(struct bzs_rdb_cursor *from) {
-    uint64_t ms = __builtin_bswap64(bzs_rdb_take_number(from, 8));
-    return (blitzdb_stream_id){ms, __builtin_bswap64(bzs_rdb_take_number(from, 8))};
+static blitzdb_stream_id take_raw_id(struct bzd_rdb_cursor *from) {
+    uint64_t ms = __builtin_bswap64(bzd_rdb_take_number(from, 8));
+    return (blitzdb_stream_id){ms, __builtin_bswap64(bzd_rdb_take_number(from, 8))};
 }
 
-static int64_t take_time(struct bzs_rdb_cursor *from, int64_t least) {
-    int64_t time_ms = bzs_rdb_take_signed(from, 8);
-    bzs_rdb_require(from, time_ms >= least);
+static int64_t take_time(struct bzd_rdb_cursor *from, int64_t least) {
+    int64_t time_ms = bzd_rdb_take_signed(from, 8);
+    bzd_rdb_require(from, time_ms >= least);
     return time_ms;
 }
 
-static uint64_t take_integer(struct bzs_rdb_packed *items) {
-    struct bzs_rdb_room room;
+static uint64_t take_integer(struct bzd_rdb_packed *items) {
+    struct bzd_rdb_room room;
     int64_t number = 0;
-    bzs_rdb_require(&items->cursor, bzs_parse_integer(bzs_rdb_packed_take(items, &room), &number));
+    bzd_rdb_require(&items->cursor, bzd_parse_integer(bzd_rdb_packed_take(items, &room), &number));
     return (uint64_t)number;
 }
 
 /** Whether so many more items can be there; each has two bytes or more. */
-static bool has_items(struct bzs_rdb_packed *items, uint64_t count) {
-    return bzs_rdb_require(&items->cursor,
+static bool has_items(struct bzd_rdb_packed *items, uint64_t count) {
+    return bzd_rdb_require(&items->cursor,
                            count > 0 && count <= (uint64_t)(items->cursor.end - items->cursor.at) / 2);
 }
 
-static bool make_room(struct reader *reader, uint64_t count) {
+static bool make_room(struct rdb_reader *reader, uint64_t count) {
+    const size_t field_size = sizeof *reader->fields + 2 * sizeof *reader->digits;
     if (count <= reader->fields_max)
         return true;
-    free(reader->fields);
-    reader->fields = calloc((size_t)count, sizeof *reader->fields + 2 * sizeof *reader->digits);
+    bzd_free(reader->from->env, reader->fields);
+    reader->fields =
+        count <= SIZE_MAX / field_size ? bzd_alloc(reader->from->env, (size_t)count * field_size) : NULL;
     if (reader->fields == NULL) {
         note(reader, BLITZDB_NO_MEMORY);
         return false;
@@ -88,32 +85,32 @@ static bool make_room(struct reader *reader, uint64_t count) {
 }
 
 /** Answers their number. */
-static size_t take_fields(struct reader *reader, struct node *node, bool has_names) {
-    struct bzs_rdb_packed names = node->names;
+static size_t take_fields(struct rdb_reader *reader, struct rdb_node *node, bool has_names) {
+    struct bzd_rdb_packed names = node->names;
     uint64_t count = has_names ? take_integer(&node->items) : node->name_count;
     if (!has_items(&node->items, count) || !make_room(reader, count))
         return 0;
     for (size_t i = 0; i < count; i++) {
-        struct bzs_slice name =
-            bzs_rdb_packed_take(has_names ? &node->items : &names, &reader->digits[2 * i]);
-        struct bzs_slice value = bzs_rdb_packed_take(&node->items, &reader->digits[2 * i + 1]);
+        struct bzd_slice name =
+            bzd_rdb_packed_take(has_names ? &node->items : &names, &reader->digits[2 * i]);
+        struct bzd_slice value = bzd_rdb_packed_take(&node->items, &reader->digits[2 * i + 1]);
         reader->fields[i] = (blitzdb_element){name.data, name.size, value.data, value.size, 0, 0};
     }
     return (size_t)count;
 }
 
 /** False for one that was removed. */
-static bool take_entry(struct reader *reader, struct node *node) {
+static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
     blitzdb_stream_options options = {.struct_size = sizeof options, .flags = BLITZDB_STREAM_GIVEN_ID};
     uint64_t first = node->items.taken;
     uint64_t flags = take_integer(&node->items);
     options.id.ms = node->id.ms + take_integer(&node->items);
     options.id.sequence = node->id.sequence + take_integer(&node->items);
-    size_t count = take_fields(reader, node, (flags & BZS_RDB_ENTRY_SAME_NAMES) == 0);
+    size_t count = take_fields(reader, node, (flags & BZD_RDB_ENTRY_SAME_NAMES) == 0);
     uint64_t items = node->items.taken - first;
-    bzs_rdb_require(reader->from,
-                    take_integer(&node->items) == items && bzs_rdb_is_good(&node->items.cursor));
-    if ((flags & BZS_RDB_ENTRY_REMOVED) != 0)
+    bzd_rdb_require(reader->from,
+                    take_integer(&node->items) == items && bzd_rdb_is_good(&node->items.cursor));
+    if ((flags & BZD_RDB_ENTRY_REMOVED) != 0)
         return false;
     if (reader->info.length++ == 0)
         reader->info.first_id = options.id;
@@ -122,36 +119,36 @@ static bool take_entry(struct reader *reader, struct node *node) {
     return true;
 }
 
-static uint64_t take_node(struct reader *reader) {
-    struct bzs_rdb_cursor *from = reader->from;
-    struct bzs_rdb_cursor key = bzs_rdb_over(bzs_rdb_take_string(from, &reader->room));
-    struct node node = {.id = take_raw_id(&key)};
-    bzs_rdb_require(from, bzs_rdb_is_good(&key) && key.at == key.end);
-    bzs_rdb_packed_begin(&node.items, BZS_RDB_LISTPACK, bzs_rdb_take_string(from, &reader->room));
+static uint64_t take_node(struct rdb_reader *reader) {
+    struct bzd_rdb_cursor *from = reader->from;
+    struct bzd_rdb_cursor key = bzd_rdb_over(bzd_rdb_take_string(from, &reader->room));
+    struct rdb_node node = {.id = take_raw_id(&key)};
+    bzd_rdb_require(from, bzd_rdb_is_good(&key) && key.at == key.end);
+    bzd_rdb_packed_begin(&node.items, BZD_RDB_LISTPACK, bzd_rdb_take_string(from, &reader->room));
     uint64_t count = take_integer(&node.items), kept = 0;
     uint64_t all = count + take_integer(&node.items);
     node.name_count = take_integer(&node.items);
     node.names = node.items;
     for (uint64_t left = node.name_count; left > 0 && has_items(&node.items, left); left--)
-        (void)bzs_rdb_packed_take(&node.items, &reader->room);
-    bzs_rdb_require(from, take_integer(&node.items) == 0);
-    for (; bzs_rdb_is_good(from) && bzs_rdb_packed_has_more(&node.items); all--)
+        (void)bzd_rdb_packed_take(&node.items, &reader->room);
+    bzd_rdb_require(from, take_integer(&node.items) == 0);
+    for (; bzd_rdb_is_good(from) && bzd_rdb_packed_has_more(&node.items); all--)
         kept += take_entry(reader, &node);
-    bzs_rdb_require(from, bzs_rdb_is_good(&node.items.cursor) && all == 0 && kept == count);
+    bzd_rdb_require(from, bzd_rdb_is_good(&node.items.cursor) && all == 0 && kept == count);
     return count;
 }
 
-static void set_pending(struct reader *reader, const blitzdb_stream_pending *pending) {
+static void set_pending(struct rdb_reader *reader, const blitzdb_stream_pending *pending) {
     if (is_building(reader))
         note(reader, blitzdb_stream_set_pending(reader->stream, NULL, 0, reader->group.group,
                                                 reader->group.group_size, pending));
 }
 
 /** It is nobody's until a consumer names it. */
-static uint64_t take_pending(struct reader *reader) {
+static uint64_t take_pending(struct rdb_reader *reader) {
     blitzdb_stream_pending pending = {.id = take_raw_id(reader->from)};
     pending.delivered_ms = take_time(reader->from, 0);
-    pending.deliveries = bzs_rdb_take_length(reader->from);
+    pending.deliveries = bzd_rdb_take_length(reader->from);
     set_pending(reader, &pending);
     return 1;
 }
@@ -162,7 +159,7 @@ static int copy_pending(void *copy, const blitzdb_stream_pending *pending) {
 }
 
 /** Gives a pending entry to the current consumer. */
-static uint64_t take_owned(struct reader *reader) {
+static uint64_t take_owned(struct rdb_reader *reader) {
     const blitzdb_stream_reader all = {reader->group.group, reader->group.group_size, NULL, 0};
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
     blitzdb_stream_pending pending = {.consumer = ""}; /* one that is absent cannot be had either */
@@ -171,7 +168,7 @@ static uint64_t take_owned(struct reader *reader) {
         return 1;
     note(reader,
          blitzdb_stream_list_pending(reader->stream, NULL, 0, &all, &span, copy_pending, &pending, NULL));
-    bzs_rdb_require(reader->from, pending.consumer == NULL);
+    bzd_rdb_require(reader->from, pending.consumer == NULL);
     pending.consumer = reader->group.consumer;
     pending.consumer_size = reader->group.consumer_size;
     set_pending(reader, &pending);
@@ -179,11 +176,11 @@ static uint64_t take_owned(struct reader *reader) {
 }
 
 /** Answers how many it has pending. */
-static uint64_t take_consumer(struct reader *reader) {
-    struct bzs_slice name = bzs_rdb_take_string(reader->from, &reader->room);
+static uint64_t take_consumer(struct rdb_reader *reader) {
+    struct bzd_slice name = bzd_rdb_take_string(reader->from, &reader->room);
     blitzdb_stream_consumer consumer = {name.data, name.size, .seen_ms = take_time(reader->from, 0)};
     consumer.active_ms =
-        reader->encoding >= BZS_RDB_STREAM_3 ? take_time(reader->from, -1) : consumer.seen_ms;
+        reader->encoding >= BZD_RDB_STREAM_3 ? take_time(reader->from, -1) : consumer.seen_ms;
     reader->group.consumer = name.data;
     reader->group.consumer_size = name.size;
     if (is_building(reader))
@@ -205,60 +202,59 @@ static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id 
     return is_before(id, info->last_id) || is_before(info->last_id, id) ? -1 : (int64_t)info->length;
 }
 
-static uint64_t take_group(struct reader *reader) {
-    struct bzs_rdb_cursor *from = reader->from;
-    struct bzs_slice name = bzs_rdb_take_string(from, &reader->group_room);
+static uint64_t take_group(struct rdb_reader *reader) {
+    struct bzd_rdb_cursor *from = reader->from;
+    struct bzd_slice name = bzd_rdb_take_string(from, &reader->group_room);
     const blitzdb_stream_reader nobody = {name.data, name.size, NULL, 0};
     blitzdb_stream_group group = {name.data, name.size, .last_id = take_id(from)};
-    group.entries_read = reader->encoding >= BZS_RDB_STREAM_2 ? (int64_t)bzs_rdb_take_length(from)
+    group.entries_read = reader->encoding >= BZD_RDB_STREAM_2 ? (int64_t)bzd_rdb_take_length(from)
                                                               : entries_up_to(&reader->info, group.last_id);
-    if (bzs_rdb_require(from, group.entries_read >= -1) && is_building(reader))
+    if (bzd_rdb_require(from, group.entries_read >= -1) && is_building(reader))
         note(reader, blitzdb_stream_create_group(reader->stream, NULL, 0, &group, 0));
     reader->group = nobody;
     uint64_t left = take_each(reader, take_pending);
     left -= take_each(reader, take_consumer);
     reader->group = nobody;
-    left -= reader->encoding >= BZS_RDB_STREAM_5 ? take_each(reader, take_owned) : 0;
-    bzs_rdb_require(from, left == 0);
+    left -= reader->encoding >= BZD_RDB_STREAM_5 ? take_each(reader, take_owned) : 0;
+    bzd_rdb_require(from, left == 0);
     return 1;
 }
 
-static uint64_t pass_message(struct reader *reader) {
-    (void)bzs_rdb_take_string(reader->from, &reader->room);
+static uint64_t pass_message(struct rdb_reader *reader) {
+    (void)bzd_rdb_take_string(reader->from, &reader->room);
     (void)take_id(reader->from);
     return 1;
 }
 
-static uint64_t pass_producer(struct reader *reader) {
-    (void)bzs_rdb_take_string(reader->from, &reader->room);
+static uint64_t pass_producer(struct rdb_reader *reader) {
+    (void)bzd_rdb_take_string(reader->from, &reader->room);
     return take_each(reader, pass_message);
 }
 
-static void take_entries_and_ids(struct reader *reader) {
+static void take_entries_and_ids(struct rdb_reader *reader) {
     blitzdb_stream_info *info = &reader->info;
     info->added = take_each(reader, take_node);
-    bzs_rdb_require(reader->from, bzs_rdb_take_length(reader->from) == info->length);
+    bzd_rdb_require(reader->from, bzd_rdb_take_length(reader->from) == info->length);
     info->last_id = take_id(reader->from);
-    if (reader->encoding >= BZS_RDB_STREAM_2) {
+    if (reader->encoding >= BZD_RDB_STREAM_2) {
         (void)take_id(reader->from); /* the first, which is known */
         info->max_removed_id = take_id(reader->from);
-        info->added = bzs_rdb_take_length(reader->from);
+        info->added = bzd_rdb_take_length(reader->from);
     }
     if (is_building(reader))
         note(reader, blitzdb_stream_set_ids(reader->stream, NULL, 0, info, 0));
 }
 
-blitzdb_status bzs_rdb_stream_read(struct bzs_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
-    struct reader reader = {.from = from, .encoding = encoding, .stream = stream};
+void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
+    struct rdb_reader reader = {.from = from, .encoding = encoding, .stream = stream};
     take_entries_and_ids(&reader);
     (void)take_each(&reader, take_group);
-    if (encoding >= BZS_RDB_STREAM_4) {
+    if (encoding >= BZD_RDB_STREAM_4) {
         (void)take_id(from); /* two limits */
         (void)take_each(&reader, pass_producer);
         (void)take_id(from); /* two counters */
     }
-    free(reader.fields);
-    free(reader.room.unpacked);
-    free(reader.group_room.unpacked);
-    return reader.status;
+    bzd_free(from->env, reader.fields);
+    bzd_free(from->env, reader.room.unpacked);
+    bzd_free(from->env, reader.group_room.unpacked);
 }

@@ -15,21 +15,20 @@
  *               n times a consumer; (27) n raw ids that nobody has
  *     consumer  name, time seen, (21) time active, n raw ids that it has
  */
-#ifndef BLITZDB_SERVER_RDB_STREAM_READ_H
-#define BLITZDB_SERVER_RDB_STREAM_READ_H
+#ifndef BZD_RDB_STREAM_READ_H
+#define BZD_RDB_STREAM_READ_H
 
 #include <blitzdb/stream.h>
 
-#include "rdb/cursor.h"
+#include "dump/cursor.h"
 
 /** The flags of an entry. */
-enum { BZS_RDB_ENTRY_REMOVED = 1, BZS_RDB_ENTRY_SAME_NAMES = 2 };
+enum { BZD_RDB_ENTRY_REMOVED = 1, BZD_RDB_ENTRY_SAME_NAMES = 2 };
 
 /**
  * Reads the stream at the cursor into the handle of an empty value. With NULL only its structure is checked,
- * not whether its parts fit each other. The cursor has any failure; the answer is the library's if that had
- * no room.
+ * not whether its parts fit each other. The cursor records any failure.
  */
-blitzdb_status bzs_rdb_stream_read(struct bzs_rdb_cursor *from, unsigned encoding, blitzdb *stream);
+void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream);
 
 #endif

@@ -1,14 +1,14 @@
-#include "rdb/stream_write.h"
+#include "dump/stream_write.h"
 
 #include <string.h>
 
 /* A node is closed at Redis's default limits. Offsets count from the beginning of its listpack. */
-enum { NODE_ENTRIES = 100, NODE_BYTES = 4096, AT_ITEMS = 4, AT_ENTRIES = 6 };
+enum { LISTPACK_ENTRIES = 100, LISTPACK_BYTES = 4096, AT_ITEMS = 4, AT_ENTRIES = 6 };
 
-struct writer {
-    struct bzs_rdb_payload *to;
+struct rdb_writer {
+    struct bzd_rdb_payload *to;
     blitzdb *stream;
-    struct bzs_rdb_stream_options options;
+    blitzdb_dump_options options;
     blitzdb_status status;
     unsigned version;
     uint32_t nodes;
@@ -22,89 +22,90 @@ struct writer {
 };
 
 /** Keeps the first failure; answers as a callback does. */
-static int note(struct writer *writer, blitzdb_status status) {
+static int note(struct rdb_writer *writer, blitzdb_status status) {
     if (writer->status == BLITZDB_OK)
         writer->status = status;
     return writer->status != BLITZDB_OK;
 }
 
-static void put_id(struct bzs_rdb_payload *to, blitzdb_stream_id id) {
-    bzs_rdb_put_length(to, id.ms);
-    bzs_rdb_put_length(to, id.sequence);
+static void put_id(struct bzd_rdb_payload *to, blitzdb_stream_id id) {
+    bzd_rdb_put_length(to, id.ms);
+    bzd_rdb_put_length(to, id.sequence);
 }
 
-static void put_raw_id(struct bzs_rdb_payload *to, blitzdb_stream_id id) {
-    bzs_rdb_put_number(to, __builtin_bswap64(id.ms), 8);
-    bzs_rdb_put_number(to, __builtin_bswap64(id.sequence), 8);
+static void put_raw_id(struct bzd_rdb_payload *to, blitzdb_stream_id id) {
+    bzd_rdb_put_number(to, __builtin_bswap64(id.ms), 8);
+    bzd_rdb_put_number(to, __builtin_bswap64(id.sequence), 8);
 }
 
 /** Overwrites a number that was not known when it was written. */
-static void amend(struct bzs_rdb_payload *to, size_t at, uint64_t number, unsigned size) {
+static void amend(struct bzd_rdb_payload *to, size_t at, uint64_t number, unsigned size) {
     for (unsigned i = 0; i < size && to->data != NULL; i++)
         to->data[at + i] = (char)(number >> (8 * i));
 }
 
 /** Writes a length of 32 bits for amend_length(); answers the offset behind it. */
-static size_t reserve_length(struct bzs_rdb_payload *to) {
-    bzs_rdb_put_length(to, UINT32_MAX);
+static size_t reserve_length(struct bzd_rdb_payload *to) {
+    bzd_rdb_put_length(to, UINT32_MAX);
     return to->size;
 }
 
-static void amend_length(struct bzs_rdb_payload *to, size_t behind, uint32_t length) {
+static void amend_length(struct bzd_rdb_payload *to, size_t behind, uint32_t length) {
     amend(to, behind - 4, __builtin_bswap32(length), 4);
 }
 
 /** Writes the size of the item that began there. Up to Redis 8.6 one whose bits are all set has a byte more,
  * but for 127. */
-static void end_item(struct writer *writer, size_t begin) {
+static void end_item(struct rdb_writer *writer, size_t begin) {
     uint64_t size = writer->to->size - begin;
     unsigned shift = 0;
-    bool is_old = writer->options.version_max < BZS_RDB_REDIS_8_8 && !writer->options.is_for_valkey;
+    bool is_old = writer->options.stream_version < BLITZDB_RDB_REDIS_8_8 &&
+                  (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) == 0;
     while (size > 127 && (size + is_old) >> shift > 127)
         shift += 7;
-    bzs_rdb_put_number(writer->to, size >> shift, 1);
+    bzd_rdb_put_number(writer->to, size >> shift, 1);
     for (; shift > 0; shift -= 7)
-        bzs_rdb_put_number(writer->to, size >> (shift - 7) | 0x80, 1);
+        bzd_rdb_put_number(writer->to, size >> (shift - 7) | 0x80, 1);
     writer->node.items++;
 }
 
-static void put_integer(struct writer *writer, uint64_t number) {
+static void put_integer(struct rdb_writer *writer, uint64_t number) {
     size_t begin = writer->to->size;
     unsigned size = number < 0x80                       ? 1
                     : number + 0x8000 <= UINT16_MAX     ? 2
                     : number + 0x80000000 <= UINT32_MAX ? 4
                                                         : 8;
     if (size > 1)
-        bzs_rdb_put_number(writer->to, size == 2 ? 0xF1 : size == 4 ? 0xF3 : 0xF4, 1);
-    bzs_rdb_put_number(writer->to, number, size);
+        bzd_rdb_put_number(writer->to, size == 2 ? 0xF1 : size == 4 ? 0xF3 : 0xF4, 1);
+    bzd_rdb_put_number(writer->to, number, size);
     end_item(writer, begin);
 }
 
-static void put_item(struct writer *writer, const void *data, size_t size) {
+static void put_item(struct rdb_writer *writer, const void *data, size_t size) {
     size_t begin = writer->to->size;
     int64_t number = 0;
-    if (bzs_parse_integer((struct bzs_slice){data, size}, &number)) {
+    if (bzd_parse_integer((struct bzd_slice){data, size}, &number)) {
         put_integer(writer, (uint64_t)number);
         return;
     }
     if (size < 1 << 6)
-        bzs_rdb_put_number(writer->to, 0x80 | size, 1);
+        bzd_rdb_put_number(writer->to, 0x80 | size, 1);
     else if (size < 1 << 12)
-        bzs_rdb_put_number(writer->to, __builtin_bswap16((uint16_t)(0xE000 | size)), 2);
+        bzd_rdb_put_number(writer->to, __builtin_bswap16((uint16_t)(0xE000 | size)), 2);
     else
-        bzs_rdb_put_number(writer->to, 0xF0 | (uint64_t)size << 8, 5);
-    bzs_rdb_put_bytes(writer->to, data, size);
+        bzd_rdb_put_number(writer->to, 0xF0 | (uint64_t)size << 8, 5);
+    bzd_rdb_put_bytes(writer->to, data, size);
     end_item(writer, begin);
 }
 
-static void begin_node(struct writer *writer, blitzdb_stream_entry first) {
-    bzs_rdb_put_length(writer->to, sizeof first.id);
+static void begin_node(struct rdb_writer *writer, blitzdb_stream_entry first) {
+    bzd_rdb_put_length(writer->to, sizeof first.id);
     put_raw_id(writer->to, first.id);
     writer->node.id = first.id;
     writer->node.at = reserve_length(writer->to);
     writer->node.name_count = first.field_count;
-    bzs_rdb_put_number(writer->to, 0, AT_ENTRIES);
-    put_integer(writer, NODE_ENTRIES);
+    bzd_rdb_put_number(writer->to, 0, AT_ENTRIES);
+    put_integer(writer, LISTPACK_ENTRIES);
     put_integer(writer, 0);
     put_integer(writer, first.field_count);
     writer->node.names_at = writer->to->size;
@@ -113,10 +114,10 @@ static void begin_node(struct writer *writer, blitzdb_stream_entry first) {
     put_integer(writer, 0);
 }
 
-static void end_node(struct writer *writer) {
-    struct bzs_rdb_payload *to = writer->to;
+static void end_node(struct rdb_writer *writer) {
+    struct bzd_rdb_payload *to = writer->to;
     size_t at = writer->node.at;
-    bzs_rdb_put_number(to, 0xFF, 1);
+    bzd_rdb_put_number(to, 0xFF, 1);
     amend_length(to, at, (uint32_t)(to->size - at));
     amend(to, at, to->size - at, 4);
     amend(to, at + AT_ITEMS, writer->node.items < UINT16_MAX ? writer->node.items : UINT16_MAX, 2);
@@ -125,16 +126,16 @@ static void end_node(struct writer *writer) {
     writer->nodes++;
 }
 
-static bool has_names_of_node(const struct writer *writer, blitzdb_stream_entry entry) {
+static bool has_names_of_node(const struct rdb_writer *writer, blitzdb_stream_entry entry) {
     const char *data = writer->to->data;
     if (data == NULL || entry.field_count != writer->node.name_count)
         return false;
-    struct bzs_rdb_packed names = {
-        .cursor = {data + writer->node.names_at, data + writer->to->size, BZS_RDB_OK},
-        .form = BZS_RDB_LISTPACK};
+    struct bzd_rdb_packed names = {
+        .cursor = {data + writer->node.names_at, data + writer->to->size, BLITZDB_OK, NULL},
+        .form = BZD_RDB_LISTPACK};
     for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
-        struct bzs_rdb_room room;
-        struct bzs_slice name = bzs_rdb_packed_take(&names, &room);
+        struct bzd_rdb_room room;
+        struct bzd_slice name = bzd_rdb_packed_take(&names, &room);
         if (name.size != field.size || (name.size > 0 && memcmp(name.data, field.data, name.size) != 0))
             return false;
     }
@@ -142,12 +143,12 @@ static bool has_names_of_node(const struct writer *writer, blitzdb_stream_entry 
 }
 
 static int put_entry(void *user, blitzdb_stream_entry *entry) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     if (writer->node.entries++ == 0)
         begin_node(writer, *entry);
     bool is_same = has_names_of_node(writer, *entry);
     size_t first = writer->node.items;
-    put_integer(writer, is_same ? BZS_RDB_ENTRY_SAME_NAMES : 0);
+    put_integer(writer, is_same ? BZD_RDB_ENTRY_SAME_NAMES : 0);
     put_integer(writer, entry->id.ms - writer->node.id.ms);
     put_integer(writer, entry->id.sequence - writer->node.id.sequence);
     if (!is_same)
@@ -158,48 +159,49 @@ static int put_entry(void *user, blitzdb_stream_entry *entry) {
         put_item(writer, field.value, field.value_size);
     }
     put_integer(writer, writer->node.items - first);
-    if (writer->node.entries == NODE_ENTRIES || writer->to->size - writer->node.at >= NODE_BYTES)
+    if (writer->node.entries == LISTPACK_ENTRIES || writer->to->size - writer->node.at >= LISTPACK_BYTES)
         end_node(writer);
     return writer->to->data == NULL;
 }
 
-static void put_entries_and_ids(struct writer *writer, const blitzdb_stream_info *info) {
+static void put_entries_and_ids(struct rdb_writer *writer, const blitzdb_stream_info *info) {
     size_t count_at = reserve_length(writer->to);
     if (info->length > 0)
         note(writer, blitzdb_stream_range(writer->stream, NULL, 0, NULL, put_entry, writer, NULL));
     if (writer->node.entries > 0)
         end_node(writer);
     amend_length(writer->to, count_at, writer->nodes);
-    bzs_rdb_put_length(writer->to, info->length);
+    bzd_rdb_put_length(writer->to, info->length);
     put_id(writer->to, info->last_id);
-    if (writer->version >= BZS_RDB_REDIS_7) {
+    if (writer->version >= BLITZDB_RDB_REDIS_7) {
         put_id(writer->to, info->first_id);
         put_id(writer->to, info->max_removed_id);
-        bzs_rdb_put_length(writer->to, info->added);
+        bzd_rdb_put_length(writer->to, info->added);
     }
 }
 
-static int show_pending(struct writer *writer, blitzdb_stream_reader whose, blitzdb_stream_pending_fn see) {
+static int show_pending(struct rdb_writer *writer, blitzdb_stream_reader whose,
+                        blitzdb_stream_pending_fn see) {
     return note(writer,
                 blitzdb_stream_list_pending(writer->stream, NULL, 0, &whose, NULL, see, writer, NULL));
 }
 
 static int put_pending(void *user, const blitzdb_stream_pending *pending) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     put_raw_id(writer->to, pending->id);
-    bzs_rdb_put_number(writer->to, (uint64_t)pending->delivered_ms, 8);
-    bzs_rdb_put_length(writer->to, pending->deliveries);
+    bzd_rdb_put_number(writer->to, (uint64_t)pending->delivered_ms, 8);
+    bzd_rdb_put_length(writer->to, pending->deliveries);
     writer->unowned += pending->consumer == NULL;
     return 0;
 }
 
 static int put_owned(void *writer, const blitzdb_stream_pending *pending) {
-    put_raw_id(((struct writer *)writer)->to, pending->id);
+    put_raw_id(((struct rdb_writer *)writer)->to, pending->id);
     return 0;
 }
 
 static int put_unowned(void *user, const blitzdb_stream_pending *pending) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     if (pending->consumer == NULL) {
         put_raw_id(writer->to, pending->id);
         writer->unowned--;
@@ -207,52 +209,52 @@ static int put_unowned(void *user, const blitzdb_stream_pending *pending) {
     return writer->unowned == 0;
 }
 
-static void put_time(struct writer *writer, int64_t time_ms) {
+static void put_time(struct rdb_writer *writer, int64_t time_ms) {
     bool is_replayed = time_ms == 1 && writer->options.replayed_ms != 0;
-    bzs_rdb_put_number(writer->to, (uint64_t)(is_replayed ? writer->options.replayed_ms : time_ms), 8);
+    bzd_rdb_put_number(writer->to, (uint64_t)(is_replayed ? writer->options.replayed_ms : time_ms), 8);
 }
 
-static bool needs_owner(const struct writer *writer) {
-    return writer->unowned > 0 && writer->version < BZS_RDB_REDIS_8_8;
+static bool needs_owner(const struct rdb_writer *writer) {
+    return writer->unowned > 0 && writer->version < BLITZDB_RDB_REDIS_8_8;
 }
 
 static int put_consumer(void *user, const blitzdb_stream_consumer *consumer) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     blitzdb_stream_reader whose = {writer->group.group, writer->group.group_size, consumer->name,
                                    consumer->name_size};
-    bzs_rdb_put_string(writer->to, consumer->name, consumer->name_size);
+    bzd_rdb_put_string(writer->to, consumer->name, consumer->name_size);
     put_time(writer, consumer->seen_ms);
-    if (writer->version >= BZS_RDB_REDIS_7_2)
+    if (writer->version >= BLITZDB_RDB_REDIS_7_2)
         put_time(writer, consumer->active_ms);
-    bzs_rdb_put_length(writer->to, consumer->pending + (needs_owner(writer) ? writer->unowned : 0));
+    bzd_rdb_put_length(writer->to, consumer->pending + (needs_owner(writer) ? writer->unowned : 0));
     if (needs_owner(writer))
         show_pending(writer, writer->group, put_unowned);
     return show_pending(writer, whose, put_owned);
 }
 
 static int put_group(void *user, const blitzdb_stream_group *group) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     writer->group = (blitzdb_stream_reader){group->name, group->name_size, NULL, 0};
-    bzs_rdb_put_string(writer->to, group->name, group->name_size);
+    bzd_rdb_put_string(writer->to, group->name, group->name_size);
     put_id(writer->to, group->last_id);
-    if (writer->version >= BZS_RDB_REDIS_7)
-        bzs_rdb_put_length(writer->to, (uint64_t)group->entries_read);
-    bzs_rdb_put_length(writer->to, group->pending);
+    if (writer->version >= BLITZDB_RDB_REDIS_7)
+        bzd_rdb_put_length(writer->to, (uint64_t)group->entries_read);
+    bzd_rdb_put_length(writer->to, group->pending);
     show_pending(writer, writer->group, put_pending);
     bool lacks_consumer = group->consumers == 0 && needs_owner(writer);
-    bzs_rdb_put_length(writer->to, group->consumers + lacks_consumer);
+    bzd_rdb_put_length(writer->to, group->consumers + lacks_consumer);
     if (lacks_consumer)
         return put_consumer(writer, &(blitzdb_stream_consumer){.name = "", .active_ms = -1});
     note(writer,
          blitzdb_stream_list_consumers(writer->stream, NULL, 0, &writer->group, put_consumer, writer, NULL));
-    if (writer->version < BZS_RDB_REDIS_8_8)
+    if (writer->version < BLITZDB_RDB_REDIS_8_8)
         return 0;
-    bzs_rdb_put_length(writer->to, writer->unowned);
+    bzd_rdb_put_length(writer->to, writer->unowned);
     return show_pending(writer, writer->group, put_unowned);
 }
 
-static void need(struct writer *writer, unsigned version) {
-    if (version > writer->version && version <= writer->options.version_max)
+static void need(struct rdb_writer *writer, unsigned version) {
+    if (version > writer->version && version <= writer->options.stream_version)
         writer->version = version;
 }
 
@@ -262,37 +264,38 @@ static int subtract_owned(void *count, const blitzdb_stream_consumer *consumer) 
 }
 
 static int need_for_group(void *user, const blitzdb_stream_group *group) {
-    struct writer *writer = user;
+    struct rdb_writer *writer = user;
     const blitzdb_stream_reader all = {group->name, group->name_size, NULL, 0};
     uint64_t unowned = group->pending;
     note(writer,
          blitzdb_stream_list_consumers(writer->stream, NULL, 0, &all, subtract_owned, &unowned, NULL));
     if (group->consumers > 0)
-        need(writer, BZS_RDB_REDIS_7_2);
-    if (unowned > 0 && !writer->options.is_for_valkey)
-        need(writer, BZS_RDB_REDIS_8_8);
+        need(writer, BLITZDB_RDB_REDIS_7_2);
+    if (unowned > 0 && (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) == 0)
+        need(writer, BLITZDB_RDB_REDIS_8_8);
     return 0;
 }
 
-blitzdb_status bzs_rdb_stream_write(struct bzs_rdb_payload *payload, blitzdb *stream,
-                                    struct bzs_rdb_stream_options options) {
-    static const enum bzs_rdb_encoding encodings[] = {[BZS_RDB_REDIS_5] = BZS_RDB_STREAM,
-                                                      [BZS_RDB_REDIS_7] = BZS_RDB_STREAM_2,
-                                                      [BZS_RDB_REDIS_7_2] = BZS_RDB_STREAM_3,
-                                                      [BZS_RDB_REDIS_8_8] = BZS_RDB_STREAM_5};
+blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *stream,
+                                    const blitzdb_dump_options *options) {
+    static const enum bzd_rdb_encoding encodings[] = {[BLITZDB_RDB_REDIS_5] = BZD_RDB_STREAM,
+                                                      [BLITZDB_RDB_REDIS_7] = BZD_RDB_STREAM_2,
+                                                      [BLITZDB_RDB_REDIS_7_2] = BZD_RDB_STREAM_3,
+                                                      [BLITZDB_RDB_REDIS_8_8] = BZD_RDB_STREAM_5};
     static const uint8_t no_producers[] = {0x40, 100, 0x40, 100, 0, 0, 0}; /* Redis's default limits first */
-    struct writer writer = {payload, stream, options, .version = BZS_RDB_REDIS_5};
+    struct rdb_writer writer = {payload, stream, *options, .version = BLITZDB_RDB_REDIS_5};
     blitzdb_stream_info info = {0};
     note(&writer, blitzdb_stream_describe(stream, NULL, 0, &info));
     if (info.groups > 0 || info.added != info.length ||
         (info.max_removed_id.ms | info.max_removed_id.sequence) != 0)
-        need(&writer, BZS_RDB_REDIS_7);
+        need(&writer, BLITZDB_RDB_REDIS_7);
     note(&writer, blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, need_for_group, &writer, NULL));
-    bzs_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);
-    put_entries_and_ids(&writer, options.is_bare ? &(blitzdb_stream_info){.added = info.added} : &info);
-    bzs_rdb_put_length(payload, info.groups);
+    bzd_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);
+    const bool is_bare = (options->flags & BLITZDB_DUMP_WITHOUT_ENTRIES) != 0;
+    put_entries_and_ids(&writer, is_bare ? &(blitzdb_stream_info){.added = info.added} : &info);
+    bzd_rdb_put_length(payload, info.groups);
     note(&writer, blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, put_group, &writer, NULL));
-    if (writer.version == BZS_RDB_REDIS_8_8)
-        bzs_rdb_put_bytes(payload, no_producers, sizeof no_producers);
+    if (writer.version == BLITZDB_RDB_REDIS_8_8)
+        bzd_rdb_put_bytes(payload, no_producers, sizeof no_producers);
     return payload->data != NULL ? writer.status : BLITZDB_NO_MEMORY;
 }

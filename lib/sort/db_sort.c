@@ -1,46 +1,61 @@
-#include "commands/keys/sorter.h"
-
-#include <errno.h>
+/**
+ * Sorts a collection: copies its elements from a frozen view, gives each a weight, sorts the copies, and
+ * looks up the patterns of the results.
+ */
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/floating.h"
-#include "commands/collections/elements.h"
+#include "base/number.h"
+#include "base/real.h"
+#include "base/struct_size.h"
+#include "collections/call.h"
 
 /** The copy of an element. */
-struct item {
-    size_t at; /**< in the bytes; its weight stands behind it */
+struct sort_item {
+    size_t offset; /**< in the bytes; a weight that is compared as bytes follows the element */
     uint32_t size;
-    int32_t weight_size; /**< of ALPHA with BY; -1: there is none */
+    int32_t weight_size; /**< -1 if there is no such weight */
     double score;
 };
 
 struct sorter {
-    struct bzs_sort sort;
+    blitzdb *db; /**< reads the keys that patterns name */
+    blitzdb_sort_options options;
+    blitzdb_element_fn see;
+    void *user;
+    blitzdb_outcome *outcome_out;
+    /* Each run changes the rest in a copy of its own. */
+    bool is_alpha, is_descending, keeps_order;
     blitzdb_status status;
-    struct bzs_reply bytes; /**< of the items */
-    struct bzs_reply key;   /**< the one that a pattern names */
-    struct item *items;
+    struct bzd_buffer bytes; /**< of the items */
+    struct bzd_buffer key;   /**< the key that a pattern names */
+    struct sort_item *items;
     size_t count;
 };
 
-/* ---- Patterns ---- */
+static const char *star_in(const void *pattern, size_t size) {
+    return size > 0 ? memchr(pattern, '*', size) : NULL;
+}
 
-struct lookup {
+/* -- Patterns ---------------------------------------------------------------------------------------- */
+
+struct sort_lookup {
     blitzdb_element_fn see;
     void *user;
-    int answer;
+    int result; /**< of `see` */
     bool is_found;
+    uint32_t type; /**< of the key */
 };
 
-static void show_found(struct lookup *lookup, const void *data, size_t size) {
+static void show_found(struct sort_lookup *lookup, const void *data, size_t size) {
     lookup->is_found = true;
-    lookup->answer = lookup->see(lookup->user, &(blitzdb_element){.data = data, .size = size});
+    lookup->result = lookup->see(lookup->user, &(blitzdb_element){.data = data, .size = size});
 }
 
 static void show_string(void *user, const blitzdb_view_entry *entry) {
+    struct sort_lookup *lookup = user;
+    lookup->type = entry->type;
     if (entry->value != NULL)
-        show_found(user, entry->value, entry->value_size);
+        show_found(lookup, entry->value, entry->value_size);
 }
 
 static int show_field(void *user, const blitzdb_element *field) {
@@ -49,196 +64,319 @@ static int show_field(void *user, const blitzdb_element *field) {
     return 0;
 }
 
+static blitzdb_status read_field(const struct sorter *sorter, const blitzdb_element *field,
+                                 struct sort_lookup *lookup) {
+    const struct bzd_buffer *key = &sorter->key;
+    blitzdb_status status = blitzdb_collection_find(sorter->db, key->data, key->size, BLITZDB_TYPE_HASH, 1,
+                                                    field, show_field, lookup);
+    if (status != BLITZDB_OK && status != BLITZDB_WRONG_TYPE)
+        return status;
+    const bool needs_type = !lookup->is_found && sorter->options.key_read != NULL;
+    return needs_type ? blitzdb_type_of(sorter->db, key->data, key->size, &lookup->type) : BLITZDB_OK;
+}
+
 /** Reads the string, or with `->field` that field, of the key that has the name in place of the star. */
-static blitzdb_status read_key(struct sorter *sorter, struct bzs_slice pattern, const char *star,
-                               struct bzs_slice name, struct lookup *lookup) {
-    blitzdb *db = sorter->sort.call->db;
-    struct bzs_reply *key = &sorter->key;
-    const char *end = pattern.data + pattern.size;
+static blitzdb_status read_key(struct sorter *sorter, struct bzd_slice pattern, const char *star,
+                               struct bzd_slice name, struct sort_lookup *lookup) {
+    struct bzd_buffer *key = &sorter->key;
+    const char *begin = pattern.data, *end = begin + pattern.size;
     const char *arrow = memmem(star, (size_t)(end - star) - 1, "->", 2);
-
-    bzs_reply_truncate(key, 0);
-    bzs_reply_raw(key, pattern.data, (size_t)(star - pattern.data));
-    bzs_reply_raw(key, name.data, name.size);
-    bzs_reply_raw(key, star + 1, (size_t)((arrow != NULL ? arrow : end) - star) - 1);
-    if (key->failed)
+    key->size = 0;
+    if (bzd_buffer_reserve(key, pattern.size + name.size) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
+    (void)bzd_buffer_append(key, begin, (size_t)(star - begin));
+    (void)bzd_buffer_append(key, name.data, name.size);
+    (void)bzd_buffer_append(key, star + 1, (size_t)((arrow != NULL ? arrow : end) - star) - 1);
     if (arrow == NULL)
-        return blitzdb_view(db, 1, (const void *[]){key->data}, &key->size, show_string, lookup);
-
-    blitzdb_element field = {.data = arrow + 2, .size = (size_t)(end - arrow) - 2};
-
-    return blitzdb_collection_find(db, key->data, key->size, BLITZDB_TYPE_HASH, 1, &field, show_field,
-                                   lookup);
+        return blitzdb_view(sorter->db, 1, (const void *[]){key->data}, &key->size, show_string, lookup);
+    return read_field(sorter, &(blitzdb_element){.data = arrow + 2, .size = (size_t)(end - arrow) - 2},
+                      lookup);
 }
 
-/** Shows what a pattern names, or NULL; returns what `see` does, or a status. */
-static int look_up(struct sorter *sorter, struct bzs_slice pattern, struct bzs_slice name,
+/** Shows what a pattern names, or NULL. Returns the result of `see`, or a status. */
+static int look_up(struct sorter *sorter, struct bzd_slice pattern, struct bzd_slice name,
                    blitzdb_element_fn see, void *user) {
-    struct lookup lookup = {see, user, 0, false};
-    const char *star = memchr(pattern.data, '*', pattern.size);
-
-    if (star != NULL) {
-        blitzdb_status status = read_key(sorter, pattern, star, name, &lookup);
-
-        if (status != BLITZDB_OK && status != BLITZDB_WRONG_TYPE)
-            return status;
-        bzs_elements_read(sorter->sort.call, (struct bzs_slice){sorter->key.data, sorter->key.size},
-                          lookup.is_found);
-    } else if (bzs_arg_is(pattern, "#")) {
-        show_found(&lookup, name.data, name.size);
-    }
-    return lookup.is_found ? lookup.answer : see(user, NULL);
+    struct sort_lookup lookup = {.see = see, .user = user};
+    if (bzd_slice_equal(pattern, bzd_slice_of("#", 1)))
+        return see(user, &(blitzdb_element){.data = name.data, .size = name.size});
+    const char *star = star_in(pattern.data, pattern.size);
+    if (star == NULL)
+        return see(user, NULL);
+    blitzdb_status status = read_key(sorter, pattern, star, name, &lookup);
+    if (status != BLITZDB_OK)
+        return status;
+    if (sorter->options.key_read != NULL)
+        sorter->options.key_read(sorter->user, sorter->key.data, sorter->key.size,
+                                 lookup.is_found || lookup.type != BLITZDB_TYPE_NONE);
+    return lookup.is_found ? lookup.result : see(user, NULL);
 }
 
-/* ---- Weights ---- */
+/* -- Weights ----------------------------------------------------------------------------------------- */
 
 /** Gives the last item its weight. */
 static int weigh(void *user, const blitzdb_element *weight) {
     struct sorter *sorter = user;
-    struct item *item = &sorter->items[sorter->count - 1];
-
+    struct sort_item *item = &sorter->items[sorter->count - 1];
     if (weight == NULL)
         return BLITZDB_OK;
-    if (sorter->sort.is_alpha) {
-        item->weight_size = (int32_t)weight->size;
-        bzs_reply_raw(&sorter->bytes, weight->data, weight->size);
-        return BLITZDB_OK;
-    }
-    errno = 0;
-
-    bool is_number = bzs_parse_double_leniently((struct bzs_slice){weight->data, weight->size}, &item->score);
-
-    return is_number && errno != ERANGE ? BLITZDB_OK : BLITZDB_NOT_A_NUMBER;
+    if (!sorter->is_alpha)
+        return bzd_parse_weight(bzd_element_name(weight), &item->score) ? BLITZDB_OK : BLITZDB_NOT_A_NUMBER;
+    item->weight_size = (int32_t)weight->size;
+    return bzd_buffer_append(&sorter->bytes, weight->data, weight->size);
 }
 
 static int add_item(void *user, const blitzdb_element *element) {
     struct sorter *sorter = user;
-    const struct bzs_sort *sort = &sorter->sort;
-
-    sorter->items[sorter->count++] = (struct item){sorter->bytes.size, (uint32_t)element->size, -1, 0};
-    bzs_reply_raw(&sorter->bytes, element->data, element->size);
-    if (sort->by.data != NULL)
-        sorter->status =
-            look_up(sorter, sort->by, (struct bzs_slice){element->data, element->size}, weigh, sorter);
-    else if (!sort->is_alpha && !sort->keeps_order)
+    const struct bzd_slice by = bzd_slice_of(sorter->options.by, sorter->options.by_size);
+    sorter->items[sorter->count++] = (struct sort_item){sorter->bytes.size, (uint32_t)element->size, -1, 0};
+    sorter->status = bzd_buffer_append(&sorter->bytes, element->data, element->size);
+    if (sorter->status == BLITZDB_OK && by.data != NULL)
+        sorter->status = look_up(sorter, by, bzd_element_name(element), weigh, sorter);
+    else if (sorter->status == BLITZDB_OK && !sorter->is_alpha && !sorter->keeps_order)
         sorter->status = weigh(sorter, element);
-    if (sorter->bytes.failed)
-        sorter->status = BLITZDB_NO_MEMORY;
     return sorter->status;
 }
 
-/* ---- Order ---- */
+/* -- Order ------------------------------------------------------------------------------------------- */
 
-static int compare_bytes(const char *a, size_t a_size, const char *b, size_t b_size) {
-    int order = memcmp(a, b, a_size < b_size ? a_size : b_size);
-
-    return order != 0 ? order : (a_size > b_size) - (a_size < b_size);
-}
-
-static int compare(const struct sorter *sorter, const struct item *a, const struct item *b) {
-    const char *a_data = sorter->bytes.data + a->at, *b_data = sorter->bytes.data + b->at;
-
+static int compare(const struct sorter *sorter, const struct sort_item *a, const struct sort_item *b) {
+    const uint8_t *a_data = sorter->bytes.data + a->offset, *b_data = sorter->bytes.data + b->offset;
     if (a->score != b->score)
         return a->score < b->score ? -1 : 1;
-    if (!sorter->sort.is_alpha || sorter->sort.by.data == NULL)
-        return compare_bytes(a_data, a->size, b_data, b->size);
+    if (!sorter->is_alpha || sorter->options.by == NULL)
+        return bzd_slice_compare(bzd_slice_of(a_data, a->size), bzd_slice_of(b_data, b->size));
     if (a->weight_size < 0 || b->weight_size < 0)
         return a->weight_size - b->weight_size;
-    return compare_bytes(a_data + a->size, (size_t)a->weight_size, b_data + b->size, (size_t)b->weight_size);
+    return bzd_slice_compare(bzd_slice_of(a_data + a->size, (size_t)a->weight_size),
+                             bzd_slice_of(b_data + b->size, (size_t)b->weight_size));
 }
 
-static int by_weight(const void *a, const void *b, void *user) {
+/** Equal items stay in the order of the collection, whether or not qsort_r() is stable. */
+static int by_weight(const void *left, const void *right, void *user) {
     const struct sorter *sorter = user;
-
-    return sorter->sort.is_descending ? compare(sorter, b, a) : compare(sorter, a, b);
+    const struct sort_item *a = left, *b = right;
+    const int order = sorter->is_descending ? compare(sorter, b, a) : compare(sorter, a, b);
+    if (order != 0)
+        return order;
+    return a->offset != b->offset ? (a->offset < b->offset ? -1 : 1) : (a->size > 0) - (b->size > 0);
 }
 
 static int check_integer(void *user, const blitzdb_element *element) {
     bool *is_integer = user;
     int64_t number;
-
-    *is_integer = bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
+    *is_integer = bzd_parse_integer(bzd_element_name(element), &number);
     return !*is_integer;
 }
 
-/** A set has no order to keep. STORE and scripts get it in the order of its bytes, so that their results are
- * repeatable. Otherwise an intset ascends, as in SMEMBERS. */
-static void choose_order_of_set(struct bzs_sort *sort, blitzdb *source, uint64_t length) {
+/** A set has no order to keep, so NOSORT may have to sort it after all. */
+static void choose_order_of_set(struct sorter *sorter, blitzdb *source, uint64_t length) {
+    const blitzdb_sort_options *options = &sorter->options;
     bool are_integers = false;
-
-    sort->is_alpha = sort->target != 0 || sort->call->session->in_script;
-    sort->is_descending &= sort->is_alpha;
-    if (sort->is_alpha)
-        sort->keeps_order = false;
-    else if ((int64_t)length <= sort->call->server->config->intset_length_max &&
+    sorter->is_alpha = options->target != NULL || (options->flags & BLITZDB_SORT_REPEATABLE) != 0;
+    sorter->is_descending &= sorter->is_alpha;
+    if (sorter->is_alpha)
+        sorter->keeps_order = false;
+    else if (length <= options->intset_length_max &&
              blitzdb_collection_range(source, NULL, 0, BLITZDB_TYPE_SET, NULL, check_integer, &are_integers,
                                       NULL) == BLITZDB_OK)
-        sort->keeps_order = !are_integers;
+        sorter->keeps_order = !are_integers;
 }
 
-/** Copies and weighs the elements; where their order is kept, only those that will be shown. */
-static blitzdb_status gather(struct sorter *sorter, blitzdb *source, uint32_t type, uint64_t length) {
-    struct bzs_sort *sort = &sorter->sort;
-    blitzdb_range range = BLITZDB_RANGE_INIT;
-
-    if (sort->keeps_order && type == BLITZDB_TYPE_SET) {
-        choose_order_of_set(sort, source, length);
-    } else if (sort->keeps_order) {
-        range.flags = sort->is_descending ? BLITZDB_RANGE_REVERSE : 0;
-        range.offset = sort->offset;
-        range.limit = length = sort->limit;
-        sort->offset = 0;
-    }
-    if (length == 0)
+/** Copies and weighs the `count` elements of a range, and sorts them. */
+static blitzdb_status gather(struct sorter *sorter, blitzdb *source, const blitzdb_range *range,
+                             uint64_t count) {
+    if (count == 0)
         return BLITZDB_OK;
-    sorter->items = calloc(length, sizeof(*sorter->items));
-    if (sorter->items == NULL)
+    if (count <= SIZE_MAX / sizeof *sorter->items)
+        sorter->items = bzd_alloc(sorter->bytes.env, (size_t)count * sizeof *sorter->items);
+    /* The reserved byte gives empty elements an address. */
+    if (sorter->items == NULL || bzd_buffer_reserve(&sorter->bytes, 1) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    bzs_reply_raw(&sorter->bytes, "", 1); /* so that empty elements have an address */
-
-    blitzdb_status status = blitzdb_collection_range(source, NULL, 0, type, &range, add_item, sorter, NULL);
-
-    return status != BLITZDB_OK ? status : sorter->status;
+    blitzdb_status status =
+        blitzdb_collection_range(source, NULL, 0, BLITZDB_TYPE_NONE, range, add_item, sorter, NULL);
+    if (status == BLITZDB_OK)
+        status = sorter->status;
+    if (status == BLITZDB_OK && !sorter->keeps_order)
+        qsort_r(sorter->items, sorter->count, sizeof *sorter->items, by_weight, sorter);
+    return status;
 }
 
-static blitzdb_status show(struct sorter *sorter, blitzdb_element_fn see, void *user) {
-    const struct bzs_sort *sort = &sorter->sort;
-    int answer = 0;
+/* -- Results ----------------------------------------------------------------------------------------- */
 
-    if (!sort->keeps_order)
-        qsort_r(sorter->items, sorter->count, sizeof(*sorter->items), by_weight, sorter);
-    for (size_t i = sort->offset; i < sort->offset + sort->limit && answer == 0; i++) {
-        struct bzs_slice name = {sorter->bytes.data + sorter->items[i].at, sorter->items[i].size};
+/** Appends a result to a list, and returns a status. */
+static int append(void *list, const blitzdb_element *element) {
+    const struct bzd_slice bytes = element != NULL ? bzd_element_name(element) : bzd_slice_of("", 0);
+    return blitzdb_list_push(list, NULL, 0, BLITZDB_LIST_TAIL, bytes.data, bytes.size);
+}
 
-        for (size_t get = 0; get < sort->get_count && answer == 0; get++)
-            answer = look_up(sorter, sort->gets[get], name, see, user);
+/** Passes a result to the caller, and returns 1 if the caller wants no more. */
+static int pass_on(void *user, const blitzdb_element *element) {
+    const struct sorter *sorter = user;
+    return sorter->see == NULL || sorter->see(sorter->user, element) != 0;
+}
+
+static blitzdb_status deliver(struct sorter *sorter, uint64_t first, uint64_t count, blitzdb *list) {
+    const blitzdb_sort_options *options = &sorter->options;
+    int result = 0;
+    if (list == NULL && sorter->outcome_out != NULL)
+        *sorter->outcome_out = (blitzdb_outcome){.length = count * options->get_count};
+    for (uint64_t i = first; i < first + count && result == 0; i++) {
+        const struct bzd_slice name =
+            bzd_slice_of(sorter->bytes.data + sorter->items[i].offset, sorter->items[i].size);
+        for (size_t get = 0; get < options->get_count && result == 0; get++)
+            result = look_up(sorter, bzd_element_name(&options->get[get]), name,
+                             list != NULL ? append : pass_on, list != NULL ? (void *)list : sorter);
     }
-    return answer < 0 ? answer : BLITZDB_OK;
+    return result < 0 ? result : BLITZDB_OK;
 }
 
-blitzdb_status bzs_sorter_run(const struct bzs_sort *sort, blitzdb *source, blitzdb_element_fn see,
-                              void *user, uint64_t *count_out) {
-    struct sorter sorter = {.sort = *sort};
+static blitzdb_status select_and_deliver(struct sorter *sorter, blitzdb *source, uint32_t type,
+                                         uint64_t length, blitzdb *list) {
+    const blitzdb_sort_options *options = &sorter->options;
+    const uint64_t left = options->offset < length ? length - options->offset : 0;
+    const uint64_t count = options->limit != 0 && options->limit < left ? options->limit : left;
+    blitzdb_range range = BLITZDB_RANGE_INIT;
+    uint64_t first = options->offset;
+    if (sorter->keeps_order && type == BLITZDB_TYPE_SET) {
+        choose_order_of_set(sorter, source, length);
+    } else if (sorter->keeps_order) { /* Only the elements that will be returned are read. */
+        range.flags = sorter->is_descending ? BLITZDB_RANGE_REVERSE : 0;
+        range.offset = first;
+        range.limit = length = count;
+        first = 0;
+    }
+    blitzdb_status status = gather(sorter, source, &range, length);
+    return status == BLITZDB_OK ? deliver(sorter, first, count, list) : status;
+}
+
+/** Sorts the frozen value `sources[0]` into `list`, or for the caller if `list` is NULL. It may run twice. */
+static blitzdb_status sort_value(void *user, size_t source_count, blitzdb *const sources[], blitzdb *list) {
+    struct sorter sorter = *(const struct sorter *)user;
     uint32_t type = BLITZDB_TYPE_NONE;
     uint64_t length = 0;
-
-    if (blitzdb_collection_length(source, NULL, 0, type, &length) != BLITZDB_OK ||
-        blitzdb_type_of(source, NULL, 0, &type) != BLITZDB_OK || type == BLITZDB_TYPE_HASH ||
+    (void)source_count;
+    if (blitzdb_collection_length(*sources, NULL, 0, type, &length) != BLITZDB_OK ||
+        blitzdb_type_of(*sources, NULL, 0, &type) != BLITZDB_OK || type == BLITZDB_TYPE_HASH ||
         type == BLITZDB_TYPE_STREAM)
         return BLITZDB_WRONG_TYPE;
-
-    uint64_t left = sort->offset < length ? length - sort->offset : 0;
-
-    sorter.sort.limit = sort->limit < left ? sort->limit : left;
-    *count_out = sorter.sort.limit * sort->get_count;
-
-    blitzdb_status status = gather(&sorter, source, type, length);
-
-    if (status == BLITZDB_OK && sorter.count > 0)
-        status = show(&sorter, see, user);
-    free(sorter.items);
-    bzs_reply_deinit(&sorter.bytes);
-    bzs_reply_deinit(&sorter.key);
+    bzd_buffer_init(&sorter.bytes, &sorter.db->core->env);
+    bzd_buffer_init(&sorter.key, &sorter.db->core->env);
+    blitzdb_status status = select_and_deliver(&sorter, *sources, type, length, list);
+    bzd_free(sorter.bytes.env, sorter.items);
+    bzd_buffer_deinit(&sorter.bytes);
+    bzd_buffer_deinit(&sorter.key);
     return status;
+}
+
+/* -- Handles ----------------------------------------------------------------------------------------- */
+
+static blitzdb_status sort_key(struct sorter *sorter, const blitzdb_key *key) {
+    if (sorter->options.target != NULL)
+        return blitzdb_derive(sorter->db, 1, key, sorter->options.target, sort_value, sorter,
+                              sorter->outcome_out);
+    blitzdb_value *frozen = NULL;
+    blitzdb_status status =
+        blitzdb_value_freeze(sorter->db, key->data, key->size, BLITZDB_TYPE_NONE, &frozen);
+    if (status == BLITZDB_OK)
+        status = sort_value(sorter, 1, (blitzdb *[]){blitzdb_value_handle(frozen)}, NULL);
+    blitzdb_value_destroy(frozen);
+    return status;
+}
+
+static blitzdb_status sort_with_all_keys_locked(struct sorter *sorter, const blitzdb_key *key) {
+    const blitzdb_section_options options = {.struct_size = sizeof options,
+                                             .whole = 1,
+                                             .kind = sorter->options.target != NULL ? BLITZDB_SECTION_GROWS
+                                                                                    : BLITZDB_SECTION_READS};
+    blitzdb_section *section = NULL;
+    blitzdb_status status = blitzdb_section_begin(sorter->db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, key->keyspace, &sorter->db);
+    if (status == BLITZDB_OK)
+        status = sort_key(sorter, key);
+    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status != BLITZDB_OK ? status : ended;
+}
+
+static bool reads_keys(const blitzdb_sort_options *options) {
+    for (size_t i = 0; i < options->get_count; i++)
+        if (star_in(options->get[i].data, options->get[i].size) != NULL)
+            return true;
+    return options->by != NULL;
+}
+
+static blitzdb_status run_batched(const struct bzd_call *call, blitzdb *inside) {
+    blitzdb_sort_options options = *(const blitzdb_sort_options *)call->arguments.data;
+    options.get = call->elements;
+    options.target = &call->target;
+    blitzdb source = *inside;
+    source.keyspace = call->sources->keyspace;
+    return blitzdb_sort(&source, call->sources->data, call->sources->size, &options, NULL, NULL, NULL);
+}
+
+static blitzdb_status add_to_batch(blitzdb *db, const blitzdb_key *key, const blitzdb_sort_options *options) {
+    if (options->target == NULL)
+        return bzd_scope_refuse_key(db);
+    if (reads_keys(options))
+        return bzd_refuse(db,
+                          "a batch locks only keys that it knows in advance, and a pattern with * can name "
+                          "any key; use a section");
+    const struct bzd_call call = {.run = run_batched,
+                                  .target = *options->target,
+                                  .count = 1,
+                                  .sources = key,
+                                  .growth = options->target->size + BZD_ANCHOR_SIZE_MAX,
+                                  .arguments = bzd_slice_of(options, sizeof *options),
+                                  .element_count = options->get_count,
+                                  .elements = options->get};
+    return bzd_call_submit(&call, db);
+}
+
+/** Checks the options and fills in the defaults. Afterwards `by` is NULL unless weights are read with it. */
+static blitzdb_status read_options(const blitzdb_sort_options *given, blitzdb_sort_options *options) {
+    static const blitzdb_element itself = {.data = "#", .size = 1};
+    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+        return BLITZDB_INVALID;
+    if (given != NULL)
+        memcpy(options, given, given->struct_size);
+    options->struct_size = sizeof *options;
+    if (options->flags >= 2 * BLITZDB_SORT_REPEATABLE || !bzd_size_is_valid(options->get, options->get_count))
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_check_bytes(options->by, options->by_size);
+    for (size_t i = 0; i < options->get_count && status == BLITZDB_OK; i++)
+        status = bzd_check_bytes(options->get[i].data, options->get[i].size);
+    if (status != BLITZDB_OK)
+        return status;
+    if (options->by != NULL && star_in(options->by, options->by_size) == NULL)
+        options->flags |= BLITZDB_SORT_NOSORT;
+    if ((options->flags & BLITZDB_SORT_NOSORT) != 0) {
+        options->by = NULL;
+        options->by_size = 0;
+    }
+    if (options->get_count == 0) {
+        options->get = &itself;
+        options->get_count = 1;
+    }
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_sort(blitzdb *db, const void *key, size_t key_size,
+                            const blitzdb_sort_options *options, blitzdb_element_fn see, void *user,
+                            blitzdb_outcome *outcome_out) {
+    struct sorter sorter = {.db = db, .see = see, .user = user, .outcome_out = outcome_out};
+    const blitzdb_key source = bzd_call_key(db, key, key_size);
+    blitzdb_status status = bzd_enter_any(db);
+    if (status == BLITZDB_OK)
+        status = read_options(options, &sorter.options);
+    if (status != BLITZDB_OK)
+        return status;
+    sorter.is_alpha = (sorter.options.flags & BLITZDB_SORT_ALPHA) != 0;
+    sorter.is_descending = (sorter.options.flags & BLITZDB_SORT_DESCENDING) != 0;
+    sorter.keeps_order = (sorter.options.flags & BLITZDB_SORT_NOSORT) != 0;
+    if (db->scope != NULL && db->scope->batch != NULL)
+        return add_to_batch(db, &source, &sorter.options);
+    if (db->scope == NULL && db->section == NULL && reads_keys(&sorter.options))
+        return sort_with_all_keys_locked(&sorter, &source);
+    return sort_key(&sorter, &source);
 }

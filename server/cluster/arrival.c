@@ -1,6 +1,5 @@
 #include "cluster/arrival.h"
 
-#include "rdb/keyed.h"
 #include "rdb/libraries.h"
 
 /* ---- Functions ---- */
@@ -58,18 +57,32 @@ static bool take_functions(struct bzs_office *office, struct bzs_slice libraries
 
 struct delivery {
     struct bzs_note_parcel parcel;
-    struct bzs_rdb_unpacked value;
+    blitzdb_value *collection; /**< NULL for a string */
 };
+
+/** Decodes a collection before its key is locked, because that can take long. */
+static blitzdb_status prepare(blitzdb *db, struct delivery *delivery) {
+    const struct bzs_slice payload = delivery->parcel.payload;
+    blitzdb_rdb_value value;
+    if (blitzdb_rdb_type((uint8_t)payload.data[0], BLITZDB_RDB_REDIS_8_8) == BLITZDB_TYPE_STRING)
+        return BLITZDB_OK;
+    blitzdb_status status = blitzdb_rdb_verify(payload.data, payload.size, &value);
+    return status == BLITZDB_OK ? blitzdb_rdb_load(db, &value, &delivery->collection) : status;
+}
 
 static blitzdb_status put(blitzdb *db, void *user) {
     const struct delivery *delivery = user;
-    const blitzdb_set_options how = {.struct_size = sizeof(how),
-                                     .expire_at_ms = delivery->parcel.expire_at_ms};
-    return bzs_rdb_keyed_store(db, delivery->parcel.key, &delivery->value, &how);
+    const struct bzs_note_parcel *parcel = &delivery->parcel;
+    const blitzdb_restore_options how = {sizeof(how), .replace = 1, .expire_at_ms = parcel->expire_at_ms};
+    if (delivery->collection != NULL)
+        return blitzdb_value_store(db, parcel->key.data, parcel->key.size, delivery->collection,
+                                   parcel->expire_at_ms, BLITZDB_COPY_REPLACE);
+    return blitzdb_restore(db, parcel->key.data, parcel->key.size, parcel->payload.data, parcel->payload.size,
+                           &how, NULL);
 }
 
 static bool store_next(struct bzs_office *office, struct bzs_rdb_cursor *body) {
-    struct delivery delivery;
+    struct delivery delivery = {.collection = NULL};
     struct bzs_note_parcel *parcel = &delivery.parcel;
     if (!bzs_note_take_parcel(body, parcel) ||
         !bzs_slots_have(office->atlas.move.slots, bzs_slot_of(parcel->key)))
@@ -77,10 +90,10 @@ static bool store_next(struct bzs_office *office, struct bzs_rdb_cursor *body) {
     office->cluster->moved_keys++;
     if (parcel->payload.size == 0)
         return bzs_office_delete(office, parcel->key);
-    blitzdb_status status = bzs_rdb_keyed_unpack(office->cluster->place.db, parcel->payload, &delivery.value);
+    blitzdb_status status = prepare(office->cluster->place.db, &delivery);
     bool is_stored =
         bzs_office_check(office, status) && bzs_office_write(office, &parcel->key, put, &delivery);
-    bzs_rdb_keyed_release(&delivery.value);
+    blitzdb_value_destroy(delivery.collection);
     return is_stored;
 }
 

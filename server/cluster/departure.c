@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "cluster/envoy.h"
-#include "rdb/keyed.h"
 #include "rdb/libraries.h"
 #include "telemetry/messages.h"
 
@@ -43,11 +42,13 @@ static bool send_batch(struct departure *departure) {
 
 static blitzdb_status pack(struct departure *departure, struct bzs_slice key) {
     struct bzs_cluster *cluster = departure->office->cluster;
-    struct bzs_rdb_packing packing = {.options.version_max = BZS_RDB_REDIS_8_8};
-    blitzdb_status status = bzs_rdb_keyed_pack(cluster->place.db, key, &packing);
-    struct bzs_slice payload = {packing.payload.data, status == BLITZDB_OK ? packing.payload.size : 0};
-    bzs_note_put_parcel(&departure->batch, &(struct bzs_note_parcel){key, packing.expire_at_ms, payload});
-    free(packing.payload.data);
+    struct bzs_note_parcel parcel = {.key = key};
+    void *payload = NULL;
+    blitzdb_status status = blitzdb_dump(cluster->place.db, key.data, key.size, NULL, &payload,
+                                         &parcel.payload.size, &parcel.expire_at_ms);
+    parcel.payload.data = payload;
+    bzs_note_put_parcel(&departure->batch, &parcel);
+    blitzdb_free(cluster->place.db, payload);
     cluster->moved_keys++;
     if (departure->batch.data == NULL)
         return BLITZDB_NO_MEMORY;

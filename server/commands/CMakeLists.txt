@@ -62,7 +62,6 @@ target_sources(
             keys/keyspace.c
             keys/dump.c
             keys/sort.c
-            keys/sorter.c
             keys/object.c
             connection/connection.c
             connection/login.c

@@ -13,7 +13,10 @@ static const char file_header[] = "REDIS0010";
 
 void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slice payload) {
     *libraries = (struct bzs_rdb_libraries){.cursor = bzs_rdb_over(payload)};
-    (void)bzs_rdb_take_footer(&libraries->cursor);
+    if (blitzdb_rdb_verify(payload.data, payload.size, &(blitzdb_rdb_value){0}) == BLITZDB_OK)
+        libraries->cursor.end -= BLITZDB_RDB_FOOTER_SIZE;
+    else
+        bzs_rdb_fail(&libraries->cursor, BZS_RDB_BAD_CHECKSUM);
 }
 
 void bzs_rdb_libraries_open_stored(struct bzs_rdb_libraries *libraries, blitzdb *db) {
@@ -49,14 +52,16 @@ blitzdb_status bzs_rdb_libraries_close(struct bzs_rdb_libraries *libraries) {
 }
 
 void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload, bool is_file) {
-    *payload = (struct bzs_rdb_payload){.data = malloc(BZS_RDB_FOOTER_SIZE), .capacity = BZS_RDB_FOOTER_SIZE};
+    *payload = (struct bzs_rdb_payload){.data = malloc(BLITZDB_RDB_FOOTER_SIZE),
+                                        .capacity = BLITZDB_RDB_FOOTER_SIZE};
     if (is_file)
         bzs_rdb_put_bytes(payload, file_header, strlen(file_header));
 }
 
 void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice code) {
     bzs_rdb_put_number(payload, BZS_RDB_LIBRARY, 1);
-    bzs_rdb_put_string(payload, code.data, code.size);
+    bzs_rdb_put_length(payload, code.size);
+    bzs_rdb_put_bytes(payload, code.data, code.size);
 }
 
 bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file) {
@@ -64,7 +69,9 @@ bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file) {
         bzs_rdb_put_number(payload, END_OF_FILE, 1);
     else
         bzs_rdb_put_number(payload, VERSION, 2);
-    return bzs_rdb_put_checksum(payload);
+    if (payload->data != NULL)
+        bzs_rdb_put_number(payload, blitzdb_rdb_crc(0, payload->data, payload->size), 8);
+    return payload->data != NULL;
 }
 
 size_t bzs_library_head_size(struct bzs_slice code) {

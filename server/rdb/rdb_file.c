@@ -6,6 +6,8 @@
 #include "rdb/libraries.h"
 
 enum mark {
+    ENCODING_MODULE = 7,
+    ENCODING_ARRAY = 28,
     MARK_SLOT = 244,
     MARK_MODULE = 247,
     MARK_IDLE_TIME = 248,
@@ -29,8 +31,8 @@ static const struct passed {
     const char *shape;
     const char *name; /* NULL: nobody misses it */
 } passed[] = {
-    {BZS_RDB_MODULE, "LM", "key of a module"},
-    {BZS_RDB_ARRAY, "A", "key of type array"},
+    {ENCODING_MODULE, "LM", "key of a module"},
+    {ENCODING_ARRAY, "A", "key of type array"},
     {MARK_MODULE, "LM", "state of a module"},
     {MARK_SLOT, "LLL", NULL},
     {MARK_IDLE_TIME, "L", NULL},
@@ -93,7 +95,6 @@ static void pass_record(struct bzs_rdb_file *file, unsigned kind) {
 
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
     *file = (struct bzs_rdb_file){.cursor = bzs_rdb_over(bytes), .begin = bytes.data};
-    file->value.from = &file->cursor;
     struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, HEADER_SIZE);
     if (header.size < HEADER_SIZE)
         return;
@@ -102,8 +103,8 @@ void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
     for (size_t i = 6; i < HEADER_SIZE; i++)
         if (bzs_rdb_require(&file->cursor, header.data[i] >= '0' && header.data[i] <= '9'))
             file->version = 10 * file->version + (unsigned)(header.data[i] - '0');
-    if (is_valkey ? file->version != BZS_RDB_VALKEY_9
-                  : file->version == 0 || file->version > BZS_RDB_REDIS_8_8)
+    if (is_valkey ? file->version != BLITZDB_RDB_VALKEY_9
+                  : file->version == 0 || file->version > BLITZDB_RDB_REDIS_8_8)
         bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
 }
 
@@ -111,12 +112,12 @@ static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
     file->has_key = true;
     file->key = bzs_rdb_take_string(&file->cursor, &file->key_room);
     bzs_rdb_require(&file->cursor, file->key.size <= BLITZDB_SIZE_MAX);
-    if (bzs_rdb_type_of(encoding, file->version) == BLITZDB_TYPE_NONE) {
+    if (blitzdb_rdb_type(encoding, file->version) == BLITZDB_TYPE_NONE) {
         pass_record(file, encoding);
         return;
     }
-    bzs_rdb_unpack_end(&file->value);
-    bzs_rdb_unpack_begin(&file->value, &file->cursor, encoding, file->version);
+    file->encoding = encoding;
+    file->value_at = file->cursor.at;
 }
 
 static void take_record(struct bzs_rdb_file *file, unsigned kind) {
@@ -126,12 +127,12 @@ static void take_record(struct bzs_rdb_file *file, unsigned kind) {
         bzs_rdb_require(cursor, keyspace <= INT32_MAX);
         file->keyspace = (unsigned)keyspace;
     } else if (kind == MARK_EXPIRY_MS || kind == MARK_EXPIRY_S) {
-        int64_t time_ms =
-            kind == MARK_EXPIRY_MS ? bzs_rdb_take_signed(cursor, 8) : 1000 * bzs_rdb_take_signed(cursor, 4);
+        int64_t time_ms = kind == MARK_EXPIRY_MS ? (int64_t)bzs_rdb_take_number(cursor, 8)
+                                                 : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
         file->expire_at_ms = time_ms > 0 ? time_ms : 1;
     } else if (kind == BZS_RDB_LIBRARY) {
         file->library = bzs_rdb_take_string(cursor, &file->spare_room);
-    } else if (kind <= BZS_RDB_ARRAY) {
+    } else if (kind <= ENCODING_ARRAY) {
         take_key(file, kind);
     } else {
         pass_record(file, kind);
@@ -139,15 +140,15 @@ static void take_record(struct bzs_rdb_file *file, unsigned kind) {
 }
 
 static void take_checksum(struct bzs_rdb_file *file) {
-    file->crc = bzs_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
+    file->crc = blitzdb_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
     uint64_t told = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
     if (told != 0 && told != file->crc)
         bzs_rdb_fail(&file->cursor, BZS_RDB_BAD_CHECKSUM);
 }
 
 bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
-    for (blitzdb_element unread; bzs_rdb_unpack_next(&file->value, &unread);)
-        continue;
+    if (file->value_at == file->cursor.at)
+        bzs_rdb_take_value(&file->cursor, file->encoding, file->version, NULL, NULL);
     file->foreign = NULL;
     file->library.data = NULL;
     file->has_key = false;
@@ -165,7 +166,6 @@ bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
 }
 
 void bzs_rdb_file_end(struct bzs_rdb_file *file) {
-    bzs_rdb_unpack_end(&file->value);
     free(file->key_room.unpacked);
     free(file->spare_room.unpacked);
 }

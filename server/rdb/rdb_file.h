@@ -10,7 +10,7 @@
 #ifndef BLITZDB_SERVER_RDB_FILE_H
 #define BLITZDB_SERVER_RDB_FILE_H
 
-#include "rdb/unpack.h"
+#include "rdb/cursor.h"
 
 /** A file that is being read, and the record at which it stands. */
 struct bzs_rdb_file {
@@ -19,13 +19,15 @@ struct bzs_rdb_file {
     unsigned version;
     uint64_t crc; /**< of all bytes, once the end was reached */
 
-    const char *foreign; /**< what was passed over, as "key of type array"; NULL: `value` is to be read */
+    const char
+        *foreign; /**< what was passed over, as "key of type array"; NULL: the cursor is at the value */
     struct bzs_slice library; /**< the code, if the record is a library of functions; else NULL */
     bool has_key;
     unsigned keyspace;
     struct bzs_slice key;
     int64_t expire_at_ms; /**< 0: never */
-    struct bzs_rdb_unpack value;
+    unsigned encoding;    /**< of the value */
+    const char *value_at; /**< the value is unread as long as the cursor is here */
     struct bzs_rdb_room key_room, spare_room;
 };
 
@@ -33,7 +35,7 @@ struct bzs_rdb_file {
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes);
 
 /**
- * Goes to the next key, library or foreign thing; what was not read of the last value is checked on the way.
+ * Goes to the next key, library or foreign thing; a value that was not read is checked on the way.
  * False at the end, behind which the cursor stands then, and after a failure.
  */
 bool bzs_rdb_file_next(struct bzs_rdb_file *file);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/decimal.h"
 #include "engine/shared.h"
 #include "scripting/function_library.h"
 #include "scripting/invoke.h"

@@ -36,11 +36,72 @@ static blitzdb_status do_geo_store(struct probe *probe) {
     return blitzdb_geo_store(probe->db, &keys[0], &keys[1], &whole_earth, NULL);
 }
 
+static blitzdb_status do_sort(struct probe *probe) {
+    const blitzdb_sort_options options = {sizeof options, .flags = BLITZDB_SORT_ALPHA, .by = "h*->1",
+                                          .by_size = 5};
+    unsigned seen = 0;
+    blitzdb_status status = blitzdb_sort(probe->db, "s0", 2, &options, count_element, &seen, NULL);
+    return status == BLITZDB_OK && seen != 4 ? BLITZDB_CORRUPT : status;
+}
+
+static blitzdb_status do_sort_and_store(struct probe *probe) {
+    const blitzdb_sort_options options = {sizeof options, .target = &(blitzdb_key){"l1", 2, 0}};
+    return blitzdb_sort(probe->db, "z0", 2, &options, NULL, NULL, NULL);
+}
+
+static blitzdb_status copy_by_payload(blitzdb *db, const char *from, const char *to) {
+    const blitzdb_restore_options options = {sizeof options, .replace = 1};
+    void *payload = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_dump(db, from, strlen(from), NULL, &payload, &size, NULL);
+    if (status == BLITZDB_OK)
+        status = blitzdb_restore(db, to, strlen(to), payload, size, &options, NULL);
+    blitzdb_free(db, payload);
+    return status;
+}
+
+static blitzdb_status do_restore_hash(struct probe *probe) {
+    return copy_by_payload(probe->db, "h0", "h1");
+}
+
+static blitzdb_status do_restore_string(struct probe *probe) {
+    return copy_by_payload(probe->db, "a", "new");
+}
+
+static blitzdb_status do_restore_stream(struct probe *probe) {
+    return copy_by_payload(probe->db, "x0", "x1");
+}
+
+/** The payload that it encodes is large enough to grow, and the list that it decodes is compressed. */
+static blitzdb_status do_rdb(struct probe *probe) {
+    static const char long_text[1000];
+    static const char list[] = "\1\xc3\5\x0a\0a\xe0\0\0";
+    const blitzdb_element element = {.data = long_text, .size = sizeof long_text};
+    const blitzdb_env *env = &probe->db->core->env;
+    blitzdb_rdb_value value = {list, sizeof list - 1, 1, BLITZDB_RDB_REDIS_5};
+    blitzdb_value *loaded = NULL;
+    void *payload = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_rdb_decode(env, &value, NULL, NULL, &size);
+    status = status == BLITZDB_OK ? blitzdb_rdb_load(probe->db, &value, &loaded) : status;
+    if (status == BLITZDB_OK)
+        status = blitzdb_rdb_encode(env, blitzdb_rdb_type(1, value.version), 1, &element, 0, &payload, &size);
+    status = status == BLITZDB_OK ? blitzdb_rdb_verify(payload, size, &value) : status;
+    const bool is_right = status != BLITZDB_OK || blitzdb_rdb_crc(0, payload, size) == 0;
+    blitzdb_free(probe->db, payload);
+    blitzdb_value_destroy(loaded);
+    return is_right ? status : BLITZDB_CORRUPT;
+}
+
 static void sweep_derived(void (*sweep)(const struct world *, const struct call *)) {
-    static blitzdb_status (*const runs[])(struct probe *) = {do_geo_add, do_geo_reads, do_geo_store};
+    static blitzdb_status (*const runs[])(struct probe *) = {
+        do_geo_add,        do_geo_reads,    do_geo_store,      do_sort,
+        do_sort_and_store, do_restore_hash, do_restore_string, do_rdb};
     swept = (struct operation){0};
     for (unsigned i = 0; i < sizeof runs / sizeof *runs; i++)
         sweep_in_turn(runs[i], 100 + i, sweep);
+    swept = operation_queue(OPERATION_BATCH);
+    sweep_in_turn(do_restore_stream, 200, sweep);
 }
 
 #endif

@@ -64,8 +64,8 @@ TOOL_FOLDERS = {
     "common": ("server/tls/certificate_files.h",),
     "crashtest": ("common",),
     "top": ("common",),
-    "transfer": ("common", "check", "server/process/playback.h", "server/rdb/payload.h", "server/rdb/rdb_file.h",
-                 "server/rdb/libraries.h", "server/rdb/stream_write.h"),
+    "transfer": ("common", "check", "server/process/playback.h", "server/rdb/cursor.h", "server/rdb/rdb_file.h",
+                 "server/rdb/libraries.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()
 SOURCE_FOLDERS = ("include", "lib", "server", "examples", "tests")

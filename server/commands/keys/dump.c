@@ -1,38 +1,57 @@
 /**
  * @file
- * @brief DUMP and RESTORE: values as Redis packs them; see rdb/keyed.h.
+ * @brief DUMP and RESTORE: values as Redis packs them.
  */
 #include <stdlib.h>
 
 #include "commands/data.h"
 #include "commands/long.h"
-#include "rdb/keyed.h"
 #include "session/changes.h"
 
-/** A large payload passes to the reply, and is not copied. */
-static void reply_payload(struct bzs_call *call, struct bzs_rdb_payload *payload) {
+/** A payload that a reply owns until it has been sent. */
+struct kept_payload {
+    blitzdb *db;
+    void *data;
+};
+
+static void release_payload(void *owner) {
+    struct kept_payload *kept = owner;
+
+    blitzdb_free(kept->db, kept->data);
+    free(kept);
+}
+
+/** Replies with the payload and releases it. A large payload is not copied. */
+static void reply_payload(struct bzs_call *call, void *payload, size_t size) {
     enum { COPIED_MAX = 1 << 16 };
+    struct kept_payload *kept = size > COPIED_MAX ? malloc(sizeof(*kept)) : NULL;
+
     bzs_call_hit(call);
-    if (payload->size <= COPIED_MAX) {
-        bzs_reply_bulk(call->reply, payload->data, payload->size);
-    } else {
-        bzs_reply_bulk_kept(call->reply, payload->data, payload->size, free, payload->data);
-        payload->data = NULL;
+    if (kept == NULL) {
+        bzs_reply_bulk(call->reply, payload, size);
+        blitzdb_free(call->db, payload);
+    } else { /* The handle of the call may belong to a transaction, which ends before the reply is sent. */
+        *kept = (struct kept_payload){atomic_load(&call->server->db), payload};
+        bzs_reply_bulk_kept(call->reply, payload, size, release_payload, kept);
     }
 }
 
 static void run_dump(struct bzs_call *call) {
     const struct bzs_config *config = call->server->config;
-    struct bzs_rdb_packing packing = {.options = {.version_max = (unsigned)config->dump_stream_version,
-                                                  .is_for_valkey = config->dumps_for_valkey != 0}};
-    blitzdb_status status = bzs_rdb_keyed_pack(call->db, call->argv[1], &packing);
+    const blitzdb_dump_options options = {
+        sizeof(options), .flags = config->dumps_for_valkey != 0 ? BLITZDB_DUMP_FOR_VALKEY : 0,
+        .stream_version = (uint32_t)config->dump_stream_version};
+    struct bzs_slice key = call->argv[1];
+    void *payload = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_dump(call->db, key.data, key.size, &options, &payload, &size, NULL);
+
     if (status == BLITZDB_NOT_FOUND) {
-        bzs_call_missed(call, call->argv[1]);
+        bzs_call_missed(call, key);
         bzs_reply_null(call->reply);
     } else if (bzs_data_succeeded(call, status)) {
-        reply_payload(call, &packing.payload);
+        reply_payload(call, payload, size);
     }
-    free(packing.payload.data);
 }
 
 /** What stands behind the payload of RESTORE. */
@@ -78,7 +97,7 @@ static bool parse_options(struct bzs_call *call, struct options *options) {
 }
 
 /** Reads the time, 0 being never; false: the error reply has been written. */
-static bool parse_expiry(struct bzs_call *call, const struct options *options, blitzdb_set_options *how) {
+static bool parse_expiry(struct bzs_call *call, const struct options *options, blitzdb_restore_options *how) {
     int64_t time = 0;
 
     if (!bzs_arg_integer(call, 2, &time))
@@ -87,73 +106,52 @@ static bool parse_expiry(struct bzs_call *call, const struct options *options, b
         bzs_reply_error(call->reply, "ERR Invalid TTL value, must be >= 0");
         return false;
     }
-    return time == 0 || bzs_data_set_expiry(call, 2, options->is_absolute ? 0 : BZS_TIME_RELATIVE, how);
-}
 
-/** Answers a payload that cannot be taken; true if it can. */
-static bool is_good(struct bzs_call *call, const struct bzs_rdb_unpacked *value, blitzdb_status status) {
-    if (value->from.result == BZS_RDB_BAD_CHECKSUM)
-        return bzs_refuse(call, "ERR DUMP payload version or checksum are wrong");
-    if (status == BLITZDB_CORRUPT)
-        return bzs_refuse(call, "ERR Bad data format");
-    if (status == BLITZDB_OUT_OF_RANGE)
-        return bzs_refuse(call, "ERR invalid expire time in 'restore' command");
-    return bzs_data_succeeded(call, status);
+    /* While a log is played back, bzs_data_time() makes every time absolute. */
+    bool is_absolute = options->is_absolute || call->session->worker->replay_ms != 0;
+
+    return time == 0 || bzs_data_time(call, 2, options->is_absolute ? 0 : BZS_TIME_RELATIVE,
+                                      is_absolute ? &how->expire_at_ms : &how->ttl_ms);
 }
 
 static void reply_busy(struct bzs_call *call) {
     bzs_reply_error(call->reply, "BUSYKEY Target key name already exists.");
 }
 
-/** What a value does whose time has passed: nothing, but that it takes the place of the old one. */
-static void replace_by_nothing(struct bzs_call *call, bool replaces) {
-    const struct bzs_slice *key = &call->argv[1];
-    blitzdb_status status = replaces ? blitzdb_del(call->db, key->data, key->size) : BLITZDB_NOT_FOUND;
-
-    if (status == BLITZDB_OK)
-        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", *key);
-    if (status == BLITZDB_NOT_FOUND || bzs_data_succeeded(call, status))
-        bzs_reply_simple(call->reply, "OK");
+static void reply_corrupt(struct bzs_call *call, struct bzs_slice payload) {
+    if (blitzdb_rdb_verify(payload.data, payload.size, &(blitzdb_rdb_value){0}) == BLITZDB_OK)
+        bzs_reply_error(call->reply, "ERR Bad data format");
+    else
+        bzs_reply_error(call->reply, "ERR DUMP payload version or checksum are wrong");
 }
 
-/** Stores the value; a key that came in between is still in the way. */
-static void store(struct bzs_call *call, const struct bzs_rdb_unpacked *value, blitzdb_set_options how) {
-    const struct bzs_slice *key = &call->argv[1];
-    bool needs_deadline = value->collection != NULL && how.ttl_ms != 0;
-
-    if (needs_deadline && !bzs_data_deadline(call, 2, BZS_TIME_RELATIVE, &how.expire_at_ms))
-        return;
-    blitzdb_status status = bzs_rdb_keyed_store(call->db, *key, value, &how);
+static void restore(struct bzs_call *call, const blitzdb_restore_options *how) {
+    struct bzs_slice key = call->argv[1], payload = call->argv[3];
+    blitzdb_outcome outcome;
+    blitzdb_status status =
+        blitzdb_restore(call->db, key.data, key.size, payload.data, payload.size, how, &outcome);
 
     if (status == BLITZDB_CONDITION_FAILED) {
         reply_busy(call);
+    } else if (status == BLITZDB_CORRUPT) {
+        reply_corrupt(call, payload);
+    } else if (status == BLITZDB_OUT_OF_RANGE) {
+        bzs_reply_error(call->reply, "ERR invalid expire time in 'restore' command");
     } else if (bzs_data_succeeded(call, status)) {
-        bzs_call_changed(call, BZS_EVENTS_GENERIC, "restore", *key);
+        if (outcome.added + outcome.removed > 0)
+            bzs_call_changed(call, BZS_EVENTS_GENERIC, outcome.added > 0 ? "restore" : "del", key);
         bzs_reply_simple(call->reply, "OK");
     }
-}
-
-static void restore(struct bzs_call *call, const blitzdb_set_options *how) {
-    struct bzs_rdb_unpacked value;
-
-    if (is_good(call, &value, bzs_rdb_keyed_unpack(call->db, call->argv[3], &value))) {
-        bool has_expired = how->expire_at_ms != 0 && how->expire_at_ms <= bzs_call_now_ms(call);
-        if (has_expired || (value.collection != NULL && value.length == 0))
-            replace_by_nothing(call, how->condition == BLITZDB_IF_ANY);
-        else
-            store(call, &value, *how);
-    }
-    bzs_rdb_keyed_release(&value);
 }
 
 static void run_restore(struct bzs_call *call) {
     struct options options = {false, false, false, false};
     const struct bzs_slice *key = &call->argv[1];
-    blitzdb_set_options how = {.struct_size = sizeof(how)};
+    blitzdb_restore_options how = BLITZDB_RESTORE_OPTIONS_INIT;
 
     if (!parse_options(call, &options))
         return;
-    how.condition = options.replaces ? BLITZDB_IF_ANY : BLITZDB_IF_ABSENT;
+    how.replace = options.replaces;
     if (!options.replaces && blitzdb_exists(call->db, key->data, key->size) == BLITZDB_OK) {
         reply_busy(call); /* before anything is said about time and payload, as in Redis */
         return;

@@ -1,8 +1,6 @@
 /**
  * @file
- * @brief SORT and SORT_RO: their options, and where the result goes; see sorter.h.
- *
- * A frozen value is sorted, while nobody waits. Patterns may name any key, so with them all keys are locked.
+ * @brief SORT and SORT_RO.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,29 +8,41 @@
 #include "access/check.h"
 #include "cluster/gate.h"
 #include "commands/collections/elements.h"
-#include "commands/keys/sorter.h"
 #include "commands/long.h"
 
-static bool parse_limit(struct bzs_sort *sort, size_t index) {
+/** A SORT command and its reply. */
+struct sort {
+    struct bzs_call *call;
+    blitzdb_sort_options options;
+    blitzdb_element *gets; /**< the patterns of `options`, with room for all arguments */
+    size_t target;         /**< the argument of STORE; 0 if there is none */
+    bool reads_keys;       /**< a pattern has a star */
+    struct bzs_listing *listing;
+};
+
+static bool parse_limit(struct sort *sort, size_t index) {
     int64_t offset = 0, limit = 0;
 
     if (!bzs_arg_integer(sort->call, index, &offset) || !bzs_arg_integer(sort->call, index + 1, &limit))
         return false;
-    sort->offset = offset > 0 ? (uint64_t)offset : 0;
-    sort->limit = limit >= 0 ? (uint64_t)limit : UINT64_MAX;
+    sort->options.offset = offset > 0 ? (uint64_t)offset : 0;
+    sort->options.limit = limit > 0 ? (uint64_t)limit : 0;
+    if (limit == 0) /* For the library a limit of 0 means all, so every element is skipped instead. */
+        sort->options.offset = UINT64_MAX;
     return true;
 }
 
 /** Takes STORE, BY or GET with the argument behind it; false if it is none of them. */
-static bool take_pair(struct bzs_sort *sort, size_t index) {
+static bool take_pair(struct sort *sort, size_t index) {
     struct bzs_slice word = sort->call->argv[index], pattern = sort->call->argv[index + 1];
     bool has_star = memchr(pattern.data, '*', pattern.size) != NULL;
 
     if (bzs_arg_is(word, "by")) {
-        sort->keeps_order |= !has_star;
-        sort->by = sort->keeps_order ? (struct bzs_slice){NULL, 0} : pattern;
+        sort->options.flags |= has_star ? 0 : BLITZDB_SORT_NOSORT;
+        sort->options.by = pattern.data;
+        sort->options.by_size = pattern.size;
     } else if (bzs_arg_is(word, "get")) {
-        sort->gets[sort->get_count++] = pattern;
+        sort->gets[sort->options.get_count++] = (blitzdb_element){.data = pattern.data, .size = pattern.size};
     } else {
         sort->target = index + 1;
         return bzs_arg_is(word, "store") && (sort->call->command->flags & BZS_WRITE) != 0;
@@ -42,7 +52,7 @@ static bool take_pair(struct bzs_sort *sort, size_t index) {
 }
 
 /** Looks at the BY or GET that was just taken; false: the error reply has been written. */
-static bool may_follow_pattern(struct bzs_sort *sort, struct bzs_slice word) {
+static bool may_follow_pattern(struct sort *sort, struct bzs_slice word) {
     const struct bzs_call *call = sort->call;
     if (bzs_check_unknown_keys(call->session->user, call->command, call->argv, call->argc))
         return true;
@@ -68,16 +78,18 @@ static bool stays_in_slot(struct bzs_call *call, size_t index) {
 }
 
 /** Reads the words behind the key; false: the error reply has been written. */
-static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
+static bool parse_options(struct bzs_call *call, struct sort *sort) {
     bool is_checked = false;
 
     for (size_t i = 2; i < call->argc; i++) {
         struct bzs_slice word = call->argv[i];
 
-        if (bzs_arg_is(word, "asc") || bzs_arg_is(word, "desc")) {
-            sort->is_descending = bzs_arg_is(word, "desc");
+        if (bzs_arg_is(word, "asc")) {
+            sort->options.flags &= ~(uint32_t)BLITZDB_SORT_DESCENDING;
+        } else if (bzs_arg_is(word, "desc")) {
+            sort->options.flags |= BLITZDB_SORT_DESCENDING;
         } else if (bzs_arg_is(word, "alpha")) {
-            sort->is_alpha = true;
+            sort->options.flags |= BLITZDB_SORT_ALPHA;
         } else if (bzs_arg_is(word, "limit") && i + 2 < call->argc) {
             if (!parse_limit(sort, i + 1))
                 return false;
@@ -86,111 +98,58 @@ static bool parse_options(struct bzs_call *call, struct bzs_sort *sort) {
             return bzs_refuse(call, "ERR syntax error");
         } else if (!stays_in_slot(call, i)) {
             return false;
-        } else if (!is_checked && (sort->reads_keys || sort->get_count > 0)) {
+        } else if (!is_checked && (sort->reads_keys || sort->options.get_count > 0)) {
             if (!may_follow_pattern(sort, word))
                 return false;
             is_checked = true;
         }
     }
-    if (sort->get_count == 0)
-        sort->gets[sort->get_count++] = (struct bzs_slice){"#", 1};
     return true;
 }
 
-static int append(void *list, const blitzdb_element *element) {
-    return element != NULL ? blitzdb_list_push(list, NULL, 0, BLITZDB_LIST_TAIL, element->data, element->size)
-                           : blitzdb_list_push(list, NULL, 0, BLITZDB_LIST_TAIL, "", 0);
+static int reply_element(void *user, const blitzdb_element *element) {
+    return bzs_listing_add(((struct sort *)user)->listing, element);
 }
 
-static blitzdb_status derive_list(void *sort, size_t count, blitzdb *const sources[], blitzdb *result) {
-    uint64_t length = 0;
-
-    (void)count;
-    return bzs_sorter_run(sort, sources[0], append, result, &length);
+static void count_read(void *user, const void *key, size_t key_size, int exists) {
+    bzs_data_looked_up(((struct sort *)user)->call, (struct bzs_slice){key, key_size}, exists != 0);
 }
 
-/** What blitzdb_derive() does, but in a section, where other keys may be read meanwhile. */
-static blitzdb_status store_list(const struct bzs_sort *sort, blitzdb *source, blitzdb_outcome *outcome) {
-    const struct bzs_call *call = sort->call;
-    struct bzs_slice target = call->argv[sort->target];
-    blitzdb_value *list = NULL;
-    blitzdb_status status = blitzdb_value_create(call->db, &list);
-
-    outcome->removed = bzs_data_type(call, target) != BLITZDB_TYPE_NONE;
-    if (status == BLITZDB_OK)
-        status = bzs_sorter_run(sort, source, append, blitzdb_value_handle(list), &outcome->length);
-    if (status == BLITZDB_OK)
-        status = blitzdb_value_store(call->db, target.data, target.size, list, 0, BLITZDB_COPY_REPLACE);
-    blitzdb_value_destroy(list);
-    return status;
-}
-
-static blitzdb_status sort_key(struct bzs_sort *sort, struct bzs_listing *listing, blitzdb_outcome *outcome) {
-    const struct bzs_call *call = sort->call;
-    blitzdb_key key = bzs_data_key(call, 1), target = bzs_data_key(call, sort->target);
-    blitzdb_value *frozen = NULL;
-
-    if (sort->target != 0 && !sort->reads_keys)
-        return blitzdb_derive(call->db, 1, &key, &target, derive_list, sort, outcome);
-
-    blitzdb_status status = blitzdb_value_freeze(call->db, key.data, key.size, BLITZDB_TYPE_NONE, &frozen);
-    blitzdb *source = blitzdb_value_handle(frozen);
-
-    if (status == BLITZDB_OK)
-        status = sort->target != 0 ? store_list(sort, source, outcome)
-                                   : bzs_sorter_run(sort, source, bzs_listing_add, listing, &outcome->length);
-    blitzdb_value_destroy(frozen);
-    return status;
-}
-
-static blitzdb_status sort_in_section(struct bzs_sort sort, struct bzs_listing *listing,
-                                      blitzdb_outcome *outcome) {
-    blitzdb_section_options options = {.struct_size = sizeof(options),
-                                       .whole = 1,
-                                       .kind =
-                                           sort.target != 0 ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_READS};
-    struct bzs_call inside = *sort.call;
-    blitzdb_section *section = NULL;
-    blitzdb_status status = blitzdb_section_begin(inside.db, &options, &section);
-
-    if (status != BLITZDB_OK) /* INVALID: EXEC has begun one */
-        return status == BLITZDB_INVALID ? sort_key(&sort, listing, outcome) : status;
-    sort.call = &inside;
-    status = blitzdb_section_handle(section, bzs_data_keyspace(&inside), &inside.db);
-    if (status == BLITZDB_OK)
-        status = sort_key(&sort, listing, outcome);
-
-    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
-
-    return status != BLITZDB_OK ? status : ended;
-}
-
-static void answer(struct bzs_call *call, struct bzs_sort *sort) {
+static void sort_and_reply(struct bzs_call *call, struct sort sort) {
+    struct bzs_slice key = call->argv[1];
+    blitzdb_key target = bzs_data_key(call, sort.target);
     struct bzs_listing listing;
     blitzdb_outcome outcome = {0};
 
-    bzs_elements_read(call, call->argv[1], false);
+    sort.listing = &listing;
+    sort.options.target = sort.target != 0 ? &target : NULL;
+    bzs_elements_read(call, key, false);
     bzs_listing_begin(&listing, call, 0, &outcome.length);
 
     blitzdb_status status =
-        sort->reads_keys ? sort_in_section(*sort, &listing, &outcome) : sort_key(sort, &listing, &outcome);
+        blitzdb_sort(call->db, key.data, key.size, &sort.options, reply_element, &sort, &outcome);
 
     if (status == BLITZDB_NOT_A_NUMBER)
         bzs_reply_error(call->reply, "ERR One or more scores can't be converted into double");
-    else if (status == BLITZDB_OK && sort->target != 0)
-        bzs_elements_stored(call, BLITZDB_TYPE_LIST, "sortstore", call->argv[sort->target], &outcome);
+    else if (status == BLITZDB_OK && sort.target != 0)
+        bzs_elements_stored(call, BLITZDB_TYPE_LIST, "sortstore", call->argv[sort.target], &outcome);
     else
         bzs_listing_end(&listing, status);
 }
 
 static void run_sort(struct bzs_call *call) {
-    struct bzs_sort sort = {
-        .call = call, .gets = calloc(call->argc / 2, sizeof(*sort.gets)), .limit = UINT64_MAX};
+    struct sort sort = {.call = call, .gets = calloc(call->argc / 2, sizeof(*sort.gets))};
 
+    sort.options =
+        (blitzdb_sort_options){.struct_size = sizeof(sort.options),
+                               .flags = call->session->in_script ? BLITZDB_SORT_REPEATABLE : 0,
+                               .get = sort.gets,
+                               .intset_length_max = (uint64_t)call->server->config->intset_length_max,
+                               .key_read = count_read};
     if (sort.gets == NULL)
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     else if (parse_options(call, &sort))
-        answer(call, &sort);
+        sort_and_reply(call, sort);
     free(sort.gets);
 }
 

@@ -192,15 +192,26 @@ static blitzdb_status store_string(blitzdb *handle, const struct bzx_entry *entr
     return blitzdb_set_with(handle, entry->key, entry->key_size, entry->value, entry->value_size, &options);
 }
 
+/** Returns ::BLITZDB_CORRUPT if a name comes twice. A field that has expired is not added. */
+static blitzdb_status load_elements(const struct bzx_entry *entry, blitzdb *handle,
+                                    blitzdb_value **value_out) {
+    blitzdb_element element;
+    blitzdb_outcome outcome;
+    blitzdb_status status = blitzdb_value_create(handle, value_out);
+    for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);) {
+        status = blitzdb_collection_add(blitzdb_value_handle(*value_out), NULL, 0, entry->type, 1, &element,
+                                        0, &outcome);
+        if (status == BLITZDB_OK && outcome.added == 0 &&
+            (element.expire_at_ms == 0 || outcome.updated + outcome.removed > 0))
+            return BLITZDB_CORRUPT;
+    }
+    return status;
+}
+
 static blitzdb_status store_collection(blitzdb *handle, const struct bzx_entry *entry, bool keeps_existing) {
     blitzdb_value *value = NULL;
-    blitzdb_element element;
-    blitzdb_status status = blitzdb_value_create(handle, &value);
-    if (status == BLITZDB_OK && entry->type == BLITZDB_TYPE_STREAM)
-        status = bzx_stream_read(entry, blitzdb_value_handle(value));
-    else
-        for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);)
-            status = bzs_rdb_collect(value, entry->type, &element);
+    blitzdb_status status = entry->type == BLITZDB_TYPE_STREAM ? bzx_stream_read(entry, handle, &value)
+                                                               : load_elements(entry, handle, &value);
     if (status == BLITZDB_OK)
         status = blitzdb_value_store(handle, entry->key, entry->key_size, value, entry->expire_at_ms,
                                      keeps_existing ? 0 : BLITZDB_COPY_REPLACE);

@@ -38,7 +38,7 @@ bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_eleme
 }
 
 struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
-    struct bzx_measure measure = {{.type = entry->type}, entry->key_size, entry->expire_at_ms, true};
+    struct bzx_measure measure = {0, false, entry->key_size, entry->expire_at_ms, true};
     if (entry->type == BLITZDB_TYPE_STRING || entry->type == BZX_TYPE_LIBRARY) {
         measure.bytes += entry->value_size;
         measure.is_valid = entry->value_size <= BLITZDB_SIZE_MAX;
@@ -46,7 +46,7 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     }
     if (entry->type == BLITZDB_TYPE_STREAM) {
         measure.bytes += entry->value_size;
-        measure.is_valid = bzx_stream_read(entry, NULL) != BLITZDB_CORRUPT;
+        measure.is_valid = bzx_stream_is_well_formed(entry);
         return measure;
     }
     size_t offset = 0;
@@ -54,7 +54,8 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     for (blitzdb_element element; bzx_entry_next(entry, &offset, &element);) {
         int64_t time_ms = element.expire_at_ms != 0 ? element.expire_at_ms : INT64_MAX;
         latest_ms = time_ms > latest_ms ? time_ms : latest_ms;
-        (void)bzs_rdb_outline_add(&measure.outline, &element);
+        measure.count++;
+        measure.has_expiring_fields |= element.expire_at_ms != 0;
         measure.bytes += element.size + element.value_size;
         measure.is_valid &= element.size <= BLITZDB_SIZE_MAX && element.value_size <= BLITZDB_SIZE_MAX;
     }
@@ -106,15 +107,15 @@ bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry)
     return !packing->has_failed;
 }
 
-bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry) {
-    bzx_packing_begin(packing, value->type);
-    if (value->type == BLITZDB_TYPE_STREAM)
-        add_varint(packing, value->encoding);
-    for (blitzdb_element element; !packing->has_failed && bzs_rdb_unpack_next(value, &element);)
-        (void)bzx_packing_add(packing, &element);
+bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_cursor *from, unsigned encoding,
+                        unsigned version, struct bzx_entry *entry) {
+    bzx_packing_begin(packing, blitzdb_rdb_type(encoding, version));
+    if (packing->type == BLITZDB_TYPE_STREAM)
+        add_varint(packing, encoding);
+    bzs_rdb_take_value(from, encoding, version, bzx_packing_add, packing);
     if (!bzx_packing_end(packing, entry))
-        bzs_rdb_fail(value->from, BZS_RDB_NO_MEMORY);
-    return bzs_rdb_is_good(value->from);
+        bzs_rdb_fail(from, BZS_RDB_NO_MEMORY);
+    return bzs_rdb_is_good(from);
 }
 
 bool bzx_entry_clamp_key(struct bzx_entry *entry) {

@@ -8,8 +8,11 @@
 #ifndef BLITZDB_TRANSFER_ENTRY_H
 #define BLITZDB_TRANSFER_ENTRY_H
 
+#include <blitzdb/stream.h>
+
+#include "base/decimal.h"
 #include "byte_buffer.h"
-#include "rdb/payload.h"
+#include "rdb/cursor.h"
 
 /** The type of an entry that is no key but a library of functions; its value is the code. */
 enum { BZX_TYPE_LIBRARY = 16 };
@@ -35,7 +38,8 @@ bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry);
 
 /** What a pass over the value tells. */
 struct bzx_measure {
-    struct bzs_rdb_outline outline;
+    size_t count; /**< of the elements of a hash, set, sorted set or list */
+    bool has_expiring_fields;
     size_t bytes;       /**< of the key, and of the string or the elements' names and values */
     int64_t gone_at_ms; /**< when the key expires, or its last field does; 0: never */
     bool is_valid;      /**< the value is well-formed */
@@ -62,8 +66,9 @@ int bzx_packing_add(void *packing, const blitzdb_element *element);
 /** Lends the value to an entry; false: memory was refused. */
 bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry);
 
-/** All three for a value in RDB; false: its cursor says why not. */
-bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_unpack *value, struct bzx_entry *entry);
+/** Does all three for the value at the cursor. Returns false if the cursor has failed. */
+bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_cursor *from, unsigned encoding,
+                        unsigned version, struct bzx_entry *entry);
 
 /** The latest expiry that the commands of BlitzDB and Redis accept for a field of a hash. */
 #define BZX_FIELD_EXPIRE_MAX_MS (((int64_t)1 << 46) - 1)

@@ -85,16 +85,17 @@ static bool set_ids(const struct appending *to, blitzdb *stream, unsigned versio
                                       {added, bzs_format_integer((int64_t)info.added, added)},
                                       {"MAXDELETEDID", 12},
                                       bzx_stream_id_text(info.max_removed_id, removed)};
-    return to->take(to->user, words, version >= BZS_RDB_REDIS_7 ? 7 : 3);
+    return to->take(to->user, words, version >= BLITZDB_RDB_REDIS_7 ? 7 : 3);
 }
 
 static bool build_stream(struct appending to, blitzdb *stream, unsigned version) {
-    const struct bzs_rdb_stream_options options = {.version_max = version, .is_bare = true};
-    struct bzs_rdb_payload bare;
-    bool is_packed = bzs_rdb_stream_write(&bare, stream, options) == BLITZDB_OK && bzs_rdb_payload_end(&bare);
-    const struct bzs_slice words[] = {{"RESTORE", 7}, to.key, {"0", 1}, {bare.data, bare.size}};
+    const blitzdb_dump_options options = {.flags = BLITZDB_DUMP_WITHOUT_ENTRIES, .stream_version = version};
+    void *bare = NULL;
+    size_t size = 0;
+    bool is_packed = bzx_stream_dump(stream, options, &bare, &size);
+    const struct bzs_slice words[] = {{"RESTORE", 7}, to.key, {"0", 1}, {bare, size}};
     to.is_taken = is_packed && to.take(to.user, words, 4);
-    free(bare.data);
+    free(bare);
     if (!to.is_taken || blitzdb_stream_range(stream, NULL, 0, NULL, append_entry, &to, NULL) != BLITZDB_OK)
         return false;
     return to.is_taken && set_ids(&to, stream, version);

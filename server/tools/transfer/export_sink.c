@@ -140,7 +140,7 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     if (is_other && !bzx_command_encode(&self->line, select, 2))
         return false;
     if (entry->type != BLITZDB_TYPE_STRING)
-        return bzx_entry_commands(entry, self->stream, BZS_RDB_REDIS_8_8, add_command, &self->line);
+        return bzx_entry_commands(entry, self->stream, BLITZDB_RDB_REDIS_8_8, add_command, &self->line);
     return bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
 }
 

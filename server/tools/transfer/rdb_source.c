@@ -54,7 +54,8 @@ static bool take_entry(struct bzx_rdb_reader *reader, struct bzx_entry *entry_ou
     if (file->has_key && !bzx_choice_has(reader->choice, entry_out))
         return false;
     if (file->foreign == NULL)
-        return bzx_packing_of_rdb(&reader->value, &file->value, entry_out) && !bzx_entry_is_empty(entry_out);
+        return bzx_packing_of_rdb(&reader->value, &file->cursor, file->encoding, file->version, entry_out) &&
+               !bzx_entry_is_empty(entry_out);
     bzx_tally_skip(reader->tally, file->foreign, 1);
     if (!file->has_key || reader->placeholder.data == NULL)
         return false;

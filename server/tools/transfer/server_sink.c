@@ -135,35 +135,39 @@ static bool put_string(struct server_sink *self, const struct bzx_entry *entry, 
     return send_owed(self, owed, words, count);
 }
 
-static bool pack(const struct server_sink *self, const struct bzx_entry *entry,
-                 struct bzs_rdb_outline outline, struct bzs_rdb_payload *payload) {
-    const struct bzs_rdb_stream_options options = {.version_max = self->stream_version};
-    blitzdb_element element;
+/* Makes the payload of the current entry, which has `count` elements unless it is a stream. */
+static bool pack(const struct server_sink *self, const struct bzx_entry *entry, size_t count,
+                 void **payload_out, size_t *size_out) {
     if (self->stream != NULL)
-        return bzs_rdb_stream_write(payload, self->stream, options) == BLITZDB_OK;
-    outline.is_for_valkey = self->dialect == DIALECT_VALKEY;
-    bzs_rdb_payload_begin(payload, &outline);
-    for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
-        (void)bzs_rdb_payload_add(payload, &element);
-    return true;
+        return bzx_stream_dump(self->stream, (blitzdb_dump_options){.stream_version = self->stream_version},
+                               payload_out, size_out);
+    const unsigned flags = self->dialect == DIALECT_VALKEY ? BLITZDB_DUMP_FOR_VALKEY : 0;
+    blitzdb_element *elements = malloc(count * sizeof *elements);
+    if (elements == NULL)
+        return false;
+    for (size_t i = 0, offset = 0; i < count; i++)
+        (void)bzx_entry_next(entry, &offset, &elements[i]);
+    blitzdb_status status =
+        blitzdb_rdb_encode(NULL, entry->type, count, elements, flags, payload_out, size_out);
+    free(elements);
+    return status == BLITZDB_OK;
 }
 
 static bool put_small(struct server_sink *self, const struct bzx_entry *entry, struct owed owed,
-                      struct bzs_rdb_outline outline) {
+                      size_t count) {
     char time[BZS_DECIMAL_SIZE];
-    struct bzs_rdb_payload payload;
-    if (!pack(self, entry, outline, &payload) || !bzs_rdb_payload_end(&payload)) {
-        free(payload.data);
+    void *payload = NULL;
+    size_t size = 0;
+    if (!pack(self, entry, count, &payload, &size))
         return bzx_fail_memory(self->failure);
-    }
     const struct bzs_slice words[] = {{"RESTORE", 7},
                                       {entry->key, entry->key_size},
                                       {time, bzs_format_integer(entry->expire_at_ms, time)},
-                                      {payload.data, payload.size},
+                                      {payload, size},
                                       {"ABSTTL", 6},
                                       {"REPLACE", 7}};
     bool is_sent = send_owed(self, owed, words, self->keeps_existing ? 5 : 6);
-    free(payload.data);
+    free(payload);
     return is_sent;
 }
 
@@ -202,8 +206,10 @@ static unsigned stream_version_of(const char *info) {
     unsigned long release = 100 * strtoul(line != NULL ? strchr(line, ':') + 1 : "", &rest, 10);
     release += *rest == '.' ? strtoul(rest + 1, NULL, 10) : 0;
     if (release >= 808 || strstr(info, "\nblitzdb_version:") != NULL)
-        return BZS_RDB_REDIS_8_8;
-    return release >= 702 ? BZS_RDB_REDIS_7_2 : release >= 700 ? BZS_RDB_REDIS_7 : BZS_RDB_REDIS_5;
+        return BLITZDB_RDB_REDIS_8_8;
+    return release >= 702   ? BLITZDB_RDB_REDIS_7_2
+           : release >= 700 ? BLITZDB_RDB_REDIS_7
+                            : BLITZDB_RDB_REDIS_5;
 }
 
 /* Asks whether the server knows fields that expire, and which one it is. */
@@ -255,11 +261,14 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
 
 /* Whether every server takes it as one payload. The entry may be in LZF, so its size alone does not tell. */
 static bool is_small_stream(const struct server_sink *self, const struct bzx_entry *entry) {
-    struct bzs_rdb_payload payload = {.data = NULL};
-    bool is_packed =
-        entry->value_size < BZS_RDB_DISPUTED_SIZE && pack(self, entry, (struct bzs_rdb_outline){0}, &payload);
-    free(payload.data);
-    return is_packed && payload.size < BZS_RDB_DISPUTED_SIZE;
+    /* The least size of a field that Redis up to 8.6 encodes in one way, and later ones and Valkey in
+     * another. */
+    enum { DISPUTED_SIZE = 16378 };
+    void *payload = NULL;
+    size_t size = 0;
+    bool is_packed = entry->value_size < DISPUTED_SIZE && pack(self, entry, 0, &payload, &size);
+    free(payload);
+    return is_packed && size - BLITZDB_RDB_FOOTER_SIZE < DISPUTED_SIZE;
 }
 
 /* It is packed anew, so it is checked and in an encoding that the server knows. */
@@ -270,8 +279,8 @@ static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, 
     if (value == NULL)
         return false;
     self->stream = blitzdb_value_handle(value);
-    bool is_put = is_small_stream(self, entry) ? put_small(self, entry, owed, (struct bzs_rdb_outline){0})
-                                               : put_large(self, entry, owed);
+    bool is_put =
+        is_small_stream(self, entry) ? put_small(self, entry, owed, 0) : put_large(self, entry, owed);
     self->stream = NULL;
     blitzdb_value_destroy(value);
     return is_put;
@@ -315,7 +324,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
     struct bzx_entry copy = *given, *entry = &copy;
     struct bzx_measure measure = bzx_entry_measure(entry);
     struct owed owed = {.is_entry = true, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
-    bool has_expiring_fields = measure.outline.earliest_ms != 0;
+    bool has_expiring_fields = measure.has_expiring_fields;
     self->failure = failure;
     if (entry->type == BZX_TYPE_LIBRARY)
         return put_library(self, entry);
@@ -337,9 +346,9 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
         return put_string(self, entry, owed);
     if (entry->type == BLITZDB_TYPE_STREAM)
         return put_stream(self, entry, owed);
-    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, (size_t)measure.outline.count, failure))
+    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, measure.count, failure))
         return false;
-    return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.outline)
+    return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.count)
                                           : put_large(self, entry, owed);
 }
 

@@ -331,11 +331,11 @@ static bool fetch(struct server_source *self, struct bzx_failure *failure) {
 
 /* Replaces the answer to DUMP in an entry by what it stands for; false: by nothing. */
 static bool unpack(struct server_source *self, struct bzx_entry *entry, struct bzx_failure *failure) {
-    struct bzs_rdb_cursor payload = bzs_rdb_over((struct bzs_slice){entry->value, entry->value_size});
-    struct bzs_rdb_unpack value;
-    bzs_rdb_payload_open(&value, &payload);
-    bool is_unpacked = bzx_packing_of_rdb(&self->elements, &value, entry);
-    bzs_rdb_unpack_end(&value);
+    blitzdb_rdb_value value;
+    if (blitzdb_rdb_verify(entry->value, entry->value_size, &value) != BLITZDB_OK)
+        return fail_answer(self, "DUMP", failure);
+    struct bzs_rdb_cursor payload = bzs_rdb_over((struct bzs_slice){value.data, value.size});
+    bool is_unpacked = bzx_packing_of_rdb(&self->elements, &payload, value.encoding, value.version, entry);
     if (payload.result == BZS_RDB_UNKNOWN)
         bzx_tally_skip(self->source.tally, "key in an unknown encoding", 1);
     else if (!is_unpacked)

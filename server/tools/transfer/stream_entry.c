@@ -10,23 +10,41 @@ struct bzs_slice bzx_stream_id_text(blitzdb_stream_id id, char text_out[BZX_STRE
     return (struct bzs_slice){text_out, (size_t)size};
 }
 
-blitzdb_value *bzx_stream_create(void) {
+/** Returns a database without keys that allocates with malloc(), or NULL if there is no memory. */
+static blitzdb *scratch_db(void) {
     static blitzdb *db; /* to open one costs more than most streams do */
     const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
-    blitzdb_value *value = NULL;
     /* The pump releases what large values have left. */
     blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_pump(db, NULL);
-    return status == BLITZDB_OK && blitzdb_value_create(db, &value) == BLITZDB_OK ? value : NULL;
+    return status == BLITZDB_OK ? db : NULL;
 }
 
-blitzdb_status bzx_stream_read(const struct bzx_entry *entry, blitzdb *stream) {
-    struct bzs_rdb_cursor from = bzs_rdb_over((struct bzs_slice){entry->value, entry->value_size});
-    unsigned encoding = (unsigned)bzs_rdb_take_number(&from, 1);
-    bzs_rdb_require(&from, bzs_rdb_type_of(encoding, BZS_RDB_REDIS_8_8) == BLITZDB_TYPE_STREAM);
-    (void)bzs_rdb_stream_read(&from, encoding, stream);
-    if (bzs_rdb_require(&from, from.at == from.end))
-        return BLITZDB_OK;
-    return from.result == BZS_RDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_CORRUPT;
+blitzdb_value *bzx_stream_create(void) {
+    blitzdb_value *value = NULL;
+    return blitzdb_value_create(scratch_db(), &value) == BLITZDB_OK ? value : NULL;
+}
+
+/** Returns false if the entry does not begin with the encoding of a stream. */
+static bool find_stream(const struct bzx_entry *entry, blitzdb_rdb_value *stream_out) {
+    const uint8_t *bytes = entry->value;
+    if (entry->value_size == 0)
+        return false;
+    *stream_out = (blitzdb_rdb_value){bytes + 1, entry->value_size - 1, bytes[0], BLITZDB_RDB_REDIS_8_8};
+    return blitzdb_rdb_type(stream_out->encoding, stream_out->version) == BLITZDB_TYPE_STREAM;
+}
+
+bool bzx_stream_is_well_formed(const struct bzx_entry *entry) {
+    blitzdb_rdb_value stream;
+    size_t size = 0;
+    if (!find_stream(entry, &stream))
+        return false;
+    blitzdb_status status = blitzdb_rdb_decode(NULL, &stream, NULL, NULL, &size);
+    return status == BLITZDB_NO_MEMORY || (status == BLITZDB_OK && size == stream.size);
+}
+
+blitzdb_status bzx_stream_read(const struct bzx_entry *entry, blitzdb *db, blitzdb_value **value_out) {
+    blitzdb_rdb_value stream;
+    return find_stream(entry, &stream) ? blitzdb_rdb_load(db, &stream, value_out) : BLITZDB_CORRUPT;
 }
 
 bool bzx_fail_stream(struct bzx_failure *failure) {
@@ -35,23 +53,26 @@ bool bzx_fail_stream(struct bzx_failure *failure) {
 }
 
 blitzdb_value *bzx_stream_load(const struct bzx_entry *entry, struct bzx_failure *failure) {
-    blitzdb_value *value = bzx_stream_create();
-    blitzdb_status status =
-        value != NULL ? bzx_stream_read(entry, blitzdb_value_handle(value)) : BLITZDB_NO_MEMORY;
+    blitzdb_value *value = NULL;
+    blitzdb_status status = bzx_stream_read(entry, scratch_db(), &value);
     if (status == BLITZDB_OK)
         return value;
-    blitzdb_value_destroy(value);
     (void)(status == BLITZDB_CORRUPT ? bzx_fail_stream(failure) : bzx_fail_memory(failure));
     return NULL;
 }
 
+bool bzx_stream_dump(blitzdb *stream, blitzdb_dump_options options, void **payload_out, size_t *size_out) {
+    options.struct_size = sizeof options;
+    return blitzdb_dump(stream, NULL, 0, &options, payload_out, size_out, NULL) == BLITZDB_OK;
+}
+
 void bzx_packing_of_stream(struct bzx_packing *packing, blitzdb_value *stream, int64_t replayed_ms) {
-    const struct bzs_rdb_stream_options options = {.version_max = BZS_RDB_REDIS_8_8,
-                                                   .replayed_ms = replayed_ms};
-    struct bzs_rdb_payload payload;
+    void *payload = NULL;
+    size_t size = 0;
     bzx_byte_buffer_deinit(&packing->bytes);
-    blitzdb_status status = bzs_rdb_stream_write(&payload, blitzdb_value_handle(stream), options);
-    *packing = (struct bzx_packing){.type = BLITZDB_TYPE_STREAM, .has_failed = status != BLITZDB_OK};
-    if (payload.data != NULL)
-        packing->bytes = (struct bzx_byte_buffer){(uint8_t *)payload.data, payload.size, payload.capacity};
+    bool is_dumped = bzx_stream_dump(blitzdb_value_handle(stream),
+                                     (blitzdb_dump_options){.replayed_ms = replayed_ms}, &payload, &size);
+    *packing = (struct bzx_packing){.type = BLITZDB_TYPE_STREAM, .has_failed = !is_dumped};
+    if (is_dumped)
+        packing->bytes = (struct bzx_byte_buffer){payload, size - BLITZDB_RDB_FOOTER_SIZE, size};
 }

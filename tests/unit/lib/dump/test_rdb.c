@@ -1,43 +1,57 @@
 /* The payload of DUMP and RESTORE. */
-#include "rdb/payload.h"
+#include <blitzdb/rdb.h>
 
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { ROOM = 512 };
+#include "base/bytes.h"
+
+enum { ROOM = 512, BAD_CHECKSUM = 1 };
 
 /** Puts a good footer behind a body; the buffer has room for it. */
-static struct bzs_slice finish(char *body, size_t size) {
-    body[size] = BZS_RDB_REDIS_7_4;
+static struct bzd_slice finish(char *body, size_t size) {
+    body[size] = BLITZDB_RDB_REDIS_7_4;
     body[size + 1] = 0;
-    uint64_t crc = bzs_rdb_crc(0, body, size + 2);
+    uint64_t crc = blitzdb_rdb_crc(0, body, size + 2);
     for (size_t i = 0; i < 8; i++)
         body[size + 2 + i] = (char)(crc >> 8 * i);
-    return (struct bzs_slice){body, size + BZS_RDB_FOOTER_SIZE};
+    return (struct bzd_slice){body, size + BLITZDB_RDB_FOOTER_SIZE};
 }
 
-/** Writes the elements as `a,b`, `field=value@expiry` or `member:score`. */
-static enum bzs_rdb_result decode(struct bzs_slice bytes, char text_out[ROOM]) {
-    struct bzs_rdb_cursor payload = bzs_rdb_over(bytes);
-    struct bzs_rdb_unpack unpack;
-    blitzdb_element item;
+struct listing {
+    uint32_t type;
+    char *end;
+    const char *comma;
+};
+
+static int list_element(void *user, const blitzdb_element *item) {
+    struct listing *to = user;
+    to->end += sprintf(to->end, "%s%.*s", to->comma, (int)item->size, (const char *)item->data);
+    if (to->type == BLITZDB_TYPE_HASH)
+        to->end += sprintf(to->end, "=%.*s@%d", (int)item->value_size, (const char *)item->value,
+                           (int)item->expire_at_ms);
+    if (to->type == BLITZDB_TYPE_SORTED_SET)
+        to->end += sprintf(to->end, ":%g", item->score);
+    to->comma = ",";
+    return 0;
+}
+
+/** Writes the elements as `a,b`, `field=value@expiry` or `member:score`. Returns a status or BAD_CHECKSUM. */
+static int decode(struct bzd_slice bytes, char text_out[ROOM]) {
+    blitzdb_rdb_value value;
+    size_t size;
     *text_out = '\0';
-    bzs_rdb_payload_open(&unpack, &payload);
-    for (const char *comma = ""; bzs_rdb_unpack_next(&unpack, &item); comma = ",") {
-        text_out += sprintf(text_out, "%s%.*s", comma, (int)item.size, (const char *)item.data);
-        if (unpack.type == BLITZDB_TYPE_HASH)
-            text_out += sprintf(text_out, "=%.*s@%d", (int)item.value_size, (const char *)item.value,
-                                (int)item.expire_at_ms);
-        if (unpack.type == BLITZDB_TYPE_SORTED_SET)
-            text_out += sprintf(text_out, ":%g", item.score);
-    }
-    bzs_rdb_unpack_end(&unpack);
-    return payload.result;
+    if (blitzdb_rdb_verify(bytes.data, bytes.size, &value) != BLITZDB_OK)
+        return BAD_CHECKSUM;
+    struct listing listing = {blitzdb_rdb_type(value.encoding, value.version), text_out, ""};
+    blitzdb_status status = blitzdb_rdb_decode(NULL, &value, list_element, &listing, &size);
+    cr_assert(status == BLITZDB_OK ? size == value.size : size <= value.size);
+    return status;
 }
 
-static enum bzs_rdb_result decode_body(const char *body, size_t size, char text_out[ROOM]) {
+static int decode_body(const char *body, size_t size, char text_out[ROOM]) {
     char buffer[ROOM];
     memcpy(buffer, body, size);
     return decode(finish(buffer, size), text_out);
@@ -45,29 +59,31 @@ static enum bzs_rdb_result decode_body(const char *body, size_t size, char text_
 
 static void refuse_body(const char *body, size_t size) {
     char found[ROOM];
-    enum bzs_rdb_result result = decode_body(body, size, found);
-    cr_assert(result == BZS_RDB_BAD_DATA || result == BZS_RDB_CUT_OFF || result == BZS_RDB_UNKNOWN,
+    int result = decode_body(body, size, found);
+    cr_assert(result == BLITZDB_CORRUPT || result == BLITZDB_BUFFER_TOO_SMALL || result == BLITZDB_VERSION,
               "encoding %d, %zu bytes", body[0], size);
 }
 
 /** Also that no beginning of it is taken for the whole. */
 static void expect_body(const char *body, size_t size, const char *text) {
     char found[ROOM];
-    cr_assert_eq(decode_body(body, size, found), BZS_RDB_OK, "%s", text);
+    cr_assert_eq(decode_body(body, size, found), BLITZDB_OK, "%s", text);
     cr_assert_str_eq(found, text);
     while (size-- > 0)
         refuse_body(body, size);
 }
 
 static void expect_encoded(const char *text, const char *bytes, size_t size) {
-    struct bzs_rdb_payload payload;
+    const blitzdb_element string = {.data = text, .size = strlen(text)};
+    void *payload;
+    size_t payload_size;
     char found[ROOM];
-    bzs_rdb_payload_begin(&payload, &(struct bzs_rdb_outline){.type = BLITZDB_TYPE_STRING});
-    (void)bzs_rdb_payload_add(&payload, &(blitzdb_element){.data = text, .size = strlen(text)});
-    cr_assert(bzs_rdb_payload_end(&payload) && payload.size == size + 8);
-    cr_assert_arr_eq(payload.data, bytes, size);
-    cr_assert_eq(decode((struct bzs_slice){payload.data, payload.size}, found), BZS_RDB_OK);
-    free(payload.data);
+    cr_assert_eq(blitzdb_rdb_encode(NULL, BLITZDB_TYPE_STRING, 1, &string, 0, &payload, &payload_size),
+                 BLITZDB_OK);
+    cr_assert_eq(payload_size, size + 8);
+    cr_assert_arr_eq(payload, bytes, size);
+    cr_assert_eq(decode((struct bzd_slice){payload, payload_size}, found), BLITZDB_OK);
+    free(payload);
 }
 
 #define BYTES(text) text, sizeof(text) - 1
@@ -82,8 +98,34 @@ Test(rdb, encode) {
 
 /* The check value of the checksum. */
 Test(rdb, crc) {
-    cr_assert_eq(bzs_rdb_crc(0, "123456789", 9), UINT64_C(0xe9c6d914c4b8d9ca));
-    cr_assert_eq(bzs_rdb_crc(bzs_rdb_crc(0, "1234", 4), "56789", 5), UINT64_C(0xe9c6d914c4b8d9ca));
+    cr_assert_eq(blitzdb_rdb_crc(0, "123456789", 9), UINT64_C(0xe9c6d914c4b8d9ca));
+    cr_assert_eq(blitzdb_rdb_crc(blitzdb_rdb_crc(0, "1234", 4), "56789", 5), UINT64_C(0xe9c6d914c4b8d9ca));
+}
+
+/* Every entry of the tables gives what the polynomial gives bit by bit. */
+Test(rdb, crc_tables) {
+    for (unsigned i = 0; i < 8 * 256; i++) {
+        uint8_t bytes[8] = {0};
+        bytes[i / 256] = (uint8_t)i;
+        uint64_t crc = (uint64_t)(i % 256) << 8 * (i / 256);
+        for (unsigned bit = 0; bit < 64; bit++)
+            crc = crc >> 1 ^ ((crc & 1) != 0 ? UINT64_C(0x95ac9329ac4bc9b5) : 0);
+        cr_assert_eq(blitzdb_rdb_crc(0, bytes, 8), crc);
+    }
+}
+
+static int stop(void *user, const blitzdb_element *element) {
+    return user != element;
+}
+
+/* In a file, other records follow a value. */
+Test(rdb, reports_the_size_of_a_value) {
+    const blitzdb_rdb_value list = {BYTES("\2\1x\1y and more"), 1, BLITZDB_RDB_REDIS_5};
+    size_t size;
+    cr_assert_eq(blitzdb_rdb_decode(NULL, &list, NULL, NULL, &size), BLITZDB_OK);
+    cr_assert_eq(size, 5);
+    cr_assert_eq(blitzdb_rdb_decode(NULL, &list, stop, NULL, &size), BLITZDB_CANCELED);
+    cr_assert_eq(size, 3);
 }
 
 /* Every kind of length and string. */
@@ -165,15 +207,15 @@ Test(rdb, bad_footer) {
     char payload[64] = "\0\x14"
                        "twenty bytes of text";
     char found[ROOM];
-    struct bzs_slice whole = finish(payload, 22);
+    struct bzd_slice whole = finish(payload, 22);
     for (size_t size = 0; size < whole.size; size++)
-        cr_assert_eq(decode((struct bzs_slice){payload, size}, found), BZS_RDB_BAD_CHECKSUM);
+        cr_assert_eq(decode((struct bzd_slice){payload, size}, found), BAD_CHECKSUM);
     for (size_t bit = 0; bit < 8 * whole.size; bit++) {
         payload[bit / 8] = (char)(payload[bit / 8] ^ 1 << bit % 8);
-        cr_assert_eq(decode(whole, found), BZS_RDB_BAD_CHECKSUM);
+        cr_assert_eq(decode(whole, found), BAD_CHECKSUM);
         payload[bit / 8] = (char)(payload[bit / 8] ^ 1 << bit % 8);
     }
-    cr_assert_eq(decode(whole, found), BZS_RDB_OK);
+    cr_assert_eq(decode(whole, found), BLITZDB_OK);
 }
 
 /* What newer servers dump for the same strings: the version in the footer is a later one. */
@@ -198,8 +240,8 @@ Test(rdb, later_versions) {
     };
     for (size_t i = 0; i < sizeof dumps / sizeof dumps[0]; i++) {
         char found[ROOM];
-        struct bzs_slice payload = {dumps[i].payload, dumps[i].size};
-        cr_assert_eq(decode(payload, found), BZS_RDB_OK, "%zu", i);
+        struct bzd_slice payload = {dumps[i].payload, dumps[i].size};
+        cr_assert_eq(decode(payload, found), BLITZDB_OK, "%zu", i);
         cr_assert_str_eq(found, dumps[i].text);
     }
 }

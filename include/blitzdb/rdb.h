@@ -1,0 +1,146 @@
+/**
+ * @file
+ * @brief The parts of dump.h, for programs that read RDB files or convert payloads without storing them.
+ *
+ * A payload consists of one byte for the encoding, the value, 2 bytes of version and 8 bytes of CRC-64. An
+ * RDB file has the key between the encoding and the value. Keys and other strings in such a file are decoded
+ * like a value of encoding 0.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ */
+#ifndef BLITZDB_RDB_H
+#define BLITZDB_RDB_H
+
+#include <blitzdb/dump.h>
+#include <blitzdb/env.h>
+#include <blitzdb/value.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The size of the version and the checksum at the end of a payload. */
+#define BLITZDB_RDB_FOOTER_SIZE 10
+
+/** One serialized value. */
+typedef struct blitzdb_rdb_value {
+    const void *data;  /**< where it begins */
+    size_t size;       /**< the bytes that are available there */
+    uint32_t encoding; /**< the byte that gives its type and layout */
+    uint32_t version;  /**< of the payload or the file */
+} blitzdb_rdb_value;
+
+/**
+ * @brief Verifies the checksum of a payload and locates its value, which is not decoded.
+ *
+ * @param[in] payload,size the payload.
+ * @param[out] value_out points into the payload. If there is only a footer, the encoding is 255.
+ * @retval BLITZDB_OK the checksum is right.
+ * @retval BLITZDB_CORRUPT the checksum is wrong, or the payload is too short to have one.
+ * @retval BLITZDB_INVALID an argument is NULL.
+ * @par Complexity
+ * linear in the size.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_verify(const void *payload, size_t size,
+                                                                blitzdb_rdb_value *value_out);
+
+/**
+ * @brief Returns the type that an encoding holds.
+ *
+ * @param[in] encoding,version as in ::blitzdb_rdb_value.
+ * @return a ::blitzdb_type; ::BLITZDB_TYPE_NONE if the encoding is not supported.
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API uint32_t blitzdb_rdb_type(uint32_t encoding, uint32_t version);
+
+/**
+ * @brief Decodes a value element by element, and reports how many bytes it took.
+ *
+ * A string is one element. A stream is one element too, which holds its serialized bytes; only its structure
+ * is checked. Duplicate names are not detected.
+ *
+ * @param[in] env supplies memory for compressed strings; NULL selects the default.
+ * @param[in] value the value; other bytes may follow it.
+ * @param[in] see,user called for each element, possibly before an error is found; may be NULL.
+ * @param[out] size_out the size of the value, or after a failure the offset that was reached.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_CORRUPT the value is malformed.
+ * @retval BLITZDB_BUFFER_TOO_SMALL the bytes end before the value does.
+ * @retval BLITZDB_VERSION the encoding is not supported.
+ * @retval BLITZDB_CANCELED `see` returned something other than 0.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_INVALID an argument is not valid.
+ * @par Complexity
+ * linear in the size of the value.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_decode(const blitzdb_env *env,
+                                                                const blitzdb_rdb_value *value,
+                                                                blitzdb_element_fn see, void *user,
+                                                                size_t *size_out);
+
+/**
+ * @brief Decodes a collection into a value without a key, which blitzdb_value_store() can store.
+ *
+ * @param[in] db any handle of the database.
+ * @param[in] value the serialized collection; no other bytes may follow it.
+ * @param[out] value_out the collection, without fields that have expired.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_CORRUPT the value is malformed, or its encoding is not supported.
+ * @retval BLITZDB_WRONG_TYPE the value is a string.
+ * @retval BLITZDB_OUT_OF_RANGE the expiry of a field is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_INVALID an argument is NULL.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Ownership
+ * release the result with blitzdb_value_destroy().
+ * @par Complexity
+ * linear in the size of the value.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_load(blitzdb *db, const blitzdb_rdb_value *value,
+                                                              blitzdb_value **value_out);
+
+/**
+ * @brief Makes a payload from elements. A stream needs blitzdb_dump() on the handle of a value instead.
+ *
+ * @param[in] env supplies the memory; NULL selects the default, which is malloc().
+ * @param[in] type the ::blitzdb_type.
+ * @param[in] count,elements at least one; exactly one for a string. Duplicate names are not detected.
+ * @param[in] flags 0 or ::BLITZDB_DUMP_FOR_VALKEY.
+ * @param[out] payload_out,size_out the payload and its size.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @par Ownership
+ * release the payload with the `free` of the environment, by default free().
+ * @par Complexity
+ * linear in the size of the elements.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_encode(const blitzdb_env *env, uint32_t type,
+                                                                size_t count,
+                                                                const blitzdb_element elements[],
+                                                                unsigned flags, void **payload_out,
+                                                                size_t *size_out);
+
+/**
+ * @brief Computes the checksum of payloads and RDB files, the reflected CRC-64 with Jones's polynomial.
+ *
+ * @param[in] crc 0 for the first piece of the data, and the previous result for each further piece.
+ * @param[in] data,size the piece.
+ * @return the checksum of all pieces so far.
+ * @par Complexity
+ * linear in the size.
+ * @since 0.1.2
+ */
+BLITZDB_API uint64_t blitzdb_rdb_crc(uint64_t crc, const void *data, size_t size);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

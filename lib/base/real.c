@@ -1,0 +1,55 @@
+#include "base/real.h"
+
+#include <errno.h>
+#include <locale.h>
+#include <math.h>
+#include <stdlib.h>
+
+/** Parses up to 15 digits with an optional point. The division has exact operands, so it rounds correctly. */
+static bool parse_short(const char *text, size_t size, double *number_out) {
+    const size_t first = size > 0 && text[0] == '-' ? 1 : 0;
+    if (size == first || size - first > 15)
+        return false;
+    int64_t digits = 0, divisor = 0;
+    for (size_t i = first; i < size; i++) {
+        if (text[i] >= '0' && text[i] <= '9') {
+            digits = digits * 10 + (text[i] - '0');
+            divisor *= 10;
+        } else if (text[i] == '.' && divisor == 0 && i > first) {
+            divisor = 1;
+        } else {
+            return false;
+        }
+    }
+    const double magnitude = divisor > 1 ? (double)digits / (double)divisor : (double)digits;
+    *number_out = first > 0 ? -magnitude : magnitude;
+    return true;
+}
+
+static bool parse_long(struct bzd_slice text, bool is_score, double *number_out) {
+    char copy[5 * 1024]; /* Redis's limit on the text of a floating point number */
+    if (text.size >= sizeof copy)
+        return false;
+    if (text.size > 0)
+        memcpy(copy, text.data, text.size);
+    copy[text.size] = '\0';
+    char *end = NULL;
+    const locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0); /* a constant; nothing is allocated */
+    errno = 0;
+    const double number = strtod_l(copy, &end, c_locale);
+    const bool is_out_of_range = errno == ERANGE;
+    *number_out = number;
+    if (isnan(number))
+        return false;
+    if (!is_score)
+        return *end == '\0' && !is_out_of_range;
+    return copy[0] > ' ' && end == copy + text.size && !(is_out_of_range && (isinf(number) || number == 0));
+}
+
+bool bzd_parse_score(struct bzd_slice text, double *number_out) {
+    return parse_short(text.data, text.size, number_out) || parse_long(text, true, number_out);
+}
+
+bool bzd_parse_weight(struct bzd_slice text, double *number_out) {
+    return parse_short(text.data, text.size, number_out) || parse_long(text, false, number_out);
+}

@@ -1,0 +1,70 @@
+/** The calls of rdb.h that need no database. */
+#include <math.h>
+
+#include "dump/payload.h"
+#include "os/env_table.h"
+#include "write/core.h"
+
+blitzdb_status blitzdb_rdb_verify(const void *payload, size_t size, blitzdb_rdb_value *value_out) {
+    if (!bzd_size_is_valid(payload, size) || value_out == NULL)
+        return BLITZDB_INVALID;
+    if (size < BLITZDB_RDB_FOOTER_SIZE)
+        return BLITZDB_CORRUPT;
+    const uint8_t *bytes = payload;
+    const size_t body_size = size - BLITZDB_RDB_FOOTER_SIZE;
+    struct bzd_rdb_cursor footer = bzd_rdb_over(bzd_slice_of(bytes + body_size, BLITZDB_RDB_FOOTER_SIZE));
+    const uint32_t version = (uint32_t)bzd_rdb_take_number(&footer, 2);
+    if (bzd_rdb_take_number(&footer, 8) != blitzdb_rdb_crc(0, payload, size - 8))
+        return BLITZDB_CORRUPT;
+    *value_out = body_size > 0 ? (blitzdb_rdb_value){bytes + 1, body_size - 1, bytes[0], version}
+                               : (blitzdb_rdb_value){bytes, 0, UINT8_MAX, version};
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_rdb_decode(const blitzdb_env *env, const blitzdb_rdb_value *value,
+                                  blitzdb_element_fn see, void *user, size_t *size_out) {
+    blitzdb_env complete;
+    if (value == NULL || value->data == NULL || size_out == NULL ||
+        bzd_env_complete(env, &complete) != BLITZDB_OK)
+        return BLITZDB_INVALID;
+    struct bzd_rdb_unpack unpack;
+    bzd_rdb_unpack_begin(&unpack, &complete, value);
+    for (blitzdb_element element; bzd_rdb_unpack_next(&unpack, &element);)
+        if (see != NULL && see(user, &element) != 0)
+            bzd_rdb_fail(&unpack.from, BLITZDB_CANCELED);
+    bzd_rdb_unpack_end(&unpack);
+    *size_out = (size_t)(unpack.from.at - (const char *)value->data);
+    return unpack.from.status;
+}
+
+static blitzdb_status check_element(uint32_t type, const blitzdb_element *element) {
+    if ((type == BLITZDB_TYPE_SORTED_SET && isnan(element->score)) ||
+        (type == BLITZDB_TYPE_HASH && element->expire_at_ms < 0))
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_check_bytes(element->data, element->size);
+    return status == BLITZDB_OK && type == BLITZDB_TYPE_HASH
+               ? bzd_check_bytes(element->value, element->value_size)
+               : status;
+}
+
+blitzdb_status blitzdb_rdb_encode(const blitzdb_env *env, uint32_t type, size_t count,
+                                  const blitzdb_element elements[], unsigned flags, void **payload_out,
+                                  size_t *size_out) {
+    blitzdb_env complete;
+    if (type < BLITZDB_TYPE_STRING || type > BLITZDB_TYPE_LIST || count == 0 ||
+        (type == BLITZDB_TYPE_STRING && count > 1) || elements == NULL || flags > BLITZDB_DUMP_FOR_VALKEY ||
+        payload_out == NULL || size_out == NULL || bzd_env_complete(env, &complete) != BLITZDB_OK)
+        return BLITZDB_INVALID;
+    struct bzd_rdb_outline outline = {.type = type, .is_for_valkey = flags != 0};
+    for (size_t i = 0; i < count; i++) {
+        blitzdb_status status = check_element(type, &elements[i]);
+        if (status != BLITZDB_OK)
+            return status;
+        (void)bzd_rdb_outline_add(&outline, &elements[i]);
+    }
+    struct bzd_rdb_payload payload = {.env = &complete};
+    bzd_rdb_payload_begin(&payload, &outline);
+    for (size_t i = 0; i < count; i++)
+        (void)bzd_rdb_payload_add(&payload, &elements[i]);
+    return bzd_rdb_payload_end(&payload, payload_out, size_out);
+}

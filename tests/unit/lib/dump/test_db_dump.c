@@ -1,0 +1,132 @@
+/* blitzdb_dump() and blitzdb_restore(). */
+#include "../collections/collection_fixture.h"
+
+static void *payload;
+static size_t size;
+
+static void free_and_close(void) {
+    blitzdb_free(db, payload);
+    fixture_close();
+}
+
+TestSuite(dump, .init = fixture_open, .fini = free_and_close);
+
+static void dump(blitzdb *handle, const char *key) {
+    blitzdb_free(db, payload);
+    OK(blitzdb_dump(handle, T(key), NULL, &payload, &size, NULL));
+}
+
+static blitzdb_status restore(blitzdb *handle, const char *key, uint32_t replace, int64_t expire_at_ms) {
+    const blitzdb_restore_options options = {sizeof options, replace, .expire_at_ms = expire_at_ms};
+    return blitzdb_restore(handle, T(key), payload, size, &options, &outcome);
+}
+
+Test(dump, restores_every_type) {
+    static const char *const texts[] = {
+        [HASH] = "a=1 b=two", [SET] = "a 7", [SORTED] = "a:-inf b:1.5", [LIST] = "a a 7"};
+    for (uint32_t type = HASH; type <= LIST; type++) {
+        OK(add(db, blitzdb_type_name(type), type, texts[type], 0));
+        dump(db, blitzdb_type_name(type));
+        OK(restore(db, "copy", 1, 0));
+        cr_assert_eq(outcome.added, 1);
+        cr_assert_str_eq(all(db, "copy"), texts[type]);
+    }
+    OK(blitzdb_stream_add(db, T("stream"), parse("a=1"), parsed, NULL, NULL));
+    dump(db, "stream");
+    OK(restore(db, "stream copy", 0, 0));
+    OK(set_text(db, "string", "text"));
+    dump(db, "string");
+    OK(restore(db, "copy", 1, 0));
+    reopen();
+
+    cr_assert_eq(length(db, "stream copy"), 1);
+    cr_assert_str_eq(get_text(db, "copy"), "text");
+    cr_assert_eq(blitzdb_dump(db, T("absent"), NULL, &payload, &size, NULL), BLITZDB_NOT_FOUND);
+}
+
+Test(dump, passes_the_expiry_separately) {
+    const blitzdb_restore_options options = {sizeof options, .ttl_ms = 5000};
+    int64_t expire_at_ms;
+    OK(add(db, "list", LIST, "a", 0));
+    dump(db, "list");
+
+    OK(blitzdb_restore(db, T("copy"), payload, size, &options, NULL));
+    blitzdb_free(db, payload);
+    OK(blitzdb_dump(db, T("copy"), NULL, &payload, &size, &expire_at_ms));
+
+    cr_assert_eq(expire_at_ms, MEM_ENV_START_MS + 5000);
+    cr_assert_eq(restore(db, "copy", 0, 1), BLITZDB_CONDITION_FAILED);
+    OK(restore(db, "copy", 1, 1));
+    cr_assert(outcome.added == 0 && outcome.removed == 1 && count_keys(db) == 1);
+}
+
+Test(dump, changes_nothing_if_it_fails) {
+    const blitzdb_dump_options too_old = {sizeof too_old, .stream_version = 8};
+    OK(set_text(db, "key", "old"));
+    OK(blitzdb_rdb_encode(mem_env_table(disk), SET, parse("a a"), parsed, 0, &payload, &size));
+
+    cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_CORRUPT);
+    OK(add(db, "set", SET, "a b", 0));
+    dump(db, "set");
+    cr_assert_eq(restore(db, "key", 0, 0), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(restore(db, "key", 1, INT64_MAX), BLITZDB_OUT_OF_RANGE);
+    while (size-- > 0)
+        cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_CORRUPT);
+    cr_assert_eq(blitzdb_dump(db, T("key"), &too_old, &payload, &size, NULL), BLITZDB_INVALID);
+    cr_assert_str_eq(get_text(db, "key"), "old");
+}
+
+Test(dump, works_in_a_transaction) {
+    static const blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}, {"d", 1, 0}};
+    blitzdb_txn *txn;
+    blitzdb *inside;
+    OK(blitzdb_txn_begin(db, keys, 4, &txn));
+    OK(blitzdb_txn_handle(txn, 0, &inside));
+    OK(add(inside, "a", LIST, "1 2", 0));
+    OK(blitzdb_txn_set(txn, 2, T("text"), 0));
+
+    dump(inside, "a");
+    OK(restore(inside, "b", 0, 0));
+    OK(restore(inside, "a", 1, 1));
+    dump(inside, "c");
+    OK(restore(inside, "d", 0, 0));
+    cr_assert_eq(restore(inside, "unnamed", 0, 0), BLITZDB_INVALID);
+    OK(blitzdb_txn_commit(txn, 0));
+
+    cr_assert_str_eq(all(db, "b"), "1 2");
+    cr_assert_str_eq(get_text(db, "d"), "text");
+    cr_assert_eq(count_keys(db), 3);
+}
+
+Test(dump, works_in_a_batch) {
+    blitzdb_batch *batch;
+    blitzdb *inside;
+    OK(add(db, "a", LIST, "1 2", 0));
+    dump(db, "a");
+    OK(blitzdb_batch_create(db, &batch));
+    OK(blitzdb_batch_handle(batch, &inside));
+
+    OK(restore(inside, "b", 0, 0));
+    memset(payload, 0, size);
+    OK(add(inside, "b", LIST, "3", 0));
+    OK(blitzdb_batch_commit(batch, 0, NULL));
+    blitzdb_batch_destroy(batch);
+
+    cr_assert_str_eq(all(db, "b"), "1 2 3");
+}
+
+Test(dump, works_on_a_value) {
+    blitzdb_rdb_value serialized;
+    blitzdb_value *value;
+    OK(add(db, "a", HASH, "f=v", 0));
+    dump(db, "a");
+    OK(blitzdb_rdb_verify(payload, size, &serialized));
+
+    OK(blitzdb_rdb_load(db, &serialized, &value));
+    dump(blitzdb_value_handle(value), "");
+    cr_assert_eq(restore(blitzdb_value_handle(value), "", 1, 0), BLITZDB_INVALID);
+    blitzdb_value_destroy(value);
+    OK(restore(db, "b", 0, 0));
+
+    cr_assert_str_eq(all(db, "b"), "f=v");
+}
