@@ -7,7 +7,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "search/explain.h"
-#include "search/parser.h"
+#include "query_text/query_parser.h"
 #include "search/schema.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

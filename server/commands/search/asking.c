@@ -6,7 +6,7 @@
 #include "dispatch/stand_in.h"
 #include "engine/shared.h"
 #include "search/explain.h"
-#include "search/parser.h"
+#include "query_text/query_parser.h"
 #include "session/rights.h"
 
 /** What a question may cost in the loop. One that needs more begins again in a side thread. */

@@ -4,11 +4,11 @@
  *     factor      "-" factor | "(" expression ")" | "@" field operand | "*" | phrase | words
  *     words       dialect 1: as many as follow each other; later: one
  */
-#include "search/parser.h"
+#include "query_text/query_parser.h"
 
 #include <stdlib.h>
 
-#include "search/operand.h"
+#include "query_text/query_operand.h"
 
 static const char too_deep[] = "ERR The query is nested too deeply";
 

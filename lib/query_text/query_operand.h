@@ -5,7 +5,7 @@
 #ifndef BLITZDB_SERVER_OPERAND_H
 #define BLITZDB_SERVER_OPERAND_H
 
-#include "search/reader.h"
+#include "query_text/query_reader.h"
 
 /** Reads `a | b*}`. */
 void bzs_operand_tags(struct bzs_reader *reader, const blitzdb_field *field);

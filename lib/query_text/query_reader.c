@@ -1,4 +1,4 @@
-#include "search/reader.h"
+#include "query_text/query_reader.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "search/operand.h"
+#include "query_text/query_operand.h"
 
 #include <math.h>
 #include <stdio.h>
