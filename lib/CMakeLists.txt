@@ -22,6 +22,7 @@ set(folders
     waiting
     index
     questions
+    query_text
     api
     sort
     dump)

@@ -64,6 +64,7 @@
 #include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
+#include <blitzdb/query.h>        /* queries as text, in the language of FT.SEARCH */
 #include <blitzdb/question.h>     /* filters, orders, groups and sums */
 #include <blitzdb/rename.h>       /* give a key another name or keyspace */
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */

@@ -24,6 +24,7 @@ target_sources(
             db_order.c
             db_keyspace.c
             db_index.c
+            db_query.c
             db_upkeep.c
             db_format.c
             db_changes.c

@@ -2,27 +2,27 @@
  * @file
  * @brief What a query compares a field with, other than words: tags, numbers, circles and vectors.
  */
-#ifndef BLITZDB_SERVER_OPERAND_H
-#define BLITZDB_SERVER_OPERAND_H
+#ifndef BZD_QUERY_OPERAND_H
+#define BZD_QUERY_OPERAND_H
 
 #include "query_text/query_reader.h"
 
 /** Reads `a | b*}`. */
-void bzs_operand_tags(struct bzs_reader *reader, const blitzdb_field *field);
+void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field);
 
 /** Reads what follows `[`, as the kind of the field has it. */
-void bzs_operand_bracket(struct bzs_reader *reader, const blitzdb_field *field);
+void bzd_operand_bracket(struct bzd_reader *reader, const blitzdb_field *field);
 
 /** Reads `>= 5` and the like. */
-void bzs_operand_comparison(struct bzs_reader *reader, const blitzdb_field *field);
+void bzd_operand_comparison(struct bzd_reader *reader, const blitzdb_field *field);
 
 /** Pushes a condition that stands outside of the text. */
-void bzs_operand_restriction(struct bzs_reader *reader, const struct bzs_query_restriction *restriction);
+void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_query_condition *condition);
 
 /** Reads `KNN 10 @field $vector]` and what belongs to it, into the query. */
-void bzs_operand_nearest(struct bzs_reader *reader);
+void bzd_operand_nearest(struct bzd_reader *reader);
 
 /** Reads `=>{$name: value; ...}` if it comes; returns the name given to a distance, or nothing. */
-struct bzs_slice bzs_operand_attributes(struct bzs_reader *reader);
+struct bzd_token bzd_operand_attributes(struct bzd_reader *reader);
 
 #endif

@@ -6,22 +6,22 @@
  */
 #include "query_text/query_parser.h"
 
-#include <stdlib.h>
-
+#include "base/alloc.h"
+#include "query_text/query_arena.h"
 #include "query_text/query_operand.h"
 
-static const char too_deep[] = "ERR The query is nested too deeply";
+static const char too_deep[] = "The query is nested too deeply";
 
-static void factor(struct bzs_reader *reader);
-static void expression(struct bzs_reader *reader);
+static void factor(struct bzd_reader *reader);
+static void expression(struct bzd_reader *reader);
 
-static bool is_first_dialect(const struct bzs_reader *reader) {
-    return reader->source->dialect < 2;
+static bool is_first_dialect(const struct bzd_reader *reader) {
+    return reader->options->dialect < 2;
 }
 
 /** Passes over punctuation that means nothing; true if a factor follows. */
-static bool finds_factor(struct bzs_reader *reader) {
-    while (!bzs_reader_sees(reader, "=>") && reader->at < reader->end) {
+static bool finds_factor(struct bzd_reader *reader) {
+    while (!bzd_reader_sees(reader, "=>") && reader->at < reader->end) {
         if (strchr("!#&'+,./<=>?^`", *reader->at) == NULL)
             return *reader->at != ')' && *reader->at != '|';
         reader->at++;
@@ -29,204 +29,234 @@ static bool finds_factor(struct bzs_reader *reader) {
     return false;
 }
 
-static bool finds_word(struct bzs_reader *reader) {
-    return finds_factor(reader) && bzs_reader_is_in_word(reader) && !bzs_reader_touches(reader, "ismissing(");
+static bool finds_word(struct bzd_reader *reader) {
+    return finds_factor(reader) && bzd_reader_is_in_word(reader) && !bzd_reader_touches(reader, "ismissing(");
 }
 
 /* ---- Words ---- */
 
-static void push_text(struct bzs_reader *reader, uint32_t test, struct bzs_slice text) {
-    const blitzdb_index *index = reader->source->index;
+static void push_text(struct bzd_reader *reader, uint32_t test, struct bzd_token text) {
+    const blitzdb_index *index = reader->index;
     size_t first = reader->count;
     for (size_t i = 0; i < index->field_count; i++)
         if ((reader->fields >> i & 1) != 0)
-            bzs_reader_push_bytes(reader, test, &index->fields[i], text);
+            bzd_reader_push_bytes(reader, test, &index->fields[i], text);
     if (reader->fields == 0)
-        bzs_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
-    bzs_reader_join(reader, first, BLITZDB_TEST_OR);
+        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
+    bzd_reader_join(reader, first, BLITZDB_TEST_OR);
 }
 
-static bool is_stop_word(const struct bzs_query_source *source, struct bzs_slice text) {
-    return !source->keeps_stop_words && bzs_slice_has_word(bzs_schema_stop_words(source->index), text);
+static bool is_stop_word(const struct bzd_reader *reader, struct bzd_token text) {
+    struct bzd_token list;
+    list.data = blitzdb_query_stop_words(reader->index, &list.size);
+    return (reader->options->flags & BLITZDB_QUERY_KEEP_STOP_WORDS) == 0 && bzd_token_is_in(text, list);
 }
 
-static void word(struct bzs_reader *reader) {
-    bool is_pattern = bzs_reader_touches(reader, "w'") || bzs_reader_accept(reader, "*");
-    struct bzs_slice text = bzs_reader_value(reader, bzs_reader_word(reader));
-    bool is_prefix = bzs_reader_touches(reader, "*");
+static void word(struct bzd_reader *reader) {
+    bool is_pattern = bzd_reader_touches(reader, "w'") || bzd_reader_accept(reader, "*");
+    struct bzd_token text = bzd_reader_value(reader, bzd_reader_word(reader));
+    bool is_prefix = bzd_reader_touches(reader, "*");
     reader->at += is_prefix;
-    if (is_pattern || bzs_reader_is_in_word(reader))
-        bzs_reader_lack(reader, bzs_slice_of("Suffix, infix or wildcard matching"));
-    if (is_prefix || !is_stop_word(reader->source, text))
+    if (is_pattern || bzd_reader_is_in_word(reader))
+        bzd_reader_lack(reader, bzd_token_of("Suffix, infix or wildcard matching"));
+    if (is_prefix || !is_stop_word(reader, text))
         push_text(reader, is_prefix ? BLITZDB_TEST_PREFIX : BLITZDB_TEST_EQUAL, text);
     else
-        bzs_reader_step(reader);
+        bzd_reader_step(reader);
 }
 
-static void words(struct bzs_reader *reader) {
+static void words(struct bzd_reader *reader) {
     size_t first = reader->count;
     do
         word(reader);
     while (is_first_dialect(reader) && finds_word(reader));
-    bzs_reader_join(reader, first, BLITZDB_TEST_AND);
+    bzd_reader_join(reader, first, BLITZDB_TEST_AND);
 }
 
-static void phrase(struct bzs_reader *reader) {
-    struct bzs_slice written = bzs_reader_until(reader, "\"");
-    bzs_reader_expect(reader, "\"");
+static void phrase(struct bzd_reader *reader) {
+    struct bzd_token written = bzd_reader_until(reader, "\"");
+    bzd_reader_expect(reader, "\"");
     if (written.size == 0)
-        bzs_reader_lack(reader, bzs_slice_of("INDEXEMPTY"));
-    push_text(reader, BLITZDB_TEST_EQUAL, bzs_reader_unescape(reader, written));
+        bzd_reader_lack(reader, bzd_token_of("INDEXEMPTY"));
+    push_text(reader, BLITZDB_TEST_EQUAL, bzd_reader_unescape(reader, written));
 }
 
 /* ---- Fields ---- */
 
 /** Redis OM writes single quotes where it means parentheses. */
-static void quoted_expression(struct bzs_reader *reader) {
-    struct bzs_slice inner = bzs_reader_until(reader, "'");
-    if (!bzs_reader_expect(reader, "'"))
+static void quoted_expression(struct bzd_reader *reader) {
+    struct bzd_token inner = bzd_reader_until(reader, "'");
+    if (!bzd_reader_expect(reader, "'"))
         return;
-    const struct bzs_reader outer = *reader;
+    const struct bzd_reader outer = *reader;
     reader->at = inner.data;
     reader->end = inner.data + inner.size;
     expression(reader);
-    reader->at = bzs_reader_require(reader, reader->at == reader->end) ? outer.at : outer.end;
+    reader->at = bzd_reader_require(reader, reader->at == reader->end, "'") ? outer.at : outer.end;
     reader->end = outer.end;
 }
 
-static bool accept_other_word(struct bzs_reader *reader) {
-    struct bzs_reader ahead = *reader;
-    return bzs_reader_accept(&ahead, "|") && finds_word(&ahead) && bzs_reader_accept(reader, "|");
+static bool accept_other_word(struct bzd_reader *reader) {
+    struct bzd_reader ahead = *reader;
+    return bzd_reader_accept(&ahead, "|") && finds_word(&ahead) && bzd_reader_accept(reader, "|");
 }
 
 /** Reads what is looked for in these fields. */
-static void text_in(struct bzs_reader *reader, uint64_t fields) {
+static void text_in(struct bzd_reader *reader, uint64_t fields) {
     uint64_t outer = reader->fields;
     size_t first = reader->count;
     reader->fields = fields;
-    if (bzs_reader_sees(reader, "*"))
+    if (bzd_reader_sees(reader, "*"))
         word(reader);
-    else if (bzs_reader_accept(reader, "'"))
+    else if (bzd_reader_accept(reader, "'"))
         quoted_expression(reader);
     else
         factor(reader);
     while (is_first_dialect(reader) && accept_other_word(reader))
         factor(reader);
-    bzs_reader_join(reader, first, BLITZDB_TEST_OR);
+    bzd_reader_join(reader, first, BLITZDB_TEST_OR);
     reader->fields = outer;
 }
 
-static const blitzdb_field *field_name(struct bzs_reader *reader) {
-    return bzs_reader_field(reader, bzs_reader_until(reader, " :|<>=!)"));
+static const blitzdb_field *field_name(struct bzd_reader *reader) {
+    return bzd_reader_field(reader, bzd_reader_until(reader, " :|<>=!)"));
 }
 
-static uint64_t text_bit(struct bzs_reader *reader, const blitzdb_field *field) {
-    if (!bzs_reader_require_kind(reader, field, BLITZDB_FIELD_TEXT))
+static uint64_t text_bit(struct bzd_reader *reader, const blitzdb_field *field) {
+    if (!bzd_reader_require_kind(reader, field, BLITZDB_FIELD_TEXT))
         return 0;
-    return UINT64_C(1) << (field - reader->source->index->fields);
+    return UINT64_C(1) << (field - reader->index->fields);
 }
 
-static void condition(struct bzs_reader *reader) {
+static void condition(struct bzd_reader *reader) {
     const blitzdb_field *field = field_name(reader);
     if (field == NULL)
         return;
-    if (bzs_reader_sees(reader, "|")) {
+    if (bzd_reader_sees(reader, "|")) {
         uint64_t fields = text_bit(reader, field);
-        while (bzs_reader_accept(reader, "|"))
+        while (bzd_reader_accept(reader, "|"))
             fields |= text_bit(reader, field_name(reader));
-        bzs_reader_expect(reader, ":");
+        bzd_reader_expect(reader, ":");
         text_in(reader, fields);
-    } else if (!bzs_reader_accept(reader, ":")) {
-        bzs_operand_comparison(reader, field);
-    } else if (bzs_reader_accept(reader, "{")) {
-        bzs_operand_tags(reader, field);
-    } else if (bzs_reader_accept(reader, "[")) {
-        bzs_operand_bracket(reader, field);
+    } else if (!bzd_reader_accept(reader, ":")) {
+        bzd_operand_comparison(reader, field);
+    } else if (bzd_reader_accept(reader, "{")) {
+        bzd_operand_tags(reader, field);
+    } else if (bzd_reader_accept(reader, "[")) {
+        bzd_operand_bracket(reader, field);
     } else {
         text_in(reader, text_bit(reader, field));
     }
 }
 
-static void presence(struct bzs_reader *reader) {
-    bzs_reader_expect(reader, "@");
+static void presence(struct bzd_reader *reader) {
+    bzd_reader_expect(reader, "@");
     const blitzdb_field *field = field_name(reader);
-    if (bzs_reader_expect(reader, ")"))
-        bzs_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = field->name});
+    if (bzd_reader_expect(reader, ")"))
+        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = field->name});
 }
 
 /* ---- And, or, not ---- */
 
-static bool accept_lone_star(struct bzs_reader *reader) {
-    struct bzs_reader ahead = *reader;
-    return bzs_reader_accept(&ahead, "*") && !bzs_reader_is_in_word(&ahead) &&
-           !bzs_reader_touches(&ahead, "$") && bzs_reader_accept(reader, "*");
+static bool accept_lone_star(struct bzd_reader *reader) {
+    struct bzd_reader ahead = *reader;
+    return bzd_reader_accept(&ahead, "*") && !bzd_reader_is_in_word(&ahead) &&
+           !bzd_reader_touches(&ahead, "$") && bzd_reader_accept(reader, "*");
 }
 
-static void bare_factor(struct bzs_reader *reader) {
+static void bare_factor(struct bzd_reader *reader) {
     size_t first = reader->count;
-    if (bzs_reader_accept(reader, "@")) {
+    if (bzd_reader_accept(reader, "@")) {
         condition(reader);
-    } else if (bzs_reader_accept(reader, "(")) {
+    } else if (bzd_reader_accept(reader, "(")) {
         expression(reader);
-        bzs_reader_expect(reader, ")");
-    } else if (bzs_reader_accept(reader, "-")) {
+        bzd_reader_expect(reader, ")");
+    } else if (bzd_reader_accept(reader, "-")) {
         factor(reader);
-        bzs_reader_join(reader, first, BLITZDB_TEST_NOT);
-    } else if (bzs_reader_accept(reader, "ismissing(")) {
+        bzd_reader_join(reader, first, BLITZDB_TEST_NOT);
+    } else if (bzd_reader_accept(reader, "ismissing(")) {
         presence(reader);
-        bzs_reader_join(reader, first, BLITZDB_TEST_NOT);
-    } else if (bzs_reader_accept(reader, "\"")) {
+        bzd_reader_join(reader, first, BLITZDB_TEST_NOT);
+    } else if (bzd_reader_accept(reader, "\"")) {
         phrase(reader);
     } else if (accept_lone_star(reader)) {
-        bzs_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_AND});
-    } else if (bzs_reader_accept(reader, "%")) {
-        bzs_reader_lack(reader, bzs_slice_of("Fuzzy matching"));
-    } else if (bzs_reader_accept(reader, "~")) {
-        bzs_reader_lack(reader, bzs_slice_of("Scoring by optional terms"));
+        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_AND});
+    } else if (bzd_reader_accept(reader, "%")) {
+        bzd_reader_lack(reader, bzd_token_of("Fuzzy matching"));
+    } else if (bzd_reader_accept(reader, "~")) {
+        bzd_reader_lack(reader, bzd_token_of("Scoring by optional terms"));
     } else {
         words(reader);
     }
 }
 
-static void factor(struct bzs_reader *reader) {
-    if (++reader->depth > BZS_QUERY_DEPTH_MAX)
-        bzs_reader_fail(reader, too_deep);
-    if (bzs_reader_require(reader, finds_factor(reader)))
+static void factor(struct bzd_reader *reader) {
+    if (++reader->depth > BZD_QUERY_DEPTH_MAX)
+        bzd_reader_fail(reader, BLITZDB_TOO_LARGE, too_deep);
+    if (bzd_reader_require(reader, finds_factor(reader), "a term"))
         bare_factor(reader);
-    bzs_reader_require(reader, bzs_operand_attributes(reader).size == 0);
+    bzd_reader_require(reader, bzd_operand_attributes(reader).size == 0,
+                       "no name for a distance, because there is no vector");
     reader->depth--;
 }
 
 /** Reads parts that are joined by AND or by OR. */
-static void series(struct bzs_reader *reader, uint32_t test, void (*part)(struct bzs_reader *reader)) {
+static void series(struct bzd_reader *reader, uint32_t test, void (*part)(struct bzd_reader *reader)) {
     size_t first = reader->count;
     for (bool goes_on = true; goes_on;) {
         part(reader);
         goes_on = finds_factor(reader);
         if (test == BLITZDB_TEST_OR)
-            goes_on = bzs_reader_accept(reader, "|");
+            goes_on = bzd_reader_accept(reader, "|");
     }
-    bzs_reader_join(reader, first, test);
+    bzd_reader_join(reader, first, test);
 }
 
-static void term(struct bzs_reader *reader) {
+static void term(struct bzd_reader *reader) {
     series(reader, is_first_dialect(reader) ? BLITZDB_TEST_OR : BLITZDB_TEST_AND, factor);
 }
 
-static void expression(struct bzs_reader *reader) {
+static void expression(struct bzd_reader *reader) {
     series(reader, is_first_dialect(reader) ? BLITZDB_TEST_AND : BLITZDB_TEST_OR, term);
 }
 
 /* ---- The whole ---- */
 
-static uint64_t default_fields(const struct bzs_query_source *source) {
-    uint64_t fields = 0;
-    for (size_t i = 0; i < source->index->field_count; i++) {
-        const blitzdb_field *field = &source->index->fields[i];
+/** Returns the fields in which a word without a field is searched. */
+static uint64_t default_fields(struct bzd_reader *reader) {
+    const blitzdb_query_options *options = reader->options;
+    uint64_t sorted_texts = 0;
+    uint64_t named = options->text_field_count > 0 ? 0 : UINT64_MAX;
+    for (size_t i = 0; i < reader->index->field_count; i++) {
+        const blitzdb_field *field = &reader->index->fields[i];
         if (field->kind == BLITZDB_FIELD_TEXT && (field->flags & BLITZDB_FIELD_UNSORTED) == 0)
-            fields |= UINT64_C(1) << i;
+            sorted_texts |= UINT64_C(1) << i;
     }
-    return fields & ~source->passed_over;
+    for (size_t i = 0; i < options->text_field_count; i++) {
+        const blitzdb_field *field = bzd_reader_find_field(reader, bzd_token_of(options->text_fields[i]));
+        if (field != NULL)
+            named |= UINT64_C(1) << (field - reader->index->fields);
+        else
+            bzd_reader_fail(reader, BLITZDB_INVALID, "The option text_fields names the unknown field `%.64s`",
+                            options->text_fields[i]);
+    }
+    return sorted_texts & named;
+}
+
+/** Makes the query the owner of all that its filter can point to. Returns false after a failure. */
+static bool copy_input(struct bzd_reader *reader, blitzdb_bytes given, blitzdb_index *index) {
+    blitzdb_field *fields = bzd_reader_take(reader, index->field_count * sizeof *fields);
+    if (fields == NULL || !bzd_reader_step(reader))
+        return false;
+    for (size_t i = 0; i < index->field_count; i++) {
+        fields[i] = index->fields[i];
+        fields[i].name = bzd_reader_copy(reader, bzd_token_of(fields[i].name)).data;
+    }
+    index->fields = fields;
+    const struct bzd_token text = bzd_reader_copy(reader, bzd_token_of_bytes(given));
+    reader->begin = reader->at = text.data;
+    reader->end = text.data + text.size;
+    return reader->status == BLITZDB_OK;
 }
 
 static bool fits_depth(const blitzdb_filter *filter, size_t levels) {
@@ -236,39 +266,54 @@ static bool fits_depth(const blitzdb_filter *filter, size_t levels) {
     return true;
 }
 
-static void finish(struct bzs_reader *reader) {
-    bzs_reader_join(reader, 0, BLITZDB_TEST_AND);
-    blitzdb_filter *root = bzs_reader_take(reader, sizeof(*root));
+static void finish(struct bzd_reader *reader) {
+    bzd_reader_join(reader, 0, BLITZDB_TEST_AND);
+    blitzdb_filter *root = bzd_reader_take(reader, sizeof(*root));
     if (root == NULL)
         return;
     *root = reader->stack[0];
-    if (!fits_depth(root, BZS_QUERY_DEPTH_MAX))
-        bzs_reader_fail(reader, too_deep);
+    if (!fits_depth(root, BZD_QUERY_DEPTH_MAX))
+        bzd_reader_fail(reader, BLITZDB_TOO_LARGE, too_deep);
     else if (root->test != BLITZDB_TEST_AND || root->part_count > 0)
         reader->query->filter = root;
 }
 
-bool bzs_parse_query(const struct bzs_query_source *source, struct bzs_pile *pile,
-                     struct bzs_query *query_out) {
-    struct bzs_reader reader = {.source = source,
-                                .pile = pile,
-                                .query = query_out,
-                                .at = source->text.data,
-                                .end = source->text.data + source->text.size,
-                                .size_bytes = source->text.size,
-                                .fields = default_fields(source)};
-    *query_out = (struct bzs_query){0};
-    if (bzs_reader_step(&reader) && (finds_factor(&reader) || reader.at < reader.end))
-        expression(&reader);
-    if (reader.count == 0) /* no word to look for: nothing is found */
-        bzs_reader_push(&reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
-    if (bzs_reader_accept(&reader, "=>") && bzs_reader_expect(&reader, "["))
-        bzs_operand_nearest(&reader);
-    bzs_reader_sees(&reader, ""); /* passes over blanks */
-    bzs_reader_require(&reader, reader.at == reader.end);
-    for (const struct bzs_query_restriction *each = source->restrictions; each != NULL; each = each->next)
-        bzs_operand_restriction(&reader, each);
-    finish(&reader);
-    free(reader.stack);
-    return !reader.has_failed;
+static void whole_query(struct bzd_reader *reader) {
+    reader->fields = default_fields(reader);
+    if (finds_factor(reader) || reader->at < reader->end)
+        expression(reader);
+    if (reader->count == 0) /* There is no word to search for, so nothing is found. */
+        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
+    if (bzd_reader_accept(reader, "=>") && bzd_reader_expect(reader, "["))
+        bzd_operand_nearest(reader);
+    bzd_reader_sees(reader, ""); /* skips blanks */
+    bzd_reader_require(reader, reader->at == reader->end, "the end of the query");
+    for (size_t i = 0; i < reader->options->condition_count; i++)
+        bzd_operand_condition(reader, &reader->options->conditions[i]);
+    finish(reader);
+}
+
+blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
+                               blitzdb_query **query_out) {
+    const char *nothing = "";
+    blitzdb_index own_index = *index;
+    struct bzd_reader reader = {.env = source->env,
+                                .options = source->options,
+                                .error = source->error,
+                                .index = &own_index,
+                                .query = bzd_query_create(source->env),
+                                .begin = nothing,
+                                .at = nothing,
+                                .end = nothing,
+                                .size_bytes = source->text.size};
+    if (reader.query == NULL)
+        return BLITZDB_NO_MEMORY;
+    if (copy_input(&reader, source->text, &own_index))
+        whole_query(&reader);
+    bzd_free(source->env, reader.stack);
+    if (reader.status == BLITZDB_OK)
+        *query_out = reader.query;
+    else
+        blitzdb_query_destroy(reader.query);
+    return reader.status;
 }

@@ -2,15 +2,24 @@
  * @file
  * @brief The query language of FT.SEARCH and FT.AGGREGATE: a pure function from a text to a filter.
  *
- * docs/search.md has the language. Work and memory are linear in the text, within the limits of query.h.
+ * docs/search.md describes the language. Work and memory are bounded by the limits of query_reader.h.
  */
-#ifndef BLITZDB_SERVER_PARSER_H
-#define BLITZDB_SERVER_PARSER_H
+#ifndef BZD_QUERY_PARSER_H
+#define BZD_QUERY_PARSER_H
 
-#include "search/query.h"
+#include <blitzdb/env.h>
+#include <blitzdb/query.h>
 
-/** False: `error` of the query is the reply. */
-bool bzs_parse_query(const struct bzs_query_source *source, struct bzs_pile *pile,
-                     struct bzs_query *query_out);
+/** A text and its options, which were checked and have their defaults filled in. */
+struct bzd_query_source {
+    const blitzdb_env *env;
+    blitzdb_bytes text;
+    const blitzdb_query_options *options;
+    blitzdb_error *error; /**< is empty; may be NULL */
+};
+
+/** Parses a text for a valid declaration. The result points into neither of them. */
+blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
+                               blitzdb_query **query_out);
 
 #endif

@@ -3,60 +3,92 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "base/grow.h"
+#include "base/alloc.h"
+#include "base/error.h"
+#include "query_text/query_arena.h"
 
-enum { SHOWN_SIZE_MAX = 64 };
+enum { SHOWN_SIZE_MAX = 64, MESSAGE_SIZE = 256 };
 
-static int shown_size(struct bzs_slice text) {
+static int shown_size(struct bzd_token text) {
     return text.size < SHOWN_SIZE_MAX ? (int)text.size : SHOWN_SIZE_MAX;
 }
 
-void bzs_reader_fail(struct bzs_reader *reader, const char *format, ...) {
-    va_list arguments;
-    va_start(arguments, format);
-    if (!reader->has_failed)
-        vsnprintf(reader->query->error, sizeof(reader->query->error), format, arguments);
-    va_end(arguments);
-    reader->has_failed = true;
+static size_t offset_of(const struct bzd_reader *reader) {
+    return (size_t)(reader->at - reader->begin);
+}
+
+/** Notes the first failure. The hint is left out of a short error. */
+static void note_failure(struct bzd_reader *reader, blitzdb_status status, const char *message,
+                         const char *hint) {
+    const blitzdb_query_options *options = reader->options;
+    if (reader->status == BLITZDB_OK) {
+        bool is_short = (options->flags & BLITZDB_QUERY_SHORT_ERRORS) != 0;
+        reader->status = bzd_error_set(reader->error, status, 0, "%s%s", message, is_short ? "" : hint);
+        if (options->error_offset_out != NULL)
+            *options->error_offset_out = offset_of(reader);
+    }
     reader->at = reader->end;
 }
 
-void bzs_reader_fail_near(struct bzs_reader *reader, const char *what, struct bzs_slice near) {
-    bzs_reader_fail(reader, "%s at offset %td near %.*s", what, reader->at - reader->source->text.data,
-                    shown_size(near), near.data);
+void bzd_reader_fail(struct bzd_reader *reader, blitzdb_status status, const char *format, ...) {
+    char message[MESSAGE_SIZE];
+    char hint[MESSAGE_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    snprintf(hint, sizeof hint, " (at offset %zu)", offset_of(reader));
+    note_failure(reader, status, message, hint);
 }
 
-bool bzs_reader_require(struct bzs_reader *reader, bool holds) {
+void bzd_reader_fail_near(struct bzd_reader *reader, const char *what, struct bzd_token near,
+                          const char *expected) {
+    char message[MESSAGE_SIZE];
+    char hint[MESSAGE_SIZE];
+    bool is_at_end = near.size == 0 && reader->at == reader->end;
+    snprintf(message, sizeof message, "%s at offset %zu near %.*s", what, offset_of(reader), shown_size(near),
+             near.data);
+    snprintf(hint, sizeof hint, "%s (expected %s)", is_at_end ? "the end" : "", expected);
+    note_failure(reader, BLITZDB_INVALID, message, hint);
+}
+
+bool bzd_reader_require(struct bzd_reader *reader, bool holds, const char *expected) {
     if (!holds)
-        bzs_reader_fail_near(reader, "Syntax error",
-                             (struct bzs_slice){reader->at, (size_t)(reader->end - reader->at)});
-    return !reader->has_failed;
+        bzd_reader_fail_near(reader, "Syntax error",
+                             (struct bzd_token){reader->at, (size_t)(reader->end - reader->at)}, expected);
+    return reader->status == BLITZDB_OK;
 }
 
-void bzs_reader_lack(struct bzs_reader *reader, struct bzs_slice what) {
-    bzs_reader_fail(reader, BZS_QUERY_LACKS, shown_size(what), what.data);
+void bzd_reader_lack(struct bzd_reader *reader, struct bzd_token what) {
+    bzd_reader_fail(reader, BLITZDB_UNSUPPORTED, "%.*s is not supported", shown_size(what), what.data);
 }
 
-bool bzs_reader_require_dialect(struct bzs_reader *reader) {
-    if (reader->source->dialect < 2)
-        bzs_reader_fail(reader, "Syntax error: parameters and vectors need DIALECT 2");
-    return !reader->has_failed;
+bool bzd_reader_require_dialect(struct bzd_reader *reader) {
+    if (reader->options->dialect < 2)
+        bzd_reader_fail(reader, BLITZDB_INVALID, "Syntax error: parameters and vectors need DIALECT 2");
+    return reader->status == BLITZDB_OK;
 }
 
-bool bzs_reader_step(struct bzs_reader *reader) {
-    if (++reader->steps > BZS_QUERY_STEPS_MAX || reader->size_bytes > BZS_QUERY_SIZE_MAX)
-        bzs_reader_fail(reader, "ERR The query is too large");
-    return !reader->has_failed;
+bool bzd_reader_step(struct bzd_reader *reader) {
+    if (++reader->steps > BZD_QUERY_STEPS_MAX || reader->size_bytes > BZD_QUERY_SIZE_MAX)
+        bzd_reader_fail(reader, BLITZDB_TOO_LARGE, "The query is too large");
+    return reader->status == BLITZDB_OK;
 }
 
-static void *allocated(struct bzs_reader *reader, void *memory) {
+static void *allocated(struct bzd_reader *reader, void *memory) {
     if (memory == NULL)
-        bzs_reader_fail(reader, "OOM the system has no memory left for this command");
+        note_failure(reader, BLITZDB_NO_MEMORY, "There is no memory left for the query", "");
     return memory;
 }
 
-void *bzs_reader_take(struct bzs_reader *reader, size_t size) {
-    return reader->has_failed ? NULL : allocated(reader, bzs_pile_take(reader->pile, size, 1));
+void *bzd_reader_take(struct bzd_reader *reader, size_t size) {
+    return reader->status != BLITZDB_OK ? NULL : allocated(reader, bzd_query_alloc(reader->query, size));
+}
+
+struct bzd_token bzd_reader_copy(struct bzd_reader *reader, struct bzd_token token) {
+    char *copy = bzd_reader_take(reader, token.size + 1);
+    return copy != NULL ? (struct bzd_token){memcpy(copy, token.data, token.size), token.size}
+                        : bzd_token_of("");
 }
 
 /* ---- The text ---- */
@@ -69,60 +101,60 @@ static bool is_digit(char byte) {
     return byte >= '0' && byte <= '9';
 }
 
-static void skip_blanks(struct bzs_reader *reader) {
+static void skip_blanks(struct bzd_reader *reader) {
     while (reader->at < reader->end && is_blank(*reader->at))
         reader->at++;
 }
 
 /** Takes a byte, with the backslash before it. */
-static void advance(struct bzs_reader *reader) {
+static void advance(struct bzd_reader *reader) {
     reader->at += *reader->at == '\\' && reader->end - reader->at > 1 ? 2 : 1;
 }
 
-bool bzs_reader_touches(const struct bzs_reader *reader, const char *sign) {
+bool bzd_reader_touches(const struct bzd_reader *reader, const char *sign) {
     for (const char *at = reader->at; *sign != '\0'; at++, sign++)
         if (at == reader->end || *at != *sign)
             return false;
     return true;
 }
 
-bool bzs_reader_sees(struct bzs_reader *reader, const char *sign) {
+bool bzd_reader_sees(struct bzd_reader *reader, const char *sign) {
     skip_blanks(reader);
-    return bzs_reader_touches(reader, sign);
+    return bzd_reader_touches(reader, sign);
 }
 
-bool bzs_reader_accept(struct bzs_reader *reader, const char *sign) {
-    bool is_there = bzs_reader_sees(reader, sign);
+bool bzd_reader_accept(struct bzd_reader *reader, const char *sign) {
+    bool is_there = bzd_reader_sees(reader, sign);
     reader->at += is_there ? strlen(sign) : 0;
     return is_there;
 }
 
-bool bzs_reader_expect(struct bzs_reader *reader, const char *sign) {
-    return bzs_reader_require(reader, bzs_reader_accept(reader, sign));
+bool bzd_reader_expect(struct bzd_reader *reader, const char *sign) {
+    return bzd_reader_require(reader, bzd_reader_accept(reader, sign), sign);
 }
 
-bool bzs_reader_is_in_word(const struct bzs_reader *reader) {
+bool bzd_reader_is_in_word(const struct bzd_reader *reader) {
     if (reader->at == reader->end)
         return false;
-    char byte = bzs_lower(*reader->at);
+    char byte = bzd_ascii_lower(*reader->at);
     return (byte >= 'a' && byte <= 'z') || is_digit(byte) || byte == '_' || byte == '\\' ||
            (unsigned char)byte >= 0x80;
 }
 
-struct bzs_slice bzs_reader_word(struct bzs_reader *reader) {
+struct bzd_token bzd_reader_word(struct bzd_reader *reader) {
     skip_blanks(reader);
     const char *begin = reader->at;
-    reader->at += bzs_reader_touches(reader, "$");
-    bzs_reader_require(reader, bzs_reader_is_in_word(reader));
-    while (bzs_reader_is_in_word(reader) || (reader->end - reader->at > 1 && *reader->at == '.' &&
+    reader->at += bzd_reader_touches(reader, "$");
+    bzd_reader_require(reader, bzd_reader_is_in_word(reader), "a word");
+    while (bzd_reader_is_in_word(reader) || (reader->end - reader->at > 1 && *reader->at == '.' &&
                                              is_digit(reader->at[-1]) && is_digit(reader->at[1])))
         advance(reader);
-    return (struct bzs_slice){begin, (size_t)(reader->at - begin)};
+    return (struct bzd_token){begin, (size_t)(reader->at - begin)};
 }
 
-struct bzs_slice bzs_reader_until(struct bzs_reader *reader, const char *stops) {
+struct bzd_token bzd_reader_until(struct bzd_reader *reader, const char *stops) {
     skip_blanks(reader);
-    struct bzs_slice taken = {reader->at, 0};
+    struct bzd_token taken = {reader->at, 0};
     while (reader->at < reader->end && strchr(stops, is_blank(*reader->at) ? ' ' : *reader->at) == NULL) {
         bool counts = !is_blank(*reader->at);
         advance(reader);
@@ -131,9 +163,9 @@ struct bzs_slice bzs_reader_until(struct bzs_reader *reader, const char *stops) 
     return taken;
 }
 
-struct bzs_slice bzs_reader_unescape(struct bzs_reader *reader, struct bzs_slice written) {
+struct bzd_token bzd_reader_unescape(struct bzd_reader *reader, struct bzd_token written) {
     char *plain =
-        memchr(written.data, '\\', written.size) != NULL ? bzs_reader_take(reader, written.size) : NULL;
+        memchr(written.data, '\\', written.size) != NULL ? bzd_reader_take(reader, written.size) : NULL;
     if (plain == NULL)
         return written;
     size_t size = 0;
@@ -141,64 +173,78 @@ struct bzs_slice bzs_reader_unescape(struct bzs_reader *reader, struct bzs_slice
         i += written.data[i] == '\\' && i + 1 < written.size;
         plain[size++] = written.data[i];
     }
-    return (struct bzs_slice){plain, size};
+    return (struct bzd_token){plain, size};
 }
 
-struct bzs_slice bzs_reader_value(struct bzs_reader *reader, struct bzs_slice written) {
-    const struct bzs_query_source *source = reader->source;
-    if (written.size == 0 || written.data[0] != '$' || !bzs_reader_require_dialect(reader))
-        return bzs_reader_unescape(reader, written);
-    struct bzs_slice name = bzs_slice_from(written, 1);
-    for (size_t i = 0; i + 1 < source->param_count; i += 2)
-        if (bzs_slice_equals(source->params[i], name)) {
-            reader->size_bytes += source->params[i + 1].size;
-            return bzs_reader_step(reader) ? source->params[i + 1] : written;
-        }
-    bzs_reader_fail(reader, "No such parameter `%.*s`", shown_size(name), name.data);
+struct bzd_token bzd_reader_value(struct bzd_reader *reader, struct bzd_token written) {
+    if (written.size == 0 || written.data[0] != '$' || !bzd_reader_require_dialect(reader))
+        return bzd_reader_unescape(reader, written);
+    const struct bzd_token name = {written.data + 1, written.size - 1};
+    for (size_t i = 0; i < reader->options->parameter_count; i++) {
+        const blitzdb_query_parameter *parameter = &reader->options->parameters[i];
+        if (!bzd_token_equals(bzd_token_of_bytes(parameter->name), name))
+            continue;
+        reader->size_bytes += parameter->value.size;
+        return bzd_reader_step(reader) ? bzd_reader_copy(reader, bzd_token_of_bytes(parameter->value))
+                                       : written;
+    }
+    bzd_reader_fail(reader, BLITZDB_INVALID, "No such parameter `%.*s`", shown_size(name), name.data);
     return written;
 }
 
-const blitzdb_field *bzs_reader_field(struct bzs_reader *reader, struct bzs_slice name) {
-    const blitzdb_field *field = bzs_schema_field(reader->source->index, bzs_reader_unescape(reader, name));
-    if (field == NULL)
-        bzs_reader_fail_near(reader, "Unknown field", name);
-    return bzs_reader_step(reader) ? field : NULL;
+const blitzdb_field *bzd_reader_find_field(const struct bzd_reader *reader, struct bzd_token name) {
+    for (size_t i = 0; i < reader->index->field_count; i++)
+        if (bzd_token_equals(name, bzd_token_of(reader->index->fields[i].name)))
+            return &reader->index->fields[i];
+    return NULL;
 }
 
-bool bzs_reader_require_kind(struct bzs_reader *reader, const blitzdb_field *field, uint32_t kind) {
+const blitzdb_field *bzd_reader_field(struct bzd_reader *reader, struct bzd_token name) {
+    const blitzdb_field *field = bzd_reader_find_field(reader, bzd_reader_unescape(reader, name));
+    if (field == NULL)
+        bzd_reader_fail_near(reader, "Unknown field", name, "a field of the index");
+    return bzd_reader_step(reader) ? field : NULL;
+}
+
+bool bzd_reader_require_kind(struct bzd_reader *reader, const blitzdb_field *field, uint32_t kind) {
+    static const char names[][8] = {"TAG", "NUMERIC", "TEXT", "GEO", "VECTOR"};
     if (field != NULL && field->kind != kind)
-        bzs_reader_fail(reader, "Expected a %s field, but `%.64s` is %s", bzs_schema_kind_name(kind),
-                        field->name, bzs_schema_kind_name(field->kind));
-    return !reader->has_failed;
+        bzd_reader_fail(reader, BLITZDB_INVALID, "Expected a %s field, but `%.64s` is %s",
+                        names[kind - BLITZDB_FIELD_WORD], field->name,
+                        names[field->kind - BLITZDB_FIELD_WORD]);
+    return reader->status == BLITZDB_OK;
 }
 
 /* ---- The stack ---- */
 
-void bzs_reader_push(struct bzs_reader *reader, blitzdb_filter filter) {
-    if (!bzs_reader_step(reader))
+void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter) {
+    if (!bzd_reader_step(reader))
         return;
-    blitzdb_filter *stack =
-        allocated(reader, bzs_grow(reader->stack, reader->count, &reader->capacity, sizeof(filter)));
-    if (stack == NULL)
-        return;
-    reader->stack = stack;
-    stack[reader->count++] = filter;
+    if (reader->count == reader->capacity) {
+        size_t capacity = reader->capacity > 0 ? 2 * reader->capacity : 8;
+        blitzdb_filter *stack = bzd_realloc(reader->env, reader->stack, capacity * sizeof filter);
+        if (allocated(reader, stack) == NULL)
+            return;
+        reader->stack = stack;
+        reader->capacity = capacity;
+    }
+    reader->stack[reader->count++] = filter;
 }
 
-void bzs_reader_push_bytes(struct bzs_reader *reader, uint32_t test, const blitzdb_field *field,
-                           struct bzs_slice bytes) {
+void bzd_reader_push_bytes(struct bzd_reader *reader, uint32_t test, const blitzdb_field *field,
+                           struct bzd_token bytes) {
     const blitzdb_datum value = {.kind = BLITZDB_DATUM_BYTES, .bytes = {bytes.data, bytes.size}};
-    bzs_reader_push(reader, (blitzdb_filter){.test = test, .field = field->name, .value = value});
+    bzd_reader_push(reader, (blitzdb_filter){.test = test, .field = field->name, .value = value});
 }
 
-void bzs_reader_join(struct bzs_reader *reader, size_t first, uint32_t test) {
+void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test) {
     size_t count = reader->count - first;
     if (count == 0 || (count == 1 && test != BLITZDB_TEST_NOT))
         return;
-    blitzdb_filter *parts = bzs_reader_take(reader, count * sizeof(*parts));
+    blitzdb_filter *parts = bzd_reader_take(reader, count * sizeof(*parts));
     if (parts == NULL)
         return;
     memcpy(parts, reader->stack + first, count * sizeof(*parts));
     reader->count = first;
-    bzs_reader_push(reader, (blitzdb_filter){.test = test, .parts = parts, .part_count = count});
+    bzd_reader_push(reader, (blitzdb_filter){.test = test, .parts = parts, .part_count = count});
 }

@@ -1,23 +1,10 @@
 #include "search/schema.h"
 
-_Static_assert(sizeof(struct bzs_schema_note) == 5 + BLITZDB_INDEX_FIELDS_MAX, "marks for each field");
-
-const struct bzs_schema_note *bzs_schema_note(const blitzdb_index *index) {
-    const struct bzs_schema_note *note = index->note.data;
-    bool is_ours =
-        index->note.size >= sizeof(*note) && memcmp(note, BZS_SCHEMA_MAGIC, sizeof(note->magic)) == 0;
+const blitzdb_search_note *bzs_schema_note(const blitzdb_index *index) {
+    const blitzdb_search_note *note = index->note.data;
+    bool is_ours = index->note.size >= sizeof(*note) &&
+                   memcmp(note, BLITZDB_SEARCH_NOTE_MAGIC, sizeof(note->magic)) == 0;
     return is_ours ? note : NULL;
-}
-
-struct bzs_slice bzs_schema_stop_words(const blitzdb_index *index) {
-    const struct bzs_schema_note *note = bzs_schema_note(index);
-    if (note == NULL)
-        return bzs_slice_of("");
-    if (note->has_stop_words)
-        return (struct bzs_slice){note->stop_words, index->note.size - sizeof(*note)};
-    return bzs_slice_of(
-        "a an and are as at be but by for if in into is it no not of on or such that the their "
-        "then there these they this to was will with ");
 }
 
 const blitzdb_field *bzs_schema_field(const blitzdb_index *index, struct bzs_slice name) {

@@ -2,22 +2,14 @@
  * @file
  * @brief The declaration of an index as the wire sees it.
  *
- * What FT.CREATE says and the library has no use for stands in the declaration's note, which is stored:
- *
- *     offset  size  meaning
- *     0       4     "FT.1": made by FT.CREATE
- *     4       1     1: it has stop words of its own
- *     5       64    ::bzs_schema_marks of each field
- *     69            the stop words, a blank behind each
+ * The options of FT.CREATE that are no part of a declaration are stored in its note, a ::blitzdb_search_note.
  */
 #ifndef BLITZDB_SERVER_SCHEMA_H
 #define BLITZDB_SERVER_SCHEMA_H
 
-#include <blitzdb/index.h>
+#include <blitzdb/query.h>
 
 #include "base/slice.h"
-
-#define BZS_SCHEMA_MAGIC "FT.1"
 
 /** What FT.INFO tells about a field, and nothing else depends on. */
 enum bzs_schema_marks {
@@ -31,23 +23,12 @@ enum bzs_schema_marks {
 /** So many of the lowest marks are options of a field. */
 enum { BZS_SCHEMA_NAMED_MARKS = 4 };
 
-/** The note; all bytes, so it may lie anywhere. */
-struct bzs_schema_note {
-    char magic[4];
-    uint8_t has_stop_words;
-    uint8_t marks[64];
-    char stop_words[];
-};
-
 static inline struct bzs_slice bzs_slice_of_bytes(blitzdb_bytes bytes) {
     return (struct bzs_slice){bytes.size > 0 ? bytes.data : "", bytes.size};
 }
 
 /** NULL: a program has declared the index. */
-const struct bzs_schema_note *bzs_schema_note(const blitzdb_index *index);
-
-/** Its own or the usual ones, with blanks between them; an index of a program has none. */
-struct bzs_slice bzs_schema_stop_words(const blitzdb_index *index);
+const blitzdb_search_note *bzs_schema_note(const blitzdb_index *index);
 
 /** NULL: none has this name. */
 const blitzdb_field *bzs_schema_field(const blitzdb_index *index, struct bzs_slice name);

@@ -18,6 +18,7 @@
 #include "call_sweep_collections.h"
 #include "call_sweep_derived.h"
 #include "call_sweep_packed.h"
+#include "call_sweep_query.h"
 #include "call_sweep_ranges.h"
 #include "call_sweep_waits.h"
 
@@ -436,6 +437,7 @@ static const struct call calls[] = {
     {"rename_if_absent", do_rename_if_absent},
     {"move_key", do_move_key},
     {"waits", do_waits},
+    {"query text", do_query_text},
     {"expire", do_expire},
     {"expire_at", do_expire_at},
     {"persist", do_persist},

@@ -6,9 +6,9 @@
 
 #include <blitzdb/blitzdb.h>
 
+#ifdef HAS_EXPLAIN
 #include "search/explain.h"
-#include "query_text/query_parser.h"
-#include "search/schema.h"
+#endif
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -31,7 +31,7 @@ static const blitzdb_field fields[] = {
     {.name = "g", .kind = BLITZDB_FIELD_POINT, AT(point)},
     {.name = "v", .kind = BLITZDB_FIELD_VECTOR, .format = BLITZDB_METRIC_L2, AT(vector)},
 };
-static const char note[sizeof(struct bzs_schema_note)] = BZS_SCHEMA_MAGIC;
+static const char note[sizeof(blitzdb_search_note)] = BLITZDB_SEARCH_NOTE_MAGIC;
 static const blitzdb_index declared = {.struct_size = sizeof(declared),
                                        .name = "i",
                                        .type = BLITZDB_TYPE_STRING,
@@ -44,7 +44,7 @@ static void require(int holds) {
         abort();
 }
 
-static uint64_t count(const blitzdb_filter *filter) {
+static blitzdb *database(void) {
     static blitzdb *db;
     if (db == NULL) {
         blitzdb_options options = BLITZDB_OPTIONS_INIT;
@@ -53,37 +53,42 @@ static uint64_t count(const blitzdb_filter *filter) {
         for (size_t i = 0; i < 2; i++)
             require(blitzdb_set(db, &i, sizeof(i), &items[i], sizeof(items[i])) == BLITZDB_OK);
     }
+    return db;
+}
+
+static uint64_t count(const blitzdb_filter *filter) {
     uint64_t total = 0;
     const blitzdb_question question = {
         .struct_size = sizeof(question), .index = "i", .filter = filter, .total_out = &total};
-    require(blitzdb_ask(db, &question, NULL, NULL) == BLITZDB_OK);
+    require(blitzdb_ask(database(), &question, NULL, NULL) == BLITZDB_OK);
     return total;
 }
 
-static void check(const struct bzs_query *query) {
+static void check(const blitzdb_query *query) {
     const blitzdb_filter negation = {.test = BLITZDB_TEST_NOT, .parts = query->filter, .part_count = 1};
+#ifdef HAS_EXPLAIN
     struct bzs_reply text = {0};
     bzs_explain_query(query, &declared, &text);
     bzs_reply_deinit(&text);
+#endif
     require(query->filter == NULL || count(query->filter) + count(&negation) == 2);
     require(query->near_field == NULL || query->near.size == sizeof(items->vector));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    static const struct bzs_slice params[] = {{"v", 1}, {"AAAAAAAA", 8}, {"n", 1},
-                                              {"2", 1}, {"e", 1},        {"", 0}};
-    struct bzs_query_source source = {.text = bzs_slice_of_bytes((blitzdb_bytes){data, size}),
-                                      .index = &declared,
-                                      .params = params,
-                                      .param_count = 6};
-    for (source.dialect = 1; source.dialect <= 2; source.dialect++) {
-        struct bzs_pile pile = {0};
-        struct bzs_query query;
-        bool is_fine = bzs_parse_query(&source, &pile, &query);
-        require(is_fine == (query.error[0] == '\0'));
-        if (is_fine)
-            check(&query);
-        bzs_pile_deinit(&pile);
+    static const blitzdb_query_parameter parameters[] = {
+        {{"v", 1}, {"AAAAAAAA", 8}}, {{"n", 1}, {"2", 1}}, {{"e", 1}, {NULL, 0}}};
+    size_t offset;
+    blitzdb_query_options options = {sizeof(options), parameters, 3, .error_offset_out = &offset};
+    for (options.dialect = 1; options.dialect <= 2; options.dialect++) {
+        blitzdb_query *query = NULL;
+        blitzdb_error error;
+        blitzdb_status status =
+            blitzdb_query_parse(database(), "i", (const char *)data, size, &options, &query, &error);
+        require((status == BLITZDB_OK) == (error.text[0] == '\0') && offset <= size);
+        if (status == BLITZDB_OK)
+            check(query);
+        blitzdb_query_destroy(query);
     }
     return 0;
 }

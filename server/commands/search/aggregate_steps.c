@@ -174,7 +174,7 @@ static bool load(struct bzs_steps *steps, struct bzs_slice name) {
 
 static bool resolve_keys(struct bzs_steps *steps) {
     const blitzdb_index *index = steps->asking->info->index;
-    const char *distance = steps->asking->query.distance_name;
+    const char *distance = steps->asking->query->distance_name;
     bool is_good = true, loads_struct = steps->loads_all && index->type != BLITZDB_TYPE_HASH;
     for (size_t i = 0; is_good && i < steps->of_keys.count; i++)
         is_good = resolve(steps, &steps->of_keys.all[i]);
@@ -221,7 +221,7 @@ static bool resolve_groups(struct bzs_steps *steps) {
 
 static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown) {
     /* Other rows come in no promised order, so a LIMIT in front may as well take those that sort first. */
-    if (steps->limits_first && steps->asking->query.nearest > 0)
+    if (steps->limits_first && steps->asking->query->nearest > 0)
         return lacks(steps, "LIMIT between KNN and SORTBY");
     int32_t rank = 0;
     for (size_t i = 0; i < steps->order_count; i++) {

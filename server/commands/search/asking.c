@@ -6,7 +6,6 @@
 #include "dispatch/stand_in.h"
 #include "engine/shared.h"
 #include "search/explain.h"
-#include "query_text/query_parser.h"
 #include "session/rights.h"
 
 /** What a question may cost in the loop. One that needs more begins again in a side thread. */
@@ -49,14 +48,18 @@ struct visit {
 static void visit_index(void *user, const blitzdb_index_info *info) {
     struct visit *visit = user;
     visit->asking.info = info;
-    visit->asking.source.index = info->index;
+    visit->asking.options.declaration = info->index;
     if (!bzs_rights_refuse_index(visit->asking.call, info->index))
         visit->work(&visit->asking);
 }
 
 void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_asking *asking)) {
     struct visit visit = {
-        {.call = call, .at = name_at + 1, .source.dialect = 1, .question = BLITZDB_QUESTION_INIT}, work};
+        {.call = call,
+         .at = name_at + 1,
+         .options = {sizeof(blitzdb_query_options), .dialect = 1, .flags = BLITZDB_QUERY_SHORT_ERRORS},
+         .question = BLITZDB_QUESTION_INIT},
+        work};
     struct bzs_asking *asking = &visit.asking;
     asking->reply_size_max = (size_t)call->server->config->search_reply_max;
     if ((call->command->flags & BZS_WRITE) == 0) {
@@ -70,6 +73,7 @@ void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct b
     if (asking->question.index != NULL)
         bzs_asking_succeeded(
             call, blitzdb_index_describe(call->db, asking->question.index, visit_index, &visit), NULL);
+    blitzdb_query_destroy(asking->query);
     bzs_pile_deinit(&asking->pile);
 }
 
@@ -127,7 +131,8 @@ bool bzs_asking_list(struct bzs_asking *asking, const struct bzs_slice **items_o
 }
 
 bool bzs_asking_lacks(struct bzs_asking *asking, struct bzs_slice what) {
-    bzs_reply_error(asking->call->reply, BZS_QUERY_LACKS, bzs_shown_size(what), what.data);
+    bzs_reply_error(asking->call->reply, "ERR %.*s is not supported by this server", bzs_shown_size(what),
+                    what.data);
     return false;
 }
 
@@ -146,24 +151,37 @@ bool bzs_asking_language(struct bzs_asking *asking) {
            bzs_asking_lacks(asking, bzs_slice_of("Stemming by LANGUAGE"));
 }
 
+static bool read_parameters(struct bzs_asking *asking) {
+    const struct bzs_slice *words;
+    size_t count;
+    if (!bzs_asking_list(asking, &words, &count))
+        return false;
+    if (count % 2 != 0)
+        return bzs_asking_refuse(asking, "Expected names and values in pairs");
+    blitzdb_query_parameter *parameters = bzs_asking_take(asking, count / 2, sizeof(*parameters));
+    for (size_t i = 0; parameters != NULL && i < count; i += 2)
+        parameters[i / 2] =
+            (blitzdb_query_parameter){bzs_bytes_of_slice(words[i]), bzs_bytes_of_slice(words[i + 1])};
+    asking->options.parameters = parameters;
+    asking->options.parameter_count = count / 2;
+    return parameters != NULL;
+}
+
 bool bzs_asking_option(struct bzs_asking *asking) {
-    struct bzs_query_source *source = &asking->source;
     uint64_t number = 0;
     if (bzs_asking_accept(asking, "params"))
-        return bzs_asking_list(asking, &source->params, &source->param_count) &&
-               (source->param_count % 2 == 0 ||
-                bzs_asking_refuse(asking, "Expected names and values in pairs"));
+        return read_parameters(asking);
     if (bzs_asking_accept(asking, "dialect")) {
         if (!bzs_asking_accept(asking, "1 2 3 4"))
             return bzs_asking_refuse(asking, "Expected 1, 2, 3 or 4");
-        source->dialect = asking->call->argv[asking->option_at].data[0] - '0';
+        asking->options.dialect = (uint32_t)(asking->call->argv[asking->option_at].data[0] - '0');
     } else if (bzs_asking_accept(asking, "timeout")) {
         if (!bzs_asking_number(asking, UINT32_MAX, &number))
             return false;
         if (number != 0 && (asking->question.timeout_ms == 0 || number < asking->question.timeout_ms))
             asking->question.timeout_ms = (uint32_t)number;
     } else if (bzs_asking_accept(asking, "nostopwords")) {
-        source->keeps_stop_words = true;
+        asking->options.flags |= BLITZDB_QUERY_KEEP_STOP_WORDS;
     } else if (bzs_asking_accept(asking, "language")) {
         return bzs_asking_language(asking);
     } else if (!bzs_asking_accept(asking, "verbatim withcount withoutcount")) {
@@ -193,11 +211,23 @@ const char *bzs_asking_name(struct bzs_asking *asking, struct bzs_slice name) {
 
 /* ---- The question ---- */
 
+static bool refuse_query(struct bzs_call *call, const blitzdb_error *error) {
+    if (error->status == BLITZDB_INVALID)
+        bzs_refuse(call, error->text);
+    else if (error->status == BLITZDB_UNSUPPORTED)
+        bzs_reply_error(call->reply, "ERR %s by this server", error->text);
+    else
+        bzs_asking_succeeded(call, error->status, error);
+    return false;
+}
+
 bool bzs_asking_parse(struct bzs_asking *asking) {
-    const struct bzs_query *query = &asking->query;
-    asking->source.text = asking->call->argv[2];
-    if (!bzs_parse_query(&asking->source, &asking->pile, &asking->query))
-        return bzs_refuse(asking->call, query->error);
+    struct bzs_call *call = asking->call;
+    blitzdb_error error;
+    if (blitzdb_query_parse(call->db, NULL, call->argv[2].data, call->argv[2].size, &asking->options,
+                            &asking->query, &error) != BLITZDB_OK)
+        return refuse_query(call, &error);
+    const blitzdb_query *query = asking->query;
     asking->question.filter = query->filter;
     asking->question.near = query->near;
     asking->question.near_field = query->near_field;
@@ -215,7 +245,7 @@ static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_
 }
 
 bool bzs_asking_column(struct bzs_asking *asking, struct bzs_slice name, blitzdb_column *column_out) {
-    const struct bzs_query *query = &asking->query;
+    const blitzdb_query *query = asking->query;
     const blitzdb_field *field = field_called(asking->info->index, name);
     if (query->distance_name != NULL && bzs_slice_equals(name, bzs_slice_of(query->distance_name)))
         *column_out = (blitzdb_column){.field = query->near_field, .kind = BLITZDB_COLUMN_DISTANCE};

@@ -9,8 +9,12 @@
 #define BLITZDB_SERVER_ASKING_H
 
 #include "commands/command.h"
-#include "search/query.h"
+#include "search/pile.h"
 #include "search/schema.h"
+
+static inline blitzdb_bytes bzs_bytes_of_slice(struct bzs_slice slice) {
+    return (blitzdb_bytes){slice.data, slice.size};
+}
 
 /** Most items of a counted list, and bytes of a name. */
 enum { BZS_ASKING_LIST_MAX = 1024, BZS_ASKING_NAME_MAX = 1024 };
@@ -24,8 +28,8 @@ struct bzs_asking {
     size_t reply_size_max;
     bool is_trial;        /**< it runs in the loop, and could run aside */
     struct bzs_pile pile; /**< given back when the command ends */
-    struct bzs_query_source source;
-    struct bzs_query query;    /**< from bzs_asking_parse() on */
+    blitzdb_query_options options;
+    blitzdb_query *query;      /**< is set by bzs_asking_parse() */
     blitzdb_question question; /**< columns, offset, limit, flags and total are the command's to fill in */
 };
 

@@ -14,7 +14,7 @@ struct draft {
     struct bzs_asking *asking;
     blitzdb_index index;
     blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
-    struct bzs_schema_note *note; /**< with room for stop words */
+    blitzdb_search_note *note; /**< with room for stop words */
 };
 
 /** There are no scores, but the helpers of clients send the factor 1 unasked. */
@@ -172,14 +172,15 @@ static bool read_stop_words(struct draft *draft) {
     const struct bzs_slice *words;
     size_t count;
     size_t size = 0;
+    char *stop_words = (char *)(draft->note + 1);
     if (!bzs_asking_list(draft->asking, &words, &count))
         return false;
     for (size_t i = 0; i < count; i++) {
         if (size + words[i].size >= STOP_WORDS_SIZE_MAX)
             return bzs_asking_refuse(draft->asking, "They are too long");
-        memcpy(draft->note->stop_words + size, words[i].data, words[i].size);
+        memcpy(stop_words + size, words[i].data, words[i].size);
         size += words[i].size;
-        draft->note->stop_words[size++] = ' ';
+        stop_words[size++] = ' ';
     }
     draft->note->has_stop_words = 1;
     draft->index.note.size = sizeof(*draft->note) + size;
@@ -245,7 +246,7 @@ static void declare(struct draft *draft, uint32_t flags) {
 }
 
 static void run_create(struct bzs_call *call) {
-    static const char note[sizeof(struct bzs_schema_note)] = BZS_SCHEMA_MAGIC;
+    static const char note[sizeof(blitzdb_search_note)] = BLITZDB_SEARCH_NOTE_MAGIC;
     const blitzdb_index empty = {
         .struct_size = sizeof(empty), .type = BLITZDB_TYPE_HASH, .note = {note, sizeof(note)}};
     struct bzs_asking asking = {.call = call, .at = 1};

@@ -95,7 +95,9 @@ static void put_definition(struct bzs_reply *reply, const blitzdb_index *index) 
     put_double(reply, "default_score", 1);
 }
 
-static void put_stop_words(struct bzs_reply *reply, struct bzs_slice words) {
+static void put_stop_words(struct bzs_reply *reply, const blitzdb_index *index) {
+    struct bzs_slice words;
+    words.data = blitzdb_query_stop_words(index, &words.size);
     struct bzs_slice word;
     size_t count = 0;
     for (struct bzs_slice rest = words; bzs_slice_next_word(&rest, &word);)
@@ -190,7 +192,7 @@ static void put_field_statistics(struct bzs_reply *reply, const blitzdb_index *i
 
 void bzs_index_report(struct bzs_asking *asking) {
     const blitzdb_index *index = asking->info->index;
-    const struct bzs_schema_note *note = bzs_schema_note(index);
+    const blitzdb_search_note *note = bzs_schema_note(index);
     struct bzs_reply *reply = asking->call->reply;
     bool has_stop_words = note != NULL && note->has_stop_words;
     bzs_reply_map(reply,
@@ -208,7 +210,7 @@ void bzs_index_report(struct bzs_asking *asking) {
     put_gc_stats(reply);
     put_cursor_stats(reply, bzs_cursor_count(asking));
     if (has_stop_words)
-        put_stop_words(reply, bzs_schema_stop_words(index));
+        put_stop_words(reply, index);
     put_dialect_stats(reply);
     put_errors(reply);
     put_field_statistics(reply, index);

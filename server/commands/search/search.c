@@ -19,7 +19,8 @@ struct search {
     bool is_keys_only, is_falling;
     const struct bzs_slice *sort_by, *returns; /**< NULL: not given */
     size_t return_count;
-    blitzdb_column *columns; /**< those with a label, then the one to sort by */
+    blitzdb_query_condition *conditions; /**< the one that was read last, and is first in their array */
+    blitzdb_column *columns;             /**< those with a label, then the one to sort by */
     struct label *labels;
     size_t label_count;
     struct bzs_reply rows;
@@ -35,30 +36,44 @@ static bool refuse_property(struct bzs_asking *asking, struct bzs_slice name) {
     return false;
 }
 
-static bool read_restriction(struct bzs_asking *asking, bool is_circle) {
-    struct bzs_query_restriction *added = bzs_asking_take(asking, 1, sizeof(*added));
-    if (added == NULL)
+/** The array is filled from its end, because FT.EXPLAIN shows the last condition first. */
+static bool read_condition(struct search *search, size_t word_count) {
+    struct bzs_asking *asking = search->asking;
+    const struct bzs_slice *words = bzs_asking_several(asking, 1 + word_count);
+    if (words == NULL)
         return false;
-    *added = (struct bzs_query_restriction){asking->source.restrictions,
-                                            bzs_asking_several(asking, is_circle ? 5 : 3), is_circle};
-    asking->source.restrictions = added;
-    return added->words != NULL;
+    if (search->conditions == NULL) {
+        size_t most = asking->call->argc / 4;
+        blitzdb_query_condition *all = bzs_asking_take(asking, most, sizeof(*all));
+        if (all == NULL)
+            return false;
+        search->conditions = all + most;
+    }
+    blitzdb_query_condition *added = --search->conditions;
+    added->field = bzs_bytes_of_slice(words[0]);
+    added->word_count = word_count;
+    for (size_t i = 0; i < word_count; i++)
+        added->words[i] = bzs_bytes_of_slice(words[1 + i]);
+    asking->options.conditions = added;
+    asking->options.condition_count++;
+    return true;
 }
 
 static bool read_infields(struct bzs_asking *asking) {
-    const blitzdb_index *index = asking->info->index;
     const struct bzs_slice *names;
     size_t count;
     if (!bzs_asking_list(asking, &names, &count))
         return false;
-    asking->source.passed_over = count > 0 ? UINT64_MAX : 0;
-    for (size_t i = 0; i < count; i++) {
-        const blitzdb_field *field = bzs_schema_field(index, names[i]);
+    const char **fields = bzs_asking_take(asking, count, sizeof(*fields));
+    for (size_t i = 0; fields != NULL && i < count; i++) {
+        const blitzdb_field *field = bzs_schema_field(asking->info->index, names[i]);
         if (field == NULL)
             return refuse_property(asking, names[i]);
-        asking->source.passed_over &= ~(UINT64_C(1) << (field - index->fields));
+        fields[i] = field->name;
     }
-    return true;
+    asking->options.text_fields = fields;
+    asking->options.text_field_count = count;
+    return fields != NULL;
 }
 
 static bool read_option(struct search *search) {
@@ -78,9 +93,9 @@ static bool read_option(struct search *search) {
         return true;
     }
     if (bzs_asking_accept(asking, "filter"))
-        return read_restriction(asking, false);
+        return read_condition(search, 2);
     if (bzs_asking_accept(asking, "geofilter"))
-        return read_restriction(asking, true);
+        return read_condition(search, 4);
     return bzs_asking_accept(asking, "infields") ? read_infields(asking) : bzs_asking_option(asking);
 }
 
@@ -136,7 +151,7 @@ static bool show_returned(struct search *search) {
 static bool show_all(struct search *search) {
     struct bzs_asking *asking = search->asking;
     const blitzdb_index *index = asking->info->index;
-    const char *distance = asking->query.distance_name;
+    const char *distance = asking->query->distance_name;
     bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
     if (index->type == BLITZDB_TYPE_HASH)
         asking->question.flags = BLITZDB_QUESTION_WHOLE_HASH;
@@ -245,7 +260,7 @@ static void explain(struct bzs_asking *asking) {
     struct bzs_reply text = {0};
     if (!read_arguments(&(struct search){.asking = asking}))
         return;
-    bzs_explain_query(&asking->query, asking->info->index, &text);
+    bzs_explain_query(asking->query, asking->info->index, &text);
     if (bzs_asking_fits(asking, &text))
         bzs_reply_take_verbatim(asking->call->reply, &text);
 }

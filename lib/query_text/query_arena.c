@@ -1,0 +1,45 @@
+#include "query_text/query_arena.h"
+
+#include "base/alloc.h"
+
+struct query_piece {
+    struct query_piece *next;
+    max_align_t bytes[];
+};
+
+struct owned_query {
+    blitzdb_query query; /**< is first, so that the two have the same address */
+    blitzdb_env env;     /**< a copy, because the query may outlive the database */
+    struct query_piece *pieces;
+};
+
+blitzdb_query *bzd_query_create(const blitzdb_env *env) {
+    struct owned_query *owned = bzd_alloc_zeroed(env, sizeof *owned);
+    if (owned == NULL)
+        return NULL;
+    owned->env = *env;
+    return &owned->query;
+}
+
+void *bzd_query_alloc(blitzdb_query *query, size_t size) {
+    struct owned_query *owned = (struct owned_query *)query;
+    struct query_piece *piece = bzd_alloc_zeroed(&owned->env, sizeof *piece + size);
+    if (piece == NULL)
+        return NULL;
+    piece->next = owned->pieces;
+    owned->pieces = piece;
+    return piece->bytes;
+}
+
+void blitzdb_query_destroy(blitzdb_query *query) {
+    if (query == NULL)
+        return;
+    struct owned_query *owned = (struct owned_query *)query;
+    const blitzdb_env env = owned->env;
+    while (owned->pieces != NULL) {
+        struct query_piece *piece = owned->pieces;
+        owned->pieces = piece->next;
+        bzd_free(&env, piece);
+    }
+    bzd_free(&env, owned);
+}

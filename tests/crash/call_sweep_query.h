@@ -1,0 +1,33 @@
+/**
+ * @file
+ * @brief The calls on query texts that call_sweep.c sweeps.
+ */
+#ifndef BLITZDB_TESTS_CALL_SWEEP_QUERY_H
+#define BLITZDB_TESTS_CALL_SWEEP_QUERY_H
+
+#include "sweep.h"
+
+/** The text has every construct that allocates. Its index is not declared, so the run ends after parsing. */
+static blitzdb_status do_query_text(struct probe *probe) {
+    static const char text[] = "-(a b\\-c d e f g h i j) @g:[1 2 3 km] | $v =>[KNN 1 @v $v]";
+    static const blitzdb_field fields[] = {
+        {.name = "t", .kind = BLITZDB_FIELD_TEXT},
+        {.name = "g", .kind = BLITZDB_FIELD_POINT},
+        {.name = "v", .kind = BLITZDB_FIELD_VECTOR, .format = BLITZDB_METRIC_L2, .size = 4}};
+    const blitzdb_index index = {sizeof index, "absent", BLITZDB_TYPE_HASH, .fields = fields,
+                                 .field_count = 3};
+    const blitzdb_query_parameter vector = {{"v", 1}, {"AAAA", 4}};
+    const blitzdb_query_options options = {sizeof options, &vector, 1, .declaration = &index};
+    const blitzdb_column distance = {.field = "__v_score"};
+    const blitzdb_question question = {sizeof question, "absent", .columns = &distance, .column_count = 1};
+    blitzdb_query *query = NULL;
+    blitzdb_status status = blitzdb_query_parse(probe->db, NULL, text, strlen(text), &options, &query, NULL);
+    if ((status == BLITZDB_OK) != (query != NULL) || *blitzdb_query_stop_words(&index, NULL) != '\0')
+        return BLITZDB_CORRUPT;
+    blitzdb_query_destroy(query);
+    if (status == BLITZDB_OK)
+        status = blitzdb_query_run(probe->db, &question, text, strlen(text), &options, NULL, NULL);
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+}
+
+#endif
