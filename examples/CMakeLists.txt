@@ -1,7 +1,7 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch tentative collections streams questions many_readers expiry packages warm_copy)
+foreach(example IN ITEMS hello tour counter notes batch tentative collections streams strings questions many_readers expiry packages warm_copy)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -58,6 +58,7 @@ blitzdb_add_example_test(questions questions)
 blitzdb_expect_output(questions "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\n$")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
+blitzdb_add_example_test(strings strings)
 if(TARGET serve)
     blitzdb_add_example_test(serve sh -c "echo one | $<TARGET_FILE:serve>")
 endif()

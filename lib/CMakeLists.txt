@@ -18,6 +18,7 @@ set(folders
     write
     collections
     streams
+    strings
     geo
     waiting
     index

@@ -55,6 +55,13 @@
 #include <blitzdb/value.h>      /* frozen views, copies, unions */
 #include <blitzdb/wait.h>       /* blocking pops and stream reads */
 
+/* Strings as other things. */
+#include <blitzdb/bitmap.h>        /* arrays of bits and of small integers */
+#include <blitzdb/decimal.h>       /* sums with the precision of Redis */
+#include <blitzdb/hyperloglog.h>   /* estimates of the number of distinct elements */
+#include <blitzdb/lcs.h>           /* the longest common subsequence */
+#include <blitzdb/string_update.h> /* read or compare, then delete or expire */
+
 /* Now and then: more than one key, more than one moment. */
 #include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>        /* changes done together or not at all */

@@ -63,7 +63,9 @@ typedef int blitzdb_status;
     X(WRONG_TYPE, -21, "the key holds another type than the call is for; nothing was changed")               \
     X(DUPLICATE, -22, "another key has this value in a unique field of an index; nothing was changed")       \
     X(TIMED_OUT, -23, "there was nothing to take or to read within the timeout")                             \
-    X(CLOSED, -24, "the database was closed while the call was waiting; do not use its handles again")
+    X(CLOSED, -24, "the database was closed while the call was waiting; do not use its handles again")       \
+    X(NOT_A_HYPERLOGLOG, -25, "the key holds a string that is not a HyperLogLog; nothing was changed")       \
+    X(DAMAGED_VALUE, -26, "the bytes of the value are damaged; nothing was changed, replace the value")
 
 /** Status codes. New codes are only ever added at the end. */
 enum blitzdb_status_code {

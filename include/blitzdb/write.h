@@ -122,10 +122,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_append(blitzdb *db, const v
 
 /** When a set takes place. */
 enum blitzdb_condition {
-    BLITZDB_IF_ANY = 0,     /**< always */
-    BLITZDB_IF_ABSENT = 1,  /**< only if the key does not exist (Redis NX) */
-    BLITZDB_IF_PRESENT = 2, /**< only if it exists (Redis XX) */
-    BLITZDB_IF_EQUAL = 3,   /**< only if it exists and its value is `expected`: compare and set */
+    BLITZDB_IF_ANY = 0,       /**< always */
+    BLITZDB_IF_ABSENT = 1,    /**< only if the key does not exist (Redis NX) */
+    BLITZDB_IF_PRESENT = 2,   /**< only if it exists (Redis XX) */
+    BLITZDB_IF_EQUAL = 3,     /**< only if it exists and its value is `expected`: compare and set */
+    BLITZDB_IF_NOT_EQUAL = 4, /**< unless it exists and its value is `expected`; since 0.1.2 */
 };
 
 /** How to set one key. At most one of `ttl_ms`, `expire_at_ms`, `keep_ttl`; none: the key does not expire. */
@@ -138,7 +139,7 @@ typedef struct blitzdb_set_options {
         expire_at_ms;  /**< expires at this Unix time in ms; a past time deletes the key; default 0: never */
     uint32_t keep_ttl; /**< non-zero: the expiry of the value that is replaced stays */
     uint32_t reserved; /**< leave zero */
-    const void *expected; /**< for ::BLITZDB_IF_EQUAL: the value to compare with; borrowed for the call */
+    const void *expected; /**< the value that the condition compares with; borrowed for the call */
     size_t expected_size; /**< its size in bytes */
     void **old_value_out; /**< if set, receives a copy of the value before, or NULL: there was none, or the
                              call failed and the key still has it (but not by its condition: then it is handed

@@ -10,6 +10,13 @@ target_sources(
             db_write.c
             scoped_read.c
             scoped_write.c
+            db_string_view.c
+            db_string_update.c
+            db_decimal.c
+            db_bitmap.c
+            db_bitfield.c
+            db_hyperloglog.c
+            db_lcs.c
             db_batch.c
             db_txn.c
             db_value.c

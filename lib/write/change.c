@@ -22,7 +22,7 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
     memcpy(options_out, given, given->struct_size);
     const blitzdb_set_options *options = options_out;
     int expiries = (options->ttl_ms != 0) + (options->expire_at_ms != 0) + (options->keep_ttl != 0);
-    if (expiries > 1 || options->condition > BLITZDB_IF_EQUAL ||
+    if (expiries > 1 || options->condition > BLITZDB_IF_NOT_EQUAL ||
         options->durability > BLITZDB_DURABILITY_ALWAYS)
         return BLITZDB_INVALID;
     if ((options->old_value_out != NULL) != (options->old_size_out != NULL))
@@ -43,6 +43,9 @@ static bool condition_holds(const struct bzd_draft *draft, const blitzdb_set_opt
     case BLITZDB_IF_EQUAL:
         return draft->present &&
                bzd_slice_equal(draft->now.value, bzd_slice_of(options->expected, options->expected_size));
+    case BLITZDB_IF_NOT_EQUAL:
+        return !draft->present ||
+               !bzd_slice_equal(draft->now.value, bzd_slice_of(options->expected, options->expected_size));
     default:
         return true;
     }
@@ -50,7 +53,7 @@ static bool condition_holds(const struct bzd_draft *draft, const blitzdb_set_opt
 
 blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
                               const blitzdb_set_options *options) {
-    if (options->condition == BLITZDB_IF_EQUAL && bzd_draft_is_collection(draft))
+    if (options->condition >= BLITZDB_IF_EQUAL && bzd_draft_is_collection(draft))
         return BLITZDB_WRONG_TYPE;
     if (!condition_holds(draft, options))
         return BLITZDB_CONDITION_FAILED;

@@ -77,8 +77,7 @@ static blitzdb_status write_in_place(struct bzd_txn *txn, struct bzd_draft *draf
 
 /* -- On a copy --------------------------------------------------------------------------------------- */
 
-/** Returns true if the memory limit allows `taken` bytes in the place of `freed` ones. */
-static bool has_room(const struct bzd_txn *txn, size_t taken, size_t freed) {
+bool bzd_patch_has_room(const struct bzd_txn *txn, size_t taken, size_t freed) {
     const struct bzd_section *section = txn->db->section;
     if (taken <= freed || (section != NULL && section->passes_limit) ||
         bzd_evict_has_room(txn->core, taken - freed))
@@ -95,9 +94,9 @@ static blitzdb_status write_to_copy(struct bzd_txn *txn, struct bzd_draft *draft
     const size_t freed = entry.blob == NULL || owners->are_all ? entry.value.size : 0;
     const size_t key_bytes = draft->present ? 0 : entry.key.size;
     size_t capacity = bzd_patched_capacity(entry.value.size, size);
-    if (capacity > size && !has_room(txn, capacity, freed))
+    if (capacity > size && !bzd_patch_has_room(txn, capacity, freed))
         capacity = size;
-    if (!has_room(txn, key_bytes + capacity, freed))
+    if (!bzd_patch_has_room(txn, key_bytes + capacity, freed))
         return BLITZDB_MEMORY_LIMIT;
     bzd_ref ref;
     blitzdb_status status = bzd_patched_make_entry(draft->shard, &entry, patch, capacity, &ref);

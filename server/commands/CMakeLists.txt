@@ -17,10 +17,9 @@ target_sources(
             strings/range.c
             strings/number.c
             strings/lcs.c
-            strings/bits.c
+            strings/lookups.c
             strings/bitmap.c
             strings/bitfield.c
-            strings/hyperloglog_format.c
             strings/hyperloglog.c
             collections/listing.c
             collections/elements.c

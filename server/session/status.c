@@ -5,6 +5,12 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     case BLITZDB_WRONG_TYPE:
         bzs_reply_error(call->reply, "WRONGTYPE Operation against a key holding the wrong kind of value");
         break;
+    case BLITZDB_NOT_A_HYPERLOGLOG:
+        bzs_reply_error(call->reply, "WRONGTYPE Key is not a valid HyperLogLog string value.");
+        break;
+    case BLITZDB_DAMAGED_VALUE:
+        bzs_reply_error(call->reply, "INVALIDOBJ Corrupted HLL object detected");
+        break;
     case BLITZDB_NOT_A_NUMBER:
         bzs_reply_error(call->reply, "ERR value is not an integer or out of range");
         break;

@@ -20,6 +20,7 @@
 #include "call_sweep_packed.h"
 #include "call_sweep_query.h"
 #include "call_sweep_ranges.h"
+#include "call_sweep_strings.h"
 #include "call_sweep_waits.h"
 
 /* Calls. Each gives back what it took, whatever happens, and answers the first status that is not OK. */
@@ -433,6 +434,19 @@ static const struct call calls[] = {
     {"append", do_append},
     {"set_range", do_set_range},
     {"get_range", do_get_range},
+    {"bitmap_set", do_bitmap_set},
+    {"bitmap_update_fields", do_bitmap_update_fields},
+    {"bitmap_combine", do_bitmap_combine},
+    {"bitmap_reads", do_bitmap_reads},
+    {"hyperloglog_add", do_hyperloglog_add},
+    {"hyperloglog_merge", do_hyperloglog_merge},
+    {"hyperloglog_of_nothing", do_hyperloglog_of_nothing},
+    {"lcs", do_lcs},
+    {"increment_decimal", do_increment_decimal},
+    {"hash_increment_decimal", do_hash_increment_decimal},
+    {"del_if", do_del_if},
+    {"get_and_del", do_get_and_del},
+    {"get_and_expire", do_get_and_expire},
     {"rename", do_rename},
     {"rename_if_absent", do_rename_if_absent},
     {"move_key", do_move_key},

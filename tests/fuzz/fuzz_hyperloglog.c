@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/strings/hyperloglog_format.h"
+#include "strings/hyperloglog_format.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -13,32 +13,32 @@ static void require(int holds) {
         abort();
 }
 
-static void require_registers(struct bzs_hll *hll, const struct bzs_hll_union *wanted) {
-    struct bzs_hll_union found = {.has_dense = false};
-    require(bzs_hll_decode(hll, hll->bytes, hll->size) == BZS_HLL_VALID);
-    bzs_hll_union_add(&found, hll);
+static void require_registers(struct bzd_hll *hll, const struct bzd_hll_union *wanted) {
+    struct bzd_hll_union found = {.has_dense = false};
+    require(bzd_hll_decode(hll, hll->bytes, hll->size) == BLITZDB_OK);
+    bzd_hll_union_add(&found, hll->bytes);
     require(memcmp(found.registers, wanted->registers, sizeof(found.registers)) == 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    struct bzs_hll hll;
-    struct bzs_hll_union all = {.has_dense = false};
-    bzs_hll_init(&hll, size % 2 == 0 ? SIZE_MAX : size + 8);
-    if (bzs_hll_decode(&hll, data, size) != BZS_HLL_VALID)
+    struct bzd_hll hll;
+    struct bzd_hll_union all = {.has_dense = false};
+    bzd_hll_init(&hll, size % 2 == 0 ? SIZE_MAX : size + 8);
+    if (bzd_hll_decode(&hll, data, size) != BLITZDB_OK)
         return 0;
-    struct bzs_hll dense = hll;
-    bzs_hll_make_dense(&dense);
-    for (size_t i = 0; i <= BZS_HLL_HEAD_SIZE; i++) {
-        struct bzs_slice element = {(const char *)data, i};
-        require(bzs_hll_add(&hll, element) == bzs_hll_add(&dense, element));
+    struct bzd_hll dense = hll;
+    bzd_hll_make_dense(&dense);
+    for (size_t i = 0; i <= BZD_HLL_HEAD_SIZE; i++) {
+        struct bzd_slice element = {(const char *)data, i};
+        require(bzd_hll_add(&hll, element) == bzd_hll_add(&dense, element));
     }
-    bzs_hll_union_add(&all, &dense);
-    require(bzs_hll_union_estimate(&all) >= 0);
+    bzd_hll_union_add(&all, dense.bytes);
+    require(bzd_hll_registers_estimate(all.registers) >= 0);
     require_registers(&hll, &all);
 
     all.has_dense = false;
-    bzs_hll_init(&hll, SIZE_MAX);
-    bzs_hll_add_union(&hll, &all);
+    bzd_hll_init(&hll, SIZE_MAX);
+    bzd_hll_merge(&hll, &all);
     require_registers(&hll, &all);
     return 0;
 }

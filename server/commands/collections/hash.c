@@ -2,12 +2,15 @@
  * @file
  * @brief HSET, HGET and their relatives: the fields of a hash and their values.
  */
+#include <ctype.h>
+#include <errno.h>
 #include <math.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "commands/collections/elements.h"
 #include "commands/keys/scan.h"
 #include "commands/long.h"
-#include "commands/strings/number.h"
 
 static bool set_fields(struct bzs_call *call, unsigned flags, blitzdb_outcome *outcome) {
     struct bzs_slice key = call->argv[1];
@@ -120,45 +123,42 @@ static void run_hincrby(struct bzs_call *call) {
     }
 }
 
-/** Adds to the field, through the handle of a transaction; false: the error reply has been written. */
-static bool stage_float(struct bzs_call *call, blitzdb *db, long double delta, struct bzs_float_text *text) {
-    struct bzs_slice key = call->argv[1], field = call->argv[2];
-    long double number = 0;
-    blitzdb_status status = blitzdb_hash_get(db, key.data, key.size, field.data, field.size, text->data,
-                                             sizeof(text->data), &text->size);
+/** Redis checks the increment before the key, with errors of its own. Returns false after replying with one.
+ */
+static bool check_delta(struct bzs_call *call, struct bzs_slice delta) {
+    char text[BLITZDB_DECIMAL_SIZE_MAX], *end = NULL;
 
-    if (status == BLITZDB_BUFFER_TOO_SMALL ||
-        (status == BLITZDB_OK && !bzs_float_parse(text->data, text->size, &number)))
-        return bzs_refuse(call, "ERR hash value is not a float");
-    if ((status != BLITZDB_NOT_FOUND && !bzs_data_succeeded(call, status)) ||
-        !bzs_float_format(call, number + delta, text))
-        return false;
-
-    blitzdb_element sum = {field.data, field.size, text->data, text->size, 0, 0};
-
-    return bzs_data_succeeded(call, blitzdb_collection_add(db, key.data, key.size, BLITZDB_TYPE_HASH, 1, &sum,
-                                                           BLITZDB_KEEP_EXPIRY, NULL));
-}
-
-static bool parse_delta(struct bzs_call *call, long double *delta_out) {
-    if (!bzs_float_parse(call->argv[3].data, call->argv[3].size, delta_out))
+    if (delta.size == 0 || delta.size >= sizeof(text) || isspace((unsigned char)delta.data[0]))
         return bzs_refuse(call, "ERR value is not a valid float");
-    return isfinite(*delta_out) || bzs_refuse(call, "ERR value is NaN or Infinity");
+    memcpy(text, delta.data, delta.size);
+    text[delta.size] = '\0';
+    errno = 0;
+
+    long double number = strtold(text, &end);
+
+    if (end != text + delta.size || isnan(number) || (errno == ERANGE && (isinf(number) || number == 0)))
+        return bzs_refuse(call, "ERR value is not a valid float");
+    return isfinite(number) || bzs_refuse(call, "ERR value is NaN or Infinity");
 }
 
 static void run_hincrbyfloat(struct bzs_call *call) {
-    struct bzs_float_text sum;
-    long double delta = 0;
-    blitzdb_txn *txn = NULL;
-    blitzdb *db = NULL;
+    const struct bzs_slice key = call->argv[1], field = call->argv[2], delta = call->argv[3];
+    char sum[BLITZDB_DECIMAL_SIZE_MAX];
+    size_t sum_size = 0;
 
-    if (!parse_delta(call, &delta) || !bzs_data_begin_collection(call, &txn, &db))
+    if (!check_delta(call, delta))
         return;
-    if (!stage_float(call, db, delta, &sum)) {
-        blitzdb_txn_abort(txn);
-    } else if (bzs_data_succeeded(call, bzs_data_end(txn, BLITZDB_OK))) {
-        bzs_call_changed(call, BZS_EVENTS_HASH, "hincrbyfloat", call->argv[1]);
-        bzs_reply_bulk(call->reply, sum.data, sum.size);
+
+    blitzdb_status status = blitzdb_hash_increment_decimal(
+        call->db, key.data, key.size, field.data, field.size, delta.data, delta.size, sum, &sum_size);
+
+    if (status == BLITZDB_NOT_A_NUMBER) {
+        bzs_reply_error(call->reply, "ERR hash value is not a float");
+    } else if (status == BLITZDB_OUT_OF_RANGE) {
+        bzs_reply_error(call->reply, "ERR increment would produce NaN or Infinity");
+    } else if (bzs_data_succeeded(call, status)) {
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hincrbyfloat", key);
+        bzs_reply_bulk(call->reply, sum, sum_size);
     }
 }
 

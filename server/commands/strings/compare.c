@@ -1,12 +1,11 @@
 /**
  * @file
- * @brief DIGEST, DELEX, and SET with a comparison; see compare.h.
+ * @brief DIGEST, DELEX, and SET with a digest; see compare.h.
  */
 #include "commands/strings/compare.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #if BZS_HAS_XXHASH
 #include <xxhash.h>
 #endif
@@ -71,9 +70,6 @@ static bool compare(struct bzs_call *call, const struct bzs_string_options *opti
     if (held->status != BLITZDB_OK) {
         if (held->status != BLITZDB_NOT_FOUND)
             return bzs_data_succeeded(call, held->status);
-    } else if ((options->given & (BZS_OPTION_IFEQ | BZS_OPTION_IFNE)) != 0) {
-        is_equal = options->compared.size == held->value.size &&
-                   memcmp(options->compared.data, held->value.data, held->value.size) == 0;
     } else {
         if (options->compared.size != DIGEST_SIZE)
             return bzs_refuse(call, "ERR must be exactly 16 hexadecimal characters");
@@ -81,7 +77,7 @@ static bool compare(struct bzs_call *call, const struct bzs_string_options *opti
             return false;
         is_equal = bzs_arg_is(options->compared, digest);
     }
-    *holds_out = is_equal == ((options->given & (BZS_OPTION_IFEQ | BZS_OPTION_IFDEQ)) != 0);
+    *holds_out = is_equal == ((options->given & BZS_OPTION_IFDEQ) != 0);
     return true;
 }
 
@@ -104,8 +100,8 @@ static bool answer_set(struct bzs_call *call, const struct bzs_string_options *o
     return holds;
 }
 
-void bzs_compare_and_set(struct bzs_call *call, const struct bzs_string_options *options,
-                         const blitzdb_set_options *how) {
+void bzs_compare_digest_and_set(struct bzs_call *call, const struct bzs_string_options *options,
+                                const blitzdb_set_options *how) {
     uint64_t reply_start = bzs_reply_stream_end(call->reply);
     struct bzs_slice value = call->argv[2];
     struct held held;
@@ -130,40 +126,56 @@ void bzs_compare_and_set(struct bzs_call *call, const struct bzs_string_options 
     }
 }
 
-/** An absent key is answered before the condition is read. False: the error reply has been written. */
-static bool judge_delex(struct bzs_call *call, const struct held *held, bool *goes_out) {
-    *goes_out = held->status != BLITZDB_NOT_FOUND;
-    if (!*goes_out || call->argc == 2)
-        return true;
-    if (held->status == BLITZDB_WRONG_TYPE)
-        return bzs_refuse(call, "ERR Key should be of string type if conditions are specified");
+static void reply_deleted(struct bzs_call *call, blitzdb_status status) {
+    if (status == BLITZDB_OK)
+        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", call->argv[1]);
+    if (status == BLITZDB_WRONG_TYPE)
+        bzs_reply_error(call->reply, "ERR Key should be of string type if conditions are specified");
+    else if (status == BLITZDB_NOT_FOUND || status == BLITZDB_CONDITION_FAILED ||
+             bzs_data_succeeded(call, status))
+        bzs_reply_integer(call->reply, status == BLITZDB_OK);
+}
 
-    struct bzs_string_options options = {.given = bzs_string_options_find(call->argv[2]),
-                                         .compared = call->argv[3]};
+/** DELEX with a digest, or with an unknown condition, which is an error only if the key holds a string. */
+static void delete_by_digest(struct bzs_call *call, const struct bzs_string_options *options) {
+    struct held held;
+    bool holds = false;
 
-    if ((options.given & BZS_OPTIONS_COMPARISON) == 0)
-        return bzs_refuse(call, "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
-    return compare(call, &options, held, goes_out);
+    if (!hold(call, &held))
+        return;
+    if (held.status != BLITZDB_OK) {
+        reply_deleted(call, bzs_data_end(held.txn, held.status));
+    } else if ((options->given & BZS_OPTIONS_DIGEST) == 0) {
+        blitzdb_txn_abort(held.txn);
+        bzs_reply_error(call->reply, "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    } else if (compare(call, options, &held, &holds)) {
+        reply_deleted(
+            call, bzs_data_end(held.txn, holds ? blitzdb_txn_del(held.txn, 0) : BLITZDB_CONDITION_FAILED));
+    } else {
+        blitzdb_txn_abort(held.txn);
+    }
+}
+
+static void delete_on_condition(struct bzs_call *call) {
+    const struct bzs_slice key = call->argv[1], expected = call->argv[3];
+    const struct bzs_string_options options = {.given = bzs_string_options_find(call->argv[2]),
+                                               .compared = expected};
+
+    if ((options.given & (BZS_OPTION_IFEQ | BZS_OPTION_IFNE)) != 0)
+        reply_deleted(call, blitzdb_del_if(call->db, key.data, key.size,
+                                           bzs_string_options_condition(options.given), expected.data,
+                                           expected.size));
+    else
+        delete_by_digest(call, &options);
 }
 
 static void run_delex(struct bzs_call *call) {
-    struct held held;
-    bool goes = false;
-
-    if (call->argc != 2 && call->argc != 4) {
+    if (call->argc == 2)
+        reply_deleted(call, blitzdb_del(call->db, call->argv[1].data, call->argv[1].size));
+    else if (call->argc == 4)
+        delete_on_condition(call);
+    else
         bzs_reply_arity_error(call);
-        return;
-    }
-    if (!hold(call, &held))
-        return;
-    if (!judge_delex(call, &held, &goes)) {
-        blitzdb_txn_abort(held.txn);
-    } else if (bzs_data_succeeded(call,
-                                  bzs_data_end(held.txn, goes ? blitzdb_txn_del(held.txn, 0) : BLITZDB_OK))) {
-        if (goes)
-            bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", call->argv[1]);
-        bzs_reply_integer(call->reply, goes);
-    }
 }
 
 /** Without a comparison the value is not looked at. */

@@ -2,17 +2,8 @@
  * @file
  * @brief INCR, DECR and their relatives: arithmetic on a value that is a number in text.
  */
-#include "commands/strings/number.h"
-
 #include "commands/data.h"
 #include "session/changes.h"
-
-#include <ctype.h>
-#include <errno.h>
-#include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 static void increment_by(struct bzs_call *call, int64_t delta) {
     const struct bzs_slice *key = &call->argv[1];
@@ -52,84 +43,20 @@ static void run_decrby(struct bzs_call *call) {
     increment_by(call, -delta);
 }
 
-bool bzs_float_parse(const void *data, size_t size, long double *number_out) {
-    char text[BZS_FLOAT_TEXT_SIZE];
-    char *end = NULL;
-
-    if (size == 0 || size >= sizeof(text))
-        return false;
-    memcpy(text, data, size);
-    text[size] = '\0';
-    if (isspace((unsigned char)text[0]))
-        return false;
-
-    errno = 0;
-    long double number = strtold(text, &end);
-
-    if (end != text + size || isnan(number))
-        return false;
-    if (errno == ERANGE && (isinf(number) || fpclassify(number) == FP_ZERO))
-        return false;
-    *number_out = number;
-    return true;
-}
-
-/** Writes a finite number with up to 17 decimals, without zeros at the end and without a minus before zero.
- */
-static size_t format_float(long double number, char text[BZS_FLOAT_TEXT_SIZE]) {
-    size_t size = (size_t)snprintf(text, BZS_FLOAT_TEXT_SIZE, "%.17Lf", number);
-
-    while (text[size - 1] == '0') /* there is always a point before the decimals to stop at */
-        size--;
-    if (text[size - 1] == '.')
-        size--;
-    if (size == 2 && memcmp(text, "-0", 2) == 0) {
-        text[0] = '0';
-        size = 1;
-    }
-    return size;
-}
-
-bool bzs_float_format(struct bzs_call *call, long double sum, struct bzs_float_text *text_out) {
-    if (!isfinite(sum))
-        return bzs_refuse(call, "ERR increment would produce NaN or Infinity");
-    text_out->size = format_float(sum, text_out->data);
-    return true;
-}
-
-/** Adds to the number in the transaction's key; false: the error reply has been written. */
-static bool stage_float(struct bzs_call *call, blitzdb_txn *txn, struct bzs_float_text *sum) {
-    const void *value = NULL;
-    size_t value_size = 0;
-    int64_t expire_at_ms = 0;
-    long double number = 0;
-    long double delta = 0;
-    blitzdb_status status = blitzdb_txn_get(txn, 0, &value, &value_size, &expire_at_ms);
-
-    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
-        return bzs_data_succeeded(call, status);
-    if ((status == BLITZDB_OK && !bzs_float_parse(value, value_size, &number)) ||
-        !bzs_float_parse(call->argv[2].data, call->argv[2].size, &delta)) {
-        bzs_reply_error(call->reply, "ERR value is not a valid float");
-        return false;
-    }
-    return bzs_float_format(call, number + delta, sum) &&
-           bzs_data_succeeded(call, blitzdb_txn_set(txn, 0, sum->data, sum->size, expire_at_ms));
-}
-
 static void run_incrbyfloat(struct bzs_call *call) {
-    struct bzs_float_text sum;
-    blitzdb_txn *txn = NULL;
+    const struct bzs_slice key = call->argv[1], delta = call->argv[2];
+    char sum[BLITZDB_DECIMAL_SIZE_MAX];
+    size_t sum_size = 0;
+    blitzdb_status status =
+        blitzdb_increment_decimal(call->db, key.data, key.size, delta.data, delta.size, sum, &sum_size);
 
-    if (!bzs_data_begin(call, 1, &txn))
-        return;
-    if (!stage_float(call, txn, &sum)) {
-        blitzdb_txn_abort(txn);
-        return;
-    }
-    if (bzs_data_succeeded(call, blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT))) {
-        bzs_call_changed(call, BZS_EVENTS_STRING, "incrbyfloat", call->argv[1]);
-        bzs_reply_bulk(call->reply, sum.data, sum.size);
+    if (status == BLITZDB_NOT_A_NUMBER) {
+        bzs_reply_error(call->reply, "ERR value is not a valid float");
+    } else if (status == BLITZDB_OUT_OF_RANGE) {
+        bzs_reply_error(call->reply, "ERR increment would produce NaN or Infinity");
+    } else if (bzs_data_succeeded(call, status)) {
+        bzs_call_changed(call, BZS_EVENTS_STRING, "incrbyfloat", key);
+        bzs_reply_bulk(call->reply, sum, sum_size);
     }
 }
 

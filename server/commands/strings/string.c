@@ -3,6 +3,7 @@
  * @brief SET, GET and their relatives: whole values.
  */
 #include "commands/strings/compare.h"
+#include "commands/strings/lookups.h"
 #include "session/changes.h"
 
 /** Answers a read that has failed; one that found another type is a hit all the same. */
@@ -47,14 +48,13 @@ static void set_with_options(struct bzs_call *call) {
     if (!bzs_string_options_parse(call, 3, BZS_OPTIONS_SET, &options) ||
         !bzs_string_options_expiry(call, &options, &how))
         return;
-    if ((options.given & BZS_OPTIONS_COMPARISON) != 0) {
-        bzs_compare_and_set(call, &options, &how);
+    if ((options.given & BZS_OPTIONS_DIGEST) != 0) {
+        bzs_compare_digest_and_set(call, &options, &how);
         return;
     }
-    if ((options.given & BZS_OPTION_NX) != 0)
-        how.condition = BLITZDB_IF_ABSENT;
-    else if ((options.given & BZS_OPTION_XX) != 0)
-        how.condition = BLITZDB_IF_PRESENT;
+    how.condition = bzs_string_options_condition(options.given);
+    how.expected = options.compared.data;
+    how.expected_size = options.compared.size;
     if ((options.given & BZS_OPTION_GET) != 0) {
         set_and_get(call, *value, &how);
         return;
@@ -212,88 +212,83 @@ static void run_mget(struct bzs_call *call) {
     (void)bzs_data_succeeded(call, bzs_data_view(call, call->argc - 1, reply_array_of_values, call));
 }
 
-/**
- * Begins a transaction over the key and reads its value. False: it was absent or the read failed, the reply
- * is complete and nothing is open.
- */
-static bool begin_with_value(struct bzs_call *call, blitzdb_txn **txn_out, struct bzs_slice *value_out,
-                             int64_t *expire_at_ms_out) {
-    const void *value = NULL;
-    size_t size = 0;
+/** A command that replies with a string and then changes its key. */
+struct get_and_change {
+    struct bzs_call *call;
+    uint64_t reply_start;
+    bool had_expiry;
+};
 
-    if (!bzs_data_begin(call, 1, txn_out))
-        return false;
+static void reply_before_change(void *user, const blitzdb_view_entry *entry) {
+    struct get_and_change *get = user;
 
-    blitzdb_status status = blitzdb_txn_get(*txn_out, 0, &value, &size, expire_at_ms_out);
-
-    if (status == BLITZDB_NOT_FOUND) {
-        bzs_call_missed(call, call->argv[1]);
-        bzs_reply_null(call->reply);
-    } else if (status != BLITZDB_OK) {
-        refuse_read(call, status);
-    } else {
-        bzs_call_hit(call);
-        *value_out = (struct bzs_slice){value, size};
-        return true;
-    }
-    blitzdb_txn_abort(*txn_out);
-    return false;
+    get->had_expiry = entry->expire_at_ms != 0;
+    bzs_reply_bulk(get->call->reply, entry->value, entry->value_size);
 }
 
-/**
- * Ends what begin_with_value() began; true: it is changed. The value is in the reply by then, because it is
- * only visible before the change is staged; if the change fails, the error takes its place.
- */
-static bool end_after_value(struct bzs_call *call, uint64_t reply_start, blitzdb_txn *txn,
-                            blitzdb_status staged) {
-    blitzdb_status status = bzs_data_end(txn, staged);
-
-    if (status != BLITZDB_OK) {
-        bzs_reply_truncate(call->reply, reply_start);
-        bzs_reply_status(call, status);
-    }
+/** Returns true if the key was changed. Otherwise a null or an error takes the place of the value in the
+ * reply. */
+static bool finish_get(const struct get_and_change *get, blitzdb_status status) {
+    if (status != BLITZDB_OK)
+        bzs_reply_truncate(get->call->reply, get->reply_start);
+    if (bzs_lookup_succeeded(get->call, status) && status == BLITZDB_NOT_FOUND)
+        bzs_reply_null(get->call->reply);
     return status == BLITZDB_OK;
 }
 
 static void run_getdel(struct bzs_call *call) {
-    uint64_t reply_start = bzs_reply_stream_end(call->reply);
-    struct bzs_slice value = {NULL, 0};
-    blitzdb_txn *txn = NULL;
+    const struct bzs_slice key = call->argv[1];
+    struct get_and_change get = {call, bzs_reply_stream_end(call->reply), false};
 
-    if (begin_with_value(call, &txn, &value, NULL)) {
-        bzs_reply_bulk(call->reply, value.data, value.size);
-        if (end_after_value(call, reply_start, txn, blitzdb_txn_del(txn, 0)))
-            bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", call->argv[1]);
-    }
+    if (finish_get(&get, blitzdb_get_and_del(call->db, key.data, key.size, reply_before_change, &get)))
+        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
 }
 
-/** Tells what GETEX has done to a key that had this expiry (0: none). */
-static void note_expiry(const struct bzs_call *call, int64_t before_ms, int64_t expire_at_ms) {
-    if (expire_at_ms == 0 && before_ms != 0)
-        bzs_call_changed(call, BZS_EVENTS_GENERIC, "persist", call->argv[1]);
-    else if (expire_at_ms != 0)
-        bzs_call_changed(call, BZS_EVENTS_GENERIC, expire_at_ms <= bzs_call_now_ms(call) ? "del" : "expire",
-                         call->argv[1]);
+/** Reads the time of GETEX, and returns false after replying. Redis reports a bad time only if there is a
+ * string. */
+static bool parse_getex_time(struct bzs_call *call, const struct bzs_string_options *options,
+                             int64_t *time_ms_out) {
+    struct bzs_reply error;
+    struct bzs_call trial = *call;
+
+    trial.reply = &error;
+    bzs_reply_init(&error);
+
+    bool is_valid = bzs_data_time(&trial, options->time_index, options->time, time_ms_out);
+
+    bzs_reply_deinit(&error);
+    if (is_valid)
+        return true;
+
+    uint32_t type = bzs_data_type(call, call->argv[1]);
+
+    bzs_data_looked_up(call, call->argv[1], type != BLITZDB_TYPE_NONE);
+    if (type == BLITZDB_TYPE_NONE)
+        bzs_reply_null(call->reply);
+    else if (type != BLITZDB_TYPE_STRING)
+        bzs_reply_status(call, BLITZDB_WRONG_TYPE);
+    else
+        return bzs_data_time(call, options->time_index, options->time, time_ms_out);
+    return false;
 }
 
-/** GETEX with an option. An absent key answers null before the time is looked at. */
+/** GETEX with an option. */
 static void get_and_expire(struct bzs_call *call, const struct bzs_string_options *options) {
-    uint64_t reply_start = bzs_reply_stream_end(call->reply);
-    int64_t expire_at_ms = 0; /* PERSIST */
-    int64_t before_ms = 0;
-    struct bzs_slice value = {NULL, 0};
-    blitzdb_txn *txn = NULL;
+    const struct bzs_slice key = call->argv[1];
+    const unsigned flags = (options->time & BZS_TIME_RELATIVE) != 0 ? BLITZDB_EXPIRE_FROM_NOW : 0;
+    struct get_and_change get = {call, bzs_reply_stream_end(call->reply), false};
+    int64_t time_ms = 0; /* PERSIST */
 
-    if (!begin_with_value(call, &txn, &value, &before_ms))
+    if (options->time_index != 0 && !parse_getex_time(call, options, &time_ms))
         return;
-    if (options->time_index != 0 &&
-        !bzs_data_deadline(call, options->time_index, options->time, &expire_at_ms)) {
-        blitzdb_txn_abort(txn);
+    if (!finish_get(&get, blitzdb_get_and_expire(call->db, key.data, key.size, time_ms, flags,
+                                                 reply_before_change, &get)))
         return;
-    }
-    bzs_reply_bulk(call->reply, value.data, value.size);
-    if (end_after_value(call, reply_start, txn, blitzdb_txn_expire_at(txn, 0, expire_at_ms)))
-        note_expiry(call, before_ms, expire_at_ms);
+    if (options->time_index != 0)
+        bzs_call_changed(call, BZS_EVENTS_GENERIC,
+                         time_ms <= (flags != 0 ? 0 : bzs_call_now_ms(call)) ? "del" : "expire", key);
+    else if (get.had_expiry)
+        bzs_call_changed(call, BZS_EVENTS_GENERIC, "persist", key);
 }
 
 static void run_getex(struct bzs_call *call) {

@@ -65,6 +65,14 @@ bool bzs_string_options_parse(struct bzs_call *call, size_t index, unsigned allo
     return true;
 }
 
+uint32_t bzs_string_options_condition(unsigned given) {
+    if ((given & (BZS_OPTION_NX | BZS_OPTION_XX)) != 0)
+        return (given & BZS_OPTION_NX) != 0 ? BLITZDB_IF_ABSENT : BLITZDB_IF_PRESENT;
+    if ((given & (BZS_OPTION_IFEQ | BZS_OPTION_IFNE)) != 0)
+        return (given & BZS_OPTION_IFEQ) != 0 ? BLITZDB_IF_EQUAL : BLITZDB_IF_NOT_EQUAL;
+    return BLITZDB_IF_ANY;
+}
+
 bool bzs_string_options_expiry(struct bzs_call *call, const struct bzs_string_options *options,
                                blitzdb_set_options *how) {
     how->keep_ttl = (options->given & BZS_OPTION_KEEPTTL) != 0;

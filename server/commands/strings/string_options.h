@@ -25,7 +25,8 @@ enum bzs_string_option {
 
     BZS_OPTIONS_TIME = BZS_OPTION_EX | BZS_OPTION_PX | BZS_OPTION_EXAT | BZS_OPTION_PXAT,
     BZS_OPTIONS_EXPIRY = BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL | BZS_OPTION_PERSIST,
-    BZS_OPTIONS_COMPARISON = BZS_OPTION_IFEQ | BZS_OPTION_IFNE | BZS_OPTION_IFDEQ | BZS_OPTION_IFDNE,
+    BZS_OPTIONS_DIGEST = BZS_OPTION_IFDEQ | BZS_OPTION_IFDNE,
+    BZS_OPTIONS_COMPARISON = BZS_OPTION_IFEQ | BZS_OPTION_IFNE | BZS_OPTIONS_DIGEST,
     BZS_OPTIONS_CONDITION = BZS_OPTION_NX | BZS_OPTION_XX | BZS_OPTIONS_COMPARISON,
     BZS_OPTIONS_MSETEX = BZS_OPTION_NX | BZS_OPTION_XX | BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL,
     BZS_OPTIONS_SET = BZS_OPTIONS_CONDITION | BZS_OPTION_GET | BZS_OPTIONS_TIME | BZS_OPTION_KEEPTTL,
@@ -46,6 +47,9 @@ unsigned bzs_string_options_find(struct bzs_slice argument);
 /** Reads the options from the argument `index` on; false: the error reply has been written. */
 bool bzs_string_options_parse(struct bzs_call *call, size_t index, unsigned allowed,
                               struct bzs_string_options *options_out);
+
+/** Returns the ::blitzdb_condition for NX, XX, IFEQ or IFNE among the given options. */
+uint32_t bzs_string_options_condition(unsigned given);
 
 /** Gives `how` the expiry that they ask for; false: the error reply has been written. */
 bool bzs_string_options_expiry(struct bzs_call *call, const struct bzs_string_options *options,

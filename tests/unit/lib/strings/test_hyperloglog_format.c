@@ -1,37 +1,37 @@
 /* HyperLogLogs in the bytes of Redis. */
-#include "commands/strings/hyperloglog_format.h"
+#include "strings/hyperloglog_format.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
 
-static struct bzs_hll hll, other;
+static struct bzd_hll hll, other;
 
 /** What Redis keeps after PFADD of a and b. */
 static const uint8_t of_a_and_b[] = {'H',  'Y',  'L',  'L',  1,    [15] = 0x80, 0x71,
                                      0xA6, 0x84, 0x4B, 0xFB, 0x80, 0x42,        0x5A};
 
-static void fill(struct bzs_hll *filled, int first, int end) {
-    bzs_hll_init(filled, 3000);
+static void fill(struct bzd_hll *filled, int first, int end) {
+    bzd_hll_init(filled, 3000);
     for (int i = first; i < end; i++) {
         char text[32];
-        bzs_hll_add(filled, (struct bzs_slice){text, (size_t)snprintf(text, sizeof(text), "element %d", i)});
+        bzd_hll_add(filled, (struct bzd_slice){text, (size_t)snprintf(text, sizeof(text), "element %d", i)});
     }
 }
 
 /* The bytes are those of Redis; the estimate in them lasts until a register changes. */
 Test(hyperloglog, add) {
-    bzs_hll_init(&hll, 3000);
-    cr_assert(bzs_hll_add(&hll, (struct bzs_slice){"a", 1}));
-    cr_assert(bzs_hll_add(&hll, (struct bzs_slice){"b", 1}));
+    bzd_hll_init(&hll, 3000);
+    cr_assert(bzd_hll_add(&hll, (struct bzd_slice){"a", 1}));
+    cr_assert(bzd_hll_add(&hll, (struct bzd_slice){"b", 1}));
     cr_assert_eq(hll.size, sizeof(of_a_and_b));
     cr_assert_arr_eq(hll.bytes, of_a_and_b, hll.size);
 
-    bzs_hll_remember(&hll, 2);
-    cr_assert_not(bzs_hll_add(&hll, (struct bzs_slice){"a", 1}));
-    cr_assert_eq(bzs_hll_recall(&hll), 2);
-    cr_assert(bzs_hll_add(&hll, (struct bzs_slice){"c", 1}));
-    cr_assert_lt(bzs_hll_recall(&hll), 0);
+    bzd_hll_cache(&hll, 2);
+    cr_assert_not(bzd_hll_add(&hll, (struct bzd_slice){"a", 1}));
+    cr_assert_eq(bzd_hll_cached(hll.bytes), 2);
+    cr_assert(bzd_hll_add(&hll, (struct bzd_slice){"c", 1}));
+    cr_assert_lt(bzd_hll_cached(hll.bytes), 0);
 }
 
 /* Estimates and sizes are those of Redis, whether the elements are added or two parts are merged. */
@@ -43,28 +43,28 @@ Test(hyperloglog, estimates) {
     } cases[] = {
         {0, 0, 18}, {100, 100, 287}, {1500, 1499, 2709}, {2000, 1988, 12304}, {100000, 99652, 12304}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct bzs_hll_union all = {.has_dense = false};
+        struct bzd_hll_union all = {.has_dense = false};
         fill(&hll, 0, cases[i].count);
-        cr_assert_eq(bzs_hll_estimate(&hll), cases[i].estimate);
+        cr_assert_eq(bzd_hll_estimate(hll.bytes), cases[i].estimate);
         cr_assert_eq(hll.size, cases[i].size);
 
         fill(&hll, 0, cases[i].count / 2);
         fill(&other, cases[i].count / 3, cases[i].count);
-        bzs_hll_union_add(&all, &other);
-        bzs_hll_add_union(&hll, &all);
-        cr_assert_eq(bzs_hll_estimate(&hll), cases[i].estimate);
+        bzd_hll_union_add(&all, other.bytes);
+        bzd_hll_merge(&hll, &all);
+        cr_assert_eq(bzd_hll_estimate(hll.bytes), cases[i].estimate);
         cr_assert_eq(hll.size, cases[i].size);
     }
 }
 
 /* A run holds values up to 32. */
 Test(hyperloglog, high_register_makes_dense) {
-    bzs_hll_init(&hll, 3000);
-    bzs_hll_add_union(&hll, &(struct bzs_hll_union){.registers[7] = 32});
-    cr_assert(bzs_hll_is_sparse(&hll));
-    bzs_hll_add_union(&hll, &(struct bzs_hll_union){.registers[9] = 33});
-    cr_assert_not(bzs_hll_is_sparse(&hll));
-    cr_assert_eq(bzs_hll_estimate(&hll), 2);
+    bzd_hll_init(&hll, 3000);
+    bzd_hll_merge(&hll, &(struct bzd_hll_union){.registers[7] = 32});
+    cr_assert(bzd_hll_is_sparse(hll.bytes));
+    bzd_hll_merge(&hll, &(struct bzd_hll_union){.registers[9] = 33});
+    cr_assert_not(bzd_hll_is_sparse(hll.bytes));
+    cr_assert_eq(bzd_hll_estimate(hll.bytes), 2);
 }
 
 /* Every other length is refused, and every other name or form. */
@@ -72,12 +72,12 @@ Test(hyperloglog, decode) {
     uint8_t bytes[sizeof(of_a_and_b) + 2] = {0};
     memcpy(bytes, of_a_and_b, sizeof(of_a_and_b));
     for (size_t size = 0; size <= sizeof(bytes); size++) {
-        enum bzs_hll_verdict refusal = size < BZS_HLL_HEAD_SIZE ? BZS_HLL_FOREIGN : BZS_HLL_DAMAGED;
-        cr_assert_eq(bzs_hll_decode(&hll, bytes, size), size == sizeof(of_a_and_b) ? BZS_HLL_VALID : refusal);
+        blitzdb_status refusal = size < BZD_HLL_HEAD_SIZE ? BLITZDB_NOT_A_HYPERLOGLOG : BLITZDB_DAMAGED_VALUE;
+        cr_assert_eq(bzd_hll_decode(&hll, bytes, size), size == sizeof(of_a_and_b) ? BLITZDB_OK : refusal);
     }
     for (unsigned bit = 0; bit < 5 * 8; bit++) {
         memcpy(bytes, of_a_and_b, sizeof(of_a_and_b));
         bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
-        cr_assert_eq(bzs_hll_decode(&hll, bytes, sizeof(of_a_and_b)), BZS_HLL_FOREIGN);
+        cr_assert_eq(bzd_hll_decode(&hll, bytes, sizeof(of_a_and_b)), BLITZDB_NOT_A_HYPERLOGLOG);
     }
 }

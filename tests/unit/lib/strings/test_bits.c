@@ -1,5 +1,5 @@
 /* Bytes as rows of bits. */
-#include "commands/strings/bits.h"
+#include "strings/bits.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -14,12 +14,12 @@ Test(bits, count_and_find) {
             unsigned count = 0;
             uint64_t found[2] = {last + 1, last + 1};
             for (unsigned i = last + 1; i-- > first;) {
-                count += bzs_bits_get(data, i);
-                found[bzs_bits_get(data, i)] = i;
+                count += bzd_bits_get(data, i);
+                found[bzd_bits_get(data, i)] = i;
             }
-            cr_assert_eq(bzs_bits_count(data, first, last), count);
-            cr_assert_eq(bzs_bits_find(data, first, last, true), found[1]);
-            cr_assert_eq(bzs_bits_find(data, first, last, false), found[0]);
+            cr_assert_eq(bzd_bits_count(data, first, last), count);
+            cr_assert_eq(bzd_bits_find(data, first, last, true), found[1]);
+            cr_assert_eq(bzd_bits_find(data, first, last, false), found[0]);
         }
 }
 
@@ -31,26 +31,26 @@ Test(bits, read_and_write) {
             for (unsigned i = 0; i < 4; i++) {
                 uint8_t data[12];
                 memset(data, i % 2 == 0 ? 0xFF : 0, sizeof data);
-                struct bzs_bits_type type = {width, true};
+                struct bzd_bits_type type = {width, true};
                 int64_t shown = (int64_t)(patterns[i] << (64 - width)) >> (64 - width);
-                bzs_bits_write(data, at, type, (int64_t)patterns[i]);
-                cr_assert_eq(bzs_bits_read(data, sizeof data, at, type), shown);
+                bzd_bits_write(data, at, type, (int64_t)patterns[i]);
+                cr_assert_eq(bzd_bits_read(data, sizeof data, at, type), shown);
                 uint64_t ones = (uint64_t)__builtin_popcountll(patterns[i] << (64 - width));
                 ones += i % 2 == 0 ? 96 - width : 0;
-                cr_assert_eq(bzs_bits_count(data, 0, 95), ones);
+                cr_assert_eq(bzd_bits_count(data, 0, 95), ones);
             }
 }
 
 /* Behind the end all bits are zeros. */
 Test(bits, read_behind_the_end) {
     static const uint8_t data[] = {0xFF};
-    cr_assert_eq(bzs_bits_read(data, 1, 4, (struct bzs_bits_type){8, false}), 0xF0);
-    cr_assert_eq(bzs_bits_read(data, 1, 4, (struct bzs_bits_type){8, true}), -16);
-    cr_assert_eq(bzs_bits_read(NULL, 0, 1000, (struct bzs_bits_type){63, false}), 0);
+    cr_assert_eq(bzd_bits_read(data, 1, 4, (struct bzd_bits_type){8, false}), 0xF0);
+    cr_assert_eq(bzd_bits_read(data, 1, 4, (struct bzd_bits_type){8, true}), -16);
+    cr_assert_eq(bzd_bits_read(NULL, 0, 1000, (struct bzd_bits_type){63, false}), 0);
 }
 
 struct sum {
-    struct bzs_bits_type type;
+    struct bzd_bits_type type;
     int64_t value, addend;
     int64_t wrapped, saturated;
     bool fits;
@@ -76,10 +76,11 @@ Test(bits, add) {
     for (size_t i = 0; i < sizeof sums / sizeof sums[0]; i++) {
         const struct sum *sum = &sums[i];
         int64_t result = 0;
-        cr_assert(bzs_bits_add(sum->type, sum->value, sum->addend, BZS_BITS_WRAP, &result));
+        cr_assert(bzd_bits_add(sum->type, sum->value, sum->addend, BLITZDB_BITFIELD_WRAP, &result));
         cr_assert_eq(result, sum->wrapped, "sum %zu wraps", i);
-        cr_assert(bzs_bits_add(sum->type, sum->value, sum->addend, BZS_BITS_SATURATE, &result));
+        cr_assert(bzd_bits_add(sum->type, sum->value, sum->addend, BLITZDB_BITFIELD_SATURATE, &result));
         cr_assert_eq(result, sum->saturated, "sum %zu saturates", i);
-        cr_assert_eq(bzs_bits_add(sum->type, sum->value, sum->addend, BZS_BITS_FAIL, &result), sum->fits);
+        cr_assert_eq(bzd_bits_add(sum->type, sum->value, sum->addend, BLITZDB_BITFIELD_FAIL, &result),
+                     sum->fits);
     }
 }

@@ -1,0 +1,84 @@
+/** The calls of string_update.h. */
+#include <blitzdb/string_update.h>
+
+#include "collections/call.h"
+#include "strings/differences.h"
+#include "write/change.h"
+
+static blitzdb_status run_del_if(const struct bzd_call *call, blitzdb *inside) {
+    const uint32_t *condition = call->arguments.data;
+    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    blitzdb_status status = bzd_draft_string_status(draft);
+    if (status != BLITZDB_OK)
+        return status;
+    const bool holds = bzd_slice_equal(draft->now.value, call->more) == (*condition == BLITZDB_IF_EQUAL);
+    return holds ? bzd_change_del(draft) : BLITZDB_CONDITION_FAILED;
+}
+
+blitzdb_status blitzdb_del_if(blitzdb *db, const void *key, size_t key_size, uint32_t condition,
+                              const void *expected, size_t expected_size) {
+    if (condition != BLITZDB_IF_EQUAL && condition != BLITZDB_IF_NOT_EQUAL)
+        return BLITZDB_INVALID;
+    const struct bzd_call call = {.run = run_del_if,
+                                  .target = bzd_call_key(db, key, key_size),
+                                  .arguments = {&condition, sizeof condition},
+                                  .more = {expected, expected_size}};
+    blitzdb_status status = bzd_check_bytes(expected, expected_size);
+    return status == BLITZDB_OK ? bzd_call_submit(&call, db) : status;
+}
+
+struct string_expiry {
+    int64_t expire_at_ms;
+    unsigned flags;
+};
+
+struct string_viewer {
+    blitzdb_view_fn view;
+    void *user;
+};
+
+/** Shows the string of a draft to the caller, or returns NOT_FOUND or WRONG_TYPE. */
+static blitzdb_status show(const struct bzd_draft *draft, const struct string_viewer *viewer) {
+    blitzdb_status status = bzd_draft_string_status(draft);
+    if (status == BLITZDB_OK && viewer != NULL && viewer->view != NULL)
+        viewer->view(viewer->user, &(blitzdb_view_entry){0, draft->now.value.data, draft->now.value.size,
+                                                         draft->now.expire_at_ms, BLITZDB_TYPE_STRING});
+    return status;
+}
+
+static blitzdb_status run_get_and_del(const struct bzd_call *call, blitzdb *inside) {
+    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    blitzdb_status status = show(draft, call->results);
+    return status == BLITZDB_OK ? bzd_change_del(draft) : status;
+}
+
+blitzdb_status blitzdb_get_and_del(blitzdb *db, const void *key, size_t key_size, blitzdb_view_fn view,
+                                   void *user) {
+    const struct bzd_call call = {.run = run_get_and_del,
+                                  .target = bzd_call_key(db, key, key_size),
+                                  .results = &(struct string_viewer){view, user}};
+    return bzd_call_submit(&call, db);
+}
+
+static blitzdb_status run_get_and_expire(const struct bzd_call *call, blitzdb *inside) {
+    const struct string_expiry *expiry = call->arguments.data;
+    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    blitzdb_status status = show(draft, call->results);
+    if (status != BLITZDB_OK)
+        return status;
+    if (expiry->expire_at_ms == 0 && expiry->flags == 0)
+        return bzd_txn_expire_at(bzd_call_txn(inside), draft, 0);
+    return bzd_change_expire_at(bzd_call_txn(inside), draft, expiry->expire_at_ms, expiry->flags);
+}
+
+blitzdb_status blitzdb_get_and_expire(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
+                                      unsigned flags, blitzdb_view_fn view, void *user) {
+    if (flags != 0 && flags != BLITZDB_EXPIRE_FROM_NOW)
+        return BLITZDB_INVALID;
+    const struct string_expiry expiry = {expire_at_ms, flags};
+    const struct bzd_call call = {.run = run_get_and_expire,
+                                  .target = bzd_call_key(db, key, key_size),
+                                  .arguments = {&expiry, sizeof expiry},
+                                  .results = &(struct string_viewer){view, user}};
+    return bzd_call_submit(&call, db);
+}

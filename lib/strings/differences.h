@@ -1,0 +1,39 @@
+/**
+ * @file
+ * @brief Collects the ranges in which new bytes differ from a stored string, so that only those are written.
+ */
+#ifndef BZD_DIFFERENCES_H
+#define BZD_DIFFERENCES_H
+
+#include "collections/call.h"
+#include "write/patch.h"
+
+/** A range of its own takes more room in the log than this many unchanged bytes. */
+enum { BZD_DIFFERENCES_GAP = 4 };
+
+/** Returns the string of a draft, which is empty if the key is absent. */
+static inline struct bzd_slice bzd_draft_string(const struct bzd_draft *draft) {
+    return draft->present ? draft->now.value : bzd_slice_of(NULL, 0);
+}
+
+/** Returns OK if a draft shows a string, and otherwise NOT_FOUND or WRONG_TYPE. */
+static inline blitzdb_status bzd_draft_string_status(const struct bzd_draft *draft) {
+    if (!draft->present)
+        return BLITZDB_NOT_FOUND;
+    return bzd_draft_is_collection(draft) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+}
+
+/**
+ * Appends to `patches`, an array of struct bzd_patch, the parts of `wanted` that differ from `stored` or lie
+ * after its end. Parts with at most `gap` equal bytes between them are joined. The patches point into
+ * `wanted`. Returns NO_MEMORY if the array cannot grow.
+ */
+blitzdb_status bzd_differences_find(struct bzd_buffer *patches, struct bzd_slice stored,
+                                    struct bzd_patch wanted, size_t gap);
+
+/** Stages such an array, which is in ascending order, in the `run` of a call. If a patch fails after another
+ * was staged, the transaction can no longer commit. */
+blitzdb_status bzd_differences_stage(const struct bzd_buffer *patches, const blitzdb *inside,
+                                     struct bzd_draft *draft);
+
+#endif

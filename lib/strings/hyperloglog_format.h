@@ -1,0 +1,66 @@
+/**
+ * @file
+ * @brief Reads and changes a HyperLogLog in the format of Redis.
+ *
+ *     offset  size
+ *     0       4     "HYLL"
+ *     4       1     the encoding: 0 is dense, 1 is sparse
+ *     5       3     unused
+ *     8       8     the cached estimate, little endian; it is stale if the highest bit is set
+ *     16            the 16384 registers
+ *
+ * The dense encoding has 6 bits for each register, lowest bits first. The sparse encoding has runs:
+ *
+ *     00llllll            l + 1 zeros
+ *     01llllll llllllll   l + 1 zeros
+ *     1vvvvvll            l + 1 registers of the value v + 1
+ *
+ * Elements are hashed with A. Appleby's MurmurHash64A.
+ */
+#ifndef BZD_HYPERLOGLOG_FORMAT_H
+#define BZD_HYPERLOGLOG_FORMAT_H
+
+#include "base/bytes.h"
+#include "strings/hyperloglog_registers.h"
+
+enum { BZD_HLL_HEAD_SIZE = 16 };
+
+/** A valid HyperLogLog. Its bytes are borrowed until the first change, which copies them to `own`. */
+struct bzd_hll {
+    const uint8_t *bytes;
+    size_t size;
+    size_t sparse_size_max; /**< it becomes dense instead of growing beyond this size */
+    uint8_t own[BZD_HLL_HEAD_SIZE + 2 * BLITZDB_HYPERLOGLOG_REGISTERS];
+};
+
+/** The union of several HyperLogLogs. It starts with all bytes zero. */
+struct bzd_hll_union {
+    uint8_t registers[BLITZDB_HYPERLOGLOG_REGISTERS];
+    bool has_dense; /**< one of them was dense */
+};
+
+/** Checks any bytes. Returns OK, NOT_A_HYPERLOGLOG or DAMAGED_VALUE. */
+blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size);
+
+/* These functions read bytes that have passed the check. */
+
+bool bzd_hll_is_sparse(const uint8_t *bytes);
+/** Returns the cached estimate, which is negative if it is stale. */
+int64_t bzd_hll_cached(const uint8_t *bytes);
+/** Computes the estimate from the registers. */
+int64_t bzd_hll_estimate(const uint8_t *bytes);
+void bzd_hll_show_runs(const uint8_t *bytes, blitzdb_hyperloglog_run_fn see, void *user);
+void bzd_hll_union_add(struct bzd_hll_union *all, const uint8_t *bytes);
+
+/** Makes an empty HyperLogLog. */
+void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max);
+/** Does bzd_hll_check(), and borrows the bytes if they are valid. */
+blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size);
+/** Returns true if the element has changed a register. */
+bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element);
+/** Adds the HyperLogLog to the union, and then gives it the registers of the union. */
+void bzd_hll_merge(struct bzd_hll *hll, struct bzd_hll_union *all);
+void bzd_hll_make_dense(struct bzd_hll *hll);
+void bzd_hll_cache(struct bzd_hll *hll, int64_t estimate);
+
+#endif

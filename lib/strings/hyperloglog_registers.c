@@ -1,0 +1,127 @@
+#include "strings/hyperloglog_registers.h"
+
+#include "base/codec.h"
+#include "base/sphere.h"
+#include "strings/simd.h"
+
+/* Three packed bytes hold four registers. All code here first gives each such group 32 bits, then moves the
+ * upper two registers up by 4 bits, and then every second register up by 2 bits. Packing does the reverse. */
+static const uint64_t low_pairs = 0x00000FFF00000FFF, low_registers = 0x003F003F003F003F;
+
+#if BZD_SIMD_X86
+BZD_WITH_AVX2 static void merge_with_avx2(uint8_t *registers, const uint8_t *packed) {
+    /* Each half is loaded from four bytes before its groups, so that no load passes the end. */
+    const __m256i groups =
+        _mm256_broadcastsi128_si256(_mm_setr_epi8(4, 5, 6, -1, 7, 8, 9, -1, 10, 11, 12, -1, 13, 14, 15, -1));
+    for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 32, packed += 24) {
+        __m256i halves = _mm256_loadu2_m128i((const void *)(packed + 8), (const void *)(packed - 4));
+        bzd_wide bits = (bzd_wide)_mm256_shuffle_epi8(halves, groups);
+        bits = (bits & low_pairs) | (bits & low_pairs << 12) << 4;
+        bits = (bits & low_registers) | (bits & low_registers << 6) << 2;
+        void *to = registers + i;
+        _mm256_storeu_si256(to, _mm256_max_epu8(_mm256_loadu_si256(to), (__m256i)bits));
+    }
+}
+
+BZD_WITH_AVX2 static void pack_with_avx2(const uint8_t *registers, uint8_t *packed) {
+    const __m256i groups =
+        _mm256_broadcastsi128_si256(_mm_setr_epi8(0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, -1, -1, -1, -1));
+    const __m256i without_gap = _mm256_setr_epi32(0, 1, 2, 4, 5, 6, 3, 7);
+    for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 32, packed += 24) {
+        bzd_wide bits = (bzd_wide)_mm256_loadu_si256((const void *)(registers + i));
+        bits = (bits & low_registers) | (bits >> 2 & low_registers << 6);
+        bits = (bits & low_pairs) | (bits >> 4 & low_pairs << 12);
+        __m256i bytes = _mm256_permutevar8x32_epi32(_mm256_shuffle_epi8((__m256i)bits, groups), without_gap);
+        _mm_storeu_si128((void *)packed, _mm256_castsi256_si128(bytes));
+        _mm_storel_epi64((void *)(packed + 16), _mm256_extracti128_si256(bytes, 1));
+    }
+}
+#endif
+
+void bzd_hll_registers_merge(uint8_t *registers, const uint8_t *packed) {
+#if BZD_SIMD_X86
+    if (BZD_HAS_AVX2()) {
+        merge_with_avx2(registers, packed);
+        return;
+    }
+#endif
+    const uint64_t high_bits = 0x8080808080808080;
+    for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 8, packed += 6) {
+        uint64_t bits = bzd_load_u48(packed), old = bzd_load_u64(registers + i);
+        bits = (bits & 0xFFFFFF) | bits >> 24 << 32;
+        bits = (bits & low_pairs) | (bits & low_pairs << 12) << 4;
+        bits = (bits & low_registers) | (bits & low_registers << 6) << 2;
+        /* A byte keeps its high bit in this subtraction if the old register is at least the new one. */
+        uint64_t keeps = ((((old | high_bits) - bits) & high_bits) >> 7) * 0xFF;
+        (void)bzd_put_u64(registers + i, (old & keeps) | (bits & ~keeps));
+    }
+}
+
+void bzd_hll_registers_pack(const uint8_t *registers, uint8_t *packed) {
+#if BZD_SIMD_X86
+    if (BZD_HAS_AVX2()) {
+        pack_with_avx2(registers, packed);
+        return;
+    }
+#endif
+    for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 8) {
+        uint64_t bits = bzd_load_u64(registers + i);
+        bits = (bits & low_registers) | (bits >> 2 & low_registers << 6);
+        bits = (bits & low_pairs) | (bits >> 4 & low_pairs << 12);
+        packed = bzd_put_u48(packed, (bits & 0xFFFFFF) | bits >> 32 << 24);
+    }
+}
+
+/** After this many terms neither series changes a double. */
+enum { ESTIMATOR_TERMS = 32 };
+
+/** Returns the correction for the share of registers that are empty. */
+static double sigma(double share) {
+    double sum = share, weight = 1;
+    for (int k = 0; k < ESTIMATOR_TERMS; k++) {
+        share *= share;
+        sum += share * weight;
+        weight *= 2;
+    }
+    return sum;
+}
+
+/** Returns the correction for the share of registers that are not full. */
+static double tau(double share) {
+    double sum = 1 - share, weight = 1;
+    for (int k = 0; k < ESTIMATOR_TERMS && share < 1; k++) {
+        share = bzd_sqrt(share);
+        weight /= 2;
+        sum -= (1 - share) * (1 - share) * weight;
+    }
+    return sum / 3;
+}
+
+/** Counts the registers of each value. Four tables keep an increment from waiting for the one before it. */
+static void count_values(const uint8_t *registers, unsigned counts_out[64]) {
+    uint32_t tables[4][64] = {{0}};
+    for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 4) {
+        tables[0][registers[i]]++;
+        tables[1][registers[i + 1]]++;
+        tables[2][registers[i + 2]]++;
+        tables[3][registers[i + 3]]++;
+    }
+    for (size_t value = 0; value < 64; value++)
+        counts_out[value] = tables[0][value] + tables[1][value] + tables[2][value] + tables[3][value];
+}
+
+int64_t bzd_hll_registers_estimate(const uint8_t *registers) {
+    const double m = BLITZDB_HYPERLOGLOG_REGISTERS, log_of_2 = 0.693147180559945309417;
+    unsigned counts[64];
+    count_values(registers, counts);
+    double sum = m * tau(1 - counts[BZD_HLL_REST_BITS + 1] / m);
+    for (size_t value = BZD_HLL_REST_BITS; value > 0; value--)
+        sum = (sum + counts[value]) / 2;
+    sum += m * sigma(counts[0] / m);
+    const double scale = m * m / (2 * log_of_2);
+    if (scale >= 0x1p63 * sum)
+        return INT64_MAX;
+    const double estimate = scale / sum;
+    const int64_t whole = (int64_t)estimate;
+    return whole + (estimate - (double)whole >= 0.5);
+}

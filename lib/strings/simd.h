@@ -1,0 +1,32 @@
+/**
+ * @file
+ * @brief Chooses at run time between portable code and code for AVX2 or POPCNT.
+ */
+#ifndef BZD_SIMD_H
+#define BZD_SIMD_H
+
+#include <stdint.h>
+
+/* A test compiles this folder once more with BZD_SIMD_PORTABLE, to check the code for other processors. */
+#if !defined(BZD_SIMD_PORTABLE) && defined(__x86_64__)
+#include <immintrin.h>
+#define BZD_SIMD_X86 1
+#define BZD_WITH_AVX2 __attribute__((target("avx2")))
+#define BZD_HAS_AVX2() (__builtin_cpu_supports("avx2") != 0)
+#define BZD_WITH_POPCNT __attribute__((target("popcnt")))
+#define BZD_HAS_POPCNT() (__builtin_cpu_supports("popcnt") != 0)
+#else
+#define BZD_SIMD_X86 0
+#define BZD_WITH_AVX2
+#define BZD_HAS_AVX2() 0
+#define BZD_WITH_POPCNT
+#define BZD_HAS_POPCNT() 0
+#endif
+
+/** Marks a function that is compiled again with the instructions of each caller. */
+#define BZD_FOR_EACH_TARGET inline __attribute__((always_inline))
+
+/** Four words, which the compiler keeps in the widest registers that the function may use. */
+typedef uint64_t bzd_wide __attribute__((vector_size(32)));
+
+#endif
