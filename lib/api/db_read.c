@@ -41,7 +41,7 @@ read_begin(blitzdb *db, const void *key, size_t key_size, struct reading *readin
     return BLITZDB_NOT_FOUND;
 }
 
-static void read_end(struct reading *reading) {
+static inline __attribute__((always_inline)) void read_end(struct reading *reading) {
     bzd_spot_unlock(reading->db, reading->shard, bzd_rwlock_read_release);
 }
 
