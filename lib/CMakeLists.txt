@@ -19,12 +19,12 @@ set(folders
     collections
     streams
     strings
-    geo
     waiting
     index
     questions
     query_text
     api
+    geo
     sort
     dump)
 
