@@ -27,3 +27,7 @@ if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
     blitzdb_add_script(package 300 features sh ${CMAKE_CURRENT_SOURCE_DIR}/check_features.sh ${PROJECT_SOURCE_DIR}
                        ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
 endif()
+if(NOT CMAKE_CROSSCOMPILING)
+    blitzdb_add_script(package 120 static_link sh ${CMAKE_CURRENT_SOURCE_DIR}/check_static_link.sh ${PROJECT_SOURCE_DIR}
+                       ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER} $<TARGET_FILE:blitzdb_static>)
+endif()

@@ -252,7 +252,7 @@ def check_handles(check):
     for path in check.files(".h", folders=("include",)):
         if path.name == "serve.h":  # is not a part of the library
             continue
-        for name in re.findall(r"BLITZDB_API[^;(]*\b(blitzdb_\w+)\(\s*blitzdb \*\w", path.read_text(encoding="utf-8")):
+        for name in re.findall(r"BLITZDB_API[^;(]*\b(blitzdb_\w+)\([^;]*\bblitzdb \*\w", path.read_text(encoding="utf-8")):
             if name not in tested:
                 check.report(listing, 1, f"has no call of {name}; add one that says which handles take it")
 

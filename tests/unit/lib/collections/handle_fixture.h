@@ -30,11 +30,15 @@ static struct {
     blitzdb_stream_info stream;
     blitzdb_stream_outcome revision;
     blitzdb_geo_point point;
+    blitzdb_bitfield_result fields[2];
 } out;
 
 static char large[5000]; /* so large that it is patched in place, and that a copy shares it */
-static void *allocated;
+static void *allocated, *payload;
+static size_t payload_size;
+static blitzdb_rdb_value serialized;
 static blitzdb_cancel_token *token;
+static blitzdb_lcs_result *subsequence;
 static blitzdb_pinned *pinned;
 static const void *pinned_value;
 static blitzdb_value *frozen, *keyless;
@@ -42,6 +46,9 @@ static blitzdb_key_info info = {.struct_size = sizeof info};
 static const void *const names[] = {"text", "list", "new"};
 static const size_t name_sizes[] = {4, 4, 3}, buffer_sizes[] = {16, 16, 16};
 static void *const buffers[] = {out.text, out.text + 16, out.text + 32};
+static const blitzdb_bitfield distant_fields[] = {
+    {.operation = BLITZDB_BITFIELD_INCREMENT, .width = 8, .value = 1},
+    {.operation = BLITZDB_BITFIELD_INCREMENT, .width = 8, .offset = 32000, .value = 1}};
 static const blitzdb_stream_id first_id = {1, 1};
 static const blitzdb_stream_reader reader = {"g", 1, "c", 1};
 static const blitzdb_stream_group group = {.name = "g", .name_size = 1};
@@ -56,7 +63,7 @@ static const blitzdb_set_options with_old_value = {
 
 static blitzdb_status keep_allocated(blitzdb_status status) {
     if (allocated != NULL)
-        snprintf(out.text, sizeof out.text, "%s", (const char *)allocated);
+        out.count = blitzdb_crc32c(0, allocated, out.size);
     blitzdb_free(db, allocated);
     allocated = NULL;
     return status;
@@ -81,6 +88,14 @@ static blitzdb_status keep_frozen(blitzdb_status status) {
 static blitzdb_status keep_token(blitzdb_status status) {
     if (status == BLITZDB_OK)
         blitzdb_cancel_token_destroy(token);
+    return status;
+}
+
+static blitzdb_status keep_subsequence(blitzdb_status status) {
+    if (status == BLITZDB_OK) {
+        out.size = subsequence->size;
+        blitzdb_free(db, subsequence);
+    }
     return status;
 }
 
@@ -109,6 +124,7 @@ static void seed(blitzdb *h) {
     OK(blitzdb_set_with(h, T("text"), T("hello"), OPTIONS(set_options, .ttl_ms = 9000)));
     OK(set_text(h, "number", "10"));
     OK(blitzdb_set(h, T("large"), memset(large, 'x', sizeof large), sizeof large));
+    OK(blitzdb_hyperloglog_add(h, T("sketch"), 1, ELEMENT("a"), NULL, NULL));
     OK(add(h, "hash", HASH, "a=1", 0));
     OK(add(h, "set", SET, "a", 0));
     OK(add(h, "list", LIST, "a b c", 0));

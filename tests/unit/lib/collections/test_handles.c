@@ -3,9 +3,10 @@
 #include "handle_fixture.h"
 
 enum kind {
-    READ,    /* works in a transaction */
-    WRITE,   /* works in a transaction and in a batch */
-    NEUTRAL, /* works through any handle */
+    READ,      /* works in a transaction */
+    WRITE,     /* works in a transaction and in a batch */
+    WRITE_NOW, /* writes, but is made for its result, so a batch refuses it */
+    NEUTRAL,   /* works through any handle */
     REFUSED,
 };
 
@@ -106,9 +107,12 @@ static void create_value(void) {
 static void set_up(void) {
     fixture_open();
     create_value();
+    OK(blitzdb_dump(blitzdb_value_handle(keyless), T(""), NULL, &payload, &payload_size, NULL));
+    OK(blitzdb_rdb_verify(payload, payload_size, &serialized));
 }
 
 static void tear_down(void) {
+    blitzdb_free(db, payload);
     blitzdb_value_destroy(keyless);
     fixture_close();
 }
@@ -170,7 +174,8 @@ Test(handles, a_transaction_gives_the_same_results_and_data) {
         expect_ok(i, db);
         cr_assert_eq(results(), told, "%s", calls[i].text);
         const uint32_t after = data();
-        cr_assert_eq(after != before, calls[i].kind == WRITE, "%s", calls[i].text);
+        cr_assert_eq(after != before, calls[i].kind == WRITE || calls[i].kind == WRITE_NOW, "%s",
+                     calls[i].text);
 
         OK(blitzdb_flush_all(db));
         blitzdb *h = begin_txn(keys, KEY_COUNT);
@@ -317,11 +322,12 @@ Test(handles, a_rename_in_a_transaction_does_not_log_the_value) {
 
 /* A refused allocation stages nothing, or else makes the commit fail. */
 Test(handles, a_call_without_memory_leaves_no_half) {
-    for (size_t i = 0; i < CALL_COUNT; i++) {
+    for (size_t run = 0; run < 2 * CALL_COUNT; run++) {
+        const size_t i = run / 2;
         for (uint64_t nth = 1; calls[i].kind == WRITE; nth++) {
             start_over();
             const uint32_t before = data();
-            const bool is_batch = i % 2 == 0;
+            const bool is_batch = run % 2 == 0;
             blitzdb *h = is_batch ? begin_batch() : begin_txn(keys, KEY_COUNT);
             const uint64_t faults = mem_env_faults(disk);
             mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
