@@ -1,5 +1,7 @@
 /* Every call through the handle of a transaction or a batch does what it does on a database, or says why not.
  */
+#include "collections/call.h"
+
 #include "handle_fixture.h"
 
 enum kind {
@@ -318,6 +320,30 @@ Test(handles, a_rename_in_a_transaction_does_not_log_the_value) {
     OK(blitzdb_rename(h, T("long list"), T("list")));
     OK(blitzdb_txn_commit(txn, 0));
     cr_assert_lt(blitzdb_log_position(db) - before, 200);
+}
+
+/* The record of a SET is written at the commit, so the record of a copy cannot refer to that key. */
+Test(handles, a_copy_of_a_staged_string_is_recovered) {
+    blitzdb *h = begin_txn(keys, KEY_COUNT);
+    seed(h);
+    OK(blitzdb_copy(h, KEY("large"), KEY("new"), 0));
+    OK(blitzdb_txn_commit(txn, 0));
+    const uint32_t after = data();
+    recover();
+    cr_assert_eq(data(), after);
+}
+
+static blitzdb_status stage_a_half(const struct bzd_call *call, blitzdb *inside) {
+    OK(blitzdb_set(inside, call->target.data, call->target.size, T("half")));
+    return bzd_call_fail_halfway(inside, BLITZDB_NO_MEMORY);
+}
+
+Test(handles, a_call_that_fails_halfway_fails_the_commit) {
+    const struct bzd_call call = {.run = stage_a_half, .target = *KEY("new")};
+    cr_assert_eq(bzd_call_submit(&call, db), BLITZDB_NO_MEMORY);
+    cr_assert_eq(bzd_call_submit(&call, begin_txn(keys, KEY_COUNT)), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_txn_commit(txn, 0), BLITZDB_NO_MEMORY);
+    cr_assert_eq(count_keys(db), 0);
 }
 
 /* A refused allocation stages nothing, or else makes the commit fail. */
