@@ -96,7 +96,10 @@ blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name) {
     status = bzd_attach(db, &removal, &position);
     if (status == BLITZDB_OK)
         bzd_indexes_drop(index);
-    return bzd_unlock_all(db, status, position);
+    status = bzd_unlock_all(db, status, position);
+    if (db->section == NULL)
+        bzd_core_free_detached(db->core);
+    return status;
 }
 
 static blitzdb_index_info info_of(const struct bzd_index *index) {

@@ -264,6 +264,7 @@ err_log:
     bzd_log_deinit(&core->log);
 err_close_dir:
     close_dir(core);
+    bzd_flush_free_all(&core->store);
     bzd_store_deinit(&core->store);
     bzd_orders_deinit(&core->orders);
 err_unmap:

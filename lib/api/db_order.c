@@ -13,6 +13,7 @@ blitzdb_status blitzdb_order_set(blitzdb *db, uint32_t mode) {
     if (status != BLITZDB_OK)
         return status;
     bzd_orders_choose(&db->core->orders, db->keyspace, mode != BLITZDB_ORDER_OFF);
+    bzd_core_free_detached(db->core);
     return mode == BLITZDB_ORDER_ON ? bzd_orders_sort(&db->core->orders, SIZE_MAX, true) : BLITZDB_OK;
 }
 

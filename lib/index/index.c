@@ -1,5 +1,7 @@
 #include "index/index.h"
 
+#include "store/flush.h"
+
 void bzd_index_lock(struct bzd_indexes *all) {
     bzd_rwlock_write_acquire(&all->lock.lock);
 }
@@ -208,10 +210,25 @@ void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint
     replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
 }
 
+static uint64_t free_pairs(struct bzd_store *store, uint64_t root) {
+    return (uintptr_t)bzd_pairs_free_piece((struct bzd_pairs *)(uintptr_t)root, store->env);
+}
+
+/** Has a large tree freed later, so that no writer waits for that. Returns false if it must be released now.
+ */
+static bool detach_pairs(const struct bzd_index *index, struct bzd_pairs *tree) {
+    enum { PAIRS_MIN = 4096 };
+    const uint64_t count = bzd_pairs_count(tree);
+    return index->views == 0 && count >= PAIRS_MIN &&
+           bzd_flush_detach_tree(index->all->lock.store, free_pairs, (uintptr_t)tree,
+                                 count * sizeof(struct bzd_pair));
+}
+
 void bzd_index_clear(struct bzd_index *index, bool is_built) {
     struct bzd_store *store = index->all->lock.store;
     for (unsigned i = 0; i < index->field_count + 2; i++) {
-        bzd_pairs_release(index->trees[i], store->env);
+        if (!is_built || !detach_pairs(index, index->trees[i]))
+            bzd_pairs_release(index->trees[i], store->env);
         index->trees[i] = NULL;
         index->mixed[i] = 0;
     }

@@ -123,7 +123,7 @@ void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint
 void bzd_index_catch_up(struct bzd_indexes *all);
 /** Adds a pair to one of its trees at once. */
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
-/** Empties the trees. */
+/** Empties the trees. If that leaves it built, bzd_core_free_detached() may have work afterwards. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 
 #endif

@@ -153,6 +153,17 @@ void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env) {
     bzd_free(env, root);
 }
 
+struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env) {
+    if (!root->is_leaf && !root->below->children[0]->is_leaf) {
+        if (bzd_pairs_free_piece(root->below->children[root->count - 1], env) == NULL)
+            root->count--;
+        if (root->count > 0)
+            return root;
+    }
+    bzd_pairs_release(root, env);
+    return NULL;
+}
+
 static struct bzd_pairs *create_node(struct bzd_pair_memory *memory, bool is_leaf) {
     struct bzd_pairs *node = bzd_alloc_zeroed(memory->env, size_of_node(is_leaf));
     if (node == NULL)

@@ -71,5 +71,8 @@ bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, c
 /** Returns the root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);
 void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
+/** Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
+ * is left. What is left can only be freed. */
+struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env);
 
 #endif

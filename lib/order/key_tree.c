@@ -130,23 +130,29 @@ void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key) {
         bzd_key_node_replace(tree->heap, tree->root, bzd_load_u64(bzd_key_node_link(root, 0)));
 }
 
-static void clear_keys_below(struct bzd_heap *heap, uint8_t *link) {
+/** Frees the nodes below a link until `*leaves_left` is 0. The link to each node that is gone becomes 0. */
+static void free_keys_below(struct bzd_heap *heap, uint8_t *link, size_t *leaves_left) {
     struct bzd_key_node *node = load_key_node(heap, link);
     struct bzd_key_cell cell;
-    for (unsigned i = 0; i < node->count; i++) {
-        if (node->link_size > 0)
-            clear_keys_below(heap, bzd_key_node_link(node, i));
+    for (unsigned i = 0; node->link_size > 0 && i < node->count; i++) {
+        uint8_t *below = bzd_key_node_link(node, i);
+        if (bzd_load_u64(below) != 0 && *leaves_left > 0)
+            free_keys_below(heap, below, leaves_left);
+        if (bzd_load_u64(below) != 0)
+            return;
+    }
+    for (unsigned i = 0; i < node->count; i++)
         if (node->starts[0] + node->starts[i + 1] - node->starts[i] > BZD_KEY_INLINE) {
             bzd_key_node_read(node, i, &cell);
             bzd_key_cell_count(&cell, heap, -1);
         }
-    }
+    *leaves_left -= node->link_size == 0;
     bzd_key_node_replace(heap, link, 0);
 }
 
-void bzd_key_tree_clear(struct bzd_key_tree *tree) {
+void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves) {
     if (bzd_load_u64(tree->root) != 0)
-        clear_keys_below(tree->heap, tree->root);
+        free_keys_below(tree->heap, tree->root, &leaves);
 }
 
 /** The prefix is copied once, and the rest of most keys with one instruction. */

@@ -30,7 +30,8 @@ struct bzd_key_walk {
 blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key);
 /** Removes a key if it is there. */
 void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key);
-void bzd_key_tree_clear(struct bzd_key_tree *tree);
+/** Frees up to so many leaves, at least one. If the root is not 0 afterwards, the rest can only be freed. */
+void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves);
 void bzd_key_tree_walk(const struct bzd_key_tree *tree, struct bzd_key_walk *walk);
 
 #endif

@@ -1,5 +1,7 @@
 #include "order/orders.h"
 
+#include "store/flush.h"
+
 /** Makes a tree unsorted, and has it sorted from the beginning. */
 static void sort_anew(struct bzd_orders *orders, unsigned keyspace) {
     orders->unsorted_count += !orders->is_unsorted[keyspace];
@@ -35,10 +37,25 @@ static void follow_key(struct bzd_follower *follower, struct bzd_shard *shard, c
     bzd_rwlock_write_release(&orders->lock.lock);
 }
 
+static uint64_t free_some_keys(struct bzd_store *store, uint64_t root) {
+    enum { LEAVES_PER_PIECE = 32 };
+    struct bzd_key_tree tree = {.heap = &store->heap};
+    bzd_put_u64(tree.root, root);
+    bzd_key_tree_free(&tree, LEAVES_PER_PIECE);
+    return bzd_load_u64(tree.root);
+}
+
+/** Empties a tree. Most of a large one is freed later, like the tables of a flush. */
 static void clear_key_tree(struct bzd_orders *orders, unsigned keyspace) {
     note_sorted(orders, keyspace);
     orders->follower.is_timeless[keyspace] = false;
-    bzd_key_tree_clear(&orders->trees[keyspace]);
+    struct bzd_store *store = orders->lock.store;
+    struct bzd_key_tree *tree = &orders->trees[keyspace];
+    uint64_t rest = free_some_keys(store, bzd_load_u64(tree->root));
+    if (rest != 0 && !bzd_flush_detach_tree(store, free_some_keys, rest, 0))
+        while (rest != 0)
+            rest = free_some_keys(store, rest);
+    bzd_put_u64(tree->root, 0);
 }
 
 static void follow_flush_of_keys(struct bzd_follower *follower, unsigned flushed) {

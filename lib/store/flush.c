@@ -8,14 +8,16 @@ enum {
     BYTES_PER_PIECE = 1 << 20,
 };
 
-/** A table that belongs to no partition any more. Its buckets are freed from the last to the first. */
+/** A table that belongs to no partition any more, or a tree. Buckets are freed from the last to the first. */
 struct bzd_detached {
     struct bzd_detached *next;
+    bzd_free_tree_fn free_tree; /**< NULL: this is a table */
+    uint64_t root;
     struct bzd_shard *shard;
     struct bzd_table table;
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
     uint32_t buckets_left;
-    uint64_t counted_bytes; /**< of the table and of the indexes of deadlines */
+    uint64_t counted_bytes; /**< of the tree, or of the table and its indexes of deadlines */
 };
 
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from) {
@@ -62,6 +64,18 @@ static bool detach_table(struct bzd_store *store, struct bzd_shard *shard, struc
     store->detached.table_bytes += detached->counted_bytes;
     store->detached.keys += detached->table.entry_count;
     push_table(tables, detached);
+    return true;
+}
+
+bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece, uint64_t root,
+                           uint64_t bytes) {
+    struct bzd_detached *detached = bzd_alloc(store->env, sizeof *detached);
+    if (detached == NULL)
+        return false;
+    *detached = (struct bzd_detached){.free_tree = free_piece, .root = root, .counted_bytes = bytes};
+    store->table_claim += bytes;
+    store->detached.table_bytes += bytes;
+    bzd_flush_enqueue(store, &(struct bzd_detached_list){detached, detached});
     return true;
 }
 
@@ -164,11 +178,14 @@ static uint64_t free_buckets(struct bzd_store *store, struct bzd_detached *detac
     return freeing.bytes;
 }
 
-static uint64_t free_table(struct bzd_store *store, struct bzd_detached *detached) {
+/** Frees what is left after the last piece, and returns the bytes that were counted for it. */
+static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached) {
     const uint64_t bytes = detached->counted_bytes;
-    for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
-        bzd_deadlines_deinit(&detached->deadlines[kind], store->env);
-    bzd_table_deinit(&detached->table);
+    if (detached->free_tree == NULL) {
+        for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
+            bzd_deadlines_deinit(&detached->deadlines[kind], store->env);
+        bzd_table_deinit(&detached->table);
+    }
     bzd_free(store->env, detached);
     store->table_claim -= bytes;
     store->detached.table_bytes -= bytes;
@@ -187,9 +204,13 @@ uint64_t bzd_flush_free_piece(struct bzd_store *store) {
     bzd_mutex_release(&store->detached.mutex);
     if (detached == NULL)
         return 0;
-    uint64_t bytes = 1 + free_buckets(store, detached);
-    if (detached->buckets_left == 0)
-        return bytes + free_table(store, detached);
+    uint64_t bytes = 1;
+    if (detached->free_tree != NULL)
+        detached->root = detached->free_tree(store, detached->root);
+    else
+        bytes += free_buckets(store, detached);
+    if (detached->buckets_left == 0 && detached->root == 0)
+        return bytes + free_rest(store, detached);
     bzd_mutex_acquire(&store->detached.mutex);
     push_table(&store->detached.queue, detached);
     bzd_mutex_release(&store->detached.mutex);

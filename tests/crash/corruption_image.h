@@ -149,6 +149,7 @@ static blitzdb_options options_of(struct mem_env *env, uint32_t flags) {
     options.env = mem_env_table(env);
     options.flags = flags;
     options.shard_count = 1;
+    options.keyspaces = 2 * BLITZDB_KEYSPACES;
     options.log_segment_bytes = 4096;
     options.durability =
         (flags & BLITZDB_OPEN_NO_LOG) != 0 ? BLITZDB_DURABILITY_DEFAULT : BLITZDB_DURABILITY_ALWAYS;

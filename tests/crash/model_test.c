@@ -205,6 +205,7 @@ static void choose_options(struct round *round) {
     if (!is_logged && round->options.durability == BLITZDB_DURABILITY_ALWAYS) /* refused without a log */
         round->options.durability = BLITZDB_DURABILITY_INTERVAL;
     round->options.snapshot_log_bytes = rng_below(rng, 4) == 0 ? 20000 : UINT64_MAX;
+    round->options.keyspaces = rng_below(rng, 2) == 0 ? BLITZDB_KEYSPACES_MAX : 0;
     round->mode = round->options.durability;
 }
 

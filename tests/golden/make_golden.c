@@ -57,6 +57,7 @@ static blitzdb *open_golden(const char *path, uint32_t flags) {
     options.env = &env;
     options.flags = flags;
     options.shard_count = 1;
+    options.keyspaces = BLITZDB_KEYSPACES_MAX;
     options.log_segment_bytes = 4096;
     need_ok(blitzdb_open(path, &options, &db), path);
     return db;
@@ -293,6 +294,21 @@ static blitzdb *make_ranges(const char *path) {
     return db;
 }
 
+/** All keys end up in the first 16 keyspaces, so the directory opens with the default options. */
+static blitzdb *make_many_keyspaces(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    set(keyspace_of(db, 700), "a", "was in 700", 0);
+    set(keyspace_of(db, 16), "b", "was in 16", 0);
+    set(keyspace_of(db, 1023), "flushed", "value", 0);
+    need_ok(blitzdb_swap_keyspaces(db, 1, 700), "swap");
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    set(keyspace_of(db, 1), "c", "is stored in 700", 0);
+    need_ok(blitzdb_flush_keyspace(keyspace_of(db, 1023)), "flush");
+    need_ok(blitzdb_swap_keyspaces(db, 2, 16), "swap");
+    note(db);
+    return db;
+}
+
 static blitzdb *make_partial_writes(const char *path) {
     struct operation field = operation_sized(operation_elements(STEP_ADD, BLITZDB_TYPE_HASH, 0, 2), 1024);
     blitzdb *db = open_golden(path, 0);
@@ -378,6 +394,7 @@ static const struct {
     {"streams", make_streams, false, false},
     {"ranges", make_ranges, false, false},
     {"partial_writes", make_partial_writes, false, false},
+    {"many_keyspaces", make_many_keyspaces, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

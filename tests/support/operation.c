@@ -275,6 +275,17 @@ static blitzdb_status run_section(blitzdb *db, const struct operation *operation
     return status == BLITZDB_OK ? ended : status;
 }
 
+/** With more than 16 keyspaces, the emptied one is also swapped with one of the last, which no operation
+ * selects. That changes nothing that a model sees, but the records that follow then name a keyspace from 16
+ * on. */
+static blitzdb_status flush_keyspace(blitzdb *handle, unsigned keyspace) {
+    const unsigned count = blitzdb_keyspace_count(handle);
+    blitzdb_status status = blitzdb_flush_keyspace(handle);
+    return status == BLITZDB_OK && count >= 2 * BLITZDB_KEYSPACES
+               ? blitzdb_swap_keyspaces(handle, keyspace, count - 1 - keyspace)
+               : status;
+}
+
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation) {
     blitzdb *handle = NULL;
     switch (operation->kind) {
@@ -291,7 +302,7 @@ blitzdb_status operation_run(blitzdb *db, const struct operation *operation) {
     case OPERATION_FLUSH_KEYSPACE:
         if (blitzdb_keyspace(db, operation->steps[0].keyspace, &handle) != BLITZDB_OK)
             return BLITZDB_INVALID;
-        return blitzdb_flush_keyspace(handle);
+        return flush_keyspace(handle, operation->steps[0].keyspace);
     case OPERATION_FLUSH_ALL:
         return blitzdb_flush_all(db);
     case OPERATION_SWAP_KEYSPACES:

@@ -14,6 +14,7 @@ blitzdb_status power_open(const struct power_state *run, const struct mem_env *e
     options.flags = run->flags;
     options.durability = run->mode->durability;
     options.shard_count = 2;
+    options.keyspaces = 2 * BLITZDB_KEYSPACES;
     options.log_segment_bytes = POWER_SEGMENT_BYTES;
     options.env = mem_env_table(env);
     options.error = error;

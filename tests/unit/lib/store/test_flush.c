@@ -128,3 +128,35 @@ Test(flush, entries_that_a_query_may_read_are_freed_after_it) {
     cr_assert_eq(read_stats().lazy_free_pending, 0);
     cr_assert_eq(claimed_bytes(), 0);
 }
+
+/** Flushes the keyspace, and expects that most of `structure_bytes` are left to the pump, which frees them.
+ */
+static void expect_freed_later(uint64_t structure_bytes) {
+    const uint64_t before = claimed_bytes();
+    OK(blitzdb_flush(db, BLITZDB_FLUSH_ASYNC));
+    cr_assert_lt(before - claimed_bytes(), structure_bytes / 2);
+    pump_all(db);
+    cr_assert_eq(claimed_bytes(), 0);
+}
+
+Test(flush, leaves_the_tree_of_ordered_keys_to_the_pump) {
+    char long_key[3000] = {0};
+    fill_keys(db, 5 * KEYS, 0);
+    for (; long_key[0] < 100; long_key[0]++)
+        OK(blitzdb_set(db, long_key, sizeof long_key, "v", 1));
+    const uint64_t unordered_bytes = claimed_bytes();
+    OK(blitzdb_order_set(db, BLITZDB_ORDER_ON));
+
+    expect_freed_later(claimed_bytes() - unordered_bytes);
+}
+
+Test(flush, leaves_the_trees_of_an_index_to_the_pump) {
+    const blitzdb_field field = {.name = "n", .kind = BLITZDB_FIELD_NUMBER};
+    const blitzdb_index index = {sizeof index, "i", BLITZDB_TYPE_HASH, .fields = &field, .field_count = 1};
+    blitzdb_status status = blitzdb_index_create(db, &index, NULL);
+    for (int key = 0; key < KEYS && status == BLITZDB_OK; key++)
+        status = blitzdb_hash_set(db, &key, sizeof key, "n", 1, "1", 1);
+    OK(status);
+
+    expect_freed_later(db->core->store.follower_bytes);
+}
