@@ -207,13 +207,17 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
 /** Refuses a number of keyspaces that would hide recovered keys. */
 static blitzdb_status check_keyspaces(const struct bzd_core *core, const blitzdb_options *options) {
     const struct bzd_store *store = &core->store;
-    for (unsigned selected = BLITZDB_KEYSPACES_MAX - 1; selected >= core->keyspace_count; selected--)
-        if (bzd_store_count(store, bzd_store_keyspace(store, selected), NULL) > 0)
-            return bzd_error_set(
-                options->error, BLITZDB_INVALID, 0,
-                "keyspace %u has keys, but there are to be only %u keyspaces; set the option "
-                "keyspaces (databases in a server) to at least %u",
-                selected, core->keyspace_count, selected + 1);
+    unsigned needed = 0;
+    for (unsigned stored = 0; stored < store->keyspaces.end; stored++) {
+        unsigned selected = bzd_keyspaces_selected(&store->keyspaces, stored);
+        if (selected >= needed && bzd_store_count(store, stored, NULL) > 0)
+            needed = selected + 1;
+    }
+    if (needed > core->keyspace_count)
+        return bzd_error_set(options->error, BLITZDB_INVALID, 0,
+                             "keyspace %u has keys, but only %u keyspaces were asked for; set the option "
+                             "keyspaces (databases in a server) to at least %u",
+                             needed - 1, core->keyspace_count, needed);
     return BLITZDB_OK;
 }
 

@@ -2,7 +2,7 @@
 
 void bzd_key_events_tell(const struct bzd_store *store, const struct bzd_shard *shard,
                          unsigned stored_keyspace, struct bzd_slice key, unsigned event) {
-    unsigned selected = store->keyspaces.selected_of[stored_keyspace];
+    unsigned selected = bzd_keyspaces_selected(&store->keyspaces, stored_keyspace);
     shard->key_fn(shard->key_user, selected, key.data, key.size, event);
 }
 

@@ -2,18 +2,11 @@
 
 #include "base/alloc.h"
 
-static void assign(struct bzd_keyspaces *keyspaces, unsigned selected, unsigned stored) {
-    atomic_store_explicit(&keyspaces->stored_of[selected], (uint16_t)stored, memory_order_relaxed);
-    keyspaces->selected_of[stored] = (uint16_t)selected;
-}
-
 void bzd_keyspaces_init(struct bzd_keyspaces *keyspaces, const blitzdb_env *env, uint32_t shard_count) {
     keyspaces->env = env;
     keyspaces->shard_count = shard_count;
     for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
         bzd_deadlines_init(&keyspaces->none.deadlines[kind]);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES_MAX; i++)
-        assign(keyspaces, i, i);
 }
 
 void bzd_keyspaces_deinit(struct bzd_keyspaces *keyspaces) {
@@ -43,30 +36,37 @@ struct bzd_keyspace *bzd_keyspaces_create(struct bzd_keyspaces *keyspaces, unsig
 
 /* -- The map ----------------------------------------------------------------------------------------- */
 
-/** Reads the map of a record, and returns false if a pair is not valid. */
-static bool decode_map(const struct bzd_record *record, uint16_t stored_of[BLITZDB_KEYSPACES_MAX]) {
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES_MAX; i++)
-        stored_of[i] = (uint16_t)i;
+/** A map that was read from a record. */
+struct decoded_map {
+    unsigned end;                              /**< From here on, every number means itself. */
+    uint16_t to_stored[BLITZDB_KEYSPACES_MAX]; /**< as in struct bzd_keyspaces */
+};
+
+/** Returns false if a pair is not valid. */
+static bool decode_map(const struct bzd_record *record, struct decoded_map *map) {
+    *map = (struct decoded_map){.end = BZD_NARROW_KEYSPACES};
     for (unsigned i = 0; record->type == BZD_RECORD_MAP && i < BZD_NARROW_KEYSPACES; i++)
-        stored_of[i] = record->number >> (4 * i) & 15u;
+        map->to_stored[i] = (uint16_t)((record->number >> (4 * i) & 15u) ^ i);
     for (struct bzd_cursor pairs = bzd_cursor_over(record->value); bzd_cursor_left(&pairs) > 0;) {
         uint64_t selected = bzd_cursor_varint(&pairs), stored = bzd_cursor_varint(&pairs);
         if (pairs.failed || selected >= BLITZDB_KEYSPACES_MAX || stored >= BLITZDB_KEYSPACES_MAX)
             return false;
-        stored_of[selected] = (uint16_t)stored;
+        map->to_stored[selected] = (uint16_t)(stored ^ selected);
+        map->end = selected < map->end ? map->end : (unsigned)selected + 1;
     }
     return true;
 }
 
 bool bzd_map_record_is_valid(const struct bzd_record *record) {
-    uint16_t stored_of[BLITZDB_KEYSPACES_MAX];
+    struct decoded_map map;
     bool is_taken[BLITZDB_KEYSPACES_MAX] = {false};
-    if (!decode_map(record, stored_of))
+    if (!decode_map(record, &map))
         return false;
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES_MAX; i++) {
-        if (is_taken[stored_of[i]])
+    for (unsigned selected = 0; selected < map.end; selected++) {
+        unsigned stored = selected ^ map.to_stored[selected];
+        if (stored >= map.end || is_taken[stored])
             return false;
-        is_taken[stored_of[i]] = true;
+        is_taken[stored] = true;
     }
     return true;
 }
@@ -76,10 +76,14 @@ bool bzd_map_is_valid(uint64_t map) {
 }
 
 void bzd_keyspaces_apply_map(struct bzd_keyspaces *keyspaces, const struct bzd_record *record) {
-    uint16_t stored_of[BLITZDB_KEYSPACES_MAX];
-    (void)decode_map(record, stored_of);
-    for (unsigned i = 0; i < BLITZDB_KEYSPACES_MAX; i++)
-        assign(keyspaces, i, stored_of[i]);
+    struct decoded_map map;
+    (void)decode_map(record, &map);
+    for (unsigned selected = 0; selected < map.end || selected < keyspaces->map_end; selected++) {
+        const uint16_t difference = map.to_stored[selected];
+        atomic_store_explicit(&keyspaces->to_stored[selected], difference, memory_order_relaxed);
+        keyspaces->to_selected[selected ^ difference] = difference;
+    }
+    keyspaces->map_end = map.end;
     atomic_fetch_add_explicit(&keyspaces->version, 1, memory_order_release);
 }
 
@@ -88,9 +92,11 @@ struct bzd_record bzd_keyspaces_map_record(const struct bzd_keyspaces *keyspaces
     uint64_t narrow = 0;
     bool is_wide = false;
     uint8_t *end = room;
-    for (unsigned selected = 0; selected < BLITZDB_KEYSPACES_MAX; selected++) {
+    for (unsigned selected = 0; selected < BZD_NARROW_KEYSPACES || selected < keyspaces->map_end ||
+                                selected <= first || selected <= second;
+         selected++) {
         unsigned source = selected == first ? second : selected == second ? first : selected;
-        unsigned stored = atomic_load_explicit(&keyspaces->stored_of[source], memory_order_relaxed);
+        unsigned stored = bzd_keyspaces_stored(keyspaces, source);
         if (selected < BZD_NARROW_KEYSPACES)
             narrow |= (uint64_t)stored << (4 * selected);
         if (stored == selected)

@@ -30,8 +30,10 @@ struct bzd_keyspaces {
     struct bzd_partition none; /**< This empty one stands for all that do not exist. Nobody writes it. */
     /* changed under all write locks */
     _Atomic uint64_t version;
-    _Atomic uint16_t stored_of[BLITZDB_KEYSPACES_MAX];
-    uint16_t selected_of[BLITZDB_KEYSPACES_MAX];
+    unsigned map_end; /**< From here on, every number means itself. */
+    /* Each has the other number XOR its own index, so that zeros are the identity. */
+    _Atomic uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
+    uint16_t to_selected[BLITZDB_KEYSPACES_MAX];
     /* atomic */
     _Atomic uint32_t end;                                    /**< No keyspace from this one on has existed. */
     struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX]; /**< by stored number; NULL: never used */
@@ -47,6 +49,16 @@ enum { BZD_MAP_BYTES_MAX = 4 * BLITZDB_KEYSPACES_MAX };
 void bzd_keyspaces_init(struct bzd_keyspaces *keyspaces, const blitzdb_env *env, uint32_t shard_count);
 /** Frees the keyspaces, but not their partitions, which belong to the shards. */
 void bzd_keyspaces_deinit(struct bzd_keyspaces *keyspaces);
+
+/** Returns the stored keyspace of a selected one. That holds while any shard is locked. */
+static inline unsigned bzd_keyspaces_stored(const struct bzd_keyspaces *keyspaces, unsigned selected) {
+    return selected ^ atomic_load_explicit(&keyspaces->to_stored[selected], memory_order_relaxed);
+}
+
+/** Returns the number under which users see a stored keyspace. A shard is locked. */
+static inline unsigned bzd_keyspaces_selected(const struct bzd_keyspaces *keyspaces, unsigned stored) {
+    return stored ^ keyspaces->to_selected[stored];
+}
 
 /** Returns a stored keyspace, or NULL if it was never used. It needs no lock. */
 static inline struct bzd_keyspace *bzd_keyspaces_find(const struct bzd_keyspaces *keyspaces,

@@ -74,7 +74,7 @@ static inline uint64_t bzd_store_map_version(const struct bzd_store *store) {
 
 /** Returns the stored keyspace of a selected one. That holds while any shard is locked. */
 static inline unsigned bzd_store_keyspace(const struct bzd_store *store, unsigned selected) {
-    return atomic_load_explicit(&store->keyspaces.stored_of[selected], memory_order_relaxed);
+    return bzd_keyspaces_stored(&store->keyspaces, selected);
 }
 
 static inline uint64_t bzd_store_hash(const struct bzd_store *store, unsigned stored_keyspace,

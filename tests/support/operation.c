@@ -280,10 +280,20 @@ static blitzdb_status run_section(blitzdb *db, const struct operation *operation
  * on. */
 static blitzdb_status flush_keyspace(blitzdb *handle, unsigned keyspace) {
     const unsigned count = blitzdb_keyspace_count(handle);
-    blitzdb_status status = blitzdb_flush_keyspace(handle);
-    return status == BLITZDB_OK && count >= 2 * BLITZDB_KEYSPACES
-               ? blitzdb_swap_keyspaces(handle, keyspace, count - 1 - keyspace)
-               : status;
+    const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES, .whole = 1};
+    blitzdb_section *section;
+    if (count < 2 * BLITZDB_KEYSPACES)
+        return blitzdb_flush_keyspace(handle);
+    blitzdb_status status = blitzdb_section_begin(handle, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, keyspace, &handle);
+    if (status == BLITZDB_OK)
+        status = blitzdb_flush_keyspace(handle);
+    if (status == BLITZDB_OK)
+        status = blitzdb_swap_keyspaces(handle, keyspace, count - 1 - keyspace);
+    blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status != BLITZDB_OK ? status : ended;
 }
 
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation) {
