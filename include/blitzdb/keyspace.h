@@ -113,6 +113,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_swap_keyspaces(blitzdb *db,
  *
  * @param[in] db any handle of the database.
  * @return 1 to ::BLITZDB_KEYSPACES_MAX, or 0 if `db` is NULL.
+ * @par Complexity
+ * constant.
  * @since 0.1.2
  */
 BLITZDB_API unsigned blitzdb_keyspace_count(const blitzdb *db);
@@ -124,6 +126,8 @@ BLITZDB_API unsigned blitzdb_keyspace_count(const blitzdb *db);
  *
  * @param[in] key,key_size the key.
  * @return a number below ::BLITZDB_SLOTS.
+ * @par Complexity
+ * linear in key_size.
  * @since 0.1.2
  */
 BLITZDB_API unsigned blitzdb_slot_of(const void *key, size_t key_size);

@@ -2,9 +2,11 @@
  * @file
  * @brief Gives a key another name, or moves it to another keyspace.
  *
- * These calls work on keys of every type and keep the expiry. Each is atomic, is safe from any thread and has
- * the durability of its handle. A large value is neither copied nor logged again. To keep the old key as
- * well, use blitzdb_copy() of value.h.
+ * These calls work on keys of every type and keep the expiry. A large value is neither copied nor logged
+ * again. To keep the old key as well, use blitzdb_copy() of value.h.
+ *
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
+ * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
  */
 #ifndef BLITZDB_RENAME_H
 #define BLITZDB_RENAME_H
@@ -30,6 +32,8 @@ extern "C" {
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the keys.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rename(blitzdb *db, const void *key, size_t key_size,
@@ -49,6 +53,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rename(blitzdb *db, const v
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the keys.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rename_if_absent(blitzdb *db, const void *key,
@@ -69,6 +75,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rename_if_absent(blitzdb *d
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the keys.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_move(blitzdb *db, const void *key, size_t key_size,
