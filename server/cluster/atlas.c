@@ -45,10 +45,10 @@ bool bzs_atlas_doubts(const struct bzs_atlas *atlas, const struct bzs_atlas_grou
            bzs_atlas_find_address(atlas, group->members[0].address) != known;
 }
 
-static enum bzs_health health_of(const struct bzs_fellow *fellow, int64_t election_ms) {
-    if (fellow->silent_ms > BZS_SILENT_TIMEOUTS * election_ms)
+static enum bzs_health health_of(const struct bzs_raft_peer *peer, int64_t election_ms) {
+    if (peer->silent_ms > BZS_SILENT_TIMEOUTS * election_ms)
         return BZS_HEALTH_FAILED;
-    return fellow->votes ? BZS_HEALTH_ONLINE : BZS_HEALTH_LOADING;
+    return peer->votes ? BZS_HEALTH_ONLINE : BZS_HEALTH_LOADING;
 }
 
 bool bzs_atlas_describe(struct bzs_atlas *atlas, const struct bzs_group_view *view, int64_t election_ms) {
@@ -56,19 +56,19 @@ bool bzs_atlas_describe(struct bzs_atlas *atlas, const struct bzs_group_view *vi
     uint64_t first_id = view->leader_id != 0 ? view->leader_id : view->id;
     bool differs = own->count != view->count || own->id != view->group_id;
     unsigned first = 0;
-    while (first < view->count && view->fellows[first].id != first_id)
+    while (first < view->count && view->peers[first].id != first_id)
         first++;
     own->name = own->name != 0 ? own->name : view->group_id;
     own->id = view->group_id;
     own->count = view->count;
     for (unsigned i = 0; i < view->count; i++) {
-        const struct bzs_fellow *fellow = &view->fellows[(first + i) % view->count];
+        const struct bzs_raft_peer *peer = &view->peers[(first + i) % view->count];
         struct bzs_atlas_member *member = &own->members[i];
-        enum bzs_health health = health_of(fellow, election_ms);
-        differs |= member->id != fellow->id || member->health != health ||
-                   strcmp(member->address, fellow->address) != 0;
-        *member = (struct bzs_atlas_member){.id = fellow->id, .health = health};
-        memcpy(member->address, fellow->address, sizeof(member->address));
+        enum bzs_health health = health_of(peer, election_ms);
+        differs |=
+            member->id != peer->id || member->health != health || strcmp(member->address, peer->address) != 0;
+        *member = (struct bzs_atlas_member){.id = peer->id, .health = health};
+        memcpy(member->address, peer->address, sizeof(member->address));
     }
     return differs;
 }

@@ -9,7 +9,7 @@
 #define BLITZDB_SERVER_ATLAS_H
 
 #include "cluster/slot.h"
-#include "consensus/standing.h"
+#include "consensus/raft_status.h"
 
 /** Forgotten groups count. The group whose atlas it is stands first. */
 enum { BZS_GROUPS_MAX = 64, BZS_OWN_GROUP = 0 };

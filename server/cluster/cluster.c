@@ -185,7 +185,7 @@ void bzs_cluster_take_note(struct bzs_cluster *cluster, struct bzs_slice note) {
     bzs_cluster_call(cluster);
 }
 
-void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice note) {
+void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice note) {
     bzs_envoy_spread(cluster, kind, note);
 }
 
@@ -205,11 +205,10 @@ void bzs_cluster_survey(struct bzs_cluster *cluster, struct bzs_survey *survey_o
     survey_out->move_state = move_state(cluster);
     survey_out->moved_keys = cluster->moved_keys;
     pthread_mutex_unlock(&cluster->mutex);
-    bzs_standing_view(cluster->place.standing, view);
+    bzs_raft_status_view(cluster->place.raft_status, view);
     if (view->count == 0) { /* it waits for its group */
-        view->fellows[view->count++] = (struct bzs_fellow){.id = view->id};
-        snprintf(view->fellows[0].address, BZS_MEMBER_ADDRESS_SIZE, "%s",
-                 cluster->place.config->group.address);
+        view->peers[view->count++] = (struct bzs_raft_peer){.id = view->id};
+        snprintf(view->peers[0].address, BZS_MEMBER_ADDRESS_SIZE, "%s", cluster->place.config->group.address);
     }
     (void)bzs_atlas_describe(&survey_out->atlas, view, cluster->election_ms);
 }

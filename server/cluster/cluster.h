@@ -23,11 +23,11 @@ void bzs_cluster_stop(struct bzs_cluster *cluster);
 
 /** The standing has changed, as ::bzs_member_host tells it. */
 void bzs_cluster_tell(struct bzs_cluster *cluster, bool is_progress_only);
-/** Takes a note of the kind ::BZS_NOTE_SLOTS. */
+/** Takes a note of the kind ::BZS_BUS_SLOTS. */
 void bzs_cluster_take_note(struct bzs_cluster *cluster, struct bzs_slice note);
 
 /** Sends a note to all members of the other groups. */
-void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice note);
+void bzs_cluster_spread(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice note);
 
 /** Waits until it is carried out, or a move has begun. False: see its error. In no worker. */
 bool bzs_cluster_order(struct bzs_cluster *cluster, struct bzs_cluster_order *order);

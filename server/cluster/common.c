@@ -26,7 +26,7 @@ static enum bzs_tenure tenure_of(const struct bzs_atlas *atlas, int slot) {
 }
 
 /** Under the mutex. Who finds the new serial or reign finds the rest. Returns the old atlas. */
-static struct bzs_atlas *exchange(struct bzs_cluster *cluster, uint64_t reign, struct bzs_atlas *atlas) {
+static struct bzs_atlas *exchange(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_atlas *atlas) {
     struct bzs_atlas *old = cluster->atlas;
     bool is_split = false;
     for (unsigned i = 1; i < atlas->count; i++)
@@ -40,45 +40,46 @@ static struct bzs_atlas *exchange(struct bzs_cluster *cluster, uint64_t reign, s
         atlas->move.stage == BZS_MOVE_ARRIVED ? (int)tenure_of(atlas, atlas->move.slots.first) : BZS_SLOT_OWN;
     cluster->losses = atlas->losses;
     cluster->serial = atlas->serial;
-    cluster->reign = reign;
+    cluster->role_epoch = role_epoch;
     return old;
 }
 
 /** With `may_renew` it takes the place of an earlier one of the same reign. NULL: none could be read. */
-static void install(struct bzs_cluster *cluster, uint64_t reign, struct bzs_atlas *atlas, bool may_renew) {
+static void install(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_atlas *atlas,
+                    bool may_renew) {
     pthread_mutex_lock(&cluster->mutex);
-    bool is_first = cluster->reign != reign;
-    if (reign == cluster->place.standing->reign && (is_first || may_renew)) {
+    bool is_first = cluster->role_epoch != role_epoch;
+    if (role_epoch == cluster->place.raft_status->role_epoch && (is_first || may_renew)) {
         if (atlas == NULL)
-            cluster->reign = 0;
+            cluster->role_epoch = 0;
         else if (is_first || atlas->serial > cluster->serial)
-            atlas = exchange(cluster, reign, atlas);
+            atlas = exchange(cluster, role_epoch, atlas);
     }
     pthread_mutex_unlock(&cluster->mutex);
     free(atlas);
 }
 
-bool bzs_cluster_show(struct bzs_cluster *cluster, uint64_t reign, struct bzs_slice stored) {
+bool bzs_cluster_show(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_slice stored) {
     struct bzs_atlas *atlas = read_atlas(stored);
     if (atlas == NULL)
         return false;
-    install(cluster, reign, atlas, true);
+    install(cluster, role_epoch, atlas, true);
     return true;
 }
 
 void bzs_cluster_refresh(struct bzs_cluster *cluster) {
-    uint64_t reign = cluster->place.standing->reign;
-    int duty = cluster->place.standing->duty;
-    if (duty == BZS_DUTY_NONE || (duty != BZS_DUTY_FOLLOWS && cluster->reign == reign))
+    uint64_t role_epoch = cluster->place.raft_status->role_epoch;
+    int role = cluster->place.raft_status->role;
+    if (role == BZS_ROLE_NONE || (role != BZS_ROLE_FOLLOWER && cluster->role_epoch == role_epoch))
         return;
     void *bytes = NULL;
     size_t size = 0;
     blitzdb_status status = blitzdb_attachment_get(cluster->place.db, BZS_ATLAS_ATTACHMENT, &bytes, &size);
     struct bzs_slice stored = {bytes, size};
     if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
-        install(cluster, reign, NULL, duty == BZS_DUTY_FOLLOWS);
-    else if (cluster->reign != reign || (size > 0 && bzs_note_serial(stored) != cluster->serial))
-        install(cluster, reign, read_atlas(stored), duty == BZS_DUTY_FOLLOWS);
+        install(cluster, role_epoch, NULL, role == BZS_ROLE_FOLLOWER);
+    else if (cluster->role_epoch != role_epoch || (size > 0 && bzs_note_serial(stored) != cluster->serial))
+        install(cluster, role_epoch, read_atlas(stored), role == BZS_ROLE_FOLLOWER);
     blitzdb_free(cluster->place.db, bytes);
 }
 

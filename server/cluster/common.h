@@ -51,7 +51,7 @@ struct bzs_cluster {
     bool has_thread;
 
     /* Atomic: of the atlas, and written with it */
-    _Atomic uint64_t reign; /**< in which it was read; 0: that failed */
+    _Atomic uint64_t role_epoch; /**< in which it was read; 0: that failed */
     _Atomic uint64_t serial, losses;
     _Atomic bool is_split;
     _Atomic int arrived; /**< the tenure of slots that have arrived; without any, ::BZS_SLOT_OWN */
@@ -79,7 +79,7 @@ struct bzs_cluster {
 };
 
 /** Shows the atlas in these bytes, or with none that of a group alone. False: it could not be read. */
-bool bzs_cluster_show(struct bzs_cluster *cluster, uint64_t reign, struct bzs_slice stored);
+bool bzs_cluster_show(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_slice stored);
 
 /** Shows the atlas that the data have, if it is known to be agreed on. In no section. */
 void bzs_cluster_refresh(struct bzs_cluster *cluster);

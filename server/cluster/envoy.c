@@ -23,11 +23,11 @@ static bool copy_group(struct bzs_cluster *cluster, unsigned index, struct bzs_a
     return exists;
 }
 
-void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice bytes) {
+void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes) {
     struct bzs_atlas_group group;
     for (unsigned index = 1; cluster->is_split && copy_group(cluster, index, &group); index++)
         for (unsigned i = 0; i < group.count; i++)
-            bzs_group_send_note(cluster->group, group.members[i].address, kind, bytes);
+            bzs_group_send_bus(cluster->group, group.members[i].address, kind, bytes);
 }
 
 /** To everybody if the address is NULL. Without memory the note is lost, as it may be anyway. */
@@ -35,9 +35,9 @@ static void send_note(struct bzs_office *office, const char *address, const stru
     struct bzs_rdb_payload encoded = bzs_note_encode(note, &office->atlas);
     struct bzs_slice bytes = {encoded.data, encoded.size};
     if (bytes.data != NULL && address != NULL)
-        bzs_group_send_note(office->cluster->group, address, BZS_NOTE_SLOTS, bytes);
+        bzs_group_send_bus(office->cluster->group, address, BZS_BUS_SLOTS, bytes);
     else if (bytes.data != NULL)
-        bzs_envoy_spread(office->cluster, BZS_NOTE_SLOTS, bytes);
+        bzs_envoy_spread(office->cluster, BZS_BUS_SLOTS, bytes);
     free(encoded.data);
 }
 
@@ -228,10 +228,10 @@ void bzs_envoy_pass_on(struct bzs_cluster *cluster) {
         struct bzs_group_view view;
         if (bzs_note_purpose(bytes) != BZS_ASK_JOIN)
             continue;
-        bzs_standing_view(cluster->place.standing, &view);
+        bzs_raft_status_view(cluster->place.raft_status, &view);
         for (unsigned i = 0; i < view.count; i++)
-            if (view.fellows[i].id == view.leader_id && view.leader_id != view.id)
-                bzs_group_send_note(cluster->group, view.fellows[i].address, BZS_NOTE_SLOTS, bytes);
+            if (view.peers[i].id == view.leader_id && view.leader_id != view.id)
+                bzs_group_send_bus(cluster->group, view.peers[i].address, BZS_BUS_SLOTS, bytes);
     }
 }
 

@@ -22,7 +22,7 @@ bool bzs_envoy_ask(struct bzs_office *office, const char *address, enum bzs_purp
                    struct bzs_slice body);
 
 /** Sends bytes to all members of the other groups. From any thread. */
-void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_note_kind kind, struct bzs_slice bytes);
+void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes);
 
 /** For a member that does not lead: passes invitations on to its leader, and drops all else. */
 void bzs_envoy_pass_on(struct bzs_cluster *cluster);

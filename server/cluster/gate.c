@@ -7,7 +7,7 @@
 #include "settings/member_address.h"
 
 static bool is_known(const struct bzs_cluster *cluster) {
-    return cluster->reign == cluster->place.standing->reign;
+    return cluster->role_epoch == cluster->place.raft_status->role_epoch;
 }
 
 static bool is_on_data(const struct bzs_command *command) {
@@ -110,7 +110,7 @@ enum bzs_gate_verdict bzs_gate_admit(struct bzs_cluster *cluster, struct bzs_pas
     if (!is_known(cluster))
         bzs_cluster_refresh(cluster);
     if (!is_known(cluster))
-        return is_on_data(passage->command) ? wait_unless(cluster->reign == 0, passage) : BZS_GATE_OPEN;
+        return is_on_data(passage->command) ? wait_unless(cluster->role_epoch == 0, passage) : BZS_GATE_OPEN;
     if (cluster->guard == BZS_GUARD_NONE && !cluster->is_split)
         return BZS_GATE_OPEN;
     if ((passage->command->traits & BZS_RUNS_SCRIPT) != 0 && cluster->guard >= BZS_GUARD_HOLDS)
@@ -127,7 +127,7 @@ bool bzs_gate_admit_part(struct bzs_cluster *cluster, struct bzs_passage *passag
 
 uint64_t bzs_gate_losses(struct bzs_cluster *cluster) {
     bzs_cluster_refresh(cluster);
-    return cluster->reign != 0 ? cluster->losses : UINT64_MAX;
+    return cluster->role_epoch != 0 ? cluster->losses : UINT64_MAX;
 }
 
 uint64_t bzs_gate_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command) {

@@ -10,7 +10,7 @@
 
 #include "catalog/declaration.h"
 #include "cluster/slot.h"
-#include "consensus/standing.h"
+#include "consensus/raft_status.h"
 
 struct bzs_cluster;
 

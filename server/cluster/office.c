@@ -8,24 +8,24 @@
 enum { GLANCE_MS = 1 }; /* between two looks at what calls nobody */
 
 struct bzs_office *bzs_office_create(struct bzs_cluster *cluster) {
-    uint64_t reign = cluster->place.standing->reign;
+    uint64_t role_epoch = cluster->place.raft_status->role_epoch;
     struct bzs_group_view view;
-    bzs_standing_view(cluster->place.standing, &view);
-    if (cluster->place.standing->duty != BZS_DUTY_LEADS || cluster->reign != reign ||
+    bzs_raft_status_view(cluster->place.raft_status, &view);
+    if (cluster->place.raft_status->role != BZS_ROLE_LEADER || cluster->role_epoch != role_epoch ||
         view.leader_id != view.id)
         return NULL;
     struct bzs_office *office = calloc(1, sizeof(*office));
     if (office == NULL)
         return NULL;
     office->cluster = cluster;
-    office->reign = reign;
+    office->role_epoch = role_epoch;
     bzs_office_revert(office);
     return office;
 }
 
 bool bzs_office_lasts(struct bzs_office *office) {
     const struct bzs_cluster *cluster = office->cluster;
-    return (cluster->place.standing->reign == office->reign && !cluster->is_stopping) ||
+    return (cluster->place.raft_status->role_epoch == office->role_epoch && !cluster->is_stopping) ||
            bzs_office_fail(office, "the leader has changed meanwhile: the outcome is unknown");
 }
 
@@ -68,7 +68,7 @@ bool bzs_office_write(struct bzs_office *office, const struct bzs_slice *key,
                                              .kind = BLITZDB_SECTION_WRITES, .whole = key == NULL};
     blitzdb_section *section;
     blitzdb *db;
-    while (cluster->place.standing->duty == BZS_DUTY_YIELDS && bzs_office_lasts(office))
+    while (cluster->place.raft_status->role == BZS_ROLE_TRANSFERRING && bzs_office_lasts(office))
         bzs_cluster_rest(cluster, GLANCE_MS);
     if (!bzs_office_check(office, blitzdb_section_begin(cluster->place.db, &options, &section)))
         return false;
@@ -94,7 +94,7 @@ bool bzs_office_agree(struct bzs_office *office) {
     cluster->awaits_agreement = true;
     bzs_group_propose(cluster->group, 0);
     while (bzs_office_lasts(office) &&
-           bzs_standing_progress(cluster->place.standing, office->reign, 0).agreed < position)
+           bzs_raft_status_progress(cluster->place.raft_status, office->role_epoch, 0).committed < position)
         bzs_cluster_rest(cluster, cluster->election_ms);
     cluster->awaits_agreement = false;
     bzs_cluster_call(cluster); /* for whatever else it was called meanwhile */
@@ -111,7 +111,7 @@ uint64_t bzs_office_advance(struct bzs_office *office) {
 
 bool bzs_office_describe(struct bzs_office *office) {
     struct bzs_group_view view;
-    bzs_standing_view(office->cluster->place.standing, &view);
+    bzs_raft_status_view(office->cluster->place.raft_status, &view);
     view.leader_id = view.id;
     if (!bzs_atlas_describe(&office->atlas, &view, office->cluster->election_ms))
         return false;
@@ -142,7 +142,7 @@ static blitzdb_status attach(blitzdb *db, void *user) {
 static bool show(struct bzs_office *office, struct bzs_slice stored) {
     struct bzs_cluster *cluster = office->cluster;
     bool has_lost = office->atlas.losses != cluster->losses;
-    while (!bzs_cluster_show(cluster, office->reign, stored) && bzs_office_lasts(office))
+    while (!bzs_cluster_show(cluster, office->role_epoch, stored) && bzs_office_lasts(office))
         bzs_cluster_rest(cluster, GLANCE_MS);
     if (has_lost)
         office->sweep_cursor = 0;

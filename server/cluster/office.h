@@ -15,7 +15,7 @@ enum { BZS_HASTE_TIMEOUTS = 2, BZS_PATIENCE_TIMEOUTS = 20 };
 
 struct bzs_office {
     struct bzs_cluster *cluster;
-    uint64_t reign;
+    uint64_t role_epoch;
     char error[BZS_CLUSTER_ERROR_SIZE];
     bool is_hopeless; /**< another attempt would meet the same error */
     int64_t news_due_ms, warning_due_ms;

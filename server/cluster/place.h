@@ -12,7 +12,7 @@
 struct bzs_cluster_place {
     struct bzs_config *config;
     struct bzs_messages *messages;
-    struct bzs_standing *standing;
+    struct bzs_raft_status *raft_status;
     blitzdb *db;
     /** Has commands that were put off, and blocked ones, routed again. If slots were lost, what clients have
      * cached is void. */

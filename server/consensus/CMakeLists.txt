@@ -1,5 +1,5 @@
 # How members agree. A library of its own, without threads and sockets, for the simulation.
-add_library(blitzdb_consensus STATIC standing.c)
+add_library(blitzdb_consensus STATIC raft_status.c)
 target_link_libraries(
     blitzdb_consensus
     PUBLIC blitzdb_journal
@@ -10,5 +10,5 @@ if(NOT BLITZDB_HAS_GROUP)
 endif()
 target_include_directories(blitzdb_consensus SYSTEM PUBLIC ${raft_INCLUDE_DIRS})
 target_link_libraries(blitzdb_consensus PUBLIC ${BLITZDB_RAFT})
-target_sources(blitzdb_consensus PRIVATE letter.c state.c replica.c outbox.c steps.c draft.c start.c roster.c orders.c
-                                         reserve.c upgrade.c inbox.c showing.c member.c)
+target_sources(blitzdb_consensus PRIVATE raft_message.c member_state.c fsm.c raft_send.c raft_step.c pending_snapshot.c raft_start.c membership.c admin_request.c
+                                         raft_heap.c upgrade.c raft_receive.c status_update.c member.c)

@@ -5,51 +5,52 @@
 
 #include <blitzdb/agreed.h>
 
-#include "consensus/draft.h"
-#include "consensus/orders.h"
-#include "consensus/outbox.h"
-#include "consensus/replica.h"
-#include "consensus/roster.h"
-#include "consensus/showing.h"
-#include "consensus/start.h"
-#include "consensus/steps.h"
+#include "consensus/admin_request.h"
+#include "consensus/fsm.h"
+#include "consensus/membership.h"
+#include "consensus/pending_snapshot.h"
+#include "consensus/raft_send.h"
+#include "consensus/raft_start.h"
+#include "consensus/raft_step.h"
+#include "consensus/status_update.h"
 #include "consensus/upgrade.h"
 
-enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, PIECES_UNDER_WAY = 4 };
+enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, CHUNKS_IN_FLIGHT = 4 };
 
 /* ---- Opening ---- */
 
 /** A crash may have come between a fetched image and the end of the journal before it. */
-static bool fit_journal_to_image(struct bzs_member *member) {
-    const struct bzs_image_label *label = &member->image.label;
-    if (bzs_journal_first(member->journal) > label->index + 1 ||
-        label->term > bzs_journal_ballot(member->journal).term)
-        return bzs_state_check(member, "image and journal do not belong together", EBADMSG);
-    if (bzs_journal_last(member->journal) < label->index ||
-        bzs_state_entry(member, label->index).term != label->term)
-        bzs_journal_restart(member->journal, label->index + 1);
-    member->replica = (struct bzs_replica){.is_loading = member->image.size > 0, .applied = label->index};
+static bool fit_log_to_snapshot(struct bzs_member *member) {
+    const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
+    if (bzs_raft_log_first_index(member->log) > metadata->index + 1 ||
+        metadata->term > bzs_raft_log_hard_state(member->log).term)
+        return bzs_member_check(member, "image and journal do not belong together", EBADMSG);
+    if (bzs_raft_log_last_index(member->log) < metadata->index ||
+        bzs_member_entry(member, metadata->index).term != metadata->term)
+        bzs_raft_log_reset(member->log, metadata->index + 1);
+    member->fsm = (struct bzs_fsm){.is_loading = member->snapshot.size > 0, .applied = metadata->index};
     return true;
 }
 
 /** One without entries has promised nothing, and is empty again. */
-static bool name_if_empty(struct bzs_member *member) {
-    uint64_t id = bzs_journal_ballot(member->journal).id;
-    if (bzs_journal_last(member->journal) > 0)
+static bool assign_id_if_empty(struct bzs_member *member) {
+    uint64_t id = bzs_raft_log_hard_state(member->log).id;
+    if (bzs_raft_log_last_index(member->log) > 0)
         return true;
     if (member->setup.recovers)
-        return bzs_state_fail(member, "recovering",
-                              "this member is empty; blitzdb-check DIR shows which has most");
-    bzs_journal_set_ballot(member->journal, (struct bzs_ballot){.id = id != 0 ? id : bzs_state_draw(member)});
+        return bzs_member_fail(member, "recovering",
+                               "this member is empty; blitzdb-check DIR shows which has most");
+    bzs_raft_log_set_hard_state(member->log,
+                                (struct bzs_hard_state){.id = id != 0 ? id : bzs_member_random(member)});
     return !member->has_failed;
 }
 
 static bool has_its_address(struct bzs_member *member) {
-    const struct raft_server *listed = bzs_state_find(&member->raft.configuration, member->raft.id);
+    const struct raft_server *listed = bzs_configuration_find(&member->raft.configuration, member->raft.id);
     return listed == NULL || strcmp(listed->address, member->setup.address) == 0 ||
-           bzs_state_fail(member,
-                          "the files are those of another group-address; correct 'dir', or start it as",
-                          listed->address);
+           bzs_member_fail(member,
+                           "the files are those of another group-address; correct 'dir', or start it as",
+                           listed->address);
 }
 
 /**
@@ -59,26 +60,25 @@ static bool has_its_address(struct bzs_member *member) {
  * one is recorded by beat() after the old promise has ended, because the member may restart again before.
  */
 static void resume_promise(struct bzs_member *member) {
-    uint32_t promise_ms = bzs_journal_promise_ms(member->journal);
+    uint32_t promise_ms = bzs_raft_log_promise_ms(member->log);
     member->old_promise_end_ms = member->now_ms + promise_ms;
     if (member->setup.election_ms > promise_ms)
-        bzs_journal_set_promise_ms(member->journal, member->setup.election_ms);
+        bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
 }
 
 static bool start(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
-    bzs_state_read_clock(member);
+    bzs_member_read_clock(member);
     member->opened_ms = member->now_ms;
-    member->origin_ms = bzs_state_draw(member);
+    member->origin_ms = bzs_member_random(member);
     member->leader.heard_ms = member->now_ms;
-    if (!bzs_state_check(member, "opening the image",
-                         bzs_image_open(&member->image, setup->env, setup->dir)) ||
-        !fit_journal_to_image(member) || !name_if_empty(member))
+    if (!bzs_member_check(member, "opening the image",
+                          bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)) ||
+        !fit_log_to_snapshot(member) || !assign_id_if_empty(member))
         return false;
     resume_promise(member);
-    (void)bzs_state_flush(member);
-    return setup->recovers ? bzs_start_alone(member)
-                           : bzs_start_from_files(member) && has_its_address(member);
+    (void)bzs_member_flush(member);
+    return setup->recovers ? bzs_raft_bootstrap(member) : bzs_raft_start(member) && has_its_address(member);
 }
 
 static void refuse(blitzdb_error *error, blitzdb_status status, const char *dir) {
@@ -90,23 +90,23 @@ static void refuse(blitzdb_error *error, blitzdb_status status, const char *dir)
 
 struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb_error *error) {
     const blitzdb_env *env = setup->env;
-    uint64_t segment_bytes = SEGMENT_BYTES_MIN + setup->journal_bytes / SEGMENTS;
+    uint64_t segment_bytes = SEGMENT_BYTES_MIN + setup->log_bytes / SEGMENTS;
     struct bzs_member *member =
-        env->alloc(env->user, sizeof(*member) + BZS_LETTER_HEAD_MAX + BZS_ENTRY_SIZE_MAX);
+        env->alloc(env->user, sizeof(*member) + BZS_RAFT_HEADER_SIZE_MAX + BZS_ENTRY_SIZE_MAX);
     if (member == NULL) {
         refuse(error, BLITZDB_NO_MEMORY, setup->dir);
         return NULL;
     }
-    *member = (struct bzs_member){.setup = *setup, .body = member->room + BZS_LETTER_HEAD_MAX};
-    if (setup->piece_bytes == 0)
-        member->setup.piece_bytes = BZS_ENTRY_SIZE_MAX;
-    member->journal = bzs_journal_open(
+    *member = (struct bzs_member){.setup = *setup, .body = member->room + BZS_RAFT_HEADER_SIZE_MAX};
+    if (setup->chunk_bytes == 0)
+        member->setup.chunk_bytes = BZS_ENTRY_SIZE_MAX;
+    member->log = bzs_raft_log_open(
         env, setup->dir, segment_bytes < SEGMENT_BYTES_MAX ? segment_bytes : SEGMENT_BYTES_MAX, error);
-    if (member->journal != NULL && start(member)) {
-        bzs_showing_update(member);
+    if (member->log != NULL && start(member)) {
+        bzs_status_update(member);
         return member;
     }
-    if (member->journal != NULL)
+    if (member->log != NULL)
         refuse(error, BLITZDB_IO, setup->dir);
     bzs_member_close(member);
     return NULL;
@@ -117,53 +117,55 @@ void bzs_member_close(struct bzs_member *member) {
         return;
     if (member->has_raft)
         raft_close(&member->raft, NULL);
-    bzs_image_close(&member->draft.image);
-    bzs_image_close(&member->image);
-    bzs_journal_close(member->journal);
+    bzs_raft_snapshot_close(&member->pending.snapshot);
+    bzs_raft_snapshot_close(&member->snapshot);
+    bzs_raft_log_close(member->log);
     member->setup.env->free(member->setup.env->user, member);
 }
 
 /* ---- A turn ---- */
 
 static void time_out(struct bzs_member *member) {
-    (void)bzs_steps_take(member, &(struct raft_event){.type = RAFT_TIMEOUT}, NULL);
+    (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_TIMEOUT}, NULL);
 }
 
 /** To all at once: libraft stops sending ahead to whoever has not answered between two of these. */
 static void send_heartbeats(struct bzs_member *member) {
     raft_set_heartbeat_timeout(&member->raft, 0);
     time_out(member);
-    raft_set_heartbeat_timeout(&member->raft, (unsigned)bzs_state_beat_ms(member));
-    if (bzs_state_is_elected(member) && ++member->beats % BZS_TIMEOUT_BEATS == 1)
-        bzs_outbox_send_news(member);
+    raft_set_heartbeat_timeout(&member->raft, (unsigned)bzs_member_heartbeat_ms(member));
+    if (bzs_member_is_elected(member) && ++member->heartbeats % BZS_ELECTION_HEARTBEATS == 1)
+        bzs_raft_send_peer_status(member);
 }
 
-static void beat(struct bzs_member *member) {
-    bzs_journal_trim(member->journal, member->raft.trail.offset + 1);
+static void on_heartbeat(struct bzs_member *member) {
+    bzs_raft_log_compact(member->log, member->raft.trail.offset + 1);
     if (member->now_ms >= member->old_promise_end_ms)
-        bzs_journal_set_promise_ms(member->journal, member->setup.election_ms);
-    if (bzs_journal_ballot(member->journal).group_id == 0)
-        bzs_roster_greet(member);
-    else if (member->handed_ms != 0 && !bzs_state_is_within(member, member->handed_ms, BZS_TIMEOUT_BEATS))
-        bzs_steps_enter_term(member, raft_current_term(&member->raft) + 1);
-    else if (bzs_state_is_elected(member))
+        bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
+    if (bzs_raft_log_hard_state(member->log).group_id == 0)
+        bzs_membership_join_or_bootstrap(member);
+    else if (member->transfer_ms != 0 &&
+             !bzs_member_is_within(member, member->transfer_ms, BZS_ELECTION_HEARTBEATS))
+        bzs_raft_enter_term(member, raft_current_term(&member->raft) + 1);
+    else if (bzs_member_is_elected(member))
         send_heartbeats(member);
 }
 
 /** When it asks for votes. One that is loading leaves that to the others. */
 static int64_t election_due_ms(struct bzs_member *member) {
-    bool stands = bzs_state_is_well(member) && !bzs_state_is_elected(member) && !member->replica.is_loading;
-    int64_t due_ms = stands ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
+    bool may_campaign =
+        bzs_member_is_healthy(member) && !bzs_member_is_elected(member) && !member->fsm.is_loading;
+    int64_t due_ms = may_campaign ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
     /* A candidate votes for itself, which an old promise forbids too. */
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
 /** One frame is under way at a time: what is written meanwhile shares the next syncs. */
 bool bzs_member_may_propose(const struct bzs_member *member) {
-    uint64_t last = bzs_journal_last(member->journal);
-    bool is_amid_frame = bzs_state_entry(member, last).kind == BZS_ENTRY_PART;
-    return bzs_state_is_well(member) && bzs_state_reigns(member) &&
-           last - member->commit < (is_amid_frame ? PIECES_UNDER_WAY : 1);
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
+    return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
+           last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1);
 }
 
 static void propose(struct bzs_member *member) {
@@ -171,18 +173,18 @@ static void propose(struct bzs_member *member) {
         size_t size = 0;
         uint64_t position = 0;
         blitzdb_status status = blitzdb_agreed_propose(member->setup.db, member->body,
-                                                       member->setup.piece_bytes, &size, &position);
+                                                       member->setup.chunk_bytes, &size, &position);
         if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
-            (void)bzs_state_fail(member, "proposing changes", blitzdb_status_text(status));
+            (void)bzs_member_fail(member, "proposing changes", blitzdb_status_text(status));
         if (size == 0)
             return;
         bzs_upgrade_note_writes(member);
-        bzs_steps_submit(member,
-                         (struct bzs_entry){0, position, (uint32_t)size,
-                                            position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
-                         member->body);
-        member->replica.own_last = bzs_journal_last(member->journal);
-        member->replica.proposed = bzs_state_entry(member, member->replica.own_last).position;
+        bzs_raft_submit(member,
+                        (struct bzs_raft_entry){0, position, (uint32_t)size,
+                                                position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
+                        member->body);
+        member->fsm.own_last = bzs_raft_log_last_index(member->log);
+        member->fsm.proposed = bzs_member_entry(member, member->fsm.own_last).position;
     }
 }
 
@@ -193,70 +195,71 @@ static bool lingers(const struct bzs_member *member) {
 
 /** A reign begins behind a barrier: when that is applied, so is all that anybody has acknowledged. */
 static void lead(struct bzs_member *member) {
-    uint64_t last = bzs_journal_last(member->journal);
+    uint64_t last = bzs_raft_log_last_index(member->log);
     bzs_upgrade_choose_format(member);
     if (member->barrier == 0) {
         member->barrier = last + 1;
-        bzs_steps_submit(member, (struct bzs_entry){.kind = BZS_ENTRY_BARRIER}, "");
-    } else if (!bzs_state_reigns(member) && !member->replica.is_loading && member->replica.applied == last &&
-               bzs_roster_is_founded(member)) {
-        bzs_replica_reign(member);
-        member->beats = 0;
-        member->next_beat_ms = member->now_ms + 1;
+        bzs_raft_submit(member, (struct bzs_raft_entry){.kind = BZS_ENTRY_BARRIER}, "");
+    } else if (!bzs_member_leads(member) && !member->fsm.is_loading && member->fsm.applied == last &&
+               bzs_membership_is_bootstrapped(member)) {
+        bzs_fsm_lead(member);
+        member->heartbeats = 0;
+        member->next_heartbeat_ms = member->now_ms + 1;
     }
     bool is_early = lingers(member);
-    bzs_showing_update(member); /* replies leave while the disk is waited for */
-    bzs_roster_promote(member);
+    bzs_status_update(member); /* replies leave while the disk is waited for */
+    bzs_membership_promote(member);
     if (!is_early)
         propose(member);
-    bzs_steps_persist(member);
+    bzs_raft_persist(member);
 }
 
 /** True if more is to be done at once. */
-static bool work_off(struct bzs_member *member, bool is_beat) {
-    if (is_beat)
-        beat(member);
+static bool do_due_work(struct bzs_member *member, bool is_heartbeat) {
+    if (is_heartbeat)
+        on_heartbeat(member);
     if (member->now_ms >= election_due_ms(member))
         time_out(member);
-    bool has_more = bzs_state_is_well(member) && bzs_replica_advance(member);
-    uint64_t commit = member->commit;
-    if (bzs_state_is_well(member) && bzs_state_is_elected(member) && member->handed_ms == 0)
+    bool has_more = bzs_member_is_healthy(member) && bzs_fsm_advance(member);
+    uint64_t commit_index = member->commit_index;
+    if (bzs_member_is_healthy(member) && bzs_member_is_elected(member) && member->transfer_ms == 0)
         lead(member);
-    return (bzs_state_is_well(member) && bzs_draft_advance(member)) || has_more || member->commit != commit;
+    return (bzs_member_is_healthy(member) && bzs_pending_snapshot_advance(member)) || has_more ||
+           member->commit_index != commit_index;
 }
 
-int bzs_member_turn(struct bzs_member *member) {
-    bzs_state_read_clock(member);
-    bool is_beat = member->now_ms >= member->next_beat_ms;
-    if (is_beat)
-        member->next_beat_ms = member->now_ms + bzs_state_beat_ms(member);
-    if (is_beat || bzs_state_is_well(member))
-        bzs_steps_persist(member);
-    bool has_more = bzs_state_is_well(member) && work_off(member, is_beat);
-    if (!bzs_state_is_well(member))
-        bzs_replica_resign(member);
-    bzs_showing_update(member);
-    bzs_orders_advance(member, is_beat);
+int bzs_member_tick(struct bzs_member *member) {
+    bzs_member_read_clock(member);
+    bool is_heartbeat = member->now_ms >= member->next_heartbeat_ms;
+    if (is_heartbeat)
+        member->next_heartbeat_ms = member->now_ms + bzs_member_heartbeat_ms(member);
+    if (is_heartbeat || bzs_member_is_healthy(member))
+        bzs_raft_persist(member);
+    bool has_more = bzs_member_is_healthy(member) && do_due_work(member, is_heartbeat);
+    if (!bzs_member_is_healthy(member))
+        bzs_fsm_step_down(member);
+    bzs_status_update(member);
+    bzs_admin_request_advance(member, is_heartbeat);
     if (member->has_failed)
         return -1;
-    int64_t due_ms =
-        election_due_ms(member) < member->next_beat_ms ? election_due_ms(member) : member->next_beat_ms;
+    int64_t due_ms = election_due_ms(member) < member->next_heartbeat_ms ? election_due_ms(member)
+                                                                         : member->next_heartbeat_ms;
     if (has_more || due_ms <= member->now_ms)
         return 0;
-    return member->setup.standing->duty == BZS_DUTY_YIELDS ? 1 : (int)(due_ms - member->now_ms);
+    return member->setup.raft_status->role == BZS_ROLE_TRANSFERRING ? 1 : (int)(due_ms - member->now_ms);
 }
 
 void bzs_member_save(struct bzs_member *member) {
-    member->wants_image = true;
-    bzs_standing_accept_save(member->setup.standing);
+    member->wants_snapshot = true;
+    bzs_raft_status_accept_save(member->setup.raft_status);
 }
 
-void bzs_member_order(struct bzs_member *member, enum bzs_order order, const char *address) {
-    bzs_state_read_clock(member);
-    member->task = (struct bzs_task){.order = order, .since_ms = member->now_ms};
-    snprintf(member->task.address, sizeof(member->task.address), "%s", address);
+void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address) {
+    bzs_member_read_clock(member);
+    member->request = (struct bzs_admin_request){.op = op, .since_ms = member->now_ms};
+    snprintf(member->request.address, sizeof(member->request.address), "%s", address);
 }
 
 void bzs_member_work(struct bzs_member *member) {
-    bzs_draft_work(member);
+    bzs_pending_snapshot_work(member);
 }

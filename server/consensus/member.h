@@ -22,7 +22,7 @@ void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t siz
 
 /** Proposes, syncs, applies and keeps time. Returns the milliseconds until the next turn is due, unless
  * something arrives or is written; below 0: it has failed for good, and has said why. */
-int bzs_member_turn(struct bzs_member *member);
+int bzs_member_tick(struct bzs_member *member);
 
 /** False: what is written now waits for a message, and needs no turn of its own. */
 bool bzs_member_may_propose(const struct bzs_member *member);
@@ -32,7 +32,7 @@ void bzs_member_work(struct bzs_member *member);
 
 /** Begins an order, after the last one was answered: within ten election timeouts. Only ADD needs the part
  * of the address behind '@'. */
-void bzs_member_order(struct bzs_member *member, enum bzs_order order, const char *address);
+void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address);
 
 /** Has an image written soon. */
 void bzs_member_save(struct bzs_member *member);

@@ -10,17 +10,17 @@
 #ifndef BLITZDB_SERVER_UPGRADE_H
 #define BLITZDB_SERVER_UPGRADE_H
 
-#include "consensus/state.h"
+#include "consensus/member_state.h"
 
 /** On the leader: allows or forbids format 7 according to what the members have said. */
 void bzs_upgrade_choose_format(struct bzs_member *member);
 /** On the leader: raises the group if its database has logged format 7. Call before submitting an entry. */
 void bzs_upgrade_note_writes(struct bzs_member *member);
 /** On the leader: returns true if the sender of a HELLO may be added, and prepares for that. */
-bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_letter *hello);
+bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join);
 /** On the leader: notes the version of a follower. */
-void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_letter *letter);
+void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);
 /** On a follower: marks its directory if the leader says that the group is raised. */
-void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_letter *letter);
+void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_raft_message *message);
 
 #endif

@@ -41,14 +41,14 @@ static void follow_reset(struct bzs_account *account, uint64_t generation) {
 }
 
 /** The clock is read here and nowhere else between commands, so this is also what time it is for them. */
-static void begin_group(const struct bzs_session *session, int64_t now_ns) {
+static void begin_batch(const struct bzs_session *session, int64_t now_ns) {
     const struct bzs_telemetry *telemetry = session->worker->server->telemetry;
     struct bzs_account *account = session->worker->account;
-    struct bzs_group *group = &account->group;
+    struct bzs_timing_batch *batch = &account->batch;
     bool one_by_one = atomic_load_explicit(&telemetry->times_one_by_one, memory_order_relaxed);
-    group->begin_ns = now_ns;
-    group->quick_trait = one_by_one ? 0 : BZS_QUICK;
-    group->runs = 0;
+    batch->begin_ns = now_ns;
+    batch->quick_trait = one_by_one ? 0 : BZS_QUICK;
+    batch->runs = 0;
     follow_reset(account, atomic_load_explicit(&telemetry->generation, memory_order_acquire));
     bzs_worker_move_time(session->worker, now_ns);
 }
@@ -73,72 +73,72 @@ static void book_run(struct bzs_account *account, const struct bzs_run *run, uin
         bzs_histogram_add(histogram, each_ns, run->count);
 }
 
-static bool is_unlogged(const struct bzs_group *group) {
-    for (size_t i = 0; i < group->runs; i++)
-        if ((group->run[i].command->flags & BZS_SKIP_SLOWLOG) != 0 ||
-            (group->run[i].command->traits & BZS_PRIVATE) != 0)
+static bool is_unlogged(const struct bzs_timing_batch *batch) {
+    for (size_t i = 0; i < batch->runs; i++)
+        if ((batch->run[i].command->flags & BZS_SKIP_SLOWLOG) != 0 ||
+            (batch->run[i].command->traits & BZS_PRIVATE) != 0)
             return true;
     return false;
 }
 
 /** Tells slow log and latency monitor about a group that took long. */
-static void note_slow(const struct bzs_session *session, const struct bzs_group *group, uint64_t taken_ns,
-                      size_t commands) {
+static void note_slow(const struct bzs_session *session, const struct bzs_timing_batch *batch,
+                      uint64_t taken_ns, size_t commands) {
     struct bzs_telemetry *telemetry = session->worker->server->telemetry;
     bool is_fast = true;
-    for (size_t i = 0; i < group->runs; i++)
-        is_fast &= (group->run[i].command->flags & BZS_FAST) != 0;
+    for (size_t i = 0; i < batch->runs; i++)
+        is_fast &= (batch->run[i].command->flags & BZS_FAST) != 0;
     bzs_telemetry_note_event(telemetry, is_fast ? BZS_LATENCY_FAST_COMMAND : BZS_LATENCY_COMMAND,
                              (int64_t)taken_ns);
     int64_t slow_us = atomic_load(&telemetry->slow_us);
-    if (slow_us < 0 || taken_ns / 1000 < (uint64_t)slow_us || is_unlogged(group))
+    if (slow_us < 0 || taken_ns / 1000 < (uint64_t)slow_us || is_unlogged(batch))
         return;
     struct bzs_slow_command slow = {.unix_s = session->worker->now_ms / 1000,
                                     .microseconds = taken_ns / 1000,
-                                    .argv = group->first_argv,
-                                    .argc = group->first_argc,
+                                    .argv = batch->first_argv,
+                                    .argc = batch->first_argc,
                                     .together = commands,
                                     .address = session->address,
                                     .name = session->name};
     bzs_slowlog_add(&telemetry->slowlog, &slow, (size_t)atomic_load(&telemetry->slow_max));
 }
 
-static size_t count_commands(const struct bzs_group *group) {
+static size_t count_commands(const struct bzs_timing_batch *batch) {
     size_t count = 0;
-    for (unsigned i = 0; i < group->runs; i++)
-        count += group->run[i].count;
+    for (unsigned i = 0; i < batch->runs; i++)
+        count += batch->run[i].count;
     return count;
 }
 
 void bzs_account_begin(struct bzs_session *session) {
-    begin_group(session, bzs_clock_ns(CLOCK_MONOTONIC));
+    begin_batch(session, bzs_clock_ns(CLOCK_MONOTONIC));
 }
 
 void bzs_account_close(const struct bzs_session *session) {
     struct bzs_account *account = session->worker->account;
     struct bzs_telemetry *telemetry = session->worker->server->telemetry;
-    struct bzs_group *group = &account->group;
-    if (group->runs == 0)
+    struct bzs_timing_batch *batch = &account->batch;
+    if (batch->runs == 0)
         return;
     int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    uint64_t taken_ns = (uint64_t)(now_ns - group->begin_ns);
+    uint64_t taken_ns = (uint64_t)(now_ns - batch->begin_ns);
     uint64_t rest_ns = taken_ns;
-    size_t commands = count_commands(group);
+    size_t commands = count_commands(batch);
     uint64_t each_ns = taken_ns / commands;
     bool keeps_histograms = atomic_load_explicit(&telemetry->keeps_histograms, memory_order_relaxed);
-    for (unsigned i = 0; i < group->runs; i++) {
-        const struct bzs_run *run = &group->run[i];
+    for (unsigned i = 0; i < batch->runs; i++) {
+        const struct bzs_run *run = &batch->run[i];
         uint64_t all_ns =
-            i + 1 < group->runs ? each_ns * run->count : rest_ns; /* the last one takes the rest */
+            i + 1 < batch->runs ? each_ns * run->count : rest_ns; /* the last one takes the rest */
         book_run(account, run, each_ns, all_ns, keeps_histograms);
         rest_ns -= all_ns;
     }
     /* A background command is booked with its whole duration, but it did not run in this turn. */
-    if (group->begin_ns >= session->worker->turn_begin_ns)
+    if (batch->begin_ns >= session->worker->turn_begin_ns)
         bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
     if (taken_ns >= (uint64_t)atomic_load_explicit(&telemetry->notable_ns, memory_order_relaxed))
-        note_slow(session, group, taken_ns, commands);
-    begin_group(session, now_ns);
+        note_slow(session, batch, taken_ns, commands);
+    begin_batch(session, now_ns);
 }
 
 /** The numbers of one command in a tally. */

@@ -38,7 +38,7 @@ struct bzs_session;
 struct bzs_telemetry;
 
 /** Changes from one command to another in a group, and the size from which on an argument or reply counts. */
-enum { BZS_GROUP_RUNS_MAX = 16, BZS_LARGE_SIZE = 16 * 1024 };
+enum { BZS_TIMING_RUNS_MAX = 16, BZS_LARGE_SIZE = 16 * 1024 };
 
 /** The numbers of one command. */
 struct bzs_command_account {
@@ -49,21 +49,21 @@ struct bzs_command_account {
 };
 
 /** Commands being timed together. */
-struct bzs_group {
+struct bzs_timing_batch {
     int64_t begin_ns;
     unsigned quick_trait; /**< BZS_QUICK, or 0: every command by itself */
     unsigned runs;
     struct bzs_run {
         const struct bzs_command *command;
         size_t count;
-    } run[BZS_GROUP_RUNS_MAX];
+    } run[BZS_TIMING_RUNS_MAX];
     const struct bzs_slice *first_argv; /**< of the first command; valid until the group is closed */
     size_t first_argc;
 };
 
 /** One loop's account. */
 struct bzs_account {
-    struct bzs_group group; /**< only for the loop's thread */
+    struct bzs_timing_batch batch; /**< only for the loop's thread */
     _Atomic uint64_t generation;
     size_t command_count;
     struct bzs_command_account commands[]; /**< by bzs_command_id() */
@@ -101,25 +101,27 @@ void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_
 
 /** Whether a command is timed together with its neighbours: its work depends on nothing, and nothing is
  * large. */
-static inline bool bzs_group_takes(const struct bzs_group *group, const struct bzs_call *call) {
-    return (call->command->traits & group->quick_trait) != 0 &&
-           call->argv[call->argc - 1].size < BZS_LARGE_SIZE && group->runs < BZS_GROUP_RUNS_MAX;
+static inline bool bzs_timing_batch_accepts(const struct bzs_timing_batch *batch,
+                                            const struct bzs_call *call) {
+    return (call->command->traits & batch->quick_trait) != 0 &&
+           call->argv[call->argc - 1].size < BZS_LARGE_SIZE && batch->runs < BZS_TIMING_RUNS_MAX;
 }
 
 /** Adds commands that have run, of which this is the first. There is room: a full group takes nobody, so it
  * was closed before. */
-static inline void bzs_group_add(struct bzs_group *group, const struct bzs_call *call, size_t count) {
-    struct bzs_run *run = &group->run[group->runs];
-    if (group->runs == 0) {
-        group->first_argv = call->argv;
-        group->first_argc = call->argc;
+static inline void bzs_timing_batch_add(struct bzs_timing_batch *batch, const struct bzs_call *call,
+                                        size_t count) {
+    struct bzs_run *run = &batch->run[batch->runs];
+    if (batch->runs == 0) {
+        batch->first_argv = call->argv;
+        batch->first_argc = call->argc;
     } else if (run[-1].command == call->command) {
         run[-1].count += count;
         return;
     }
     run->command = call->command;
     run->count = count;
-    group->runs++;
+    batch->runs++;
 }
 
 /** Adds up one command over all loops. */

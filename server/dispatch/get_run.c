@@ -63,8 +63,8 @@ static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
 
 /** A leader that has all slots admits reads with the command before them: they are settled together. */
 static bool is_admitted_along(const struct bzs_call *call) {
-    const struct bzs_reign *reign = &call->session->worker->reign;
-    return reign->leads && reign->saw_data && call->session->modes == 0 &&
+    const struct bzs_role_epoch *role_epoch = &call->session->worker->role_epoch;
+    return role_epoch->leads && role_epoch->saw_data && call->session->modes == 0 &&
            call->server->hub.watching == BZS_WATCHING_GROUP && !bzs_gate_is_split(call->server->cluster);
 }
 
@@ -74,7 +74,7 @@ static bool is_plain(struct bzs_call *call) {
     call->command = bzs_command_find(call->argv[0]);
     return call->command != NULL && (call->command->traits & BZS_GETS) != 0 &&
            (!bzs_modes_matter(call) || is_admitted_along(call)) && session->multi == NULL &&
-           !session->worker->loading && bzs_group_takes(&session->worker->account->group, call);
+           !session->worker->loading && bzs_timing_batch_accepts(&session->worker->account->batch, call);
 }
 
 /** How many of the first GETs the user may run; the next one is refused by itself. */
@@ -116,7 +116,7 @@ static void account(const struct run *run) {
         return;
     bzs_counter_add(&session->worker->counters.hits, run->hits);
     atomic_store_explicit(&session->command, run->call.command, memory_order_relaxed);
-    bzs_group_add(&session->worker->account->group, &run->call, run->answered);
+    bzs_timing_batch_add(&session->worker->account->batch, &run->call, run->answered);
 }
 
 size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from) {

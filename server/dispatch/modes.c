@@ -124,7 +124,7 @@ static bool yields_to_claim(struct bzs_call *call) {
 
 bool bzs_modes_admit(struct bzs_call *call) {
     return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call) &&
-           (call->server->standing == NULL || bzs_routing_admit(call));
+           (call->server->raft_status == NULL || bzs_routing_admit(call));
 }
 
 /* ---- Running it ---- */

@@ -4,14 +4,14 @@
 
 #include "catalog/key_search.h"
 #include "cluster/gate.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "push/peer.h"
 #include "session/multi.h"
 
 enum {
     PATIENCE_TIMEOUTS = 3,
-    ROOM_LOOK_MS = 100,            /* bulletins may leave without any news from the group */
-    UNAGREED_BYTES_MAX = 16 << 20, /* beside one command a thread */
+    ROOM_LOOK_MS = 100,               /* bulletins may leave without any news from the group */
+    UNCOMMITTED_BYTES_MAX = 16 << 20, /* beside one command a thread */
 };
 
 /** What a command asks of a member; each includes those before it. */
@@ -44,7 +44,7 @@ static enum need need_of(const struct bzs_call *call) {
     unsigned traits = queue != NULL ? queue->traits : call->command->traits;
     if (queue != NULL ? queue->may_write : bzs_command_may_write(call->command))
         return ROOM;
-    if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->reign.leads)
+    if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->role_epoch.leads)
         return ROOM;
     if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* it watches them */
         return LEADER;
@@ -68,35 +68,36 @@ static const struct bzs_slice *key_of(const struct bzs_call *call) {
 }
 
 /** Whether the member has a duty in the worker's reign, and time enough left for a command. */
-static bool is_on_duty(const struct bzs_worker *worker, enum bzs_duty duty) {
-    const struct bzs_standing *standing = worker->server->standing;
+static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) {
+    const struct bzs_raft_status *raft_status = worker->server->raft_status;
     const struct bzs_group_settings *group = &worker->server->config->group;
     int64_t margin_ms =
         (group->election_ms < group->lag_max_ms ? group->election_ms : group->lag_max_ms) / 10;
     int64_t now_ms = worker->tick_ms + worker->lease_offset_ms;
-    return standing->duty == (int)duty &&
-           bzs_standing_holds(standing, worker->reign.number, now_ms + margin_ms);
+    return raft_status->role == (int)role &&
+           bzs_raft_status_is_fresh(raft_status, worker->role_epoch.number, now_ms + margin_ms);
 }
 
 static bool has_room(const struct bzs_worker *worker) {
     const struct bzs_server *server = worker->server;
-    return blitzdb_log_position(server->db) + server->bulletins.size_bytes <
-           worker->reign.agreed + UNAGREED_BYTES_MAX;
+    return blitzdb_log_position(server->db) + server->publish_queue.size_bytes <
+           worker->role_epoch.committed + UNCOMMITTED_BYTES_MAX;
 }
 
 static bool find_other_leader(const struct bzs_worker *worker, struct bzs_member_address *address_out) {
     struct bzs_group_view view;
-    bzs_standing_view(worker->server->standing, &view);
-    return !worker->reign.leads && view.leader_id != view.id && bzs_membership_leader(&view, address_out);
+    bzs_raft_status_view(worker->server->raft_status, &view);
+    return !worker->role_epoch.leads && view.leader_id != view.id &&
+           bzs_replication_leader(&view, address_out);
 }
 
 bool bzs_routing_has_leader(const struct bzs_worker *worker) {
     struct bzs_member_address leader;
-    return is_on_duty(worker, BZS_DUTY_LEADS) || find_other_leader(worker, &leader);
+    return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, &leader);
 }
 
 bool bzs_routing_has_news(const struct bzs_session *session) {
-    return session->wait.stirs != session->worker->reign.stirs_seen ||
+    return session->wait.stirs != session->worker->role_epoch.stirs_seen ||
            (session->wait.is_for_room && has_room(session->worker));
 }
 
@@ -117,16 +118,17 @@ static void put_off(struct bzs_call *call, int64_t until_ms) {
     }
     bzs_session_put_off(session, call, until_ms);
     session->wait.is_for_group = true;
-    session->wait.stirs = session->worker->reign.stirs_seen;
+    session->wait.stirs = session->worker->role_epoch.stirs_seen;
 }
 
 /** The patience is the worker's, or each command of a pipeline would wait anew. */
 static void await_leader(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
-    if (worker->reign.down_since_ms == 0 || worker->reign.number != call->server->standing->reign)
-        worker->reign.down_since_ms = worker->tick_ms;
+    if (worker->role_epoch.down_since_ms == 0 ||
+        worker->role_epoch.number != call->server->raft_status->role_epoch)
+        worker->role_epoch.down_since_ms = worker->tick_ms;
     int64_t until_ms =
-        worker->reign.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
+        worker->role_epoch.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
     if (worker->tick_ms < until_ms)
         put_off(call, until_ms);
     else
@@ -181,13 +183,13 @@ static struct bzs_passage passage_of(const struct bzs_call *call, char *error) {
                                 call->session->keyspace, BZS_NO_SLOT, error};
 }
 
-/** Whether the worker has dealt with all slots that have gone (net/reign.h). For a follower that takes a look
- * at the data, so once in a batch is enough. */
+/** Whether the worker has dealt with all slots that have gone (net/role_epoch.h). For a follower that takes a
+ * look at the data, so once in a batch is enough. */
 static bool knows_losses(struct bzs_worker *worker) {
-    if ((!worker->reign.leads && worker->reign.saw_data) ||
-        bzs_gate_losses(worker->server->cluster) == worker->reign.losses)
+    if ((!worker->role_epoch.leads && worker->role_epoch.saw_data) ||
+        bzs_gate_losses(worker->server->cluster) == worker->role_epoch.losses)
         return true;
-    bzs_membership_stir(worker->server);
+    bzs_replication_wake_workers(worker->server);
     return false;
 }
 
@@ -234,13 +236,13 @@ bool bzs_routing_admit(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     enum need need = need_of(call);
     call->session->is_on_data = need != NOTHING;
-    bool leads = is_on_duty(worker, BZS_DUTY_LEADS);
-    bool follows = !leads && is_on_duty(worker, BZS_DUTY_FOLLOWS);
+    bool leads = has_fresh_role(worker, BZS_ROLE_LEADER);
+    bool follows = !leads && has_fresh_role(worker, BZS_ROLE_FOLLOWER);
     if ((leads || follows) && !passes_gate(call))
         return false;
     if (need == NOTHING)
         return true;
     bool runs = leads ? admit_as_leader(call, need) : admit_as_other(call, need, follows);
-    worker->reign.saw_data |= runs;
+    worker->role_epoch.saw_data |= runs;
     return runs;
 }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Whether a member runs a command: the first step of consensus/standing.h.
+ * @brief Whether a member runs a command: the first step of consensus/raft_status.h.
  *
  * What is not on data runs anywhere. The rest runs here, is sent to the leader, or is put off: while there is
  * no leader with a lease, for three election timeouts; while too much is not agreed on, until that is over.

@@ -105,8 +105,8 @@ static bool may_run(struct bzs_call *call) {
 /** Runs the handler and accounts for it; see accounting.h for what is timed how. */
 static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t output) {
     struct bzs_session *session = call->session;
-    struct bzs_group *group = &session->worker->account->group;
-    bool is_quick = bzs_group_takes(group, call);
+    struct bzs_timing_batch *batch = &session->worker->account->batch;
+    bool is_quick = bzs_timing_batch_accepts(batch, call);
     if (!is_quick)
         bzs_account_close(session);
     atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
@@ -121,7 +121,7 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_serving_follow(call->server, call->command, call->argv, call->argc);
     if (call->reply->errors != errors)
         bzs_account_failed(call, output);
-    bzs_group_add(group, call, 1);
+    bzs_timing_batch_add(batch, call, 1);
     if (!is_quick || bzs_reply_stream_end(call->reply) - output >= BZS_LARGE_SIZE)
         bzs_account_close(session);
 }
@@ -164,8 +164,8 @@ static void account_for_errand(const struct bzs_call *call, const struct bzs_err
     bzs_counter_add(&worker->counters.misses, errand->misses);
     bzs_account_begin(call->session);
     bzs_account_book_tally(call->session, &errand->tally);
-    worker->account->group.begin_ns -= errand->taken_ns;
-    bzs_group_add(&worker->account->group, call, 1);
+    worker->account->batch.begin_ns -= errand->taken_ns;
+    bzs_timing_batch_add(&worker->account->batch, call, 1);
     bzs_account_close(call->session);
 }
 
@@ -201,7 +201,7 @@ static void conclude_errand(struct bzs_session *session) {
     uint64_t output = bzs_reply_stream_end(session->reply);
     struct bzs_call call = call_of(session, errand->queued);
     session->errand = NULL;
-    session->worker->reign.saw_data |= session->is_on_data;
+    session->worker->role_epoch.saw_data |= session->is_on_data;
     bzs_reply_init(&errand->behind);
     bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
     bzs_session_select(session, errand->keyspace);

@@ -1,6 +1,6 @@
 #include "dispatch/stand_in.h"
 
-#include "engine/bulletins.h"
+#include "engine/publish_queue.h"
 #include "engine/shared.h"
 #include "push/broadcast.h"
 
@@ -12,7 +12,7 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
     errand->session = session;
     errand->session_id = session->id;
     errand->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    errand->led_reign = session->worker->reign.leads ? session->worker->reign.number : 0;
+    errand->leader_epoch = session->worker->role_epoch.leads ? session->worker->role_epoch.number : 0;
     errand->caller = bzs_user_hold(session->user);
     errand->db = call->db;
     errand->keyspace = session->keyspace;
@@ -58,12 +58,12 @@ void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler) {
     session.created_ms = worker.tick_ms;
     atomic_init(&session.last_ms, worker.tick_ms);
     errand->log_begin = bzs_server_log_position(worker.server);
-    uint64_t reign = bzs_bulletins_enter(errand->led_reign);
+    uint64_t role_epoch = bzs_publish_queue_set_epoch(errand->leader_epoch);
     bzs_broadcast_begin();
     handler(&call);
     bzs_broadcast_end(&worker.server->hub);
-    bzs_bulletins_stamp(worker.server);
-    bzs_bulletins_enter(reign);
+    bzs_publish_queue_assign_position(worker.server);
+    bzs_publish_queue_set_epoch(role_epoch);
     errand->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
     errand->hits = worker.counters.hits;
     errand->misses = worker.counters.misses;

@@ -10,9 +10,9 @@ target_sources(
             long_scripts.c
             effects.c
             news.c
-            bulletins.c
+            publish_queue.c
             cursors.c
-            membership.c
+            replication.c
             events.c
             worker.c
             totals.c

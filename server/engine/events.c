@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "cluster/gate.h"
-#include "engine/bulletins.h"
 #include "engine/effects.h"
+#include "engine/publish_queue.h"
 #include "engine/shared.h"
 #include "push/tracking.h"
 #include "settings/config_events.h"
@@ -24,7 +24,8 @@ static void tell_on(struct bzs_server *server, const char *head, struct bzs_slic
     memcpy(name, head, head_size);
     if (topic.size > 0)
         memcpy(name + head_size, topic.data, topic.size);
-    bzs_bulletins_post(server, BZS_BULLETIN_EVENT, (struct bzs_slice){name, head_size + topic.size}, payload);
+    bzs_publish_queue_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head_size + topic.size},
+                           payload);
     if (name != inline_name)
         free(name);
 }

@@ -11,10 +11,10 @@
 #include "access/user_file.h"
 #include "base/clock.h"
 #include "cluster/cluster.h"
-#include "engine/bulletins.h"
 #include "engine/events.h"
 #include "engine/long_scripts.h"
-#include "engine/membership.h"
+#include "engine/publish_queue.h"
+#include "engine/replication.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
 #include "settings/compact_limits.h"
@@ -133,7 +133,7 @@ static void begin_parts(struct bzs_server *server) {
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &place);
-    bzs_bulletins_init(&server->bulletins);
+    bzs_publish_queue_init(&server->publish_queue);
     bzs_cursors_init(&server->cursors);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
@@ -156,11 +156,11 @@ static blitzdb_status close_database(blitzdb *db) {
     return db != NULL ? blitzdb_close(db) : BLITZDB_OK;
 }
 
-static bool prepare_standing(struct bzs_server *server) {
-    server->standing = malloc(sizeof(*server->standing));
-    if (server->standing != NULL)
-        bzs_standing_init(server->standing);
-    return server->standing != NULL;
+static bool prepare_raft_status(struct bzs_server *server) {
+    server->raft_status = malloc(sizeof(*server->raft_status));
+    if (server->raft_status != NULL)
+        bzs_raft_status_init(server->raft_status);
+    return server->raft_status != NULL;
 }
 
 /** Gets what needs memory and descriptors. */
@@ -168,7 +168,7 @@ static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
     bool ready = bzs_opener_init(&server->loader, server->config, server->messages);
     ready &= bzs_access_init(&server->access, !server->is_guest);
-    ready &= server->config->group.address == NULL || prepare_standing(server);
+    ready &= server->config->group.address == NULL || prepare_raft_status(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
@@ -279,7 +279,7 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
 
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
     if (server->group != NULL) { /* its journal has everything */
-        bzs_membership_yield(server);
+        bzs_replication_transfer_leadership(server);
         return true;
     }
     struct bzs_config *config = server->config;
@@ -306,7 +306,7 @@ void bzs_server_end_threads(struct bzs_server *server) {
     bzs_side_stop(&server->hasher);
     bzs_side_stop(&server->long_scripts.side);
     bzs_side_stop(&server->side);
-    bzs_membership_stop(server);
+    bzs_replication_stop(server);
     bzs_opener_deinit(&server->loader);
     if (server->loader.db != NULL && watches_keys(server->config) &&
         blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
@@ -328,11 +328,11 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);
     bzs_cluster_destroy(server->cluster);
-    bzs_bulletins_deinit(&server->bulletins);
+    bzs_publish_queue_deinit(&server->publish_queue);
     bzs_cursors_deinit(&server->cursors);
-    if (server->standing != NULL)
-        bzs_standing_deinit(server->standing);
-    free(server->standing);
+    if (server->raft_status != NULL)
+        bzs_raft_status_deinit(server->raft_status);
+    free(server->raft_status);
     bzs_hub_deinit(&server->hub);
     bzs_bookmarks_deinit(&server->bookmarks);
     bzs_tls_deinit(&server->tls);

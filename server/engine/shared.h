@@ -30,7 +30,7 @@
 #include "access/access.h"
 #include "base/clock.h"
 #include "base/keyed_hash.h"
-#include "consensus/standing.h"
+#include "consensus/raft_status.h"
 #include "database/keeper.h"
 #include "database/opener.h"
 #include "database/syncer.h"
@@ -60,8 +60,8 @@ struct bzs_long_scripts {
     _Atomic uint64_t releases; /**< of claims, so far */
 };
 
-/** What a leader has yet to publish; see bulletins.h. */
-struct bzs_bulletins {
+/** What a leader has yet to publish; see publish_queue.h. */
+struct bzs_publish_queue {
     pthread_mutex_t mutex; /**< after the locks of keys, before those of topics */
     struct bzs_link queue;
     _Atomic size_t size_bytes;
@@ -78,10 +78,10 @@ struct bzs_server {
     int64_t started_ms;      /**< Unix time */
     int64_t started_tick_ms; /**< the same on a clock that never jumps */
     char run_id[41];         /**< 40 hexadecimal digits, new with every start */
-    struct bzs_hash_key hash_key;  /**< for what clients choose */
-    int stopped_fd;                /**< eventfd: readable once every worker has ended */
-    int ready_fd;                  /**< eventfd: readable once every worker has the loaded database */
-    struct bzs_standing *standing; /**< in its group; NULL: the server is alone */
+    struct bzs_hash_key hash_key;        /**< for what clients choose */
+    int stopped_fd;                      /**< eventfd: readable once every worker has ended */
+    int ready_fd;                        /**< eventfd: readable once every worker has the loaded database */
+    struct bzs_raft_status *raft_status; /**< in its group; NULL: the server is alone */
 
     /* Constant once the threads run */
     struct bzs_group_thread *group; /**< NULL: alone */
@@ -103,7 +103,7 @@ struct bzs_server {
     struct bzs_waiters waiters;   /**< who is blocked on which key */
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
-    struct bzs_bulletins bulletins;
+    struct bzs_publish_queue publish_queue;
     struct bzs_cursors cursors;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
@@ -144,12 +144,12 @@ static inline bool bzs_server_holds_replies(const struct bzs_server *server) {
 
 /** True for the leader of a group. */
 static inline bool bzs_server_leads(const struct bzs_server *server) {
-    return server->standing != NULL && server->standing->duty >= BZS_DUTY_LEADS;
+    return server->raft_status != NULL && server->raft_status->role >= BZS_ROLE_LEADER;
 }
 
 /** True for every other member. */
 static inline bool bzs_server_follows(const struct bzs_server *server) {
-    return server->standing != NULL && !bzs_server_leads(server);
+    return server->raft_status != NULL && !bzs_server_leads(server);
 }
 
 /** Where the log ends now; 0 if there is none. */

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "engine/worker.h"
 #include "telemetry/telemetry.h"
 
@@ -52,7 +52,7 @@ struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
 static void reset_database_counters(struct bzs_server *server) {
     struct bzs_baseline *baseline = &server->baseline;
     struct bzs_save_status saves;
-    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK)
+    if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK)
         return;
     baseline->expired = saves.stats.expired;
     baseline->evicted = saves.stats.evicted;

@@ -54,7 +54,7 @@ void bzs_worker_read_clocks(struct bzs_worker *worker) {
     int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     worker->turn_begin_ns = now_ns;
     worker->unix_offset_ns = unix_ns - now_ns;
-    if (worker->server->standing != NULL)
+    if (worker->server->raft_status != NULL)
         worker->lease_offset_ms = (bzs_clock_ns(BZS_LEASE_CLOCK) - now_ns) / 1000000;
     bzs_worker_move_time(worker, now_ns);
 }

@@ -64,11 +64,12 @@ struct bzs_script_buffers {
     struct bzs_reply tally;   /**< see dispatch/accounting.h */
 };
 
-/** The reign (consensus/standing.h) that all commands, held replies and waits of a member's worker belong to.
+/** The reign (consensus/raft_status.h) that all commands, held replies and waits of a member's worker belong
+ * to.
  */
-struct bzs_reign {
+struct bzs_role_epoch {
     uint64_t number;
-    uint64_t agreed;       /**< at least */
+    uint64_t committed;    /**< at least */
     uint64_t losses;       /**< of slots, that its sessions have been reviewed for */
     uint64_t stirs_seen;   /**< of the server */
     int64_t down_since_ms; /**< since when commands find no leader; 0: they do */
@@ -101,7 +102,7 @@ struct bzs_worker {
     bool calls_others;       /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
     struct bzs_script_buffers script_buffers;
-    struct bzs_reign reign;
+    struct bzs_role_epoch role_epoch;
 
     /* Written by the own thread, read by all; on cache lines of their own */
     _Alignas(64) struct bzs_counters counters;

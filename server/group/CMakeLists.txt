@@ -2,7 +2,7 @@
 # the tools and libblitzdb-serve take that, and so nothing of libraft.
 target_sources(blitzdb_server_core PRIVATE group_absent.c)
 if(BLITZDB_HAS_GROUP)
-    add_library(blitzdb_group OBJECT wire.c parcel.c crowd.c dial.c talk.c links.c group.c)
+    add_library(blitzdb_group OBJECT wire.c send_queue.c batching.c dial.c peer_connection.c links.c group.c)
     target_link_libraries(
         blitzdb_group
         PUBLIC blitzdb_server_core

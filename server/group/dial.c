@@ -10,57 +10,56 @@
 #include <string.h>
 #include <unistd.h>
 
-struct question {
+struct lookup {
     struct bzs_member_address address;
     int fd;
 };
 
-static void forget(struct question *question) {
-    close(question->fd);
-    free(question);
+static void free_lookup(struct lookup *lookup) {
+    close(lookup->fd);
+    free(lookup);
 }
 
-static void *answer(void *argument) {
-    struct question *question = argument;
+static void *resolve(void *argument) {
+    struct lookup *lookup = argument;
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
     struct addrinfo *found = NULL;
     struct bzs_targets targets = {0};
     char port[16];
-    snprintf(port, sizeof(port), "%d", question->address.group_port);
-    if (getaddrinfo(question->address.host, port, &hints, &found) == 0) {
+    snprintf(port, sizeof(port), "%d", lookup->address.group_port);
+    if (getaddrinfo(lookup->address.host, port, &hints, &found) == 0) {
         for (struct addrinfo *one = found; one != NULL && targets.count < BZS_TARGETS_MAX; one = one->ai_next)
             if (one->ai_addrlen <= sizeof(targets.each[0]))
                 memcpy(&targets.each[targets.count++], one->ai_addr, one->ai_addrlen);
         freeaddrinfo(found);
     }
-    (void)send(question->fd, &targets, sizeof(targets), MSG_NOSIGNAL);
-    forget(question);
+    (void)send(lookup->fd, &targets, sizeof(targets), MSG_NOSIGNAL);
+    free_lookup(lookup);
     return NULL;
 }
 
-static int give_up(int fd, int why) {
+static int close_and_fail(int fd, int why) {
     close(fd);
     errno = why;
     return -1;
 }
 
-int bzs_dial_look_up(const struct bzs_member_address *address) {
+int bzs_dial_resolve(const struct bzs_member_address *address) {
     int ends[2];
     pthread_t thread;
-    struct question *question = malloc(sizeof(*question));
-    if (question == NULL ||
-        socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) != 0) {
-        free(question);
+    struct lookup *lookup = malloc(sizeof(*lookup));
+    if (lookup == NULL || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) != 0) {
+        free(lookup);
         return -1;
     }
-    *question = (struct question){*address, ends[1]};
+    *lookup = (struct lookup){*address, ends[1]};
     if (bzs_host_family(address->host) != AF_UNSPEC) {
-        answer(question);
-    } else if (pthread_create(&thread, NULL, answer, question) == 0) {
+        resolve(lookup);
+    } else if (pthread_create(&thread, NULL, resolve, lookup) == 0) {
         pthread_detach(thread);
     } else {
-        forget(question);
-        return give_up(ends[0], EAGAIN);
+        free_lookup(lookup);
+        return close_and_fail(ends[0], EAGAIN);
     }
     return ends[0];
 }
@@ -74,7 +73,7 @@ static bool bind_source(int fd, const union bzs_target *target, socklen_t size, 
     return inet_pton(source.any.sa_family, address, host) == 1 && bind(fd, &source.any, size) == 0;
 }
 
-int bzs_dial(const union bzs_target *target, const char *source, int patience_ms) {
+int bzs_dial(const union bzs_target *target, const char *source, int timeout_ms) {
     const int yes = 1;
     socklen_t size = target->any.sa_family == AF_INET ? sizeof(target->ipv4) : sizeof(target->ipv6);
     int fd = socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -83,10 +82,10 @@ int bzs_dial(const union bzs_target *target, const char *source, int patience_ms
     /* The system may lend it the port of a member that is down, which must get that back. */
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms, sizeof(patience_ms));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
     if (source != NULL && !bind_source(fd, target, size, source))
-        return give_up(fd, errno);
-    return connect(fd, &target->any, size) == 0 || errno == EINPROGRESS ? fd : give_up(fd, errno);
+        return close_and_fail(fd, errno);
+    return connect(fd, &target->any, size) == 0 || errno == EINPROGRESS ? fd : close_and_fail(fd, errno);
 }
 
 int bzs_dial_result(int fd) {

@@ -24,11 +24,11 @@ struct bzs_targets {
 
 /** Returns a descriptor from which ::bzs_targets can be read soon, and which may be closed at any time; -1:
  * see errno. A name is looked up in a thread that ends by itself. */
-int bzs_dial_look_up(const struct bzs_member_address *address);
+int bzs_dial_resolve(const struct bzs_member_address *address);
 
 /** Returns a socket that is connecting, and that fails when what it sends is not confirmed in time; -1: see
  * errno. `source` is the local address to connect from, or NULL. */
-int bzs_dial(const union bzs_target *target, const char *source, int patience_ms);
+int bzs_dial(const union bzs_target *target, const char *source, int timeout_ms);
 
 /** Once it is writable: 0, or why it is not connected. */
 int bzs_dial_result(int fd);

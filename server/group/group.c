@@ -10,7 +10,7 @@
 #include <blitzdb/snapshot.h>
 
 #include "base/clock.h"
-#include "group/crowd.h"
+#include "group/batching.h"
 #include "group/links.h"
 #include "journal/files.h"
 #include "settings/compact_limits.h"
@@ -22,29 +22,29 @@ _Static_assert((int)BZS_ADDRESS_TEXT_SIZE == (int)BZS_MEMBER_ADDRESS_SIZE, "sett
 enum { CANCEL_MS = 10 };
 
 /** What writers know of the thread. */
-enum attention {
-    BUSY,   /**< it will look for changes unasked */
-    ASLEEP, /**< it has to be woken */
-    ASKED,  /**< there are changes since it has looked */
+enum wake_state {
+    BUSY,     /**< it will look for changes unasked */
+    ASLEEP,   /**< it has to be woken */
+    NOTIFIED, /**< there are changes since it has looked */
 };
 
 /** An order, on the stack of who waits for it. */
 struct request {
-    enum bzs_order order;
+    enum bzs_admin_op op;
     char address[BZS_ADDRESS_TEXT_SIZE];
     const char *failure;
 };
 
 /** What other threads have left for the member's. */
-struct mail {
-    struct bzs_parcels notes;
+struct mailbox {
+    struct bzs_send_queue bus_queue;
     const struct request *request;
-    bool wants_image;
+    bool wants_snapshot;
 };
 
 struct bzs_group_thread {
     /* Constant; member and links are used by `thread` */
-    struct bzs_group_place place;
+    struct bzs_group_context context;
     blitzdb *db;
     blitzdb_env env; /**< the default one, but with the clock of leases */
     char dir[PATH_MAX];
@@ -56,19 +56,19 @@ struct bzs_group_thread {
     /* Guarded by mutex, a leaf */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
-    struct mail mail;
+    struct mailbox mailbox;
     struct request *request; /**< until it is answered */
     bool has_work, is_over;
 
-    struct bzs_crowd crowd; /**< partly atomic, partly of `thread` */
+    struct bzs_batching batching; /**< partly atomic, partly of `thread` */
 
     /* Atomic */
-    _Atomic int attention;
+    _Atomic int wake_state;
     _Atomic bool has_mail, stops;
 };
 
 /** Sets a flag that somebody waits for. */
-static void announce(struct bzs_group_thread *group, bool *flag) {
+static void signal_flag(struct bzs_group_thread *group, bool *flag) {
     pthread_mutex_lock(&group->mutex);
     *flag = true;
     pthread_cond_broadcast(&group->changed);
@@ -77,30 +77,30 @@ static void announce(struct bzs_group_thread *group, bool *flag) {
 
 /* ---- The member's host; during a recovery it has no links and nobody to tell ---- */
 
-static void send_letter(void *user, const char *address, const void *bytes, size_t size) {
+static void send_raft_message(void *user, const char *address, const void *bytes, size_t size) {
     const struct bzs_group_thread *group = user;
     if (group->links != NULL)
         bzs_links_send(group->links,
-                       bzs_parcel_create(address, BZS_PARCEL_LETTER, (struct bzs_slice){bytes, size}));
+                       bzs_send_item_create(address, BZS_SEND_RAFT, (struct bzs_slice){bytes, size}));
 }
 
-static void tell(void *user, bool is_progress_only) {
+static void notify(void *user, bool is_progress_only) {
     const struct bzs_group_thread *group = user;
-    if (group->place.tell != NULL)
-        group->place.tell(group->place.user, is_progress_only);
+    if (group->context.notify != NULL)
+        group->context.notify(group->context.user, is_progress_only);
 }
 
 static bool lingers(void *user) {
     struct bzs_group_thread *group = user;
-    return bzs_crowd_lingers(&group->crowd, bzs_clock_ns(CLOCK_MONOTONIC));
+    return bzs_batching_lingers(&group->batching, bzs_clock_ns(CLOCK_MONOTONIC));
 }
 
 static void begin_work(void *user) {
     struct bzs_group_thread *group = user;
-    announce(group, &group->has_work);
+    signal_flag(group, &group->has_work);
 }
 
-static void answer(void *user, const char *failure) {
+static void complete_request(void *user, const char *failure) {
     struct bzs_group_thread *group = user;
     pthread_mutex_lock(&group->mutex);
     group->request->failure = failure;
@@ -111,46 +111,46 @@ static void answer(void *user, const char *failure) {
 
 static void say(void *user, bool is_warning, const char *text) {
     const struct bzs_group_thread *group = user;
-    bzs_say(group->place.messages, is_warning ? BZS_WARNING : BZS_NOTICE, "group: %s", text);
+    bzs_say(group->context.messages, is_warning ? BZS_WARNING : BZS_NOTICE, "group: %s", text);
 }
 
-static const struct bzs_member_host host = {.send = send_letter,
-                                            .tell = tell,
+static const struct bzs_member_host host = {.send = send_raft_message,
+                                            .notify = notify,
                                             .lingers = lingers,
                                             .begin_work = begin_work,
-                                            .answer = answer,
+                                            .complete_request = complete_request,
                                             .say = say};
 
 /* ---- The threads ---- */
 
 /** Kinds that a later version has are passed over. */
-static void take_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
+static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
     const struct bzs_group_thread *group = user;
-    if (kind == BZS_PARCEL_LETTER)
+    if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
-    else if (kind <= BZS_NOTE_SLOTS)
-        group->place.take_note(group->place.user, from, (enum bzs_note_kind)kind, message);
+    else if (kind <= BZS_BUS_SLOTS)
+        group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
 }
 
-static void take_mail(struct bzs_group_thread *group) {
+static void drain_mailbox(struct bzs_group_thread *group) {
     pthread_mutex_lock(&group->mutex);
-    struct mail mail = group->mail;
-    group->mail = (struct mail){0};
+    struct mailbox mailbox = group->mailbox;
+    group->mailbox = (struct mailbox){0};
     group->has_mail = false;
     pthread_mutex_unlock(&group->mutex);
-    while (mail.notes.first != NULL)
-        bzs_links_send(group->links, bzs_parcels_take(&mail.notes));
-    if (mail.wants_image)
+    while (mailbox.bus_queue.first != NULL)
+        bzs_links_send(group->links, bzs_send_queue_pop(&mailbox.bus_queue));
+    if (mailbox.wants_snapshot)
         bzs_member_save(group->member);
-    if (mail.request != NULL) {
-        const struct request request = *mail.request; /* which is gone once it is answered */
-        bzs_member_order(group->member, request.order, request.address);
+    if (mailbox.request != NULL) {
+        const struct request request = *mailbox.request; /* which is gone once it is answered */
+        bzs_member_admin_request(group->member, request.op, request.address);
     }
 }
 
 /** While the member waits for the others, writers need not wake it: their answers do. */
 static bool may_sleep(struct bzs_group_thread *group) {
-    return !bzs_member_may_propose(group->member) || atomic_exchange(&group->attention, ASLEEP) != ASKED;
+    return !bzs_member_may_propose(group->member) || atomic_exchange(&group->wake_state, ASLEEP) != NOTIFIED;
 }
 
 static void *run(void *argument) {
@@ -159,18 +159,18 @@ static void *run(void *argument) {
     int due_ms = 0;
     while (due_ms >= 0 && !group->stops) {
         bzs_links_wait(group->links, due_ms > 0 && may_sleep(group) ? due_ms : 0);
-        (void)atomic_exchange(&group->attention, BUSY); /* reads, so as to see what the writers did */
+        (void)atomic_exchange(&group->wake_state, BUSY); /* reads, so as to see what the writers did */
         bzs_links_serve(group->links, bzs_clock_ms(CLOCK_MONOTONIC));
         if (group->has_mail)
-            take_mail(group);
-        due_ms = bzs_member_turn(group->member);
-        if (due_ms > BZS_CROWD_LINGER_MS && group->crowd.until_ns != 0 &&
+            drain_mailbox(group);
+        due_ms = bzs_member_tick(group->member);
+        if (due_ms > BZS_BATCHING_LINGER_MS && group->batching.until_ns != 0 &&
             bzs_member_may_propose(group->member))
-            due_ms = BZS_CROWD_LINGER_MS;
+            due_ms = BZS_BATCHING_LINGER_MS;
     }
-    announce(group, &group->is_over);
+    signal_flag(group, &group->is_over);
     if (due_ms < 0)
-        group->place.give_up(group->place.user);
+        group->context.fail_server(group->context.user);
     return NULL;
 }
 
@@ -195,61 +195,63 @@ static void *work(void *argument) {
 
 /* ---- For other threads ---- */
 
-static void ring(struct bzs_group_thread *group) {
+static void wake_for_mail(struct bzs_group_thread *group) {
     if (!atomic_exchange(&group->has_mail, true))
         bzs_links_wake(group->links);
 }
 
 const char *bzs_group_address(const struct bzs_group_thread *group) {
-    return group->place.config->group.address;
+    return group->context.config->group.address;
 }
 
 void bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
-    if (bzs_crowd_join(&group->crowd, clients) && atomic_exchange(&group->attention, ASKED) == ASLEEP)
+    if (bzs_batching_add(&group->batching, clients) &&
+        atomic_exchange(&group->wake_state, NOTIFIED) == ASLEEP)
         bzs_links_wake(group->links);
 }
 
 void bzs_group_save(struct bzs_group_thread *group) {
-    announce(group, &group->mail.wants_image);
-    ring(group);
+    signal_flag(group, &group->mailbox.wants_snapshot);
+    wake_for_mail(group);
 }
 
-void bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
-                         struct bzs_slice note) {
-    struct bzs_parcel *parcel = bzs_parcel_create(address, (uint8_t)kind, note);
-    if (parcel == NULL)
+void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enum bzs_bus_kind kind,
+                        struct bzs_slice message) {
+    struct bzs_send_item *item = bzs_send_item_create(address, (uint8_t)kind, message);
+    if (item == NULL)
         return;
     pthread_mutex_lock(&group->mutex);
-    (void)bzs_parcels_add(&group->mail.notes, parcel);
+    (void)bzs_send_queue_push(&group->mailbox.bus_queue, item);
     pthread_mutex_unlock(&group->mutex);
-    ring(group);
+    wake_for_mail(group);
 }
 
 /** A member that is listed is found without its second port, so any will do. */
 static const char *address_request(const struct bzs_group_thread *group, struct request *request,
                                    const char *address) {
     char text[2 * BZS_ADDRESS_TEXT_SIZE];
-    if (request->order == BZS_ORDER_HAND_OVER && address[0] == '\0')
+    if (request->op == BZS_ADMIN_TRANSFER && address[0] == '\0')
         return NULL;
     snprintf(text, sizeof(text), "%s%s", address,
-             request->order != BZS_ORDER_ADD && strchr(address, '@') == NULL ? "@1" : "");
-    return bzs_group_complete_address(&group->place.config->group, text, request->address);
+             request->op != BZS_ADMIN_ADD && strchr(address, '@') == NULL ? "@1" : "");
+    return bzs_group_complete_address(&group->context.config->group, text, request->address);
 }
 
-const char *bzs_group_order(struct bzs_group_thread *group, enum bzs_order order, const char *address) {
-    struct request request = {.order = order, .failure = "this member has ended"};
+const char *bzs_group_admin_request(struct bzs_group_thread *group, enum bzs_admin_op op,
+                                    const char *address) {
+    struct request request = {.op = op, .failure = "this member has ended"};
     const char *why = address_request(group, &request, address);
     if (why != NULL)
         return why;
     pthread_mutex_lock(&group->mutex);
     while (group->request != NULL && !group->is_over)
         pthread_cond_wait(&group->changed, &group->mutex);
-    group->mail.request = group->request = &request;
-    ring(group);
+    group->mailbox.request = group->request = &request;
+    wake_for_mail(group);
     while (group->request == &request && !group->is_over)
         pthread_cond_wait(&group->changed, &group->mutex);
     if (group->is_over)
-        group->mail.request = group->request = NULL;
+        group->mailbox.request = group->request = NULL;
     pthread_mutex_unlock(&group->mutex);
     return request.failure;
 }
@@ -272,14 +274,14 @@ static uint64_t read_lease_clock_ns(void *user) {
     return (uint64_t)bzs_clock_ns(BZS_LEASE_CLOCK);
 }
 
-static struct bzs_group_thread *create(const struct bzs_group_place *place, blitzdb *db,
+static struct bzs_group_thread *create(const struct bzs_group_context *context, blitzdb *db,
                                        blitzdb_error *error) {
     struct bzs_group_thread *group = malloc(sizeof(*group));
     if (group == NULL) {
         succeeds(ENOMEM, "memory", error);
         return NULL;
     }
-    *group = (struct bzs_group_thread){.place = *place, .db = db, .env = *blitzdb_env_default()};
+    *group = (struct bzs_group_thread){.context = *context, .db = db, .env = *blitzdb_env_default()};
     group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
@@ -288,7 +290,7 @@ static struct bzs_group_thread *create(const struct bzs_group_place *place, blit
 
 /** Makes `dir`, in which the member makes its own; 0, or an errno. */
 static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
-    const char *dir = group->place.config->dir;
+    const char *dir = group->context.config->dir;
     char parent[PATH_MAX];
     if (snprintf(group->dir, sizeof(group->dir), "%s/" BZS_GROUP_FOLDER, dir) >= (int)sizeof(group->dir))
         return ENAMETOOLONG;
@@ -301,21 +303,21 @@ static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
 }
 
 static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
-    const struct bzs_group_settings *settings = &group->place.config->group;
+    const struct bzs_group_settings *settings = &group->context.config->group;
     struct bzs_member_setup setup = {
         .env = &group->env,
         .dir = group->dir,
         .db = group->db,
-        .standing = group->place.standing,
+        .raft_status = group->context.raft_status,
         .host = &host,
         .user = group,
         .address = settings->address,
         .contact_count = settings->contact_count,
         .election_ms = (unsigned)settings->election_ms,
         .lag_max_ms = (unsigned)settings->lag_max_ms,
-        .trusts_itself = settings->reads_locally != 0,
+        .skips_lease = settings->reads_locally != 0,
         .recovers = settings->recovers != 0,
-        .journal_bytes = (uint64_t)settings->journal_bytes,
+        .log_bytes = (uint64_t)settings->journal_bytes,
     };
     memcpy(setup.contacts, settings->contacts, sizeof(setup.contacts));
     if (succeeds(prepare_dir(group, setup.env), "'dir'", error))
@@ -324,9 +326,9 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
 }
 
 static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
-    const struct bzs_group_place *place = &group->place;
+    const struct bzs_group_context *context = &group->context;
     group->links = bzs_links_open(
-        &(struct bzs_talk_place){place->config, place->messages, place->tls, take_message, group});
+        &(struct bzs_peer_context){context->config, context->messages, context->tls, receive_message, group});
     if (group->links == NULL)
         succeeds(errno, "'group-port'", error);
     return group->links != NULL;
@@ -339,9 +341,9 @@ static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) 
     return group->has_thread;
 }
 
-struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db,
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context, blitzdb *db,
                                          blitzdb_error *error) {
-    struct bzs_group_thread *group = create(place, db, error);
+    struct bzs_group_thread *group = create(context, db, error);
     if (group != NULL && open_links(group, error) && open_member(group, error) && start_threads(group, error))
         return group;
     bzs_group_stop(group);
@@ -350,7 +352,7 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, bl
 
 /** Cancels again and again: the snapshot may not have begun yet. */
 static void end_worker(struct bzs_group_thread *group) {
-    announce(group, &group->is_over);
+    signal_flag(group, &group->is_over);
     while (blitzdb_snapshot_cancel(group->db) == BLITZDB_OK) {
         int64_t until_ms = bzs_clock_ms(CLOCK_REALTIME) + CANCEL_MS;
         const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
@@ -372,23 +374,24 @@ void bzs_group_stop(struct bzs_group_thread *group) {
         end_worker(group);
     bzs_member_close(group->member);
     bzs_links_close(group->links);
-    bzs_parcels_clear(&group->mail.notes);
+    bzs_send_queue_clear(&group->mailbox.bus_queue);
     pthread_cond_destroy(&group->changed);
     pthread_mutex_destroy(&group->mutex);
     free(group);
 }
 
 bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error) {
-    struct bzs_standing standing;
-    const struct bzs_group_place place = {.config = config, .messages = messages, .standing = &standing};
+    struct bzs_raft_status raft_status;
+    const struct bzs_group_context context = {
+        .config = config, .messages = messages, .raft_status = &raft_status};
     blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
     blitzdb *db = NULL;
     bzs_compact_limits_fill(config, &options);
     messages->to_terminal = config->logfile != NULL;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;
-    bzs_standing_init(&standing);
-    struct bzs_group_thread *group = create(&place, db, error);
+    bzs_raft_status_init(&raft_status);
+    struct bzs_group_thread *group = create(&context, db, error);
     bool has_recovered = group != NULL && open_member(group, error);
     if (has_recovered)
         say(group, true,
@@ -396,6 +399,6 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
             "unacknowledged ones may appear. Start it without 'group-recover', and add the others with empty "
             "directories");
     bzs_group_stop(group);
-    bzs_standing_deinit(&standing);
+    bzs_raft_status_deinit(&raft_status);
     return blitzdb_close(db) == BLITZDB_OK && has_recovered;
 }

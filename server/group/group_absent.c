@@ -11,10 +11,10 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
     return false;
 }
 
-struct bzs_group_thread *bzs_group_start(const struct bzs_group_place *place, blitzdb *db,
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context, blitzdb *db,
                                          blitzdb_error *error) {
     (void)db;
-    bzs_group_recover(place->config, place->messages, error);
+    bzs_group_recover(context->config, context->messages, error);
     return NULL;
 }
 
@@ -36,12 +36,13 @@ void bzs_group_save(struct bzs_group_thread *group) {
     (void)group;
 }
 
-const char *bzs_group_order(struct bzs_group_thread *group, enum bzs_order order, const char *address) {
-    (void)group, (void)order, (void)address;
+const char *bzs_group_admin_request(struct bzs_group_thread *group, enum bzs_admin_op op,
+                                    const char *address) {
+    (void)group, (void)op, (void)address;
     return "there is no group";
 }
 
-void bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
-                         struct bzs_slice note) {
-    (void)group, (void)address, (void)kind, (void)note;
+void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enum bzs_bus_kind kind,
+                        struct bzs_slice message) {
+    (void)group, (void)address, (void)kind, (void)message;
 }

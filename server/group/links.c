@@ -13,41 +13,41 @@
 #include "transport/listener.h"
 
 enum {
-    REST_MS = 50,           /* between two calls */
-    LOOK_UP_MS = 1000,      /* between two questions for a name */
-    PATIENCE_MIN_MS = 2000, /* for a handshake, and for bytes to be confirmed; a quarter of it to connect */
-    IDLE_MS = 60000,        /* the called side waits twice as long, so it never cuts off a message */
-    WARNING_MS = 5000,      /* between two about callers, or about lost notes */
-    STRANGERS_MAX = 32,
+    RECONNECT_MS = 50,          /* between two calls */
+    RESOLVE_INTERVAL_MS = 1000, /* between two questions for a name */
+    TIMEOUT_MIN_MS = 2000, /* for a handshake, and for bytes to be confirmed; a quarter of it to connect */
+    IDLE_MS = 60000,       /* the called side waits twice as long, so it never cuts off a message */
+    WARNING_MS = 5000,     /* between two about callers, or about lost notes */
+    UNAUTHENTICATED_MAX = 32,
     ACCEPTS_MAX = 8,
     EVENTS_MAX = 64,
 };
 
-enum purpose { LETTERS, NOTES, LISTENING };
-enum stage { UNUSED, LOOKING_UP, CONNECTING, TALKING, RESTING };
+enum purpose { RAFT_OUT, BUS_OUT, INBOUND };
+enum stage { UNUSED, RESOLVING, CONNECTING, CONNECTED, BACKING_OFF };
 
 struct link {
     struct link *next;
     enum purpose purpose;
     enum stage stage;
     int64_t due_ms; /**< when the stage is over */
-    struct bzs_talk talk;
+    struct bzs_peer_connection connection;
 
     /* Of a caller */
-    struct bzs_parcels parcels;
+    struct bzs_send_queue queue;
     struct bzs_targets targets;
     unsigned tried; /**< of them, in this call */
-    int64_t look_up_ms;
-    const char *trouble; /**< what the log has been told last; only compared */
+    int64_t resolve_ms;
+    const char *last_error; /**< what the log has been told last; only compared */
 };
 
 struct bzs_links {
-    struct bzs_talk_place place;
+    struct bzs_peer_context context;
     struct bzs_listener listener;
-    int epoll_fd, wake_fd, patience_ms;
+    int epoll_fd, wake_fd, io_timeout_ms;
     struct link *newest;
     int64_t now_ms, due_ms, warning_ms;
-    bool has_new_notes;
+    bool has_new_bus_messages;
     int event_count;
     struct epoll_event events[EVENTS_MAX];
 };
@@ -67,7 +67,7 @@ static struct link *add_link(struct bzs_links *links, enum purpose purpose) {
         return NULL;
     *link = (struct link){.next = links->newest,
                           .purpose = purpose,
-                          .talk.stream = {.transport = &bzs_transport_plain, .fd = -1}};
+                          .connection.stream = {.transport = &bzs_transport_plain, .fd = -1}};
     links->newest = link;
     return link;
 }
@@ -80,27 +80,28 @@ static enum bzs_message_level choose_level(struct bzs_links *links) {
     return BZS_WARNING;
 }
 
-static void say_trouble(struct bzs_links *links, struct link *link, const char *why) {
+static void report_error(struct bzs_links *links, struct link *link, const char *why) {
     char caller[BZS_ADDRESS_TEXT_SIZE];
-    if (link->purpose == LISTENING && !link->talk.stream.has_ended) {
-        bzs_stream_describe(link->talk.stream.fd, true, caller, sizeof(caller));
-        bzs_say(links->place.messages, choose_level(links), "group: ended the link from %s: %s",
-                link->talk.is_open ? link->talk.address : caller, why);
-    } else if (link->purpose != LISTENING && why != link->trouble) {
-        bzs_say(links->place.messages, BZS_WARNING, "group: no link to %s: %s", link->talk.address, why);
-        link->trouble = why;
+    if (link->purpose == INBOUND && !link->connection.stream.has_ended) {
+        bzs_stream_describe(link->connection.stream.fd, true, caller, sizeof(caller));
+        bzs_say(links->context.messages, choose_level(links), "group: ended the link from %s: %s",
+                link->connection.is_open ? link->connection.address : caller, why);
+    } else if (link->purpose != INBOUND && why != link->last_error) {
+        bzs_say(links->context.messages, BZS_WARNING, "group: no link to %s: %s", link->connection.address,
+                why);
+        link->last_error = why;
     }
 }
 
 /** The link itself stays until keep_time(): an event may still name it. */
 static void fail(struct bzs_links *links, struct link *link, const char *why) {
-    say_trouble(links, link, why);
-    bzs_talk_end(&link->talk);
-    bzs_parcels_clear(&link->parcels);
-    if (link->purpose == LISTENING)
+    report_error(links, link, why);
+    bzs_peer_connection_end(&link->connection);
+    bzs_send_queue_clear(&link->queue);
+    if (link->purpose == INBOUND)
         enter(links, link, UNUSED, 0);
     else
-        enter(links, link, RESTING, REST_MS);
+        enter(links, link, BACKING_OFF, RECONNECT_MS);
 }
 
 static bool watch(const struct bzs_links *links, int operation, int fd, struct epoll_event event) {
@@ -108,7 +109,7 @@ static bool watch(const struct bzs_links *links, int operation, int fd, struct e
 }
 
 static void await(struct bzs_links *links, struct link *link, uint16_t interest) {
-    struct bzs_stream *stream = &link->talk.stream;
+    struct bzs_stream *stream = &link->connection.stream;
     int operation = stream->interest == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
     if (stream->fd >= 0 && (interest == stream->interest ||
                             watch(links, operation, stream->fd, (struct epoll_event){interest, {link}})))
@@ -118,36 +119,38 @@ static void await(struct bzs_links *links, struct link *link, uint16_t interest)
 }
 
 /** Sends what there is to send, also the last words if there is a `failure`. */
-static void go_on(struct bzs_links *links, struct link *link, const char *failure) {
-    const char *why = bzs_talk_send(&link->talk, &link->parcels);
+static void flush_link(struct bzs_links *links, struct link *link, const char *failure) {
+    const char *why = bzs_peer_connection_send(&link->connection, &link->queue);
     if (failure != NULL || why != NULL) {
         fail(links, link, failure != NULL ? failure : why);
         return;
     }
-    if (link->talk.is_open) {
-        if (link->trouble != NULL)
-            bzs_say(links->place.messages, BZS_NOTICE, "group: linked to %s", link->talk.address);
-        link->trouble = NULL;
-        enter(links, link, TALKING, link->purpose == LISTENING ? 2 * IDLE_MS : IDLE_MS);
+    if (link->connection.is_open) {
+        if (link->last_error != NULL)
+            bzs_say(links->context.messages, BZS_NOTICE, "group: linked to %s", link->connection.address);
+        link->last_error = NULL;
+        enter(links, link, CONNECTED, link->purpose == INBOUND ? 2 * IDLE_MS : IDLE_MS);
     }
-    await(links, link, bzs_talk_has_output(&link->talk, &link->parcels) ? EPOLLIN | EPOLLOUT : EPOLLIN);
+    await(links, link,
+          bzs_peer_connection_has_output(&link->connection, &link->queue) ? EPOLLIN | EPOLLOUT : EPOLLIN);
 }
 
-static void begin_talk(struct bzs_links *links, struct link *link) {
-    enter(links, link, TALKING, links->patience_ms);
-    go_on(links, link, bzs_talk_begin(&link->talk, &links->place, link->purpose != LISTENING));
+static void begin_handshake(struct bzs_links *links, struct link *link) {
+    enter(links, link, CONNECTED, links->io_timeout_ms);
+    flush_link(links, link,
+               bzs_peer_connection_begin(&link->connection, &links->context, link->purpose != INBOUND));
 }
 
 /* ---- Calling ---- */
 
 /** Tries the next target; `failure` is the errno of the one before. */
 static void dial(struct bzs_links *links, struct link *link, int failure) {
-    bzs_talk_end(&link->talk);
+    bzs_peer_connection_end(&link->connection);
     while (link->tried < link->targets.count) {
-        link->talk.stream.fd = bzs_dial(&link->targets.each[link->tried++], links->place.config->bind_source,
-                                        links->patience_ms);
-        if (link->talk.stream.fd >= 0) {
-            enter(links, link, CONNECTING, links->patience_ms / 4);
+        link->connection.stream.fd = bzs_dial(&link->targets.each[link->tried++],
+                                              links->context.config->bind_source, links->io_timeout_ms);
+        if (link->connection.stream.fd >= 0) {
+            enter(links, link, CONNECTING, links->io_timeout_ms / 4);
             await(links, link, EPOLLOUT);
             return;
         }
@@ -156,81 +159,83 @@ static void dial(struct bzs_links *links, struct link *link, int failure) {
     fail(links, link, failure != 0 ? strerror(failure) : "its name cannot be resolved");
 }
 
-static void call(struct bzs_links *links, struct link *link) {
+static void connect_link(struct bzs_links *links, struct link *link) {
     struct bzs_member_address address;
     char text[BZS_ADDRESS_TEXT_SIZE];
-    const char *why = bzs_group_complete_address(&links->place.config->group, link->talk.address, text);
+    const char *why =
+        bzs_group_complete_address(&links->context.config->group, link->connection.address, text);
     link->tried = 0;
     if (why != NULL) {
         fail(links, link, why);
-    } else if (links->now_ms < link->look_up_ms) {
+    } else if (links->now_ms < link->resolve_ms) {
         dial(links, link, 0);
     } else {
         (void)bzs_member_address_parse(text, &address);
-        link->talk.stream.fd = bzs_dial_look_up(&address);
-        enter(links, link, LOOKING_UP, IDLE_MS);
+        link->connection.stream.fd = bzs_dial_resolve(&address);
+        enter(links, link, RESOLVING, IDLE_MS);
         await(links, link, EPOLLIN);
     }
 }
 
 /** While a name cannot be resolved, it means what it did. */
-static void take_targets(struct bzs_links *links, struct link *link) {
+static void finish_resolving(struct bzs_links *links, struct link *link) {
     struct bzs_targets targets;
-    if (read(link->talk.stream.fd, &targets, sizeof(targets)) == sizeof(targets) && targets.count > 0)
+    if (read(link->connection.stream.fd, &targets, sizeof(targets)) == sizeof(targets) && targets.count > 0)
         link->targets = targets;
-    link->look_up_ms = links->now_ms + LOOK_UP_MS;
+    link->resolve_ms = links->now_ms + RESOLVE_INTERVAL_MS;
     dial(links, link, 0);
 }
 
 static void finish_dialing(struct bzs_links *links, struct link *link) {
-    int failure = bzs_dial_result(link->talk.stream.fd);
+    int failure = bzs_dial_result(link->connection.stream.fd);
     if (failure == 0)
-        begin_talk(links, link);
+        begin_handshake(links, link);
     else
         dial(links, link, failure);
 }
 
-static struct link *link_for(struct bzs_links *links, const struct bzs_parcel *parcel) {
-    enum purpose purpose = parcel->kind == BZS_PARCEL_LETTER ? LETTERS : NOTES;
+static struct link *link_for(struct bzs_links *links, const struct bzs_send_item *item) {
+    enum purpose purpose = item->kind == BZS_SEND_RAFT ? RAFT_OUT : BUS_OUT;
     for (struct link *link = links->newest; link != NULL; link = link->next)
-        if (link->purpose == purpose && strcmp(link->talk.address, parcel->address) == 0)
+        if (link->purpose == purpose && strcmp(link->connection.address, item->address) == 0)
             return link;
     struct link *link = add_link(links, purpose);
     if (link != NULL)
-        snprintf(link->talk.address, sizeof(link->talk.address), "%s", parcel->address);
+        snprintf(link->connection.address, sizeof(link->connection.address), "%s", item->address);
     return link;
 }
 
-static void send_parcels(struct bzs_links *links, struct link *link) {
-    if (link->parcels.first != NULL && link->talk.is_open && (link->talk.stream.interest & EPOLLOUT) == 0)
-        go_on(links, link, NULL);
+static void send_queued(struct bzs_links *links, struct link *link) {
+    if (link->queue.first != NULL && link->connection.is_open &&
+        (link->connection.stream.interest & EPOLLOUT) == 0)
+        flush_link(links, link, NULL);
 }
 
-void bzs_links_send(struct bzs_links *links, struct bzs_parcel *parcel) {
-    struct link *link = parcel != NULL ? link_for(links, parcel) : NULL;
+void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
+    struct link *link = item != NULL ? link_for(links, item) : NULL;
     if (link == NULL) {
-        free(parcel);
+        free(item);
         return;
     }
-    if (!bzs_parcels_add(&link->parcels, parcel) && link->purpose == NOTES)
-        bzs_say(links->place.messages, choose_level(links),
-                "group: the link to %s is crowded; published messages are lost", link->talk.address);
+    if (!bzs_send_queue_push(&link->queue, item) && link->purpose == BUS_OUT)
+        bzs_say(links->context.messages, choose_level(links),
+                "group: the link to %s is crowded; published messages are lost", link->connection.address);
     if (link->stage == UNUSED)
-        call(links, link);
-    else if (link->purpose == LETTERS)
-        send_parcels(links, link);
+        connect_link(links, link);
+    else if (link->purpose == RAFT_OUT)
+        send_queued(links, link);
     else
-        links->has_new_notes = true;
+        links->has_new_bus_messages = true;
 }
 
 /* ---- Being called ---- */
 
 /** The oldest go, so that silent ones cannot keep a member out. */
-static void limit_strangers(struct bzs_links *links) {
+static void limit_unauthenticated(struct bzs_links *links) {
     unsigned count = 0;
     for (struct link *link = links->newest; link != NULL; link = link->next)
-        if (link->purpose == LISTENING && link->stage == TALKING && !link->talk.is_open &&
-            ++count > STRANGERS_MAX)
+        if (link->purpose == INBOUND && link->stage == CONNECTED && !link->connection.is_open &&
+            ++count > UNAUTHENTICATED_MAX)
             fail(links, link, "too many callers have not said who they are");
 }
 
@@ -239,19 +244,19 @@ static bool watch_port(const struct bzs_links *links, int operation, struct bzs_
     return watch(links, operation, socket->fd, (struct epoll_event){EPOLLIN | EPOLLET, {socket}});
 }
 
-static void admit(struct bzs_links *links, struct bzs_socket *socket) {
+static void accept_links(struct bzs_links *links, struct bzs_socket *socket) {
     struct bzs_stream stream;
     for (int i = 0; i < ACCEPTS_MAX; i++) {
-        if (bzs_listener_accept(socket, links->place.config, &stream) != BZS_ACCEPT_DONE)
+        if (bzs_listener_accept(socket, links->context.config, &stream) != BZS_ACCEPT_DONE)
             return;
-        struct link *link = add_link(links, LISTENING);
+        struct link *link = add_link(links, INBOUND);
         if (link == NULL) {
             close(stream.fd);
             continue;
         }
-        link->talk.stream = stream;
-        begin_talk(links, link);
-        limit_strangers(links);
+        link->connection.stream = stream;
+        begin_handshake(links, link);
+        limit_unauthenticated(links);
     }
     (void)watch_port(links, EPOLL_CTL_MOD, socket); /* which reports the rest again */
 }
@@ -259,49 +264,49 @@ static void admit(struct bzs_links *links, struct bzs_socket *socket) {
 /* ---- All links ---- */
 
 /** Ends a stage whose time is over; false if the link is of no more use. */
-static bool move_on(struct bzs_links *links, struct link *link) {
-    if (link->stage == UNUSED || link->talk.is_open)
+static bool expire_stage(struct bzs_links *links, struct link *link) {
+    if (link->stage == UNUSED || link->connection.is_open)
         return false;
     if (link->stage == CONNECTING)
         dial(links, link, ETIMEDOUT);
-    else if (link->stage != RESTING)
+    else if (link->stage != BACKING_OFF)
         fail(links, link, "it does not answer in time");
-    else if (link->parcels.first != NULL)
-        call(links, link);
+    else if (link->queue.first != NULL)
+        connect_link(links, link);
     else
         enter(links, link, UNUSED, IDLE_MS);
     return true;
 }
 
-static void remove_link(struct link **place) {
-    struct link *link = *place;
-    *place = link->next;
-    bzs_talk_end(&link->talk);
-    bzs_parcels_clear(&link->parcels);
+static void remove_link(struct link **slot) {
+    struct link *link = *slot;
+    *slot = link->next;
+    bzs_peer_connection_end(&link->connection);
+    bzs_send_queue_clear(&link->queue);
     free(link);
 }
 
-static void keep_time(struct bzs_links *links) {
+static void expire_links(struct bzs_links *links) {
     links->due_ms = INT64_MAX;
-    for (struct link **place = &links->newest; *place != NULL;) {
-        struct link *link = *place;
-        if (link->due_ms <= links->now_ms && !move_on(links, link)) {
-            remove_link(place);
+    for (struct link **slot = &links->newest; *slot != NULL;) {
+        struct link *link = *slot;
+        if (link->due_ms <= links->now_ms && !expire_stage(links, link)) {
+            remove_link(slot);
             continue;
         }
         if (link->due_ms < links->due_ms)
             links->due_ms = link->due_ms;
-        place = &link->next;
+        slot = &link->next;
     }
 }
 
 static void serve_link(struct bzs_links *links, struct link *link, uint32_t events) {
-    if (link->stage == TALKING)
-        go_on(links, link, events != EPOLLOUT ? bzs_talk_receive(&link->talk) : NULL);
+    if (link->stage == CONNECTED)
+        flush_link(links, link, events != EPOLLOUT ? bzs_peer_connection_receive(&link->connection) : NULL);
     else if (link->stage == CONNECTING)
         finish_dialing(links, link);
-    else if (link->stage == LOOKING_UP)
-        take_targets(links, link);
+    else if (link->stage == RESOLVING)
+        finish_resolving(links, link);
 }
 
 void bzs_links_serve(struct bzs_links *links, int64_t now_ms) {
@@ -309,18 +314,18 @@ void bzs_links_serve(struct bzs_links *links, int64_t now_ms) {
     for (int i = 0; i < links->event_count; i++) {
         void *source = links->events[i].data.ptr;
         if (bzs_listener_has(&links->listener, source))
-            admit(links, source);
+            accept_links(links, source);
         else if (source != NULL)
             serve_link(links, source, links->events[i].events);
     }
     if (now_ms >= links->due_ms)
-        keep_time(links);
+        expire_links(links);
 }
 
 void bzs_links_wait(struct bzs_links *links, int timeout_ms) {
-    for (struct link *link = links->newest; links->has_new_notes && link != NULL; link = link->next)
-        send_parcels(links, link);
-    links->has_new_notes = false;
+    for (struct link *link = links->newest; links->has_new_bus_messages && link != NULL; link = link->next)
+        send_queued(links, link);
+    links->has_new_bus_messages = false;
     if (links->due_ms - links->now_ms < timeout_ms)
         timeout_ms = (int)(links->due_ms - links->now_ms);
     links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, timeout_ms);
@@ -339,7 +344,7 @@ static int open_descriptors(struct bzs_links *links) {
     if (links->epoll_fd < 0 || links->wake_fd < 0 ||
         !watch(links, EPOLL_CTL_ADD, links->wake_fd, (struct epoll_event){EPOLLIN | EPOLLET, {NULL}}))
         return errno;
-    if (!bzs_listener_open_for_members(&links->listener, links->place.config, links->place.messages))
+    if (!bzs_listener_open_for_members(&links->listener, links->context.config, links->context.messages))
         return EADDRINUSE;
     for (size_t i = 0; i < links->listener.count; i++)
         if (!watch_port(links, EPOLL_CTL_ADD, &links->listener.sockets[i]))
@@ -347,17 +352,18 @@ static int open_descriptors(struct bzs_links *links) {
     return 0;
 }
 
-struct bzs_links *bzs_links_open(const struct bzs_talk_place *place) {
-    int patience_ms = 4 * (int)place->config->group.election_ms;
+struct bzs_links *bzs_links_open(const struct bzs_peer_context *context) {
+    int io_timeout_ms = 4 * (int)context->config->group.election_ms;
     struct bzs_links *links = sodium_init() >= 0 ? malloc(sizeof(*links)) : NULL;
     if (links == NULL) {
         errno = ENOMEM;
         return NULL;
     }
-    *links = (struct bzs_links){.place = *place,
-                                .patience_ms = patience_ms > PATIENCE_MIN_MS ? patience_ms : PATIENCE_MIN_MS,
-                                .now_ms = bzs_clock_ms(CLOCK_MONOTONIC),
-                                .due_ms = INT64_MAX};
+    *links =
+        (struct bzs_links){.context = *context,
+                           .io_timeout_ms = io_timeout_ms > TIMEOUT_MIN_MS ? io_timeout_ms : TIMEOUT_MIN_MS,
+                           .now_ms = bzs_clock_ms(CLOCK_MONOTONIC),
+                           .due_ms = INT64_MAX};
     int failure = open_descriptors(links);
     if (failure == 0)
         return links;

@@ -8,18 +8,18 @@
 #ifndef BLITZDB_SERVER_LINKS_H
 #define BLITZDB_SERVER_LINKS_H
 
-#include "group/talk.h"
+#include "group/peer_connection.h"
 
 struct bzs_links;
 
 /** Listens at `group-port`. NULL: see errno, which is EADDRINUSE if the log says what is wrong with the port.
  */
-struct bzs_links *bzs_links_open(const struct bzs_talk_place *place);
+struct bzs_links *bzs_links_open(const struct bzs_peer_context *context);
 /** NULL does nothing. */
 void bzs_links_close(struct bzs_links *links);
 
 /** Takes a parcel over, or NULL. A letter leaves at once if it can; notes do together, in the next wait. */
-void bzs_links_send(struct bzs_links *links, struct bzs_parcel *parcel);
+void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item);
 
 /** Waits until something happens, at most so long. */
 void bzs_links_wait(struct bzs_links *links, int timeout_ms);

@@ -5,7 +5,7 @@
 
 #include "base/byte_order.h"
 
-enum { VERSION = 1, HEAD_SIZE = 4, GOES_ON = 0x80 };
+enum { VERSION = 1, HEAD_SIZE = 4, HAS_MORE = 0x80 };
 enum purpose { CALLERS_PROOF = 1, CALLEDS_PROOF, FRAME_KEY };
 
 static const struct bzs_hello model = {.magic = "BlitzDB", .oldest = VERSION, .newest = VERSION};
@@ -33,7 +33,7 @@ static void derive(const struct bzs_hello hellos[2], const char *secret, enum pu
     sodium_memzero(key, sizeof(key));
 }
 
-const char *bzs_wire_meet(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret) {
+const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret) {
     struct bzs_member_address parts;
     if (other->oldest > VERSION || other->newest < VERSION)
         return "its version of BlitzDB is too far from this one";
@@ -50,7 +50,7 @@ const char *bzs_wire_meet(struct bzs_wire *wire, const struct bzs_hello *other, 
     return NULL;
 }
 
-bool bzs_wire_believes(const struct bzs_wire *wire, const void *proof) {
+bool bzs_wire_verify_proof(const struct bzs_wire *wire, const void *proof) {
     return sodium_memcmp(proof, wire->expected_proof, BZS_PROOF_SIZE) == 0;
 }
 
@@ -65,7 +65,7 @@ bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, 
         return false;
     uint8_t *head = (uint8_t *)output->data + output->end;
     uint8_t *content = bzs_put_u32(head, (uint32_t)size);
-    head[3] = (uint8_t)(frame->kind | (frame->goes_on ? GOES_ON : 0));
+    head[3] = (uint8_t)(frame->kind | (frame->has_more ? HAS_MORE : 0));
     bzs_put_u64(nonce, wire->frames++);
     if (wire->hello.has_secret)
         crypto_aead_chacha20poly1305_ietf_encrypt(content, NULL, (const uint8_t *)frame->content.data, size,
@@ -92,6 +92,6 @@ int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_
                                                   HEAD_SIZE, nonce, wire->key) != 0)
         return -1;
     *frame_out =
-        (struct bzs_wire_frame){head[3] % GOES_ON, head[3] >= GOES_ON, {(char *)content, content_size}};
+        (struct bzs_wire_frame){head[3] % HAS_MORE, head[3] >= HAS_MORE, {(char *)content, content_size}};
     return (int)whole;
 }

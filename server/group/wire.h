@@ -45,7 +45,7 @@ struct bzs_wire {
 /** A part of a message. */
 struct bzs_wire_frame {
     uint8_t kind; /**< below 0x80 */
-    bool goes_on;
+    bool has_more;
     struct bzs_slice content;
 };
 
@@ -56,10 +56,10 @@ void bzs_wire_init(struct bzs_wire *wire, const struct bzs_group_settings *setti
 bool bzs_wire_may_be_hello(struct bzs_slice bytes);
 
 /** Takes the other's hello, and makes the proof. Returns NULL, or why the two cannot talk. */
-const char *bzs_wire_meet(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret);
+const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret);
 
 /** Checks the other's proof. */
-bool bzs_wire_believes(const struct bzs_wire *wire, const void *proof);
+bool bzs_wire_verify_proof(const struct bzs_wire *wire, const void *proof);
 
 /** Appends a frame; false if memory ran out. */
 bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, struct bzs_input *output);

@@ -3,11 +3,11 @@ add_library(
     blitzdb_journal STATIC
     fifo.c
     files.c
-    ballot.c
-    journal.c
-    journal_segment.c
-    journal_open.c
-    image.c
+    hard_state.c
+    raft_log.c
+    raft_log_segment.c
+    raft_log_open.c
+    raft_snapshot.c
     audit.c)
 target_link_libraries(
     blitzdb_journal

@@ -3,7 +3,7 @@
 #include <errno.h>
 
 #include "journal/files.h"
-#include "journal/image.h"
+#include "journal/raft_snapshot.h"
 
 static int stop_at_any(void *caller, const char *name) {
     (void)caller;
@@ -20,13 +20,14 @@ bool bzs_audit_applies(const blitzdb_env *env, const char *server_dir) {
                                            stop_at_any, NULL) == EEXIST;
 }
 
-static struct bzs_audit describe(const struct bzs_journal *journal, const struct bzs_image *image) {
-    uint64_t first = bzs_journal_first(journal), last = bzs_journal_last(journal), index = image->label.index;
-    struct bzs_audit audit = {bzs_journal_ballot(journal), last + 1 - first, index, image->label.term,
-                              image->size};
-    if (last > index && (index < first || bzs_journal_entry(journal, index).term == image->label.term)) {
+static struct bzs_audit describe(const struct bzs_raft_log *log, const struct bzs_raft_snapshot *snapshot) {
+    uint64_t first = bzs_raft_log_first_index(log), last = bzs_raft_log_last_index(log),
+             index = snapshot->metadata.index;
+    struct bzs_audit audit = {bzs_raft_log_hard_state(log), last + 1 - first, index, snapshot->metadata.term,
+                              snapshot->size};
+    if (last > index && (index < first || bzs_raft_log_entry(log, index).term == snapshot->metadata.term)) {
         audit.last_index = last;
-        audit.last_term = bzs_journal_entry(journal, last).term;
+        audit.last_term = bzs_raft_log_entry(log, last).term;
     }
     return audit;
 }
@@ -34,18 +35,18 @@ static struct bzs_audit describe(const struct bzs_journal *journal, const struct
 bool bzs_audit(const blitzdb_env *env, const char *server_dir, struct bzs_audit *audit_out,
                blitzdb_error *error) {
     struct bzs_file_path dir = bzs_file_path(server_dir, BZS_GROUP_FOLDER);
-    struct bzs_journal *journal = bzs_journal_inspect(env, dir.text, error);
-    if (journal == NULL)
+    struct bzs_raft_log *log = bzs_raft_log_inspect(env, dir.text, error);
+    if (log == NULL)
         return false;
-    struct bzs_image image;
-    int failure = bzs_image_inspect(&image, env, dir.text);
-    if (failure == 0 && bzs_journal_first(journal) > image.label.index + 1)
+    struct bzs_raft_snapshot snapshot;
+    int failure = bzs_raft_snapshot_inspect(&snapshot, env, dir.text);
+    if (failure == 0 && bzs_raft_log_first_index(log) > snapshot.metadata.index + 1)
         failure = EBADMSG;
     if (failure == 0)
-        *audit_out = describe(journal, &image);
+        *audit_out = describe(log, &snapshot);
     else
         bzs_file_explain(failure, dir.text, "the file image", error);
-    bzs_image_close(&image);
-    bzs_journal_close(journal);
+    bzs_raft_snapshot_close(&snapshot);
+    bzs_raft_log_close(log);
     return failure == 0;
 }

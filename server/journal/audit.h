@@ -5,14 +5,14 @@
 #ifndef BLITZDB_SERVER_AUDIT_H
 #define BLITZDB_SERVER_AUDIT_H
 
-#include "journal/journal.h"
+#include "journal/raft_log.h"
 
 /** What they hold. */
 struct bzs_audit {
-    struct bzs_ballot ballot;
+    struct bzs_hard_state hard_state;
     uint64_t entries;               /**< in the journal */
     uint64_t last_index, last_term; /**< of the newest entry, in journal or image */
-    uint64_t image_bytes;
+    uint64_t snapshot_bytes;
 };
 
 /** Whether the directory of a server is that of a member. */

@@ -10,12 +10,12 @@
 
 enum { MAGIC_SIZE = 8 };
 
-static int of_write(int failure) {
+static int write_error(int failure) {
     return failure == EDQUOT ? ENOSPC : failure;
 }
 
 /** What a failed sync should have saved may be gone, and a second one would succeed all the same. */
-static int of_sync(int failure) {
+static int sync_error(int failure) {
     return failure == ENOSPC ? EIO : failure;
 }
 
@@ -30,9 +30,10 @@ int bzs_file_create(const blitzdb_env *env, const char *dir, const char *name, b
     struct bzs_file_path path = bzs_file_path(dir, name);
     int failure = env->open(env->user, path.text, BLITZDB_FILE_CREATE, file_out);
     if (failure != EEXIST)
-        return of_write(failure);
+        return write_error(failure);
     failure = env->remove(env->user, path.text);
-    return of_write(failure != 0 ? failure : env->open(env->user, path.text, BLITZDB_FILE_CREATE, file_out));
+    return write_error(failure != 0 ? failure
+                                    : env->open(env->user, path.text, BLITZDB_FILE_CREATE, file_out));
 }
 
 void bzs_file_close(const blitzdb_env *env, blitzdb_file **file) {
@@ -49,27 +50,27 @@ int bzs_file_read(const blitzdb_env *env, blitzdb_file *file, void *bytes_out, s
 
 int bzs_file_write(const blitzdb_env *env, blitzdb_file *file, const void *bytes, size_t size,
                    uint64_t offset) {
-    return size > 0 ? of_write(env->write_at(env->user, file, bytes, size, offset)) : 0;
+    return size > 0 ? write_error(env->write_at(env->user, file, bytes, size, offset)) : 0;
 }
 
 int bzs_file_sync(const blitzdb_env *env, blitzdb_file *file) {
-    return of_sync(env->sync(env->user, file));
+    return sync_error(env->sync(env->user, file));
 }
 
-int bzs_file_sync_names(const blitzdb_env *env, const char *dir) {
-    return of_sync(env->sync_dir(env->user, dir));
+int bzs_file_sync_dir(const blitzdb_env *env, const char *dir) {
+    return sync_error(env->sync_dir(env->user, dir));
 }
 
 int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, const char *to) {
     int failure = env->rename(env->user, bzs_file_path(dir, from).text, bzs_file_path(dir, to).text);
-    return failure != 0 ? of_write(failure) : bzs_file_sync_names(env, dir);
+    return failure != 0 ? write_error(failure) : bzs_file_sync_dir(env, dir);
 }
 
 static uint32_t checksum_of(const uint8_t *header, size_t size) {
-    return blitzdb_crc32c(0, header + BZS_STAMP_SIZE, size - BZS_STAMP_SIZE);
+    return blitzdb_crc32c(0, header + BZS_PREAMBLE_SIZE, size - BZS_PREAMBLE_SIZE);
 }
 
-void bzs_file_stamp(uint8_t *header, size_t size, const char *magic, uint32_t format) {
+void bzs_file_put_preamble(uint8_t *header, size_t size, const char *magic, uint32_t format) {
     memcpy(header, magic, MAGIC_SIZE);
     bzs_put_u32(bzs_put_u32(header + MAGIC_SIZE, format), checksum_of(header, size));
 }
@@ -78,7 +79,7 @@ uint32_t bzs_file_format(const uint8_t *header) {
     return bzs_load_u32(header + MAGIC_SIZE);
 }
 
-int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
+int bzs_file_check_preamble(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
     uint32_t format = bzs_file_format(header);
     if (memcmp(header, magic, MAGIC_SIZE) != 0 ||
         __builtin_parity(format) == 0) /* every version has an odd number of bits set */

@@ -14,7 +14,7 @@
 #define BZS_GROUP_FOLDER "group"
 
 /** Bytes of magic, version and checksum at the beginning of a header. */
-enum { BZS_STAMP_SIZE = 16 };
+enum { BZS_PREAMBLE_SIZE = 16 };
 
 /** A path, as a value. */
 struct bzs_file_path {
@@ -36,14 +36,14 @@ int bzs_file_write(const blitzdb_env *env, blitzdb_file *file, const void *bytes
 /** Makes its contents durable. */
 int bzs_file_sync(const blitzdb_env *env, blitzdb_file *file);
 /** Makes the names in a directory durable. */
-int bzs_file_sync_names(const blitzdb_env *env, const char *dir);
+int bzs_file_sync_dir(const blitzdb_env *env, const char *dir);
 /** Renames durably. */
 int bzs_file_rename(const blitzdb_env *env, const char *dir, const char *from, const char *to);
 
 /** Completes a header that is filled in behind its stamp. `magic` has eight letters. */
-void bzs_file_stamp(uint8_t *header, size_t size, const char *magic, uint32_t format);
+void bzs_file_put_preamble(uint8_t *header, size_t size, const char *magic, uint32_t format);
 /** EBADMSG, or EPROTONOSUPPORT for a format above `newest`. */
-int bzs_file_check_stamp(const uint8_t *header, size_t size, const char *magic, uint32_t newest);
+int bzs_file_check_preamble(const uint8_t *header, size_t size, const char *magic, uint32_t newest);
 /** Returns the format that a stamp names. */
 uint32_t bzs_file_format(const uint8_t *header);
 

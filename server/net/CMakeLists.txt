@@ -10,7 +10,7 @@ target_sources(
     PRIVATE network.c
             admission.c
             certificate_login.c
-            reign.c
+            role_epoch.c
             settle.c
             delivery.c
             exchange.c

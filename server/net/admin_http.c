@@ -8,7 +8,7 @@
 
 #include "base/plain_locale.h"
 #include "dispatch/write_stop.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "engine/server.h"
 #include "net/console_http.h"
 #include "net/http_slots.h"
@@ -51,9 +51,9 @@ static const char *find_trouble(struct bzs_server *server) {
         return "stopping\n";
     if (atomic_load(&server->loading))
         return "loading the database\n";
-    if (server->standing != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->standing->fresh_until_ms)
+    if (server->raft_status != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->raft_status->fresh_until_ms)
         return "not up to date with its group\n";
-    if (bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK ||
+    if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK ||
         saves.stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";
     if (bzs_write_stop_is_on(server))

@@ -7,7 +7,7 @@
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "dispatch/accounting.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "engine/shared.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
@@ -62,7 +62,7 @@ static double seconds_of(struct timeval time) {
 }
 
 static bool leads(const struct bzs_server *server) {
-    return server->standing == NULL || server->standing->duty >= BZS_DUTY_LEADS;
+    return server->raft_status == NULL || server->raft_status->role >= BZS_ROLE_LEADER;
 }
 
 static void put_process(const struct bzs_server *server, struct bzs_reply *text) {
@@ -83,7 +83,7 @@ static void put_process(const struct bzs_server *server, struct bzs_reply *text)
     bzs_info_put(text,
                  "redis_instance_info{redis_version=\"%s\",redis_mode=\"%s\",role=\"%s\","
                  "run_id=\"%s\",tcp_port=\"%d\",blitzdb_version=\"%s\"} 1\n",
-                 server->config->reported_version, server->standing != NULL ? "cluster" : "standalone",
+                 server->config->reported_version, server->raft_status != NULL ? "cluster" : "standalone",
                  leads(server) ? "master" : "slave", server->run_id, server->port, blitzdb_version());
 }
 
@@ -261,18 +261,18 @@ static void put_members(struct bzs_group_view *view, struct bzs_reply *text) {
     };
     for (size_t metric = 0; metric < sizeof(metrics) / sizeof(metrics[0]); metric++) {
         put_head(text, metrics[metric].name, GAUGE, metrics[metric].help);
-        for (struct bzs_fellow *fellow = view->fellows; fellow < view->fellows + view->count; fellow++) {
-            uint64_t lag = view->applied > fellow->position ? view->applied - fellow->position : 0;
-            const double values[] = {fellow->votes, (double)lag, fellow->silent_ms / 1e3};
-            fellow->address[strcspn(fellow->address, "@")] = '\0';
-            put_labelled(text, metrics[metric].name, "member", fellow->address, values[metric]);
+        for (struct bzs_raft_peer *peer = view->peers; peer < view->peers + view->count; peer++) {
+            uint64_t lag = view->applied > peer->position ? view->applied - peer->position : 0;
+            const double values[] = {peer->votes, (double)lag, peer->silent_ms / 1e3};
+            peer->address[strcspn(peer->address, "@")] = '\0';
+            put_labelled(text, metrics[metric].name, "member", peer->address, values[metric]);
         }
     }
 }
 
 static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
     struct bzs_group_view view;
-    bzs_standing_view(server->standing, &view);
+    bzs_raft_status_view(server->raft_status, &view);
     const struct {
         const char *name, *type, *help;
         uint64_t value;
@@ -283,12 +283,12 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
         {"blitzdb_group_members", GAUGE, "Members of the group", view.count},
         {"blitzdb_group_position_bytes", GAUGE, "Position of the last agreed change in the data",
          view.applied},
-        {"blitzdb_group_journal_bytes", GAUGE, "Size of the journal", view.journal_bytes},
-        {"blitzdb_group_image_bytes", GAUGE, "Size of the image", view.image_bytes},
+        {"blitzdb_group_journal_bytes", GAUGE, "Size of the journal", view.log_bytes},
+        {"blitzdb_group_image_bytes", GAUGE, "Size of the image", view.snapshot_bytes},
         {"blitzdb_group_image_failed", GAUGE, "1 if the last image could not be written",
          view.has_failed_to_save},
         {"blitzdb_group_disk_full", GAUGE, "1 while the journal has no room", view.lacks_space},
-        {"blitzdb_group_images_total", COUNTER, "Images written", view.images},
+        {"blitzdb_group_images_total", COUNTER, "Images written", view.snapshots},
         {"blitzdb_group_reloads_total", COUNTER, "Times that the data were loaded anew", view.reloads},
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
@@ -305,9 +305,9 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_commands(server, text);
     put_errors(server->telemetry, text);
     put_slowlog(server->telemetry, text);
-    if (server->standing != NULL)
+    if (server->raft_status != NULL)
         put_group(server, text);
-    if (atomic_load(&server->loading) || bzs_membership_stats(server, server->db, &saves) != BLITZDB_OK)
+    if (atomic_load(&server->loading) || bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK)
         return;
     put_memory(server, &saves.stats, text);
     put_persistence(server, &saves, text);

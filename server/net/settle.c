@@ -3,10 +3,10 @@
 #include "cluster/gate.h"
 #include "dispatch/modes.h"
 #include "dispatch/routing.h"
-#include "engine/bulletins.h"
+#include "engine/publish_queue.h"
 #include "engine/shared.h"
 #include "group/group.h"
-#include "net/reign.h"
+#include "net/role_epoch.h"
 
 enum { GATHER_TURNS = 8 }; /* turns without a pause in which writes are gathered for one sync */
 
@@ -30,29 +30,31 @@ static void hold(struct bzs_loop *loop, struct bzs_connection *connection, uint6
 }
 
 static bool is_fresh(const struct bzs_worker *worker) {
-    return bzs_standing_holds(worker->server->standing, worker->reign.number, bzs_clock_ms(BZS_LEASE_CLOCK));
+    return bzs_raft_status_is_fresh(worker->server->raft_status, worker->role_epoch.number,
+                                    bzs_clock_ms(BZS_LEASE_CLOCK));
 }
 
-/** The second step of consensus/standing.h. A leader whose lease is late takes it again when that is renewed.
+/** The second step of consensus/raft_status.h. A leader whose lease is late takes it again when that is
+ * renewed.
  */
 static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_server *server = loop->worker.server;
-    struct bzs_reign *reign = &loop->worker.reign;
-    reign->saw_data = false;
-    bzs_bulletins_stamp(server);
+    struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
+    role_epoch->saw_data = false;
+    bzs_publish_queue_assign_position(server);
     uint64_t position = blitzdb_log_position(server->db);
     if (connection->session.wrote)
         connection->session.wrote_up_to = position;
-    bool has_slots = reign->leads || bzs_gate_losses(server->cluster) == reign->losses;
+    bool has_slots = role_epoch->leads || bzs_gate_losses(server->cluster) == role_epoch->losses;
     if (has_slots && is_fresh(&loop->worker)) {
-        if (reign->leads && position > reign->agreed)
+        if (role_epoch->leads && position > role_epoch->committed)
             hold(loop, connection, position);
-    } else if (!reign->leads) {
+    } else if (!role_epoch->leads) {
         bzs_connection_take_back(connection);
-    } else if (reign->number != server->standing->reign) {
+    } else if (role_epoch->number != server->raft_status->role_epoch) {
         hold(loop, connection, UINT64_MAX);
     } else {
-        reign->in_doubt = true;
+        role_epoch->in_doubt = true;
         hold(loop, connection, position);
     }
 }
@@ -60,7 +62,7 @@ static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) 
 void bzs_settle_note_writes(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_begin) {
     struct bzs_session *session = &connection->session;
     struct bzs_server *server = session->worker->server;
-    if (loop->worker.reign.saw_data) {
+    if (loop->worker.role_epoch.saw_data) {
         note_data(loop, connection);
         return;
     }
@@ -117,8 +119,8 @@ static void release_held(struct bzs_loop *loop, uint64_t durable, bool failed) {
 /** Answers the sessions whose wait is over, and finds out when to look again. */
 static void end_waits(struct bzs_loop *loop, uint64_t durable, bool failed) {
     struct bzs_worker *worker = &loop->worker;
-    struct bzs_wait_state state = {.standing = worker->server->standing,
-                                   .reign = worker->reign.number,
+    struct bzs_wait_state state = {.raft_status = worker->server->raft_status,
+                                   .role_epoch = worker->role_epoch.number,
                                    .has_log = worker->server->logs_writes,
                                    .durable = durable,
                                    .failed = failed,
@@ -166,36 +168,37 @@ static void take_back_held(struct bzs_loop *loop) {
 /** The third step. */
 static void follow_group(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
-    struct bzs_reign *reign = &worker->reign;
+    struct bzs_role_epoch *role_epoch = &worker->role_epoch;
     loop->advances_seen = worker->server->advances;
-    reign->stirs_seen = worker->server->stirs;
-    struct bzs_progress progress = bzs_standing_progress(worker->server->standing, reign->number, 0);
-    reign->agreed = progress.agreed;
-    reign->in_doubt = reign->in_doubt && !is_fresh(worker);
-    if (!reign->in_doubt)
-        release_held(loop, progress.agreed, false);
+    role_epoch->stirs_seen = worker->server->stirs;
+    struct bzs_commit_progress progress =
+        bzs_raft_status_progress(worker->server->raft_status, role_epoch->number, 0);
+    role_epoch->committed = progress.committed;
+    role_epoch->in_doubt = role_epoch->in_doubt && !is_fresh(worker);
+    if (!role_epoch->in_doubt)
+        release_held(loop, progress.committed, false);
     if (progress.is_over) {
         take_back_held(loop);
-        end_waits(loop, progress.agreed, false);
-        bzs_reign_renew(loop);
+        end_waits(loop, progress.committed, false);
+        bzs_role_epoch_renew(loop);
     }
-    bzs_reign_follow_slots(loop);
-    if (reign->down_since_ms != 0 && bzs_routing_has_leader(worker))
-        reign->down_since_ms = 0;
+    bzs_role_epoch_follow_slots(loop);
+    if (role_epoch->down_since_ms != 0 && bzs_routing_has_leader(worker))
+        role_epoch->down_since_ms = 0;
 }
 
 static void settle_member(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
-    bzs_bulletins_stamp(server);
-    if (!awaits_nothing(loop) || server->bulletins.size_bytes > 0)
+    bzs_publish_queue_assign_position(server);
+    if (!awaits_nothing(loop) || server->publish_queue.size_bytes > 0)
         atomic_store(&worker->awaits_sync, true);
-    bool is_news = server->advances != loop->advances_seen || server->stirs != worker->reign.stirs_seen;
+    bool is_news = server->advances != loop->advances_seen || server->stirs != worker->role_epoch.stirs_seen;
     if (is_news)
         follow_group(loop);
-    bzs_bulletins_release(server);
+    bzs_publish_queue_release(server);
     if (is_news || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
-        end_waits(loop, worker->reign.agreed, false);
+        end_waits(loop, worker->role_epoch.committed, false);
     if (loop->must_sync)
         ask_or_gather(loop, is_drained);
 }
@@ -207,7 +210,7 @@ static void settle_member(struct bzs_loop *loop, bool is_drained) {
 void bzs_settle(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_syncer *syncer = &worker->server->syncer;
-    if (worker->server->standing != NULL) {
+    if (worker->server->raft_status != NULL) {
         settle_member(loop, is_drained);
         return;
     }

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "commands/families.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "net/admin_http.h"
 #include "process/config_oddities.h"
 
@@ -41,7 +41,7 @@ enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct
 bool bzs_instance_start(struct bzs_instance *instance) {
     struct bzs_opener *loader = &instance->server->loader;
     bool started = bzs_opener_start(loader);
-    if (started && instance->server->standing != NULL && !bzs_membership_start(instance->server))
+    if (started && instance->server->raft_status != NULL && !bzs_replication_start(instance->server))
         return false;
     if (started && bzs_opener_wait(loader, SHORT_LOADING_MS)) {
         bzs_opener_join(loader);

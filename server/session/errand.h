@@ -29,7 +29,7 @@ struct bzs_errand {
     uint64_t session_id;
     int64_t since_ms;        /**< when it was made, by the monotonic clock */
     uint64_t ticket;         /**< of a long one, see cluster/gate.h */
-    uint64_t led_reign;      /**< in which a leader has admitted it; else 0 */
+    uint64_t leader_epoch;   /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */
     struct bzs_login_place *login_place;

@@ -154,7 +154,7 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
         [BZS_DURABILITY_NO] = BLITZDB_DURABILITY_NONE,
     };
     blitzdb *db;
-    if (session->worker->server->standing == NULL && /* a member holds every reply */
+    if (session->worker->server->raft_status == NULL && /* a member holds every reply */
         blitzdb_with_durability(session->db, of_handle[durability], &db) == BLITZDB_OK)
         session->db = db;
     session->durability = (uint8_t)durability;

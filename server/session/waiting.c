@@ -4,10 +4,11 @@ static bool is_durable(const struct bzs_wait *wait, const struct bzs_wait_state 
     return state->has_log && state->durable >= wait->log_position;
 }
 
-static struct bzs_progress progress_of(const struct bzs_wait *wait, const struct bzs_wait_state *state) {
-    if (state->standing == NULL)
-        return (struct bzs_progress){0};
-    return bzs_standing_progress(state->standing, state->reign, wait->log_position);
+static struct bzs_commit_progress progress_of(const struct bzs_wait *wait,
+                                              const struct bzs_wait_state *state) {
+    if (state->raft_status == NULL)
+        return (struct bzs_commit_progress){0};
+    return bzs_raft_status_progress(state->raft_status, state->role_epoch, wait->log_position);
 }
 
 bool bzs_wait_is_for_others(const struct bzs_wait *wait) {
@@ -24,10 +25,10 @@ bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *
         return state->stopping;
     if (wait->needs_log && state->failed)
         return true;
-    struct bzs_progress progress = progress_of(wait, state);
+    struct bzs_commit_progress progress = progress_of(wait, state);
     if (progress.is_over)
         return true;
-    if (progress.copies < wait->replicas)
+    if (progress.replicas < wait->replicas)
         return state->stopping;
     return !wait->needs_log || is_durable(wait, state);
 }
@@ -38,12 +39,12 @@ void bzs_wait_answer(const struct bzs_wait *wait, const struct bzs_wait_state *s
     if (wait->kind == BZS_WAIT_KEYS) {
         bzs_reply_null_array(reply);
     } else if (wait->kind == BZS_WAIT_REPLICAS) {
-        bzs_reply_integer(reply, progress_of(wait, state).copies);
+        bzs_reply_integer(reply, progress_of(wait, state).replicas);
     } else if (wait->needs_log && state->failed && !durable) {
         bzs_reply_error(reply, "MISCONF Errors writing to the AOF file: it could not be synced");
     } else {
         bzs_reply_array(reply, 2);
         bzs_reply_integer(reply, durable ? 1 : 0);
-        bzs_reply_integer(reply, progress_of(wait, state).copies);
+        bzs_reply_integer(reply, progress_of(wait, state).replicas);
     }
 }

@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "consensus/standing.h"
+#include "consensus/raft_status.h"
 #include "protocol/reply.h"
 
 /** Which command waits, and so what is answered. */
@@ -51,8 +51,8 @@ struct bzs_wait {
 
 /** What is known when a loop looks at its waits. */
 struct bzs_wait_state {
-    struct bzs_standing *standing; /**< NULL: there are no replicas */
-    uint64_t reign;
+    struct bzs_raft_status *raft_status; /**< NULL: there are no replicas */
+    uint64_t role_epoch;
     bool has_log;
     uint64_t durable; /**< the log is durable up to here */
     bool failed;      /**< a sync has failed since the loop looked last */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "expect.h"
-#include "journal/journal.h"
+#include "journal/raft_log.h"
 #include "mem_env.h"
 #include "rng.h"
 
@@ -14,14 +14,14 @@ enum { SEGMENT_BYTES = 2048, INDEX_MAX = 512, STEPS_MAX = 250, ENTRY_MAX = 700, 
 
 /** What a journal holds. No two entries ever have the same term, from which all the rest follows. */
 struct state {
-    struct bzs_ballot ballot;
+    struct bzs_hard_state hard_state;
     uint64_t first, last, restarts;
     uint16_t terms[INDEX_MAX];
 };
 
 struct life {
     struct mem_env *env;
-    struct bzs_journal *journal;
+    struct bzs_raft_log *raft_log;
     struct rng rng;
     uint16_t term;
     bool tries_every_crash;
@@ -30,31 +30,33 @@ struct life {
 };
 
 /** Most have one size, so that a leftover would fit behind a new record. */
-static struct bzs_entry entry_of(uint64_t term, uint8_t *bytes_out) {
+static struct bzs_raft_entry entry_of(uint64_t term, uint8_t *bytes_out) {
     uint32_t size = term % 7 == 0 ? (uint32_t)(term * 37 % ENTRY_MAX) : term % 11 == 0 ? 0 : 80;
     memset(bytes_out, (int)term, size);
-    return (struct bzs_entry){term, 3 * term, size, (uint32_t)(1 + term % 4)};
+    return (struct bzs_raft_entry){term, 3 * term, size, (uint32_t)(1 + term % 4)};
 }
 
-static bool has_root(const struct bzs_journal *journal, const struct state *state) {
-    struct bzs_ballot ballot = bzs_journal_ballot(journal);
-    return memcmp(&ballot, &state->ballot, sizeof ballot) == 0 && bzs_journal_first(journal) == state->first;
+static bool has_root(const struct bzs_raft_log *raft_log, const struct state *state) {
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(raft_log);
+    return memcmp(&hard_state, &state->hard_state, sizeof hard_state) == 0 &&
+           bzs_raft_log_first_index(raft_log) == state->first;
 }
 
-static bool has_entries(const struct bzs_journal *journal, const struct state *state) {
-    bool is_equal = bzs_journal_last(journal) == state->last;
-    for (uint64_t index = bzs_journal_first(journal); is_equal && index <= state->last; index++)
-        is_equal = bzs_journal_entry(journal, index).term == state->terms[index];
+static bool has_entries(const struct bzs_raft_log *raft_log, const struct state *state) {
+    bool is_equal = bzs_raft_log_last_index(raft_log) == state->last;
+    for (uint64_t index = bzs_raft_log_first_index(raft_log); is_equal && index <= state->last; index++)
+        is_equal = bzs_raft_log_entry(raft_log, index).term == state->terms[index];
     return is_equal;
 }
 
-static int read_entries(struct bzs_journal *journal) {
-    for (uint64_t index = bzs_journal_first(journal); index <= bzs_journal_last(journal); index++) {
+static int read_entries(struct bzs_raft_log *raft_log) {
+    for (uint64_t index = bzs_raft_log_first_index(raft_log); index <= bzs_raft_log_last_index(raft_log);
+         index++) {
         uint8_t bytes[ENTRY_MAX], wanted_bytes[ENTRY_MAX];
-        struct bzs_entry entry = bzs_journal_entry(journal, index),
-                         wanted = entry_of(entry.term, wanted_bytes);
+        struct bzs_raft_entry entry = bzs_raft_log_entry(raft_log, index),
+                              wanted = entry_of(entry.term, wanted_bytes);
         expect(memcmp(&entry, &wanted, sizeof entry) == 0, "an entry is as it was put");
-        int failure = bzs_journal_read(journal, index, bytes);
+        int failure = bzs_raft_log_read(raft_log, index, bytes);
         if (failure != 0)
             return failure;
         expect(memcmp(bytes, wanted_bytes, entry.size) == 0, "its bytes are");
@@ -63,12 +65,12 @@ static int read_entries(struct bzs_journal *journal) {
 }
 
 /** What a journal that was just opened holds: entries of a moment since the flush, and a ballot no older. */
-static struct state recognize(const struct life *life, const struct bzs_journal *journal) {
+static struct state recognize(const struct life *life, const struct bzs_raft_log *raft_log) {
     for (const struct state *root = life->states; root <= &life->states[life->changes]; root++)
-        for (const struct state *state = life->states; state <= root && has_root(journal, root); state++)
-            if (state->restarts == root->restarts && has_entries(journal, state)) {
+        for (const struct state *state = life->states; state <= root && has_root(raft_log, root); state++)
+            if (state->restarts == root->restarts && has_entries(raft_log, state)) {
                 struct state found = *state;
-                found.ballot = root->ballot;
+                found.hard_state = root->hard_state;
                 found.first = root->first;
                 return found;
             }
@@ -84,19 +86,19 @@ static void try_every_crash(void *user, enum mem_env_call call, const char *path
         for (uint64_t i = 0; i < mem_env_crash_count(life->env, damage); i++) {
             blitzdb_error error = {0};
             struct mem_env *after = mem_env_crash(life->env, damage, i);
-            struct bzs_journal *journal =
-                bzs_journal_open(mem_env_table(after), "group", SEGMENT_BYTES, &error);
-            expect(journal != NULL, error.text);
-            (void)recognize(life, journal);
-            expect(read_entries(journal) == 0, "all can be read");
-            bzs_journal_close(journal);
+            struct bzs_raft_log *raft_log =
+                bzs_raft_log_open(mem_env_table(after), "group", SEGMENT_BYTES, &error);
+            expect(raft_log != NULL, error.text);
+            (void)recognize(life, raft_log);
+            expect(read_entries(raft_log) == 0, "all can be read");
+            bzs_raft_log_close(raft_log);
             mem_env_destroy(after);
         }
 }
 
 static void close_journal(struct life *life) {
-    bzs_journal_close(life->journal);
-    life->journal = NULL;
+    bzs_raft_log_close(life->raft_log);
+    life->raft_log = NULL;
     expect(mem_env_live_memory(life->env) == 0 && mem_env_open_files(life->env) == 0, "nothing leaks");
 }
 
@@ -106,15 +108,15 @@ static void reopen(struct life *life) {
         blitzdb_error error = {0};
         close_journal(life);
         uint64_t faults = mem_env_faults(life->env);
-        life->journal = bzs_journal_open(mem_env_table(life->env), "group", SEGMENT_BYTES, &error);
-        expect(life->journal != NULL || mem_env_faults(life->env) > faults, error.text);
-    } while (life->journal == NULL);
-    life->states[0] = recognize(life, life->journal);
+        life->raft_log = bzs_raft_log_open(mem_env_table(life->env), "group", SEGMENT_BYTES, &error);
+        expect(life->raft_log != NULL || mem_env_faults(life->env) > faults, error.text);
+    } while (life->raft_log == NULL);
+    life->states[0] = recognize(life, life->raft_log);
     life->changes = 0;
 }
 
 static void flush(struct life *life) {
-    int failure = bzs_journal_flush(life->journal);
+    int failure = bzs_raft_log_flush(life->raft_log);
     expect(failure == 0 || mem_env_faults(life->env) > 0, "only a fault fails a flush");
     if (failure == 0) {
         life->states[0] = life->states[life->changes];
@@ -134,7 +136,7 @@ static void lose_power(struct life *life) {
 
 static void put(struct life *life, struct state *state, uint64_t index) {
     uint8_t bytes[ENTRY_MAX];
-    int failure = bzs_journal_put(life->journal, index, entry_of(++life->term, bytes), bytes);
+    int failure = bzs_raft_log_append(life->raft_log, index, entry_of(++life->term, bytes), bytes);
     expect(index < INDEX_MAX && (failure == 0 || failure == ENOMEM), "an entry is put");
     if (failure == 0)
         state->terms[state->last = index] = life->term;
@@ -148,17 +150,17 @@ static void change(struct life *life) {
     if (choice < 82) {
         put(life, state, choice < 8 ? index : state->last + 1);
     } else if (choice < 94) {
-        bzs_journal_trim(life->journal, index);
-        expect(bzs_journal_first(life->journal) <= index, "a trim keeps what is needed");
-        state->first = bzs_journal_first(life->journal);
+        bzs_raft_log_compact(life->raft_log, index);
+        expect(bzs_raft_log_first_index(life->raft_log) <= index, "a trim keeps what is needed");
+        state->first = bzs_raft_log_first_index(life->raft_log);
     } else if (choice < 99) {
-        state->ballot = (struct bzs_ballot){1, 2, ++life->term, index};
-        bzs_journal_set_ballot(life->journal, state->ballot);
+        state->hard_state = (struct bzs_hard_state){1, 2, ++life->term, index};
+        bzs_raft_log_set_hard_state(life->raft_log, state->hard_state);
     } else {
-        *state = (struct state){state->ballot, index + 1, index, state->restarts + 1, {0}};
-        bzs_journal_restart(life->journal, state->first);
+        *state = (struct state){state->hard_state, index + 1, index, state->restarts + 1, {0}};
+        bzs_raft_log_reset(life->raft_log, state->first);
     }
-    expect(has_root(life->journal, state) && has_entries(life->journal, state), "a change is seen at once");
+    expect(has_root(life->raft_log, state) && has_entries(life->raft_log, state), "a change is seen at once");
 }
 
 static void step(struct life *life) {
@@ -167,7 +169,7 @@ static void step(struct life *life) {
     if (choice < 12)
         flush(life);
     else if (choice < 15)
-        expect(read_entries(life->journal) == 0 || mem_env_faults(life->env) > 0, "all can be read");
+        expect(read_entries(life->raft_log) == 0 || mem_env_faults(life->env) > 0, "all can be read");
     else if (choice == 15)
         reopen(life);
     expect(mem_env_open_files(life->env) <= FILES_MAX, "few files are open");
@@ -177,7 +179,7 @@ static void make_trouble(struct life *life) {
     uint64_t choice = rng_below(&life->rng, 30), nth = 1 + rng_below(&life->rng, 4);
     if (choice == 0) {
         mem_env_crash_at(life->env, nth);
-        (void)bzs_journal_flush(life->journal);
+        (void)bzs_raft_log_flush(life->raft_log);
         lose_power(life);
     } else if (choice < 4) {
         enum mem_env_part part = (enum mem_env_part)rng_below(&life->rng, 4);

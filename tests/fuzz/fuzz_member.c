@@ -8,26 +8,26 @@
  */
 #include <string.h>
 
-#include "consensus/letter.h"
+#include "consensus/raft_message.h"
 #include "data.h"
 #include "network.h"
 
-enum { FOUNDERS = 3, LETTERS_MAX = 16 };
+enum { FOUNDERS = 3, MESSAGES_MAX = 16 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void forge(struct machine *to, struct machine *from, const uint8_t *difference, size_t size) {
-    const struct bzs_group_view *view = &from->process.standing.view;
-    struct bzs_letter letter = {.group_id = view->group_id,
-                                .from = view->id,
-                                .to = to->process.standing.view.id,
-                                .term = view->term,
-                                .index_term = view->term,
-                                .entry_term = view->term,
-                                .stamp_ms = (uint64_t)machine_clock_ms(from),
-                                .address = from->setup.address};
-    char room[BZS_LETTER_HEAD_MAX + UINT8_MAX] = {0};
-    const char *head = bzs_letter_encode_head(&letter, room + BZS_LETTER_HEAD_MAX);
+    const struct bzs_group_view *view = &from->process.raft_status.view;
+    struct bzs_raft_message message = {.group_id = view->group_id,
+                                       .from = view->id,
+                                       .to = to->process.raft_status.view.id,
+                                       .term = view->term,
+                                       .index_term = view->term,
+                                       .entry_term = view->term,
+                                       .timestamp_ms = (uint64_t)machine_clock_ms(from),
+                                       .address = from->setup.address};
+    char room[BZS_RAFT_HEADER_SIZE_MAX + UINT8_MAX] = {0};
+    const char *head = bzs_raft_message_encode_header(&message, room + BZS_RAFT_HEADER_SIZE_MAX);
     uint8_t bytes[UINT8_MAX];
     for (size_t i = 0; i < size; i++)
         bytes[i] = (uint8_t)head[i] ^ difference[i];
@@ -50,11 +50,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     world_begin(1);
     machines_begin(FOUNDERS);
     for (unsigned i = 0; i < machine_count; i++) {
-        machines[i].faults.is_lied_to = true;
-        wake(&machines[i].turn, 0);
+        machines[i].faults.gets_forged_messages = true;
+        wake(&machines[i].tick, 0);
     }
     world_await(has_leader, "there is a leader");
-    for (unsigned i = 0; i < LETTERS_MAX && size > 3 && data[1] > 0; i++) {
+    for (unsigned i = 0; i < MESSAGES_MAX && size > 3 && data[1] > 0; i++) {
         size_t length = data[1] < size - 3 ? data[1] : size - 3;
         use_leader(data[2]);
         forge(&machines[data[0] & 3], &machines[data[0] >> 2 & 3], data + 3, length);

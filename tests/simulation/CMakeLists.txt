@@ -1,13 +1,13 @@
 # Groups in one thread, with simulated time, network and disks; world.h is the place to begin.
 add_library(
     blitzdb_simulation OBJECT
-    world.c disk.c history.c data.c machine_env.c gaps.c pledges.c machine.c network.c client.c fate.c)
+    world.c disk.c history.c data.c machine_env.c interleave.c invariants.c machine.c network.c client.c nemesis.c)
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
-set(gaps blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot blitzdb_changes_apply
-         bzd_pace_step bzs_journal_restart)
-list(TRANSFORM gaps PREPEND -Wl,--wrap=)
-target_link_options(blitzdb_simulation INTERFACE ${gaps})
+set(wrapped blitzdb_agreed_lead blitzdb_agreed_follow blitzdb_agreed_clear blitzdb_agreed_snapshot blitzdb_changes_apply
+         bzd_pace_step bzs_raft_log_reset)
+list(TRANSFORM wrapped PREPEND -Wl,--wrap=)
+target_link_options(blitzdb_simulation INTERFACE ${wrapped})
 
 set(runs 2000)
 if(NOT sanitizer_at EQUAL -1)
@@ -26,7 +26,7 @@ blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/ca
 # What mistakes.py needs to build the program with one source exchanged: its name, then the command.
 set(recipe
     $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE -I${PROJECT_SOURCE_DIR}/lib
-    "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${gaps} $<TARGET_OBJECTS:simulate>
+    "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${wrapped} $<TARGET_OBJECTS:simulate>
     $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_journal>
     $<TARGET_FILE:blitzdb_server_base>
     $<TARGET_FILE:blitzdb_test_support> $<TARGET_FILE:blitzdb_static> ${BLITZDB_RAFT} -pthread)

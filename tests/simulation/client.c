@@ -7,7 +7,7 @@
 
 enum { CLIENTS = 5 };
 
-enum step { STEP_BEGIN, STEP_RUN, STEP_POSITION, STEP_HOLDS, STEP_WAIT };
+enum step { STEP_BEGIN, STEP_RUN, STEP_POSITION, STEP_CHECK_FRESH, STEP_WAIT };
 
 static struct client {
     struct actor actor;
@@ -15,10 +15,10 @@ static struct client {
     struct machine *machine;
     unsigned starts; /**< of the machine */
     int64_t began;
-    int64_t sloth; /**< how late it notices what its member tells */
+    int64_t notice_delay; /**< how late it notices what its member tells */
     bool is_on_leader, has_written;
-    uint64_t reign, position;
-    struct sight sight;
+    uint64_t role_epoch, position;
+    struct observation observation;
 } clients[CLIENTS];
 
 static bool are_stopped;
@@ -29,65 +29,65 @@ static struct machine *choose_machine(void) {
     unsigned first = below(machine_count), tries = one_in(4) ? 0 : machine_count;
     for (unsigned i = 0; i < tries; i++) {
         struct machine *machine = &machines[(first + i) % machine_count];
-        if (machine->process.standing.duty == BZS_DUTY_LEADS)
+        if (machine->process.raft_status.role == BZS_ROLE_LEADER)
             return machine;
     }
     return &machines[first];
 }
 
-static bool holds(const struct client *client) {
-    return bzs_standing_holds(&client->machine->process.standing, client->reign,
-                              machine_clock_ms(client->machine));
+static bool is_fresh(const struct client *client) {
+    return bzs_raft_status_is_fresh(&client->machine->process.raft_status, client->role_epoch,
+                                    machine_clock_ms(client->machine));
 }
 
 static enum step begin(struct client *client) {
     struct machine *machine = choose_machine();
-    const struct bzs_standing *standing = &machine->process.standing;
+    const struct bzs_raft_status *raft_status = &machine->process.raft_status;
     *client = (struct client){.actor = client->actor,
                               .machine = machine,
                               .starts = machine->starts,
                               .began = world.now,
-                              .sloth = !world.is_calm && one_in(32) ? below(4 * TIMEOUT) : 0,
-                              .reign = standing->reign,
-                              .is_on_leader = standing->duty == BZS_DUTY_LEADS};
-    bool may_run = client->is_on_leader || (standing->duty == BZS_DUTY_FOLLOWS && holds(client));
+                              .notice_delay = !world.is_calm && one_in(32) ? below(4 * TIMEOUT) : 0,
+                              .role_epoch = raft_status->role_epoch,
+                              .is_on_leader = raft_status->role == BZS_ROLE_LEADER};
+    bool may_run = client->is_on_leader || (raft_status->role == BZS_ROLE_FOLLOWER && is_fresh(client));
     return machine_is_up(machine) && may_run ? STEP_RUN : STEP_BEGIN;
 }
 
-static struct sight look(blitzdb *db) {
-    return (struct sight){data_digest(db), blitzdb_log_position(db)};
+static struct observation look(blitzdb *db) {
+    return (struct observation){data_digest(db), blitzdb_log_position(db)};
 }
 
 static void change(struct client *client) {
     struct machine *machine = client->machine;
     struct process *process = &machine->process;
-    uint64_t before = client->sight.digest;
-    bool is_fleeting = one_in(4);
-    blitzdb_status status = is_fleeting ? data_write_fleeting(process->db) : data_write(process->db);
-    client->sight = look(process->db);
-    client->has_written = status == BLITZDB_OK && !is_fleeting;
+    uint64_t before = client->observation.digest;
+    bool is_expiring = one_in(4);
+    blitzdb_status status = is_expiring ? data_write_expiring(process->db) : data_write(process->db);
+    client->observation = look(process->db);
+    client->has_written = status == BLITZDB_OK && !is_expiring;
     trace("m%u client %td: writes %016" PRIx64 " at %" PRIu64 ": %s", machine->number, client - clients,
-          client->sight.digest, client->sight.position, blitzdb_status_name(status));
-    if (client->has_written == (client->sight.digest == before))
+          client->observation.digest, client->observation.position, blitzdb_status_name(status));
+    if (client->has_written == (client->observation.digest == before))
         fail("a write has not done what it answers: %s", blitzdb_status_name(status));
     if (client->has_written)
-        history_write(before, client->sight);
-    if (machine->turn.is_acting || bzs_member_may_propose(process->member))
-        wake(&machine->turn, world.now + up_to(20 * MS));
+        history_write(before, client->observation);
+    if (machine->tick.is_acting || bzs_member_may_propose(process->member))
+        wake(&machine->tick, world.now + up_to(20 * MS));
 }
 
 static enum step run(struct client *client) {
-    client->sight = look(client->machine->process.db);
+    client->observation = look(client->machine->process.db);
     if (client->is_on_leader && world.now >= client->machine->faults.only_read_until && !one_in(3))
         change(client);
     return STEP_POSITION;
 }
 
-static enum step answer(const struct client *client) {
+static enum step reply(const struct client *client) {
     trace("m%u client %td: is told %016" PRIx64 " at %" PRIu64, client->machine->number, client - clients,
-          client->sight.digest, client->sight.position);
+          client->observation.digest, client->observation.position);
     int64_t lag = client->is_on_leader ? 0 : LAG_MAX + LAG_MAX / 16;
-    history_answer(client->sight, client->machine->setup.trusts_itself ? 0 : client->began - lag,
+    history_answer(client->observation, client->machine->setup.skips_lease ? 0 : client->began - lag,
                    client->is_on_leader);
     counts.writes += client->has_written;
     counts.reads += client->is_on_leader && !client->has_written;
@@ -102,11 +102,11 @@ static enum step hang_up(const struct client *client) {
     return STEP_BEGIN;
 }
 
-static enum step await_agreement(const struct client *client) {
-    struct bzs_progress progress =
-        bzs_standing_progress(&client->machine->process.standing, client->reign, 0);
-    if (progress.agreed >= client->position)
-        return answer(client);
+static enum step await_commit(const struct client *client) {
+    struct bzs_commit_progress progress =
+        bzs_raft_status_progress(&client->machine->process.raft_status, client->role_epoch, 0);
+    if (progress.committed >= client->position)
+        return reply(client);
     return progress.is_over ? hang_up(client) : STEP_WAIT;
 }
 
@@ -119,13 +119,13 @@ static enum step go_on(struct client *client) {
         return run(client);
     case STEP_POSITION:
         client->position = blitzdb_log_position(machine->process.db);
-        return STEP_HOLDS;
-    case STEP_HOLDS:
-        if (!holds(client))
+        return STEP_CHECK_FRESH;
+    case STEP_CHECK_FRESH:
+        if (!is_fresh(client))
             return hang_up(client);
-        return client->is_on_leader ? await_agreement(client) : answer(client);
+        return client->is_on_leader ? await_commit(client) : reply(client);
     default:
-        return await_agreement(client);
+        return await_commit(client);
     }
 }
 
@@ -152,10 +152,10 @@ void clients_begin(void) {
     }
 }
 
-void clients_tell(const struct machine *machine) {
+void clients_notify(const struct machine *machine) {
     for (struct client *client = clients; client < clients + CLIENTS; client++)
         if (client->step == STEP_WAIT && client->machine == machine && client->actor.due == NEVER)
-            wake(&client->actor, world.now + up_to(MS) + client->sloth);
+            wake(&client->actor, world.now + up_to(MS) + client->notice_delay);
 }
 
 static bool has_new_write(void) {
@@ -172,24 +172,24 @@ static bool are_answered(void) {
         if (clients[i].step != STEP_BEGIN)
             return false;
     for (unsigned i = 0; i < machine_count; i++)
-        if (machines[i].process.order != BZS_ORDER_NONE)
+        if (machines[i].process.op != BZS_ADMIN_NONE)
             return false;
     return true;
 }
 
-static bool has_caught_up(const struct bzs_fellow *fellow, uint64_t position) {
-    struct machine *machine = machine_at(fellow->address);
-    const struct bzs_standing *standing = &machine->process.standing;
-    return machine_is_up(machine) && fellow->votes && standing->view.id == fellow->id &&
-           standing->duty != BZS_DUTY_NONE &&
-           bzs_standing_holds(standing, standing->reign, machine_clock_ms(machine)) &&
+static bool has_caught_up(const struct bzs_raft_peer *peer, uint64_t position) {
+    struct machine *machine = machine_at(peer->address);
+    const struct bzs_raft_status *raft_status = &machine->process.raft_status;
+    return machine_is_up(machine) && peer->votes && raft_status->view.id == peer->id &&
+           raft_status->role != BZS_ROLE_NONE &&
+           bzs_raft_status_is_fresh(raft_status, raft_status->role_epoch, machine_clock_ms(machine)) &&
            blitzdb_log_position(machine->process.db) == position;
 }
 
 static bool have_caught_up(void) {
     const struct machine *leader = machines_leader();
-    for (unsigned i = 0; leader != NULL && i < leader->process.standing.view.count; i++)
-        if (!has_caught_up(&leader->process.standing.view.fellows[i],
+    for (unsigned i = 0; leader != NULL && i < leader->process.raft_status.view.count; i++)
+        if (!has_caught_up(&leader->process.raft_status.view.peers[i],
                            blitzdb_log_position(leader->process.db)))
             return false;
     return leader != NULL;
@@ -204,11 +204,11 @@ void clients_end(void) {
         machines[i].wall_offset = 3600000 * MS; /* ahead of every clock so far */
     const struct process *leader = &machines_leader()->process;
     history_end(look(leader->db));
-    for (unsigned i = 0; i < leader->standing.view.count; i++) {
-        const struct machine *machine = machine_at(leader->standing.view.fellows[i].address);
+    for (unsigned i = 0; i < leader->raft_status.view.count; i++) {
+        const struct machine *machine = machine_at(leader->raft_status.view.peers[i].address);
         if (data_digest(machine->process.db) != data_digest(leader->db))
             fail("m%u ends with other data than its leader", machine->number);
-        if (data_digest_fleeting(machine->process.db) != data_digest_fleeting(leader->db))
+        if (data_digest_expiring(machine->process.db) != data_digest_expiring(leader->db))
             fail("m%u ends with other fleeting keys than its leader", machine->number);
     }
 }

@@ -52,7 +52,7 @@ blitzdb_status data_write(blitzdb *db) {
     }
 }
 
-blitzdb_status data_write_fleeting(blitzdb *db) {
+blitzdb_status data_write_expiring(blitzdb *db) {
     const char *key = one_in(2) ? "t" : "l";
     uint32_t mark = below(UINT32_MAX), next_ms;
     if (one_in(4))
@@ -116,6 +116,6 @@ uint64_t data_digest(blitzdb *db) {
     return digest_of(db, 6, (const void *const[]){"L", "H", "C", "T", "R", "E"});
 }
 
-uint64_t data_digest_fleeting(blitzdb *db) {
+uint64_t data_digest_expiring(blitzdb *db) {
     return digest_of(db, 3, (const void *const[]){"l", "h", "t"});
 }

@@ -210,11 +210,11 @@ static int make_dir(void *user, const char *path) {
 
 static int list_dir(void *user, const char *path, blitzdb_dir_fn fn, void *caller) {
     struct disk *disk = user;
-    int answer = ask(disk, DISK_READS, "list", path);
-    for (const struct disk_name *name = disk->names; name != NULL && answer == 0; name = name->next)
+    int result = ask(disk, DISK_READS, "list", path);
+    for (const struct disk_name *name = disk->names; name != NULL && result == 0; name = name->next)
         if (name->seen != NULL)
-            answer = fn(caller, name->path + sizeof(DISK_DIRECTORY));
-    return answer;
+            result = fn(caller, name->path + sizeof(DISK_DIRECTORY));
+    return result;
 }
 
 void disk_serve(blitzdb_env *env) {

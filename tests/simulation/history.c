@@ -7,11 +7,11 @@
 enum { STATES_MAX = 1 << 14 };
 
 struct state {
-    struct sight first;
+    struct observation first;
     uint64_t last_position; /**< at which it was seen */
     struct state *parent;
-    struct state *heir;   /**< the child on the way to a state that somebody was told */
-    int64_t acknowledged; /**< when a leader first told it, or one behind it */
+    struct state *successor; /**< the child on the way to a state that somebody was told */
+    int64_t acknowledged;    /**< when a leader first told it, or one behind it */
 };
 
 static struct state states[STATES_MAX];
@@ -29,7 +29,7 @@ static struct state *find(uint64_t digest) {
     fail("data that no write has led to: %016" PRIx64, digest);
 }
 
-void history_write(uint64_t before, struct sight after) {
+void history_write(uint64_t before, struct observation after) {
     if (state_count == STATES_MAX)
         fail("too many writes");
     struct state *parent = find(before);
@@ -37,38 +37,38 @@ void history_write(uint64_t before, struct sight after) {
 }
 
 static void check_positions(const struct state *state) {
-    if (state->heir != NULL && state->last_position >= state->heir->first.position)
+    if (state->successor != NULL && state->last_position >= state->successor->first.position)
         fail("different data at position %" PRIu64, state->last_position);
 }
 
 static void settle(struct state *state) {
-    for (; state->parent != NULL && state->parent->heir != state; state = state->parent) {
-        if (state->parent->heir != NULL)
+    for (; state->parent != NULL && state->parent->successor != state; state = state->parent) {
+        if (state->parent->successor != NULL)
             fail("a write is lost: clients were told both %016" PRIx64 " and %016" PRIx64,
-                 state->parent->heir->first.digest, state->first.digest);
-        state->parent->heir = state;
+                 state->parent->successor->first.digest, state->first.digest);
+        state->parent->successor = state;
         check_positions(state->parent);
     }
 }
 
-void history_answer(struct sight sight, int64_t fresh_as_of, bool is_of_leader) {
-    struct state *state = find(sight.digest);
+void history_answer(struct observation observation, int64_t fresh_as_of, bool is_of_leader) {
+    struct state *state = find(observation.digest);
     settle(state);
-    if (state->heir != NULL && state->heir->acknowledged < fresh_as_of)
+    if (state->successor != NULL && state->successor->acknowledged < fresh_as_of)
         fail("a stale answer of a %s: it lacks %016" PRIx64, is_of_leader ? "leader" : "follower",
-             state->heir->first.digest);
-    if (sight.position < state->first.position)
-        fail("data of position %" PRIu64 " at %" PRIu64, state->first.position, sight.position);
-    if (sight.position > state->last_position)
-        state->last_position = sight.position;
+             state->successor->first.digest);
+    if (observation.position < state->first.position)
+        fail("data of position %" PRIu64 " at %" PRIu64, state->first.position, observation.position);
+    if (observation.position > state->last_position)
+        state->last_position = observation.position;
     check_positions(state);
     for (; is_of_leader && state->acknowledged == NEVER; state = state->parent)
         state->acknowledged = world.now;
 }
 
-void history_end(struct sight sight) {
-    history_answer(sight, NEVER, true);
-    if (find(sight.digest)->heir != NULL)
+void history_end(struct observation observation) {
+    history_answer(observation, NEVER, true);
+    if (find(observation.digest)->successor != NULL)
         fail("a write is lost that a follower has shown");
     for (size_t i = 0; i < state_count; i++)
         counts.undone_writes += states[i].acknowledged == NEVER;

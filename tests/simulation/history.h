@@ -13,17 +13,17 @@
 #include <stdint.h>
 
 /** The data at a position of a database. */
-struct sight {
+struct observation {
     uint64_t digest, position;
 };
 
 /** Begins with the empty database, whose digest is 0. */
 void history_begin(void);
 /** Notes a write that has run on the data with a digest. */
-void history_write(uint64_t before, struct sight after);
+void history_write(uint64_t before, struct observation after);
 /** Checks an answer, which must have all that leaders had answered before a moment. */
-void history_answer(struct sight sight, int64_t fresh_as_of, bool is_of_leader);
+void history_answer(struct observation observation, int64_t fresh_as_of, bool is_of_leader);
 /** Checks that the last data have all that anybody was told. */
-void history_end(struct sight sight);
+void history_end(struct observation observation);
 
 #endif

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "client.h"
+#include "invariants.h"
 #include "network.h"
-#include "pledges.h"
 
 struct machine machines[MACHINES_MAX];
 unsigned machine_count;
@@ -14,18 +14,18 @@ unsigned machine_count;
 static const char *const addresses[MACHINES_MAX] = {"m0:1@2", "m1:1@2", "m2:1@2",
                                                     "m3:1@2", "m4:1@2", "m5:1@2"};
 
-static void tell(void *user, bool is_progress_only) {
-    static const char *const duties[] = {"has no duty", "follows", "leads", "yields"};
+static void notify(void *user, bool is_progress_only) {
+    static const char *const roles[] = {"has no duty", "follows", "leads", "yields"};
     struct machine *machine = user;
-    const struct bzs_standing *standing = &machine->process.standing;
+    const struct bzs_raft_status *raft_status = &machine->process.raft_status;
     if (!machine_is_up(machine))
         return;
     if (!is_progress_only)
         trace("m%u %s: reign %" PRIu64 ", term %" PRIu64 ", applied %" PRIu64 ", %u members", machine->number,
-              duties[standing->duty], standing->reign, standing->view.term, standing->view.applied,
-              standing->view.count);
-    clients_tell(machine);
-    machine_dawdle();
+              roles[raft_status->role], raft_status->role_epoch, raft_status->view.term,
+              raft_status->view.applied, raft_status->view.count);
+    clients_notify(machine);
+    machine_preempt();
 }
 
 static void begin_work(void *user) {
@@ -36,17 +36,17 @@ static void begin_work(void *user) {
     wake(&machine->work, world.now + up_to(TIMEOUT / 10));
 }
 
-static void answer(void *user, const char *failure) {
+static void complete_request(void *user, const char *failure) {
     struct machine *machine = user;
     struct process *process = &machine->process;
-    if (process->order == BZS_ORDER_NONE || process->order_address != NULL)
+    if (process->op == BZS_ADMIN_NONE || process->request_address != NULL)
         fail("m%u answers no order", machine->number);
     trace("m%u answers: %s", machine->number, failure == NULL ? "done" : failure);
-    counts.additions += failure == NULL && process->order == BZS_ORDER_ADD;
-    counts.removals += failure == NULL && process->order == BZS_ORDER_REMOVE;
-    counts.hand_overs += failure == NULL && process->order == BZS_ORDER_HAND_OVER;
-    process->order = BZS_ORDER_NONE;
-    process->order_failure = failure;
+    counts.additions += failure == NULL && process->op == BZS_ADMIN_ADD;
+    counts.removals += failure == NULL && process->op == BZS_ADMIN_REMOVE;
+    counts.transfers += failure == NULL && process->op == BZS_ADMIN_TRANSFER;
+    process->op = BZS_ADMIN_NONE;
+    process->request_failure = failure;
 }
 
 static void say(void *user, bool is_warning, const char *text) {
@@ -54,16 +54,19 @@ static void say(void *user, bool is_warning, const char *text) {
     if (machine->process.ending == ENDING_NONE)
         trace("m%u says: %s", machine->number, text);
     if (is_warning)
-        (void)snprintf(machine->process.last_words, sizeof(machine->process.last_words), "%s", text);
+        (void)snprintf(machine->process.last_warning, sizeof(machine->process.last_warning), "%s", text);
 }
 
-static const struct bzs_member_host host = {
-    .send = network_send, .tell = tell, .begin_work = begin_work, .answer = answer, .say = say};
+static const struct bzs_member_host host = {.send = network_send,
+                                            .notify = notify,
+                                            .begin_work = begin_work,
+                                            .complete_request = complete_request,
+                                            .say = say};
 
 static void give_up(struct machine *machine, const char *why) {
     if (machine->process.ending != ENDING_NONE)
         return;
-    if (!machine->process.may_fail && !machine->faults.is_lied_to)
+    if (!machine->process.may_fail && !machine->faults.gets_forged_messages)
         fail("m%u gives up without a cause: %s", machine->number, why);
     trace("m%u gives up: %s", machine->number, why);
     counts.failed_members++;
@@ -86,18 +89,18 @@ static void start(struct machine *machine) {
         process->member = bzs_member_open(&machine->setup, &error);
     }
     if (process->member == NULL)
-        give_up(machine, process->last_words[0] != 0 ? process->last_words : error.text);
+        give_up(machine, process->last_warning[0] != 0 ? process->last_warning : error.text);
     else if (machine->setup.recovers)
         machine_stop(machine, ENDING_POWER, 0);
     machine->setup.recovers = false;
-    pledges_check_start(machine);
-    wake(&machine->turn, world.now);
+    invariants_check_start(machine);
+    wake(&machine->tick, world.now);
 }
 
 static void close_process(struct machine *machine) {
     struct process *process = &machine->process;
-    counts.reloads += process->standing.view.reloads;
-    counts.images_written += process->standing.view.images;
+    counts.reloads += process->raft_status.view.reloads;
+    counts.snapshots_written += process->raft_status.view.snapshots;
     if (process->has_work && process->member != NULL)
         bzs_member_work(process->member);
     if (process->member != NULL)
@@ -107,10 +110,10 @@ static void close_process(struct machine *machine) {
     if (process->block_count != 0 || machine->disk.open_count != 0)
         fail("m%u leaves %ld blocks and %d files", machine->number, process->block_count,
              machine->disk.open_count);
-    bzs_standing_deinit(&process->standing);
+    bzs_raft_status_deinit(&process->raft_status);
 }
 
-static void clear_away(struct machine *machine) {
+static void clean_up(struct machine *machine) {
     close_process(machine);
     if (machine->process.ending == ENDING_WIPE)
         disk_wipe(&machine->disk);
@@ -119,27 +122,27 @@ static void clear_away(struct machine *machine) {
         machine->clock_offset = up_to(100 * TIMEOUT) - world.now;
     }
     machine->process = (struct process){0};
-    bzs_standing_init(&machine->process.standing);
+    bzs_raft_status_init(&machine->process.raft_status);
     machine->work.due = NEVER;
-    wake(&machine->turn, world.now);
+    wake(&machine->tick, world.now);
 }
 
-static void take_turn(struct machine *machine) {
+static void run_tick(struct machine *machine) {
     struct process *process = &machine->process;
     network_deliver(machine, world.now);
-    const char *address = process->order_address;
-    process->order_address = NULL;
+    const char *address = process->request_address;
+    process->request_address = NULL;
     if (address != NULL)
-        bzs_member_order(process->member, process->order, address);
-    counts.turns++;
-    int wait_ms = bzs_member_turn(process->member);
-    pledges_check_turn(machine);
+        bzs_member_admin_request(process->member, process->op, address);
+    counts.ticks++;
+    int wait_ms = bzs_member_tick(process->member);
+    invariants_check_tick(machine);
     if (wait_ms < 0)
-        give_up(machine, process->last_words);
-    else if (strikes(&machine->faults.turn_ends_in))
+        give_up(machine, process->last_warning);
+    else if (count_down(&machine->faults.tick_ends_in))
         machine_crash(machine);
     else
-        wake(&machine->turn, world.now + 100 + wait_ms * MS * 1000 / machine->clock_ns_per_us);
+        wake(&machine->tick, world.now + 100 + wait_ms * MS * 1000 / machine->clock_ns_per_us);
 }
 
 static void run(void *user) {
@@ -147,11 +150,11 @@ static void run(void *user) {
     int64_t idle_until = machine_is_up(machine) ? machine->faults.paused_until : machine->faults.down_until;
     if (machine->process.ending != ENDING_NONE) {
         if (!machine->work.is_acting)
-            clear_away(machine);
+            clean_up(machine);
     } else if (world.now < idle_until) {
-        wake(&machine->turn, idle_until);
+        wake(&machine->tick, idle_until);
     } else if (machine_is_up(machine)) {
-        take_turn(machine);
+        run_tick(machine);
     } else {
         start(machine);
     }
@@ -159,7 +162,7 @@ static void run(void *user) {
 
 static bool would_hold_up(const struct machine *worker) {
     for (unsigned i = 0; i < machine_count; i++)
-        if (machines[i].turn.is_acting || (machines[i].work.is_acting && &machines[i] != worker))
+        if (machines[i].tick.is_acting || (machines[i].work.is_acting && &machines[i] != worker))
             return true;
     return false;
 }
@@ -175,7 +178,7 @@ static void work(void *user) {
     bzs_member_work(machine->process.member);
     trace("m%u ends work", machine->number);
     machine->process.has_work = false;
-    wake(&machine->turn, world.now);
+    wake(&machine->tick, world.now);
 }
 
 void machine_stop(struct machine *machine, enum ending ending, int64_t down_span) {
@@ -188,8 +191,8 @@ void machine_stop(struct machine *machine, enum ending ending, int64_t down_span
         machine->process.ending = ending;
     machine->faults.down_until = world.now + down_span;
     machine->faults.paused_until = 0;
-    wake(&machine->turn, world.now);
-    clients_tell(machine);
+    wake(&machine->tick, world.now);
+    clients_notify(machine);
 }
 
 void machine_crash(struct machine *machine) {
@@ -199,14 +202,14 @@ void machine_crash(struct machine *machine) {
         machine->faults.file_call_ends_in = 1 + below(16);
 }
 
-void machine_order(struct machine *machine, enum bzs_order order, const char *address) {
-    static const char *const orders[] = {"", "add", "remove", "hand over to"};
-    if (!machine_is_up(machine) || machine->process.order != BZS_ORDER_NONE)
+void machine_request(struct machine *machine, enum bzs_admin_op op, const char *address) {
+    static const char *const names[] = {"", "add", "remove", "hand over to"};
+    if (!machine_is_up(machine) || machine->process.op != BZS_ADMIN_NONE)
         return;
-    trace("m%u is to %s '%s'", machine->number, orders[order], address);
-    machine->process.order = order;
-    machine->process.order_address = address;
-    wake(&machine->turn, world.now);
+    trace("m%u is to %s '%s'", machine->number, names[op], address);
+    machine->process.op = op;
+    machine->process.request_address = address;
+    wake(&machine->tick, world.now);
 }
 
 struct machine *machine_at(const char *address) {
@@ -217,7 +220,7 @@ struct machine *machine_at(const char *address) {
 struct machine *machines_leader(void) {
     struct machine *leader = NULL;
     for (struct machine *machine = machines; machine < machines + machine_count; machine++)
-        if (machine_is_up(machine) && machine->process.standing.duty == BZS_DUTY_LEADS &&
+        if (machine_is_up(machine) && machine->process.raft_status.role == BZS_ROLE_LEADER &&
             (leader == NULL || machine->led_term > leader->led_term))
             leader = machine;
     return leader;
@@ -227,12 +230,12 @@ static void set_up(unsigned number, const struct bzs_member_setup *common) {
     struct machine *machine = &machines[number];
     *machine = (struct machine){.number = number, .setup = *common};
     machine->setup.env = &machine->env;
-    machine->setup.standing = &machine->process.standing;
+    machine->setup.raft_status = &machine->process.raft_status;
     machine->setup.user = machine;
     machine->setup.address = addresses[number];
-    machine_equip(machine);
-    bzs_standing_init(&machine->process.standing);
-    world_add(&machine->turn, run, machine);
+    machine_init_env(machine);
+    bzs_raft_status_init(&machine->process.raft_status);
+    world_add(&machine->tick, run, machine);
     world_add(&machine->work, work, machine);
 }
 
@@ -240,17 +243,17 @@ void machines_begin(unsigned founders) {
     struct bzs_member_setup common = {
         .dir = DISK_DIRECTORY, .host = &host, .election_ms = TIMEOUT / MS, .lag_max_ms = LAG_MAX / MS};
     memcpy(common.contacts, addresses, sizeof(addresses));
-    common.trusts_itself = one_in(16);
-    common.piece_bytes = 128u << below(6);
-    common.journal_bytes = 512u << below(6);
-    trace("%u founders, pieces of %u bytes, journals of %" PRIu64 ", %s leases", founders, common.piece_bytes,
-          common.journal_bytes, common.trusts_itself ? "without" : "with");
+    common.skips_lease = one_in(16);
+    common.chunk_bytes = 128u << below(6);
+    common.log_bytes = 512u << below(6);
+    trace("%u founders, pieces of %u bytes, journals of %" PRIu64 ", %s leases", founders, common.chunk_bytes,
+          common.log_bytes, common.skips_lease ? "without" : "with");
     machine_count = founders + 1;
     for (unsigned i = 0; i < machine_count; i++)
         set_up(i, &common);
     for (unsigned i = 0; i < founders; i++) {
         machines[i].setup.contact_count = founders;
-        wake(&machines[i].turn, up_to(TIMEOUT / 2));
+        wake(&machines[i].tick, up_to(TIMEOUT / 2));
     }
 }
 

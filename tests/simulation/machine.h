@@ -10,7 +10,7 @@
 
 #include "consensus/member.h"
 #include "disk.h"
-#include "journal/journal.h"
+#include "journal/raft_log.h"
 #include "world.h"
 
 enum { MACHINES_MAX = 6 };
@@ -23,23 +23,23 @@ struct faults {
     int64_t paused_until, slow_until, full_until, down_until;
     int64_t only_read_until;         /**< a write would hold back all answers of a leader that is cut off */
     int64_t cut_until[MACHINES_MAX]; /**< of what it sends to another */
-    unsigned file_call_ends_in, turn_ends_in, sync_fails_in, memory_fails_in;
-    bool is_lied_to;
+    unsigned file_call_ends_in, tick_ends_in, sync_fails_in, memory_fails_in;
+    bool gets_forged_messages;
 };
 
 /** What begins anew with each start. */
 struct process {
     blitzdb *db;
     struct bzs_member *member;
-    struct bzs_standing standing;
+    struct bzs_raft_status raft_status;
     enum ending ending;
     bool may_fail; /**< it was refused something that it cannot do without */
     bool has_work;
     long block_count;
-    enum bzs_order order;      /**< until it is answered */
-    const char *order_address; /**< until it is given */
-    const char *order_failure;
-    char last_words[200];
+    enum bzs_admin_op op;        /**< until it is answered */
+    const char *request_address; /**< until it is given */
+    const char *request_failure;
+    char last_warning[200];
 };
 
 struct machine {
@@ -49,10 +49,10 @@ struct machine {
     struct bzs_member_setup setup;
     int64_t clock_offset, clock_ns_per_us, wall_offset;
     struct faults faults;
-    struct actor turn, work;
-    struct letter *inbox;
+    struct actor tick, work;
+    struct packet *inbox;
     uint64_t led_term;
-    struct bzs_ballot last_vote;
+    struct bzs_hard_state last_vote;
     struct process process;
 };
 
@@ -74,14 +74,14 @@ void machine_stop(struct machine *machine, enum ending ending, int64_t down_span
 /** Kills it or takes its power, mostly for a short time. */
 void machine_crash(struct machine *machine);
 /** Has an order given in the next turn, unless one is under way. */
-void machine_order(struct machine *machine, enum bzs_order order, const char *address);
+void machine_request(struct machine *machine, enum bzs_admin_op op, const char *address);
 
 /** Gives it its environment, with clocks of its own. */
-void machine_equip(struct machine *machine);
+void machine_init_env(struct machine *machine);
 /** Reads its monotonic clock. */
 int64_t machine_clock_ms(struct machine *machine);
 /** Now and then lets the others act, as if the calling thread had lost its processor. */
-void machine_dawdle(void);
+void machine_preempt(void);
 
 /** Whether its process runs. */
 static inline bool machine_is_up(const struct machine *machine) {
@@ -89,7 +89,7 @@ static inline bool machine_is_up(const struct machine *machine) {
 }
 
 /** Counts down to a fault: true once. */
-static inline bool strikes(unsigned *calls) {
+static inline bool count_down(unsigned *calls) {
     return *calls > 0 && --*calls == 0;
 }
 

@@ -5,7 +5,7 @@
 #include "mem_env_internal.h"
 
 static bool refuses_memory(struct machine *machine) {
-    if (!strikes(&machine->faults.memory_fails_in))
+    if (!count_down(&machine->faults.memory_fails_in))
         return false;
     trace("m%u is refused memory", machine->number);
     counts.refused_memory++;
@@ -68,7 +68,7 @@ static int fill_randomly(void *user, void *buffer, size_t size) {
     return 0;
 }
 
-void machine_dawdle(void) {
+void machine_preempt(void) {
     if (one_in(32))
         linger(one_in(64) ? 4 * TIMEOUT : 10 * MS);
 }
@@ -77,22 +77,23 @@ static void take_time(const struct machine *machine, enum disk_call call) {
     if (call == DISK_SYNCS && world.now < machine->faults.slow_until) {
         counts.slow_syncs++;
         linger(3 * TIMEOUT);
-    } else if (machine->work.is_acting && !machine->turn.is_acting) {
+    } else if (machine->work.is_acting && !machine->tick.is_acting) {
         linger(TIMEOUT / 2);
     } else if (call == DISK_SYNCS) {
         linger(4 * MS);
     } else {
-        machine_dawdle();
+        machine_preempt();
     }
 }
 
 static int choose_error(struct machine *machine, enum disk_call call) {
     if (call == DISK_GROWS && world.now < machine->faults.full_until) {
         counts.full_disks++;
-        machine->process.may_fail |= machine->process.standing.view.group_id == 0; /* it starts or founds */
+        machine->process.may_fail |=
+            machine->process.raft_status.view.group_id == 0; /* it starts or founds */
         return ENOSPC;
     }
-    if (call == DISK_SYNCS && strikes(&machine->faults.sync_fails_in)) {
+    if (call == DISK_SYNCS && count_down(&machine->faults.sync_fails_in)) {
         counts.failed_syncs++;
         machine->process.may_fail = true;
         return EIO;
@@ -105,7 +106,7 @@ static int before_file_call(struct disk *disk, enum disk_call call, const char *
     if (machine->process.ending != ENDING_NONE)
         return ESRCH;
     take_time(machine, call);
-    if (call != DISK_READS && strikes(&machine->faults.file_call_ends_in)) {
+    if (call != DISK_READS && count_down(&machine->faults.file_call_ends_in)) {
         counts.ends_at_file_calls++;
         machine_crash(machine);
     }
@@ -115,7 +116,7 @@ static int before_file_call(struct disk *disk, enum disk_call call, const char *
     return error;
 }
 
-void machine_equip(struct machine *machine) {
+void machine_init_env(struct machine *machine) {
     mem_env_keep_mappings();
     machine->env = (blitzdb_env){.struct_size = sizeof(blitzdb_env),
                                  .user = machine,

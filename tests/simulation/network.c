@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "pledges.h"
+#include "invariants.h"
 
 static struct {
     unsigned loses_one_in, doubles_one_in, delays_one_in;
@@ -27,41 +27,41 @@ static bool happens(unsigned rate, uint64_t *count) {
 }
 
 static void post(unsigned sender, struct machine *to, const void *bytes, size_t size, bool is_late) {
-    struct letter *letter = resize(NULL, sizeof(*letter) + size);
-    *letter = (struct letter){.arrival = world.now + MS / 2, .sender = sender, .size = size};
-    memcpy(letter->bytes, bytes, size);
+    struct packet *packet = resize(NULL, sizeof(*packet) + size);
+    *packet = (struct packet){.arrival = world.now + MS / 2, .sender = sender, .size = size};
+    memcpy(packet->bytes, bytes, size);
     if (!world.is_calm)
-        letter->arrival += is_late ? up_to(8 * TIMEOUT) : below((uint64_t)network.latency);
-    struct letter **place = &to->inbox;
-    while (*place != NULL && (*place)->arrival <= letter->arrival)
+        packet->arrival += is_late ? up_to(8 * TIMEOUT) : below((uint64_t)network.latency);
+    struct packet **place = &to->inbox;
+    while (*place != NULL && (*place)->arrival <= packet->arrival)
         place = &(*place)->next;
-    letter->next = *place;
-    *place = letter;
+    packet->next = *place;
+    *place = packet;
     if (machine_is_up(to))
-        wake(&to->turn, letter->arrival);
+        wake(&to->tick, packet->arrival);
 }
 
 void network_send(void *user, const char *address, const void *bytes, size_t size) {
     struct machine *from = user, *to = machine_at(address);
-    machine_dawdle();
+    machine_preempt();
     if (to == NULL || from->process.ending != ENDING_NONE || world.now < from->faults.cut_until[to->number] ||
-        happens(network.loses_one_in, &counts.lost_letters))
+        happens(network.loses_one_in, &counts.lost_messages))
         return;
-    counts.letters++;
-    pledges_check_letter(from, bytes, size);
-    post(from->number, to, bytes, size, happens(network.delays_one_in, &counts.late_letters));
-    if (happens(network.doubles_one_in, &counts.doubled_letters))
+    counts.messages++;
+    invariants_check_message(from, bytes, size);
+    post(from->number, to, bytes, size, happens(network.delays_one_in, &counts.late_messages));
+    if (happens(network.doubles_one_in, &counts.duplicated_messages))
         post(from->number, to, bytes, size, true);
 }
 
 void network_deliver(struct machine *machine, int64_t until) {
-    for (struct letter *letter; (letter = machine->inbox) != NULL && letter->arrival <= until; free(letter)) {
-        machine->inbox = letter->next;
+    for (struct packet *packet; (packet = machine->inbox) != NULL && packet->arrival <= until; free(packet)) {
+        machine->inbox = packet->next;
         if (!machine_is_up(machine))
             continue;
-        trace("m%u letter: from m%u, %zu bytes", machine->number, letter->sender, letter->size);
-        bzs_member_receive(machine->process.member, letter->bytes, letter->size);
+        trace("m%u letter: from m%u, %zu bytes", machine->number, packet->sender, packet->size);
+        bzs_member_receive(machine->process.member, packet->bytes, packet->size);
     }
     if (machine->inbox != NULL)
-        wake(&machine->turn, machine->inbox->arrival);
+        wake(&machine->tick, machine->inbox->arrival);
 }

@@ -8,8 +8,8 @@
 #include "machine.h"
 
 /** A message on its way; an inbox is in the order of arrival. */
-struct letter {
-    struct letter *next;
+struct packet {
+    struct packet *next;
     int64_t arrival;
     unsigned sender;
     size_t size;

@@ -19,7 +19,7 @@ static void expect(bool fact, const char *what) {
 }
 
 static const struct bzs_group_view *view_of(const struct machine *machine) {
-    return &machine->process.standing.view;
+    return &machine->process.raft_status.view;
 }
 
 static struct machine *await_leader(void) {
@@ -33,13 +33,14 @@ static struct machine *beside(const struct machine *machine) {
 }
 
 /** Gives an order, whose answer must come in time and hold a text: "done" if it has not failed. */
-static void order(struct machine *machine, enum bzs_order kind, const char *address, const char *expected) {
-    machine_order(machine, kind, address);
-    for (int64_t end = world.now + 10 * TIMEOUT; machine->process.order != BZS_ORDER_NONE; world_pass(MS))
+static void request(struct machine *machine, enum bzs_admin_op kind, const char *address,
+                    const char *expected) {
+    machine_request(machine, kind, address);
+    for (int64_t end = world.now + 10 * TIMEOUT; machine->process.op != BZS_ADMIN_NONE; world_pass(MS))
         expect(world.now < end, "an order is answered");
-    const char *answer = machine->process.order_failure != NULL ? machine->process.order_failure : "done";
-    if (strstr(answer, expected) == NULL)
-        fail("'%s' in place of '%s'", answer, expected);
+    const char *reply = machine->process.request_failure != NULL ? machine->process.request_failure : "done";
+    if (strstr(reply, expected) == NULL)
+        fail("'%s' in place of '%s'", reply, expected);
 }
 
 static void founders_wait_for_all(void) {
@@ -54,7 +55,7 @@ static void founders_wait_for_all(void) {
 static bool is_listed(const struct machine *machine) {
     const struct bzs_group_view *view = view_of(&machines[0]);
     for (unsigned i = 0; i < view->count; i++)
-        if (view->fellows[i].id == view_of(machine)->id)
+        if (view->peers[i].id == view_of(machine)->id)
             return true;
     return false;
 }
@@ -74,9 +75,9 @@ static void expect_founding_with_the_third(void) {
     clients_await_write();
 }
 
-static void a_newcomer_stands_for_no_founder(void) {
+static void a_newcomer_does_not_count_as_a_founder(void) {
     spare->setup.contact_count = 1;
-    wake(&spare->turn, world.now);
+    wake(&spare->tick, world.now);
     begin_founding_without_the_third();
     expect_founding_with_the_third();
 }
@@ -87,30 +88,30 @@ static void a_founder_that_comes_twice_counts_once(void) {
     expect_founding_with_the_third();
 }
 
-static void orders_are_refused(void) {
+static void admin_requests_are_refused(void) {
     struct machine *leader = await_leader(), *follower = beside(leader), *absent = beside(follower);
-    order(follower, BZS_ORDER_ADD, spare->setup.address, "does not lead");
-    order(leader, BZS_ORDER_ADD, spare->setup.address, "no empty server");
-    order(leader, BZS_ORDER_REMOVE, spare->setup.address, "no member");
-    order(leader, BZS_ORDER_HAND_OVER, spare->setup.address, "no member");
-    order(leader, BZS_ORDER_REMOVE, leader->setup.address, "hand over first");
+    request(follower, BZS_ADMIN_ADD, spare->setup.address, "does not lead");
+    request(leader, BZS_ADMIN_ADD, spare->setup.address, "no empty server");
+    request(leader, BZS_ADMIN_REMOVE, spare->setup.address, "no member");
+    request(leader, BZS_ADMIN_TRANSFER, spare->setup.address, "no member");
+    request(leader, BZS_ADMIN_REMOVE, leader->setup.address, "hand over first");
     machine_stop(absent, ENDING_KILL, 12 * TIMEOUT);
     world_pass(TIMEOUT);
-    order(leader, BZS_ORDER_HAND_OVER, absent->setup.address, "no such member");
-    order(leader, BZS_ORDER_REMOVE, follower->setup.address, "too few");
+    request(leader, BZS_ADMIN_TRANSFER, absent->setup.address, "no such member");
+    request(leader, BZS_ADMIN_REMOVE, follower->setup.address, "too few");
     expect(await_leader() == leader && view_of(leader)->count == FOUNDERS, "nothing has changed");
 }
 
 static void a_new_member_takes_over(void) {
     struct machine *leader = await_leader();
-    wake(&spare->turn, world.now);
-    order(leader, BZS_ORDER_ADD, spare->setup.address, "done");
+    wake(&spare->tick, world.now);
+    request(leader, BZS_ADMIN_ADD, spare->setup.address, "done");
     world_pass(4 * TIMEOUT);
     int64_t began = world.now;
-    order(leader, BZS_ORDER_HAND_OVER, spare->setup.address, "done");
+    request(leader, BZS_ADMIN_TRANSFER, spare->setup.address, "done");
     expect(machines_leader() == spare && world.now - began < 2 * TIMEOUT, "it leads within a second");
     for (unsigned i = 0; i < FOUNDERS; i++)
-        order(spare, BZS_ORDER_REMOVE, machines[i].setup.address, "done");
+        request(spare, BZS_ADMIN_REMOVE, machines[i].setup.address, "done");
     machine_stop(spare, ENDING_POWER, 0);
     expect(await_leader() == spare && view_of(spare)->count == 1, "it goes on alone");
 }
@@ -136,7 +137,7 @@ static void one_recovers_from_a_lost_majority(void) {
     expect(await_leader() == survivor, "the survivor leads");
     machine_stop(third, ENDING_KILL, 0);
     world_pass(4 * TIMEOUT);
-    expect(third->process.standing.duty == BZS_DUTY_NONE, "a member of the old group stays out");
+    expect(third->process.raft_status.role == BZS_ROLE_NONE, "a member of the old group stays out");
     machine_stop(third, ENDING_WIPE, 0);
     world_pass(4 * TIMEOUT);
     expect(view_of(survivor)->count == FOUNDERS, "empty ones join");
@@ -154,7 +155,7 @@ static void a_wiped_lone_founder_founds_nothing(void) {
 
 static void a_removed_member_names_the_leader(void) {
     struct machine *leader = await_leader();
-    order(leader, BZS_ORDER_REMOVE, beside(leader)->setup.address, "done");
+    request(leader, BZS_ADMIN_REMOVE, beside(leader)->setup.address, "done");
     world_pass(5 * TIMEOUT);
     expect(view_of(beside(leader))->leader_id == view_of(leader)->id, "its clients are sent on");
 }
@@ -167,7 +168,7 @@ static void restart_with_timeout(struct machine *machine, unsigned election_ms) 
     world_pass(TIMEOUT / 10);
 }
 
-/** The lease of the paused leader is checked after every turn of the others; see pledges.h. */
+/** The lease of the paused leader is checked after every turn of the others; see invariants.h. */
 static void a_promise_outlasts_restarts_with_a_lower_timeout(void) {
     for (unsigned i = 0; i < FOUNDERS; i++)
         machines[i].setup.election_ms = LONG_TIMEOUT_MS;
@@ -218,10 +219,10 @@ int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;
     PLAY(founders_wait_for_all);
     PLAY(a_founder_that_comes_twice_counts_once);
-    PLAY(a_newcomer_stands_for_no_founder);
+    PLAY(a_newcomer_does_not_count_as_a_founder);
     PLAY(a_wiped_lone_founder_founds_nothing);
     PLAY(a_removed_member_names_the_leader);
-    PLAY(orders_are_refused);
+    PLAY(admin_requests_are_refused);
     PLAY(a_new_member_takes_over);
     PLAY(a_member_that_returns_deposes_nobody);
     PLAY(one_recovers_from_a_lost_majority);

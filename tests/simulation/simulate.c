@@ -11,29 +11,29 @@
 #include <unistd.h>
 
 #include "client.h"
-#include "fate.h"
+#include "nemesis.h"
 
 enum { WATCHDOG_S = 60 };
 
-static char last_words[64];
+static char last_warning[64];
 
-static void tell_seed(int number) {
-    (void)!write(STDOUT_FILENO, last_words, strlen(last_words));
+static void print_seed(int number) {
+    (void)!write(STDOUT_FILENO, last_warning, strlen(last_warning));
     (void)signal(number, SIG_DFL);
     (void)raise(number);
 }
 
 static void run(uint64_t seed) {
-    (void)snprintf(last_words, sizeof(last_words), "failed: --seed %" PRIu64 " by a signal\n", seed);
+    (void)snprintf(last_warning, sizeof(last_warning), "failed: --seed %" PRIu64 " by a signal\n", seed);
     alarm(WATCHDOG_S);
     world_begin(seed);
     machines_begin(one_in(4) ? 5 : 3);
     clients_begin();
     if (!one_in(8))
         clients_await_write(); /* or the faults meet the founding */
-    fate_begin();
+    nemesis_begin();
     world_pass(15 * TIMEOUT);
-    fate_end();
+    nemesis_end();
     clients_end();
     machines_end();
 }
@@ -69,9 +69,9 @@ int main(int argc, char **argv) {
         }
     }
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
-    (void)signal(SIGABRT, tell_seed);
-    (void)signal(SIGSEGV, tell_seed);
-    (void)signal(SIGALRM, tell_seed);
+    (void)signal(SIGABRT, print_seed);
+    (void)signal(SIGSEGV, print_seed);
+    (void)signal(SIGALRM, print_seed);
     printf("from seed %" PRIu64 "\n", seed);
     time_t end = time(NULL) + (time_t)seconds;
     do

@@ -21,11 +21,11 @@
 
 /** What is counted, and how often a thousand runs must see it. */
 #define WORLD_COUNTS(X)                                                                                      \
-    X(turns, 500000)                                                                                         \
-    X(letters, 500000)                                                                                       \
-    X(lost_letters, 15000)                                                                                   \
-    X(doubled_letters, 15000)                                                                                \
-    X(late_letters, 15000)                                                                                   \
+    X(ticks, 500000)                                                                                         \
+    X(messages, 500000)                                                                                      \
+    X(lost_messages, 15000)                                                                                  \
+    X(duplicated_messages, 15000)                                                                            \
+    X(late_messages, 15000)                                                                                  \
     X(cuts, 1500)                                                                                            \
     X(pauses, 500)                                                                                           \
     X(timeout_changes, 300)                                                                                  \
@@ -44,12 +44,12 @@
     X(wipes, 150)                                                                                            \
     X(additions, 150)                                                                                        \
     X(removals, 80)                                                                                          \
-    X(hand_overs, 300)                                                                                       \
+    X(transfers, 300)                                                                                        \
     X(elections, 2500)                                                                                       \
     X(reloads, 500)                                                                                          \
-    X(images_written, 3000)                                                                                  \
-    X(images_installed, 200)                                                                                 \
-    X(fuzzy_images, 1000)                                                                                    \
+    X(snapshots_written, 3000)                                                                               \
+    X(snapshots_installed, 200)                                                                              \
+    X(fuzzy_snapshots, 1000)                                                                                 \
     X(writes, 15000) X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000) X(undone_writes, 1000)
 
 /** Sums over all runs. */

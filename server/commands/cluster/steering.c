@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "commands/cluster/handlers.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 
 /** False: the error reply has been written. */
 static bool may_order(struct bzs_call *call) {
@@ -16,8 +16,8 @@ static bool may_order(struct bzs_call *call) {
     if (call->session->in_exec || call->session->errand == NULL)
         return bzs_refuse(
             call, "ERR this command waits for other servers, which it cannot in a transaction or script");
-    bzs_standing_view(call->server->standing, &view);
-    if (!bzs_membership_leader(&view, &leader))
+    bzs_raft_status_view(call->server->raft_status, &view);
+    if (!bzs_replication_leader(&view, &leader))
         return bzs_refuse(call, "CLUSTERDOWN The cluster is down");
     if (view.leader_id != view.id)
         bzs_reply_error(call->reply, "ERR this member does not lead: ask %s:%d", leader.host, leader.port);
@@ -37,8 +37,8 @@ void bzs_run_cluster_member(struct bzs_call *call) {
     if (!adds && !bzs_arg_is(call->argv[2], "remove"))
         bzs_reply_syntax_error(call);
     else if (may_order(call) && bzs_arg_member(call, 3, address))
-        reply_outcome(call,
-                      bzs_group_order(call->server->group, adds ? BZS_ORDER_ADD : BZS_ORDER_REMOVE, address));
+        reply_outcome(call, bzs_group_admin_request(call->server->group,
+                                                    adds ? BZS_ADMIN_ADD : BZS_ADMIN_REMOVE, address));
 }
 
 void bzs_run_cluster_handover(struct bzs_call *call) {
@@ -46,7 +46,7 @@ void bzs_run_cluster_handover(struct bzs_call *call) {
     if (call->argc > 3)
         bzs_reply_arity_error(call);
     else if (may_order(call) && (call->argc == 2 || bzs_arg_member(call, 2, address)))
-        reply_outcome(call, bzs_group_order(call->server->group, BZS_ORDER_HAND_OVER, address));
+        reply_outcome(call, bzs_group_admin_request(call->server->group, BZS_ADMIN_TRANSFER, address));
 }
 
 static void give(struct bzs_call *call, struct bzs_cluster_order *order, const char *address) {

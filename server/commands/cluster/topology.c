@@ -144,8 +144,8 @@ void bzs_run_cluster_slots(struct bzs_call *call) {
 static uint64_t position_of(struct node node) {
     const struct bzs_group_view *view = &node.survey->view;
     for (unsigned i = 0; i < view->count; i++)
-        if (view->fellows[i].id == member_of(node)->id)
-            return view->fellows[i].position;
+        if (view->peers[i].id == member_of(node)->id)
+            return view->peers[i].position;
     return 0;
 }
 

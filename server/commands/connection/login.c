@@ -68,7 +68,7 @@ static void reply_hello(struct bzs_session *session) {
     bzs_reply_text(reply, "id");
     bzs_reply_integer(reply, (int64_t)session->id);
     bzs_reply_text(reply, "mode");
-    bzs_reply_text(reply, session->worker->server->standing != NULL ? "cluster" : "standalone");
+    bzs_reply_text(reply, session->worker->server->raft_status != NULL ? "cluster" : "standalone");
     bzs_reply_text(reply, "role");
     bzs_reply_text(reply, bzs_server_follows(session->worker->server) ? "replica" : "master");
     bzs_reply_text(reply, "modules");

@@ -7,8 +7,8 @@
 
 #include "commands/command.h"
 #include "dispatch/modes.h"
-#include "engine/bulletins.h"
 #include "engine/effects.h"
+#include "engine/publish_queue.h"
 #include "engine/shared.h"
 #include "engine/worker.h"
 #include "push/peer.h"
@@ -154,8 +154,8 @@ static void run_sunsubscribe(struct bzs_call *call) {
 }
 
 static size_t publish_now(struct bzs_server *server, const struct bzs_slice parts[2], bool is_shard) {
-    return bzs_bulletins_post(server, is_shard ? BZS_BULLETIN_SHARD : BZS_BULLETIN_MESSAGE, parts[0],
-                              parts[1]);
+    return bzs_publish_queue_post(server, is_shard ? BZS_PUBLISH_SHARD : BZS_PUBLISH_GLOBAL, parts[0],
+                                  parts[1]);
 }
 
 static void publish_kept(struct bzs_server *server, const struct bzs_effect *effect) {

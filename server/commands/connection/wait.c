@@ -28,9 +28,9 @@ static void wait_or_answer(struct bzs_call *call, struct bzs_wait *wait, int64_t
     wait->replicas = (uint8_t)(replicas < 0 ? 0 : replicas < UINT8_MAX ? replicas : UINT8_MAX);
     wait->log_position = bzs_session_log_position(call->session);
     if (wait->log_position == 0) /* who has written nothing is told how many members are up to date */
-        wait->log_position = call->session->worker->reign.agreed;
-    struct bzs_wait_state state = {.standing = call->server->standing,
-                                   .reign = call->session->worker->reign.number,
+        wait->log_position = call->session->worker->role_epoch.committed;
+    struct bzs_wait_state state = {.raft_status = call->server->raft_status,
+                                   .role_epoch = call->session->worker->role_epoch.number,
                                    .has_log = call->server->logs_writes,
                                    .durable = blitzdb_durable_position(call->server->db),
                                    .tick_ms = call->session->worker->tick_ms};

@@ -9,7 +9,7 @@
 #include "commands/scripts/function.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "engine/totals.h"
 #include "engine/worker.h"
 #include "scripting/scripts.h"
@@ -39,8 +39,8 @@ static void put_server(struct report *report) {
     bzs_info_put(&report->text, "redis_version:%s\r\nblitzdb_version:%s\r\n",
                  report->server->config->reported_version, blitzdb_version());
     bzs_info_put(&report->text, "redis_mode:%s\r\nos:%s %s %s\r\n",
-                 report->server->standing != NULL ? "cluster" : "standalone", system.sysname, system.release,
-                 system.machine);
+                 report->server->raft_status != NULL ? "cluster" : "standalone", system.sysname,
+                 system.release, system.machine);
     put_number(report, "arch_bits", sizeof(void *) * 8);
     bzs_info_put_process(report->server, bzs_call_now_ms(report->call), &report->text);
 }
@@ -267,7 +267,7 @@ static void put_nothing(struct report *report) {
 }
 
 static void put_cluster(struct report *report) {
-    put_number(report, "cluster_enabled", report->server->standing != NULL);
+    put_number(report, "cluster_enabled", report->server->raft_status != NULL);
 }
 
 static void put_keyspace(struct report *report) {
@@ -327,7 +327,7 @@ static bool is_asked_for(const struct bzs_call *call, const struct section *sect
 
 static void run_info(struct bzs_call *call) {
     struct report report = {.call = call, .server = call->server};
-    blitzdb_status status = bzs_membership_stats(call->server, call->db, &report.saves);
+    blitzdb_status status = bzs_replication_stats(call->server, call->db, &report.saves);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;

@@ -6,17 +6,17 @@
 #include <string.h>
 
 #include "commands/server/info_commands.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 
 static void put_followers(const struct bzs_group_view *view, struct bzs_reply *text) {
     bzs_info_put(text, "role:master\r\nconnected_slaves:%u\r\n", view->count);
     for (unsigned i = 0; i < view->count; i++) {
-        const struct bzs_fellow *fellow = &view->fellows[i];
+        const struct bzs_raft_peer *peer = &view->peers[i];
         struct bzs_member_address address;
-        if (bzs_member_address_parse(fellow->address, &address))
+        if (bzs_member_address_parse(peer->address, &address))
             bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i,
-                         address.host, address.port, fellow->votes ? "online" : "send_bulk", fellow->position,
-                         fellow->silent_ms / 1000);
+                         address.host, address.port, peer->votes ? "online" : "send_bulk", peer->position,
+                         peer->silent_ms / 1000);
     }
 }
 
@@ -27,7 +27,7 @@ static int64_t lag_ms(const struct bzs_group_view *view) {
 
 static void put_leader(const struct bzs_group_view *view, bool follows, struct bzs_reply *text) {
     struct bzs_member_address leader = {.host = "?"};
-    bool is_up = bzs_membership_leader(view, &leader) && follows;
+    bool is_up = bzs_replication_leader(view, &leader) && follows;
     bzs_info_put(text, "role:slave\r\nmaster_host:%s\r\nmaster_port:%d\r\n", leader.host, leader.port);
     bzs_info_put(text, "master_link_status:%s\r\nmaster_last_io_seconds_ago:%d\r\n", is_up ? "up" : "down",
                  is_up ? 0 : -1);
@@ -41,14 +41,14 @@ static void put_leader(const struct bzs_group_view *view, bool follows, struct b
                  "slave_priority:100\r\nslave_read_only:1\r\nreplica_announced:1\r\nconnected_slaves:0\r\n");
 }
 
-static const char *state_of(const struct bzs_group_view *view, int duty) {
+static const char *state_of(const struct bzs_group_view *view, int role) {
     if (view->group_id == 0)
         return "waiting";
     if (view->is_loading)
         return "loading";
-    if (view->leader_id == 0 || (view->leader_id == view->id) != (duty >= BZS_DUTY_LEADS))
+    if (view->leader_id == 0 || (view->leader_id == view->id) != (role >= BZS_ROLE_LEADER))
         return "electing";
-    return duty >= BZS_DUTY_LEADS ? "leader" : duty == BZS_DUTY_FOLLOWS ? "follower" : "loading";
+    return role >= BZS_ROLE_LEADER ? "leader" : role == BZS_ROLE_FOLLOWER ? "follower" : "loading";
 }
 
 /** Of the part of an address that is for clients. */
@@ -60,49 +60,49 @@ static void put_members(const struct bzs_group_view *view, struct bzs_reply *tex
     const char *leader = "";
     uint64_t end = view->applied;
     for (unsigned i = 0; i < view->count; i++) {
-        leader = view->fellows[i].id == view->leader_id ? view->fellows[i].address : leader;
-        end = view->fellows[i].position > end ? view->fellows[i].position : end;
+        leader = view->peers[i].id == view->leader_id ? view->peers[i].address : leader;
+        end = view->peers[i].position > end ? view->peers[i].position : end;
     }
     bzs_info_put(text, "group_leader:%.*s\r\ngroup_members:%u\r\n", client_size(leader), leader, view->count);
     for (unsigned i = 0; i < view->count; i++) {
-        const struct bzs_fellow *fellow = &view->fellows[i];
-        const char *role = fellow->id == view->leader_id ? "leader" : fellow->votes ? "follower" : "joining";
-        bzs_info_put(text, "group_member%u:address=%.*s,", i, client_size(fellow->address), fellow->address);
+        const struct bzs_raft_peer *peer = &view->peers[i];
+        const char *role = peer->id == view->leader_id ? "leader" : peer->votes ? "follower" : "joining";
+        bzs_info_put(text, "group_member%u:address=%.*s,", i, client_size(peer->address), peer->address);
         bzs_info_put(text, "role=%s,position=%" PRIu64 ",lag_bytes=%" PRIu64 ",silent_ms=%u\r\n", role,
-                     fellow->position, end - fellow->position, fellow->silent_ms);
+                     peer->position, end - peer->position, peer->silent_ms);
     }
 }
 
-static void put_group(const struct bzs_server *server, int duty, struct bzs_reply *text) {
+static void put_group(const struct bzs_server *server, int role, struct bzs_reply *text) {
     struct bzs_group_view view;
-    bzs_standing_view(server->standing, &view);
-    bzs_info_put(text, "group_id:%016" PRIx64 "\r\ngroup_state:%s\r\n", view.group_id, state_of(&view, duty));
+    bzs_raft_status_view(server->raft_status, &view);
+    bzs_info_put(text, "group_id:%016" PRIx64 "\r\ngroup_state:%s\r\n", view.group_id, state_of(&view, role));
     bzs_info_put_number(text, "group_term", view.term);
-    bzs_info_put(text, "group_lag_ms:%" PRId64 "\r\n", duty >= BZS_DUTY_LEADS ? 0 : lag_ms(&view));
+    bzs_info_put(text, "group_lag_ms:%" PRId64 "\r\n", role >= BZS_ROLE_LEADER ? 0 : lag_ms(&view));
     bzs_info_put_number(text, "group_max_lag_ms", (uint64_t)server->config->group.lag_max_ms);
     put_members(&view, text);
     bzs_info_put_number(text, "group_reloads", view.reloads);
-    bzs_info_put_number(text, "group_images", view.images);
-    bzs_info_put_number(text, "group_journal_bytes", view.journal_bytes);
+    bzs_info_put_number(text, "group_images", view.snapshots);
+    bzs_info_put_number(text, "group_journal_bytes", view.log_bytes);
 }
 
 void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply *text) {
     struct bzs_group_view view;
-    int duty = server->standing != NULL ? server->standing->duty : BZS_DUTY_LEADS;
-    bzs_membership_view_others(server, &view);
-    if (duty >= BZS_DUTY_LEADS)
+    int role = server->raft_status != NULL ? server->raft_status->role : BZS_ROLE_LEADER;
+    bzs_replication_view_others(server, &view);
+    if (role >= BZS_ROLE_LEADER)
         put_followers(&view, text);
     else
-        put_leader(&view, duty == BZS_DUTY_FOLLOWS, text);
+        put_leader(&view, role == BZS_ROLE_FOLLOWER, text);
     bzs_info_put(text, "master_failover_state:%s\r\n",
-                 duty == BZS_DUTY_YIELDS ? "failover-in-progress" : "no-failover");
-    if (server->standing != NULL)
+                 role == BZS_ROLE_TRANSFERRING ? "failover-in-progress" : "no-failover");
+    if (server->raft_status != NULL)
         bzs_info_put(text, "master_replid:%040" PRIx64 "\r\n", view.group_id);
     else
         bzs_info_put(text, "master_replid:%s\r\n", server->run_id);
     bzs_info_put(text, "master_replid2:%040d\r\nmaster_repl_offset:%" PRIu64 "\r\n", 0, view.applied);
     bzs_info_put(text, "second_repl_offset:-1\r\nrepl_backlog_active:0\r\nrepl_backlog_size:1048576\r\n"
                        "repl_backlog_first_byte_offset:0\r\nrepl_backlog_histlen:0\r\n");
-    if (server->standing != NULL)
-        put_group(server, duty, text);
+    if (server->raft_status != NULL)
+        put_group(server, role, text);
 }

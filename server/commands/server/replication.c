@@ -2,12 +2,12 @@
  * @file
  * @brief The commands of Redis about replication, in a group and on a server alone.
  */
+#include "engine/replication.h"
 #include "commands/command.h"
 #include "commands/scripts/function.h"
-#include "engine/membership.h"
 
 static bool is_member(const struct bzs_call *call) {
-    return call->server->standing != NULL;
+    return call->server->raft_status != NULL;
 }
 
 /** Slots change their group at one moment, so nobody is ever told -ASK. */
@@ -66,17 +66,17 @@ static void reply_as_leader(struct bzs_reply *reply, const struct bzs_group_view
     bzs_reply_array(reply, view->count);
     for (unsigned i = 0; i < view->count; i++) {
         struct bzs_member_address address = {.host = "?"};
-        (void)bzs_member_address_parse(view->fellows[i].address, &address);
+        (void)bzs_member_address_parse(view->peers[i].address, &address);
         bzs_reply_array(reply, 3);
         bzs_reply_text(reply, address.host);
         reply_digits(reply, address.port);
-        reply_digits(reply, (int64_t)view->fellows[i].position);
+        reply_digits(reply, (int64_t)view->peers[i].position);
     }
 }
 
 static void reply_as_follower(struct bzs_reply *reply, const struct bzs_group_view *view) {
     struct bzs_member_address leader = {.host = "?"};
-    bool has_leader = bzs_membership_leader(view, &leader);
+    bool has_leader = bzs_replication_leader(view, &leader);
     bzs_reply_array(reply, 5);
     bzs_reply_text(reply, "slave");
     bzs_reply_text(reply, leader.host);
@@ -87,7 +87,7 @@ static void reply_as_follower(struct bzs_reply *reply, const struct bzs_group_vi
 
 static void run_role(struct bzs_call *call) {
     struct bzs_group_view view;
-    bzs_membership_view_others(call->server, &view);
+    bzs_replication_view_others(call->server, &view);
     (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call->reply, &view);
 }
 

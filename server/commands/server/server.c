@@ -2,7 +2,7 @@
 #include <time.h>
 
 #include "commands/command.h"
-#include "engine/membership.h"
+#include "engine/replication.h"
 #include "engine/server.h"
 #include "group/group.h"
 #include "session/session.h"
@@ -18,7 +18,7 @@ static void run_time(struct bzs_call *call) {
 
 static void run_lastsave(struct bzs_call *call) {
     struct bzs_save_status saves;
-    blitzdb_status status = bzs_membership_stats(call->server, call->db, &saves);
+    blitzdb_status status = bzs_replication_stats(call->server, call->db, &saves);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;
@@ -41,22 +41,22 @@ static bool is_member(const struct bzs_call *call) {
 }
 
 /** Requests a Raft snapshot. Returns false if one is already in progress. */
-static bool request_image(struct bzs_server *server) {
-    bool is_accepted = bzs_standing_request_save(server->standing);
+static bool request_raft_snapshot(struct bzs_server *server) {
+    bool is_accepted = bzs_raft_status_request_save(server->raft_status);
     if (is_accepted)
         bzs_group_save(server->group);
     return is_accepted;
 }
 
 /** Has an image written, and waits: the member announces no end of it. */
-static blitzdb_status save_image(struct bzs_server *server) {
+static blitzdb_status save_raft_snapshot(struct bzs_server *server) {
     enum { LOOK_MS = 10 };
     struct bzs_group_view view;
-    if (!request_image(server))
+    if (!request_raft_snapshot(server))
         return BLITZDB_BUSY;
     do {
         poll(NULL, 0, LOOK_MS);
-        bzs_standing_view(server->standing, &view);
+        bzs_raft_status_view(server->raft_status, &view);
     } while (view.is_saving && !server->stopping);
     return view.is_saving ? BLITZDB_CANCELED : view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
 }
@@ -65,7 +65,7 @@ static void run_save(struct bzs_call *call) {
     if (!has_directory(call))
         return;
     blitzdb_status status =
-        is_member(call) ? save_image(call->server) : bzs_keeper_snapshot(&call->server->keeper);
+        is_member(call) ? save_raft_snapshot(call->server) : bzs_keeper_snapshot(&call->server->keeper);
     if (status == BLITZDB_OK)
         bzs_reply_simple(call->reply, "OK");
     else if (status == BLITZDB_BUSY)
@@ -82,7 +82,7 @@ static void save_in_background(struct bzs_call *call, enum bzs_save_kind kind, b
     bool in_exec = call->session->in_exec;
     enum bzs_save_verdict verdict;
     if (is_member(call))
-        verdict = request_image(call->server) ? BZS_SAVE_STARTED : BZS_SAVE_SAME_IS_BUSY;
+        verdict = request_raft_snapshot(call->server) ? BZS_SAVE_STARTED : BZS_SAVE_SAME_IS_BUSY;
     else
         verdict = bzs_keeper_request_snapshot(&call->server->keeper, kind, may_schedule || in_exec);
     if (verdict == BZS_SAVE_STARTED || verdict == BZS_SAVE_SCHEDULED)

@@ -80,7 +80,7 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
 }
 
 /** What a key is sorted by. */
-struct bzs_member {
+struct bzs_sort_key {
     enum { NUMBER, STRING, OTHER } rank;
     int index; /**< in the list of keys, which keeps `text` alive */
     double number;
@@ -88,8 +88,8 @@ struct bzs_member {
     size_t size;
 };
 
-static struct bzs_member member_of(lua_State *lua, int index) {
-    struct bzs_member member = {.index = index, .text = ""};
+static struct bzs_sort_key member_of(lua_State *lua, int index) {
+    struct bzs_sort_key member = {.index = index, .text = ""};
     int type = lua_type(lua, -1);
     member.rank = type == LUA_TNUMBER ? NUMBER : type == LUA_TSTRING ? STRING : OTHER;
     if (member.rank == STRING)
@@ -100,8 +100,8 @@ static struct bzs_member member_of(lua_State *lua, int index) {
 }
 
 static int compare_members(const void *left, const void *right) {
-    const struct bzs_member *a = left;
-    const struct bzs_member *b = right;
+    const struct bzs_sort_key *a = left;
+    const struct bzs_sort_key *b = right;
     if (a->rank != b->rank)
         return a->rank < b->rank ? -1 : 1;
     if (a->number != b->number)
@@ -119,7 +119,7 @@ void bzs_members_begin(struct bzs_members *members, lua_State *lua) {
         lua_pushvalue(lua, -2);
         lua_rawseti(lua, table + 1, ++count);
     }
-    struct bzs_member *sorted = lua_newuserdata(lua, (size_t)count * sizeof *sorted);
+    struct bzs_sort_key *sorted = lua_newuserdata(lua, (size_t)count * sizeof *sorted);
     for (int i = 0; i < count; i++) {
         lua_rawgeti(lua, table + 1, i + 1);
         sorted[i] = member_of(lua, i + 1);

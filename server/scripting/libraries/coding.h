@@ -83,7 +83,7 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out);
  */
 struct bzs_members {
     lua_State *lua;
-    const struct bzs_member *sorted;
+    const struct bzs_sort_key *sorted;
     int table;
     int count;
     int done;

@@ -146,9 +146,9 @@ static void print_member(const char *dir, const struct bzs_audit *audit) {
     (void)printf(
         "%s: a member of group %016llx, last entry: term %llu, index %llu; %llu entries in the journal, "
         "%llu bytes in the image: sound\n",
-        dir, (unsigned long long)audit->ballot.group_id, (unsigned long long)audit->last_term,
+        dir, (unsigned long long)audit->hard_state.group_id, (unsigned long long)audit->last_term,
         (unsigned long long)audit->last_index, (unsigned long long)audit->entries,
-        (unsigned long long)audit->image_bytes);
+        (unsigned long long)audit->snapshot_bytes);
 }
 
 static int check_member(const struct bzk_check *check) {

@@ -17,7 +17,7 @@ enum { NOTES_MAX = 256 };
 
 /** A group of one member, which agrees at once. */
 static struct side {
-    struct bzs_standing standing;
+    struct bzs_raft_status raft_status;
     struct bzs_cluster *cluster;
     struct bzs_office *office;
     blitzdb *db;
@@ -41,7 +41,7 @@ static uint8_t value_of_b;
 static int64_t skipped_ms;
 
 static const char *address_of(const struct side *side) {
-    return side->standing.view.fellows[0].address;
+    return side->raft_status.view.peers[0].address;
 }
 
 static enum bzs_gate_verdict admit(struct side *side, const struct bzs_command *command, const char *key) {
@@ -101,10 +101,10 @@ void __wrap_bzs_cluster_rest(struct bzs_cluster *cluster, int64_t time_ms) {
     skipped_ms += time_ms;
 }
 
-void __wrap_bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
-                                struct bzs_slice note);
-void __wrap_bzs_group_send_note(struct bzs_group_thread *group, const char *address, enum bzs_note_kind kind,
-                                struct bzs_slice note) {
+void __wrap_bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enum bzs_bus_kind kind,
+                               struct bzs_slice note);
+void __wrap_bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enum bzs_bus_kind kind,
+                               struct bzs_slice note) {
     struct side *to = strcmp(address, address_of(&source)) == 0 ? &source : &target;
     (void)group;
     (void)kind;
@@ -142,14 +142,14 @@ static bool call_roll(void *user, bool begins) {
 static void open_side(struct side *side, uint64_t id) {
     static struct bzs_config config = {.group.election_ms = 500};
     static struct bzs_messages messages = {.level = BZS_WARNING + 1};
-    struct bzs_group_view *view = &side->standing.view;
+    struct bzs_group_view *view = &side->raft_status.view;
     *side = (struct side){.db = NULL};
-    bzs_standing_init(&side->standing);
-    side->standing.duty = BZS_DUTY_LEADS;
-    *view = (struct bzs_group_view){id, id, id, .count = 1, .fellows = {{id, .votes = true}}};
-    snprintf(view->fellows[0].address, BZS_MEMBER_ADDRESS_SIZE, "127.0.0.1:%d@9", (int)id);
+    bzs_raft_status_init(&side->raft_status);
+    side->raft_status.role = BZS_ROLE_LEADER;
+    *view = (struct bzs_group_view){id, id, id, .count = 1, .peers = {{id, .votes = true}}};
+    snprintf(view->peers[0].address, BZS_MEMBER_ADDRESS_SIZE, "127.0.0.1:%d@9", (int)id);
     cr_assert_eq(blitzdb_open(NULL, NULL, &side->db), BLITZDB_OK);
-    side->cluster = bzs_cluster_create(&(struct bzs_cluster_place){&config, &messages, &side->standing,
+    side->cluster = bzs_cluster_create(&(struct bzs_cluster_place){&config, &messages, &side->raft_status,
                                                                    side->db, stir, .call_roll = call_roll});
     attend(side);
 }
@@ -157,7 +157,7 @@ static void open_side(struct side *side, uint64_t id) {
 static void close_side(struct side *side) {
     free(side->office);
     bzs_cluster_destroy(side->cluster);
-    bzs_standing_deinit(&side->standing);
+    bzs_raft_status_deinit(&side->raft_status);
     cr_assert_eq(blitzdb_close(side->db), BLITZDB_OK);
 }
 
@@ -226,11 +226,11 @@ static void sweep(void (*what)(void)) {
 }
 
 static void depose_source(void) {
-    source.standing.reign++;
+    source.raft_status.role_epoch++;
 }
 
 static void depose_target(void) {
-    target.standing.reign++;
+    target.raft_status.role_epoch++;
 }
 
 static void lose_note(void) {

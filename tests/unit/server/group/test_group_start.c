@@ -7,7 +7,7 @@
 
 #include <blitzdb/agreed.h>
 
-#include "consensus/reserve.h"
+#include "consensus/raft_heap.h"
 #include "group/group.h"
 #include "refuse_allocations.h"
 #include "telemetry/messages.h"
@@ -31,15 +31,16 @@ static int lowest_free_descriptor(void) {
 /* Whichever allocation or thread is refused, that is said, and descriptors and directory are given back. */
 Test(group_start, gives_everything_back) {
     struct tmpdir dir;
-    struct bzs_standing standing;
+    struct bzs_raft_status raft_status;
     char address[] = "127.0.0.1:1@2";
     struct bzs_messages silence = {.level = BZS_ALWAYS};
     struct bzs_config config = {.dir = dir.path, .group = {.address = address, .election_ms = 500}};
-    const struct bzs_group_place place = {.config = &config, .messages = &silence, .standing = &standing};
+    const struct bzs_group_context context = {
+        .config = &config, .messages = &silence, .raft_status = &raft_status};
     const blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED};
     blitzdb *db;
     tmpdir_create(&dir);
-    bzs_standing_init(&standing);
+    bzs_raft_status_init(&raft_status);
     cr_assert_eq(blitzdb_open(NULL, &options, &db), BLITZDB_OK);
     int free_fd = lowest_free_descriptor();
 
@@ -47,7 +48,7 @@ Test(group_start, gives_everything_back) {
         blitzdb_error error = {0};
         allocations_left = allocations;
         threads_left = threads;
-        const struct bzs_group_thread *group = bzs_group_start(&place, db, &error);
+        const struct bzs_group_thread *group = bzs_group_start(&context, db, &error);
         allocations_left = -1;
         cr_assert(group == NULL && error.text[0] != '\0' && allocations < 100, "%s", error.text);
         cr_assert_eq(lowest_free_descriptor(), free_fd);
@@ -55,7 +56,7 @@ Test(group_start, gives_everything_back) {
     }
 
     cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
-    bzs_standing_deinit(&standing);
+    bzs_raft_status_deinit(&raft_status);
     tmpdir_remove(&dir);
 }
 
@@ -63,7 +64,7 @@ Test(group_start, gives_everything_back) {
 Test(group_start, libraft_is_never_refused) {
     static const char *const addresses[] = {"a:1@2", "b:1@2", "c:1@2", "d:1@2"};
     struct raft_configuration members;
-    bzs_reserve_install();
+    bzs_raft_heap_install();
     raft_configuration_init(&members);
 
     for (unsigned i = 0; i < 4; i++) {

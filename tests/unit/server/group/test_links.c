@@ -38,7 +38,7 @@ static void take(void *user, const char *from, uint8_t kind, struct bzs_slice me
 static bool reopen(struct side *side) {
     static struct bzs_messages messages = {.fd = -1, .hear = hear};
     bzs_links_close(side->links);
-    side->links = bzs_links_open(&(struct bzs_talk_place){&side->config, &messages, NULL, take, NULL});
+    side->links = bzs_links_open(&(struct bzs_peer_context){&side->config, &messages, NULL, take, NULL});
     if (side->links != NULL)
         bzs_links_serve(side->links, now_ms);
     return side->links != NULL;
@@ -88,7 +88,7 @@ static void turn(void) {
 }
 
 static void post(uint8_t kind, size_t size) {
-    bzs_links_send(caller.links, bzs_parcel_create(called.address, kind, (struct bzs_slice){bytes, size}));
+    bzs_links_send(caller.links, bzs_send_item_create(called.address, kind, (struct bzs_slice){bytes, size}));
 }
 
 static void await_messages(size_t wanted) {
@@ -105,11 +105,11 @@ static void await_line(const char *part) {
 
 /* Messages arrive whole and in order, with and without a secret. */
 Test(links, carry_every_size) {
-    static const size_t sent[] = {0, 1, BZS_FRAME_CONTENT_MAX, BZS_FRAME_CONTENT_MAX + 1, BZS_LETTER_SIZE_MAX,
-                                  2};
+    static const size_t sent[] = {
+        0, 1, BZS_FRAME_CONTENT_MAX, BZS_FRAME_CONTENT_MAX + 1, BZS_RAFT_MESSAGE_SIZE_MAX, 2};
     for (int run = 0; run < 2; run++, count = 0) {
         for (size_t i = 0; i < 6; i++)
-            post(BZS_PARCEL_LETTER, sent[i]);
+            post(BZS_SEND_RAFT, sent[i]);
         await_messages(6);
         cr_assert_arr_eq(sizes, sent, sizeof(sent));
         caller.config.group.secret = called.config.group.secret = NULL;
@@ -120,42 +120,42 @@ Test(links, carry_every_size) {
 /* A name is looked up, and each of its numbers is tried. */
 Test(links, follow_a_name) {
     open_side(&called, "localhost");
-    post(BZS_NOTE_SLOTS, 1);
+    post(BZS_BUS_SLOTS, 1);
     await_messages(1);
 }
 
 /* A letter does not wait behind a large note. */
-Test(links, let_letters_pass_notes) {
-    post(BZS_PARCEL_LETTER, 1);
+Test(links, let_raft_messages_pass_bus_messages) {
+    post(BZS_SEND_RAFT, 1);
     await_messages(1);
 
-    post(BZS_NOTE_PUBLISH, sizeof(bytes));
-    post(BZS_PARCEL_LETTER, 2);
+    post(BZS_BUS_PUBLISH, sizeof(bytes));
+    post(BZS_SEND_RAFT, 2);
     await_messages(3);
 
     cr_assert(sizes[1] == 2 && sizes[2] == sizeof(bytes));
 }
 
 /* What waits for a link is bounded. */
-Test(links, drop_letters_when_crowded) {
+Test(links, drop_messages_when_the_queue_is_full) {
     for (int i = 0; i < 10; i++)
-        post(BZS_PARCEL_LETTER, BZS_LETTER_SIZE_MAX);
+        post(BZS_SEND_RAFT, BZS_RAFT_MESSAGE_SIZE_MAX);
     await_messages(8);
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_messages(9);
 
     cr_assert_eq(sizes[8], 1);
 }
 
 /* A member that was down is called again 50 ms later. */
-Test(links, call_again) {
+Test(links, reconnect) {
     bzs_links_close(called.links);
     called.links = NULL;
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_line(strerror(ECONNREFUSED));
 
     cr_assert(reopen(&called));
-    post(BZS_PARCEL_LETTER, 2);
+    post(BZS_SEND_RAFT, 2);
     now_ms += 50;
     await_messages(1);
 
@@ -165,14 +165,14 @@ Test(links, call_again) {
 
 /* An idle link ends without a word: the next message needs a handshake, which fails here. */
 Test(links, end_when_idle) {
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_messages(1);
     now_ms += 60000;
     turn();
     cr_assert_str_empty(said);
 
     caller.config.group.secret = other_secret;
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_line("no link to");
 
     cr_assert(count == 1 && strstr(strstr(said, "no link to"), "'group-secret' is another") != NULL);
@@ -180,7 +180,7 @@ Test(links, end_when_idle) {
 
 /* A call that ends up at another member is not taken for good. */
 Test(links, check_who_answers) {
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     called.config.group.address = caller.address;
     await_line("'group-address' is another");
 }
@@ -188,7 +188,7 @@ Test(links, check_who_answers) {
 /* Nobody gets around the secret by having none. */
 Test(links, insist_on_the_secret) {
     caller.config.group.secret = NULL;
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_line("only one of the two");
 }
 
@@ -199,7 +199,7 @@ Test(links, go_on_without_memory) {
         allocations_left = allowed;
         if (!reopen(&caller))
             continue;
-        post(BZS_PARCEL_LETTER, 3 * BZS_FRAME_CONTENT_MAX);
+        post(BZS_SEND_RAFT, 3 * BZS_FRAME_CONTENT_MAX);
         for (count = 0; count == 0 && allocations_left > 0;)
             turn();
         was_refused = count == 0;
@@ -207,7 +207,7 @@ Test(links, go_on_without_memory) {
             turn();
         allocations_left = -1;
         for (count = 0; count == 0; now_ms += 50) {
-            post(BZS_PARCEL_LETTER, 1);
+            post(BZS_SEND_RAFT, 1);
             turn();
         }
         cr_assert(reopen(&called));
@@ -245,7 +245,7 @@ static int greet(struct bzs_wire *wire) {
     bzs_wire_init(wire, &caller.config.group, true);
     int fd = connect_and_say(&wire->hello, sizeof(hello));
     cr_assert_eq(listen_to(fd, &hello, sizeof(hello)), (ssize_t)sizeof(hello));
-    cr_assert_null(bzs_wire_meet(wire, &hello, secret));
+    cr_assert_null(bzs_wire_receive_hello(wire, &hello, secret));
     return fd;
 }
 
@@ -275,7 +275,7 @@ Test(links, refuse_borrowed_proofs) {
     int fd = greet(&wire);
     say(fd, wire.expected_proof, BZS_PROOF_SIZE);
     cr_assert_eq(listen_to(fd, answer, sizeof(answer)), BZS_PROOF_SIZE);
-    cr_assert_not(bzs_wire_believes(&wire, answer));
+    cr_assert_not(bzs_wire_verify_proof(&wire, answer));
     expect_end(fd, "'group-secret' is another");
 
     fd = connect_and_say(&wire.hello, sizeof(wire.hello));
@@ -286,30 +286,30 @@ Test(links, refuse_borrowed_proofs) {
 /* A frame that is changed behind its size, or repeated, is not handed on. */
 Test(links, refuse_changed_frames) {
     enum { FRAME_SIZE = 4 + 1 + 16 };
-    for (size_t place = 2; place <= FRAME_SIZE; place++) {
+    for (size_t context = 2; context <= FRAME_SIZE; context++) {
         struct bzs_wire wire;
         struct bzs_input frame = {0};
         int fd = greet(&wire);
         say(fd, wire.proof, BZS_PROOF_SIZE);
         cr_assert(bzs_wire_encode(&wire, &(struct bzs_wire_frame){.content = {bytes, 1}}, &frame));
-        if (place < FRAME_SIZE)
-            frame.data[place] ^= 1;
+        if (context < FRAME_SIZE)
+            frame.data[context] ^= 1;
         else
             say(fd, frame.data, FRAME_SIZE);
         say(fd, frame.data, FRAME_SIZE);
         expect_end(fd, "damaged");
-        cr_assert_eq(count, place == FRAME_SIZE ? 1U : 0U);
+        cr_assert_eq(count, context == FRAME_SIZE ? 1U : 0U);
         bzs_input_deinit(&frame);
     }
 }
 
 /* Frames do not add up to more than a message may have. */
-Test(links, refuse_endless_letters) {
-    const struct bzs_wire_frame frame = {BZS_PARCEL_LETTER, true, {bytes, BZS_FRAME_CONTENT_MAX}};
+Test(links, refuse_endless_messages) {
+    const struct bzs_wire_frame frame = {BZS_SEND_RAFT, true, {bytes, BZS_FRAME_CONTENT_MAX}};
     struct bzs_wire wire;
     struct bzs_input frames = {0};
     int fd = greet(&wire);
-    for (size_t size = 0; size <= BZS_LETTER_SIZE_MAX; size += frame.content.size)
+    for (size_t size = 0; size <= BZS_RAFT_MESSAGE_SIZE_MAX; size += frame.content.size)
         cr_assert(bzs_wire_encode(&wire, &frame, &frames));
 
     say(fd, wire.proof, BZS_PROOF_SIZE);
@@ -320,12 +320,12 @@ Test(links, refuse_endless_letters) {
 }
 
 /* Silent callers keep no member out, and do not stay. */
-Test(links, limit_strangers) {
+Test(links, limit_unauthenticated_callers) {
     int fds[40];
     for (size_t i = 0; i < 40; i++)
         fds[i] = connect_and_say("B", 1);
     expect_end(fds[0], "too many callers");
-    post(BZS_PARCEL_LETTER, 1);
+    post(BZS_SEND_RAFT, 1);
     await_messages(1);
 
     now_ms += 2000;

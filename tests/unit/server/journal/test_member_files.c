@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "journal/audit.h"
-#include "journal/image.h"
+#include "journal/raft_snapshot.h"
 #include "mem_env.h"
 #include "raw_file.h"
 
 enum { SEGMENT_BYTES = 100, RECORD_BYTES = 48 + 5, BODY_SIZE = 4 };
-enum { BALLOT, IMAGE, OLDEST, MIDDLE, NEWEST, FILE_COUNT };
+enum { HARD_STATE, SNAPSHOT, OLDEST, MIDDLE, NEWEST, FILE_COUNT };
 
 static const char DIR[] = "data/group";
 static const char *const PATHS[FILE_COUNT] = {
@@ -18,7 +18,7 @@ static const char *const PATHS[FILE_COUNT] = {
 
 static struct mem_env *disk;
 static const blitzdb_env *env;
-static struct bzs_journal *journal;
+static struct bzs_raft_log *raft_log;
 static struct bzs_audit audit;
 static blitzdb_error error;
 
@@ -29,13 +29,13 @@ static void set_up(void) {
     cr_assert_eq(env->sync_dir(env->user, "."), 0);
 }
 
-static void close_journal(void) {
-    bzs_journal_close(journal);
-    journal = NULL;
+static void close_log(void) {
+    bzs_raft_log_close(raft_log);
+    raft_log = NULL;
 }
 
 static void tear_down(void) {
-    close_journal();
+    close_log();
     cr_assert_eq(mem_env_live_memory(disk), 0);
     cr_assert_eq(mem_env_open_files(disk), 0);
     mem_env_destroy(disk);
@@ -44,36 +44,37 @@ static void tear_down(void) {
 TestSuite(member_files, .init = set_up, .fini = tear_down);
 
 static bool reopen(uint64_t segment_bytes) {
-    close_journal();
-    journal = bzs_journal_open(env, DIR, segment_bytes, &error);
-    return journal != NULL;
+    close_log();
+    raft_log = bzs_raft_log_open(env, DIR, segment_bytes, &error);
+    return raft_log != NULL;
 }
 
 static int store(uint64_t index, uint64_t term) {
-    struct bzs_entry entry = {term, 100 * index, 5, BZS_ENTRY_CHANGES};
-    cr_assert_eq(bzs_journal_put(journal, index, entry, "hello"), 0);
-    return bzs_journal_flush(journal);
+    struct bzs_raft_entry entry = {term, 100 * index, 5, BZS_ENTRY_CHANGES};
+    cr_assert_eq(bzs_raft_log_append(raft_log, index, entry, "hello"), 0);
+    return bzs_raft_log_flush(raft_log);
 }
 
-static bool store_image(uint64_t index) {
-    struct bzs_image draft;
-    bool is_begun = bzs_image_begin(&draft, env, DIR) == 0;
-    draft.label = (struct bzs_image_label){index, 1, 100 * index, 1, 3, "abc"};
-    bool is_stored = is_begun && bzs_image_append(&draft, "b", 1) == 0 &&
-                     bzs_image_append(&draft, "ody", 3) == 0 && bzs_image_seal(&draft) == 0 &&
-                     bzs_image_publish(&draft) == 0;
-    bzs_image_close(&draft);
+static bool store_snapshot(uint64_t index) {
+    struct bzs_raft_snapshot pending;
+    bool is_begun = bzs_raft_snapshot_begin(&pending, env, DIR) == 0;
+    pending.metadata = (struct bzs_raft_snapshot_metadata){index, 1, 100 * index, 1, 3, "abc"};
+    bool is_stored = is_begun && bzs_raft_snapshot_append(&pending, "b", 1) == 0 &&
+                     bzs_raft_snapshot_append(&pending, "ody", 3) == 0 &&
+                     bzs_raft_snapshot_seal(&pending) == 0 && bzs_raft_snapshot_publish(&pending) == 0;
+    bzs_raft_snapshot_close(&pending);
     return is_stored;
 }
 
 /** Three segments of two records, of which the fourth replaces the third, and an image of two entries. */
 static void store_example(void) {
     cr_assert(reopen(SEGMENT_BYTES));
-    bzs_journal_set_ballot(journal, (struct bzs_ballot){.id = 7, .group_id = 8, .term = 2, .vote = 9});
+    bzs_raft_log_set_hard_state(raft_log,
+                                (struct bzs_hard_state){.id = 7, .group_id = 8, .term = 2, .vote = 9});
     for (uint64_t i = 1; i <= 6; i++)
         cr_assert_eq(i <= 3 ? store(i, 1) : store(i - 1, 2), 0);
-    cr_assert(store_image(2));
-    close_journal();
+    cr_assert(store_snapshot(2));
+    close_log();
 }
 
 static void flip(int file, size_t offset, uint8_t bits) {
@@ -103,16 +104,17 @@ Test(member_files, golden) {
         cr_assert(made.size == kept.size && memcmp(made.bytes, kept.bytes, kept.size) == 0, "%s", path);
     }
 
-    struct bzs_image image;
+    struct bzs_raft_snapshot snapshot;
     char body[BODY_SIZE];
     cr_assert(bzs_audit(env, "data", &audit, &error));
     cr_assert_eq(memcmp(&audit, &(struct bzs_audit){{7, 8, 2, 9}, 5, 5, 2, BODY_SIZE}, sizeof audit), 0);
-    cr_assert_eq(bzs_image_open(&image, env, DIR), 0);
-    cr_assert(image.label.position == 200 && image.label.members_index == 1 && image.label.members_size == 3);
-    cr_assert_eq(bzs_image_read(&image, 1, body, sizeof body), EINVAL);
-    cr_assert_eq(bzs_image_read(&image, 0, body, sizeof body), 0);
-    cr_assert(memcmp(body, "body", sizeof body) == 0 && memcmp(image.label.members, "abc", 3) == 0);
-    bzs_image_close(&image);
+    cr_assert_eq(bzs_raft_snapshot_open(&snapshot, env, DIR), 0);
+    cr_assert(snapshot.metadata.position == 200 && snapshot.metadata.configuration_index == 1 &&
+              snapshot.metadata.configuration_size == 3);
+    cr_assert_eq(bzs_raft_snapshot_read(&snapshot, 1, body, sizeof body), EINVAL);
+    cr_assert_eq(bzs_raft_snapshot_read(&snapshot, 0, body, sizeof body), 0);
+    cr_assert(memcmp(body, "body", sizeof body) == 0 && memcmp(snapshot.metadata.members, "abc", 3) == 0);
+    bzs_raft_snapshot_close(&snapshot);
 }
 
 /* A flipped bit in any record is refused; only the last flush passes for torn. */
@@ -126,14 +128,14 @@ Test(member_files, damaged_record) {
         }
     flip(NEWEST, RECORD_BYTES, 1);
     cr_assert(reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_last(journal), 4);
+    cr_assert_eq(bzs_raft_log_last_index(raft_log), 4);
 }
 
 /* So is a file that is missing, and an older segment that is cut anywhere. */
 Test(member_files, missing_or_short) {
     store_example();
-    cr_assert_eq(env->remove(env->user, PATHS[IMAGE]), 0);
-    for (int file = BALLOT; file <= NEWEST; file = file == BALLOT ? OLDEST : file + 1) {
+    cr_assert_eq(env->remove(env->user, PATHS[SNAPSHOT]), 0);
+    for (int file = HARD_STATE; file <= NEWEST; file = file == HARD_STATE ? OLDEST : file + 1) {
         struct raw_file raw;
         raw_file_read(env, PATHS[file], &raw);
         cr_assert_eq(env->remove(env->user, PATHS[file]), 0);
@@ -149,12 +151,12 @@ Test(member_files, missing_or_short) {
 /* A whole record in a torn tail does not come back when a new one fills the hole before it. */
 Test(member_files, torn_tail_stays_away) {
     cr_assert(reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.term = 1, .size = 5}, "first"), 0);
+    cr_assert_eq(bzs_raft_log_append(raft_log, 1, (struct bzs_raft_entry){.term = 1, .size = 5}, "first"), 0);
     cr_assert_eq(store(2, 1), 0);
     flip(OLDEST, 0, 1);
 
     cr_assert(reopen(SEGMENT_BYTES) && store(1, 2) == 0 && reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_last(journal), 1);
+    cr_assert_eq(bzs_raft_log_last_index(raft_log), 1);
 }
 
 /* What an open that failed has left is made durable by the next. */
@@ -172,20 +174,20 @@ Test(member_files, damaged_later) {
     cr_assert(reopen(SEGMENT_BYTES));
     flip(OLDEST, RECORD_BYTES - 1, 1);
 
-    cr_assert_eq(bzs_journal_read(journal, 1, bytes), EBADMSG);
-    cr_assert_eq(bzs_journal_read(journal, 2, bytes), 0);
+    cr_assert_eq(bzs_raft_log_read(raft_log, 1, bytes), EBADMSG);
+    cr_assert_eq(bzs_raft_log_read(raft_log, 2, bytes), 0);
 }
 
 /* One copy of the ballot is mended from the other. */
-Test(member_files, damaged_ballot) {
+Test(member_files, damaged_hard_state) {
     store_example();
     for (size_t i = 0; i < 160; i++) {
-        flip(BALLOT, i % 2 * 4096 + i / 2, 4);
+        flip(HARD_STATE, i % 2 * 4096 + i / 2, 4);
         cr_assert(reopen(SEGMENT_BYTES));
-        cr_assert(bzs_journal_ballot(journal).vote == 9 && bzs_journal_last(journal) == 5);
+        cr_assert(bzs_raft_log_hard_state(raft_log).vote == 9 && bzs_raft_log_last_index(raft_log) == 5);
     }
-    flip(BALLOT, 40, 1);
-    flip(BALLOT, 4096 + 40, 1);
+    flip(HARD_STATE, 40, 1);
+    flip(HARD_STATE, 4096 + 40, 1);
     assert_refused();
 }
 
@@ -193,39 +195,39 @@ Test(member_files, damaged_ballot) {
 Test(member_files, promise) {
     store_example();
     cr_assert(reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_promise_ms(journal), 0);
-    bzs_journal_set_promise_ms(journal, 3000);
-    cr_assert_eq(bzs_journal_flush(journal), 0);
+    cr_assert_eq(bzs_raft_log_promise_ms(raft_log), 0);
+    bzs_raft_log_set_promise_ms(raft_log, 3000);
+    cr_assert_eq(bzs_raft_log_flush(raft_log), 0);
 
     for (size_t i = 0; i < 176; i++) {
-        flip(BALLOT, i % 2 * 4096 + i / 2, 4);
+        flip(HARD_STATE, i % 2 * 4096 + i / 2, 4);
         cr_assert(reopen(SEGMENT_BYTES));
-        cr_assert(bzs_journal_promise_ms(journal) == 3000 && bzs_journal_ballot(journal).vote == 9);
+        cr_assert(bzs_raft_log_promise_ms(raft_log) == 3000 && bzs_raft_log_hard_state(raft_log).vote == 9);
     }
 }
 
 /* An audit finds damage in the image, and that it is missing where the journal needs it. */
-Test(member_files, damaged_image) {
+Test(member_files, damaged_snapshot) {
     store_example();
     for (size_t offset = 0; offset < 4096 + BODY_SIZE; offset = offset == 70 ? 4095 : offset + 1) {
-        flip(IMAGE, offset, 16);
+        flip(SNAPSHOT, offset, 16);
         cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
-        flip(IMAGE, offset, 16);
+        flip(SNAPSHOT, offset, 16);
     }
     cr_assert(reopen(SEGMENT_BYTES));
-    bzs_journal_trim(journal, 3);
-    cr_assert_eq(bzs_journal_flush(journal), 0);
+    bzs_raft_log_compact(raft_log, 3);
+    cr_assert_eq(bzs_raft_log_flush(raft_log), 0);
     cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_LOCKED);
-    close_journal();
+    close_log();
     cr_assert(bzs_audit(env, "data", &audit, &error));
-    cr_assert_eq(env->remove(env->user, PATHS[IMAGE]), 0);
+    cr_assert_eq(env->remove(env->user, PATHS[SNAPSHOT]), 0);
     cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
 }
 
 /* A newer format is no damage. */
 Test(member_files, newer_format) {
     store_example();
-    for (int file = BALLOT; file <= IMAGE; file++) {
+    for (int file = HARD_STATE; file <= SNAPSHOT; file++) {
         flip(file, 8, 5);
         cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
         flip(file, 8, 5);
@@ -242,8 +244,8 @@ Test(member_files, steady_state) {
 
     for (uint64_t index = 2; index <= 101; index++) {
         cr_assert_eq(store(index, 1), 0);
-        bzs_journal_set_ballot(journal, bzs_journal_ballot(journal));
-        cr_assert(bzs_journal_flush(journal) == 0 && bzs_journal_read(journal, index - 1, bytes) == 0);
+        bzs_raft_log_set_hard_state(raft_log, bzs_raft_log_hard_state(raft_log));
+        cr_assert(bzs_raft_log_flush(raft_log) == 0 && bzs_raft_log_read(raft_log, index - 1, bytes) == 0);
     }
 
     cr_assert_eq(mem_env_calls(disk, MEM_CALL_ANY_FILE) - calls, 200);
@@ -256,13 +258,15 @@ Test(member_files, limits) {
     static uint8_t large[BZS_ENTRY_SIZE_MAX], copy[BZS_ENTRY_SIZE_MAX];
     memset(large, 'x', sizeof large);
     cr_assert(reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_put(journal, 2, (struct bzs_entry){0}, NULL), EINVAL);
-    cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large + 1}, large), EINVAL);
+    cr_assert_eq(bzs_raft_log_append(raft_log, 2, (struct bzs_raft_entry){0}, NULL), EINVAL);
+    cr_assert_eq(bzs_raft_log_append(raft_log, 1, (struct bzs_raft_entry){.size = sizeof large + 1}, large),
+                 EINVAL);
     for (int burst = 0; burst < 9; burst++)
-        cr_assert_eq(bzs_journal_put(journal, 1, (struct bzs_entry){.size = sizeof large}, large), 0);
+        cr_assert_eq(bzs_raft_log_append(raft_log, 1, (struct bzs_raft_entry){.size = sizeof large}, large),
+                     0);
 
     cr_assert(store(2, 1) == 0 && reopen(SEGMENT_BYTES));
-    cr_assert(bzs_journal_read(journal, 1, copy) == 0 && memcmp(large, copy, sizeof copy) == 0);
+    cr_assert(bzs_raft_log_read(raft_log, 1, copy) == 0 && memcmp(large, copy, sizeof copy) == 0);
 }
 
 static int write_in_place(void *user, blitzdb_file *file, const void *data, size_t size, uint64_t offset) {
@@ -276,45 +280,45 @@ Test(member_files, full_disk) {
     blitzdb_env full = *env;
     full.write_at = write_in_place;
     store_example();
-    journal = bzs_journal_open(&full, DIR, SEGMENT_BYTES, &error);
+    raft_log = bzs_raft_log_open(&full, DIR, SEGMENT_BYTES, &error);
 
     cr_assert_eq(store(6, 2), ENOSPC);
-    bzs_journal_set_ballot(journal, (struct bzs_ballot){.term = 3});
-    bzs_journal_trim(journal, 3);
-    cr_assert_eq(bzs_journal_flush(journal), ENOSPC);
+    bzs_raft_log_set_hard_state(raft_log, (struct bzs_hard_state){.term = 3});
+    bzs_raft_log_compact(raft_log, 3);
+    cr_assert_eq(bzs_raft_log_flush(raft_log), ENOSPC);
 
     cr_assert(!raw_file_exists(env, PATHS[OLDEST]));
     cr_assert(reopen(SEGMENT_BYTES));
-    cr_assert_eq(bzs_journal_ballot(journal).term, 3);
+    cr_assert_eq(bzs_raft_log_hard_state(raft_log).term, 3);
 }
 
-static void assert_image_survives(uint64_t oldest_index) {
+static void assert_snapshot_survives(uint64_t oldest_index) {
     for (enum mem_env_damage damage = 0; damage < MEM_DAMAGE_KINDS; damage++)
         for (uint64_t i = 0; i < mem_env_crash_count(disk, damage); i++) {
             struct mem_env *after = mem_env_crash(disk, damage, i);
-            struct bzs_image image;
-            cr_assert_eq(bzs_image_inspect(&image, mem_env_table(after), DIR), 0);
-            cr_assert(image.label.index >= oldest_index);
-            bzs_image_close(&image);
+            struct bzs_raft_snapshot snapshot;
+            cr_assert_eq(bzs_raft_snapshot_inspect(&snapshot, mem_env_table(after), DIR), 0);
+            cr_assert(snapshot.metadata.index >= oldest_index);
+            bzs_raft_snapshot_close(&snapshot);
             mem_env_destroy(after);
         }
 }
 
 /* Whichever call fails, and power behind it: a whole image is there, no older than the last that was seen. */
-Test(member_files, image_faults) {
+Test(member_files, snapshot_faults) {
     store_example();
     uint64_t seen = 2;
     for (uint64_t nth = 1, is_stored = false; !is_stored; nth++) {
-        struct bzs_image image;
+        struct bzs_raft_snapshot snapshot;
         mem_env_fail(disk, &(struct mem_env_fault){MEM_CALL_ANY_FILE, nth, ENOSPC, false, MEM_PART_HALF});
-        is_stored = store_image(seen + 1);
+        is_stored = store_snapshot(seen + 1);
         mem_env_disarm(disk);
-        assert_image_survives(seen + is_stored);
+        assert_snapshot_survives(seen + is_stored);
 
-        cr_assert_eq(bzs_image_open(&image, env, DIR), 0);
-        seen = image.label.index;
-        bzs_image_close(&image);
-        assert_image_survives(seen);
+        cr_assert_eq(bzs_raft_snapshot_open(&snapshot, env, DIR), 0);
+        seen = snapshot.metadata.index;
+        bzs_raft_snapshot_close(&snapshot);
+        assert_snapshot_survives(seen);
         cr_assert(!raw_file_exists(env, "data/group/image.draft"));
     }
 }

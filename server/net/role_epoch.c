@@ -1,0 +1,131 @@
+#include "net/role_epoch.h"
+
+#include "catalog/key_search.h"
+#include "cluster/gate.h"
+#include "engine/publish_queue.h"
+#include "engine/shared.h"
+#include "push/peer.h"
+#include "scripting/function_store.h"
+#include "session/errand.h"
+
+/** A look at the subscriptions of a session. */
+struct search {
+    bool takes_wildcards, has_found;
+};
+
+static bool may_begin_with(struct bzs_slice name, const char *prefix, bool takes_wildcards) {
+    size_t same = 0;
+    while (prefix[same] != '\0' && same < name.size && name.data[same] == prefix[same])
+        same++;
+    return prefix[same] == '\0' ||
+           (takes_wildcards && same < name.size && strchr("*?[\\", name.data[same]) != NULL);
+}
+
+static void look_at(void *user, struct bzs_slice name) {
+    struct search *search = user;
+    search->has_found |= may_begin_with(name, "__key", search->takes_wildcards) ||
+                         may_begin_with(name, "__redis__:invalidate", false);
+}
+
+static bool listens_to_keys(const struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    if (peer == NULL)
+        return false;
+    struct search search = {.has_found = (peer->tracking & BZS_TRACKING_ON) != 0};
+    bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_CHANNEL], look_at, &search);
+    search.takes_wildcards = session->worker->server->config->notify_events != 0;
+    bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_PATTERN], look_at, &search);
+    return search.has_found;
+}
+
+/** Has the command of a blocked session admitted anew; false if it has run, or is running. */
+static bool retry_blocked_command(struct bzs_session *session) {
+    struct bzs_errand *errand = session->errand;
+    if (session->wait.kind != BZS_WAIT_KEYS ||
+        !bzs_waiters_withdraw(&session->worker->server->waiters, &errand->waiter))
+        return false;
+    size_t size;
+    session->postponed =
+        bzs_queued_create(errand->queued->command, errand->queued->argv, errand->queued->argc, &size);
+    session->close_when_sent |= session->postponed == NULL;
+    (void)bzs_session_end_wait(session);
+    bzs_session_give_up(session);
+    bzs_connection_of(session)->commands_left = true;
+    return true;
+}
+
+/** Those that need more join the turn: the waiters are not locked under the list of sessions. */
+static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_session *session) {
+    if (session->multi != NULL)
+        session->multi->has_lost_watch = session->multi->watch_count > 0;
+    if (session->close_when_sent || session->errand != NULL)
+        bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
+}
+
+static void review_session(void *user, struct bzs_session *session) {
+    struct bzs_loop *loop = user;
+    session->wrote_up_to = 0;
+    session->close_when_sent |= loop->worker.role_epoch.leads && listens_to_keys(session);
+    invalidate_watches_and_schedule(loop, session);
+}
+
+static bool awaits_lost_key(const struct bzs_session *session) {
+    const struct bzs_queued *queued = session->errand->queued;
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    return session->wait.kind == BZS_WAIT_KEYS &&
+           bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
+           bzs_gate_hides(session->worker->server->cluster, queued->argv[ranges[0].first]);
+}
+
+static void end_errands(struct bzs_loop *loop) {
+    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
+        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;
+        if (session->errand != NULL && session->is_on_data && !retry_blocked_command(session)) {
+            bzs_session_give_up(session);
+            session->close_when_sent = true;
+        }
+    }
+}
+
+void bzs_role_epoch_renew(struct bzs_loop *loop) {
+    struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
+    struct bzs_raft_status *raft_status = loop->worker.server->raft_status;
+    bzs_sessions_of_worker(&loop->worker, review_session, loop);
+    end_errands(loop);
+    pthread_mutex_lock(&raft_status->mutex);
+    role_epoch->number = raft_status->role_epoch;
+    role_epoch->leads = raft_status->leader_epoch == role_epoch->number;
+    role_epoch->committed = role_epoch->leads ? raft_status->committed : 0;
+    pthread_mutex_unlock(&raft_status->mutex);
+    role_epoch->in_doubt = false;
+    bzs_publish_queue_set_epoch(role_epoch->leads ? role_epoch->number : 0);
+    bzs_function_store_forget(loop->worker.server);
+}
+
+static void leave_if_lost(void *user, struct bzs_slice channel) {
+    struct bzs_session *session = user;
+    session->close_when_sent |= bzs_gate_hides(session->worker->server->cluster, channel);
+}
+
+static void review_slots(void *user, struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    if (peer != NULL)
+        bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_SHARD], leave_if_lost, session);
+    invalidate_watches_and_schedule(user, session);
+}
+
+void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
+    struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
+    uint64_t losses = bzs_gate_losses(loop->worker.server->cluster);
+    if (losses == role_epoch->losses)
+        return;
+    role_epoch->losses = losses;
+    bzs_sessions_of_worker(&loop->worker, review_slots, loop);
+    if (!role_epoch->leads) /* the move has waited for the errands of the leader only */
+        end_errands(loop);
+    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
+        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;
+        if (session->errand != NULL && awaits_lost_key(session))
+            (void)retry_blocked_command(session);
+    }
+}

@@ -1,0 +1,68 @@
+/**
+ * @file
+ * @brief Lets the other threads in around the calls that a member makes of its database, by the linker's
+ * --wrap.
+ */
+#include <blitzdb/agreed.h>
+
+#include "journal/raft_log.h"
+#include "machine.h"
+#include "snapshot/pace.h"
+
+#define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
+
+WRAPPED(blitzdb_agreed_lead);
+WRAPPED(blitzdb_agreed_follow);
+WRAPPED(blitzdb_agreed_clear);
+WRAPPED(blitzdb_agreed_snapshot);
+WRAPPED(blitzdb_changes_apply);
+WRAPPED(bzd_pace_step);
+WRAPPED(bzs_raft_log_reset);
+
+static blitzdb_status interleave(blitzdb_status (*call)(blitzdb *), blitzdb *db) {
+    linger(TIMEOUT / 8);
+    blitzdb_status status = call(db);
+    linger(TIMEOUT / 8);
+    return status;
+}
+
+blitzdb_status __wrap_blitzdb_agreed_lead(blitzdb *db) {
+    return interleave(__real_blitzdb_agreed_lead, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_follow(blitzdb *db) {
+    return interleave(__real_blitzdb_agreed_follow, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_clear(blitzdb *db) {
+    return interleave(__real_blitzdb_agreed_clear, db);
+}
+
+blitzdb_status __wrap_blitzdb_agreed_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,
+                                              uint64_t *begin_out, uint64_t *end_out) {
+    uint64_t before = blitzdb_log_position(db);
+    blitzdb_status status = __real_blitzdb_agreed_snapshot(db, fn, user, begin_out, end_out);
+    counts.fuzzy_snapshots += status == BLITZDB_OK && *end_out > before;
+    return status;
+}
+
+blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
+    blitzdb_status status = __real_blitzdb_changes_apply(db, bytes, size);
+    if (status == BLITZDB_OK || status == BLITZDB_BUSY)
+        machine_preempt();
+    else
+        world_pass(TIMEOUT / 4);
+    return status;
+}
+
+/** A snapshot is between two shards. */
+void __wrap_bzd_pace_step(struct bzd_pace *pace) {
+    __real_bzd_pace_step(pace);
+    linger(TIMEOUT / 2);
+}
+
+/** Only an image of another member replaces a whole journal. */
+void __wrap_bzs_raft_log_reset(struct bzs_raft_log *log, uint64_t index) {
+    counts.snapshots_installed++;
+    __real_bzs_raft_log_reset(log, index);
+}

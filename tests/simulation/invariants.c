@@ -1,0 +1,51 @@
+#include "invariants.h"
+
+#include "consensus/member_state.h"
+
+static bool breaks_vote(const struct machine *machine, struct bzs_hard_state now) {
+    struct bzs_hard_state then = machine->last_vote;
+    return now.id == then.id && (now.term < then.term || (now.term == then.term && now.vote != then.vote));
+}
+
+void invariants_check_message(struct machine *sender, const void *bytes, size_t size) {
+    struct bzs_raft_message message;
+    if (sender->faults.gets_forged_messages)
+        return;
+    if (!bzs_raft_message_decode((struct bzs_slice){bytes, size}, &message))
+        fail("m%u sends what no member reads", sender->number);
+    if (message.kind != BZS_RAFT_REQUEST_VOTE_RESULT || message.flags != BZS_RAFT_GRANTED)
+        return;
+    struct bzs_hard_state vote = {.id = message.from, .term = message.term, .vote = message.to};
+    if (breaks_vote(sender, vote))
+        fail("m%u votes twice", sender->number);
+    sender->last_vote = vote;
+}
+
+void invariants_check_start(const struct machine *machine) {
+    if (machine_is_up(machine) && breaks_vote(machine, bzs_raft_log_hard_state(machine->process.member->log)))
+        fail("m%u has forgotten its vote", machine->number);
+}
+
+static bool leads(const struct machine *machine) {
+    return machine_is_up(machine) && machine->process.raft_status.role >= BZS_ROLE_LEADER;
+}
+
+static void check_lease(struct machine *old, const struct machine *successor) {
+    const struct bzs_raft_status *raft_status = &old->process.raft_status;
+    if (leads(old) && raft_status->view.term < successor->led_term && !old->setup.skips_lease &&
+        bzs_raft_status_is_fresh(raft_status, raft_status->role_epoch, machine_clock_ms(old)))
+        fail("m%u has a lease, though m%u has led since", old->number, successor->number);
+}
+
+void invariants_check_tick(struct machine *machine) {
+    if (!leads(machine) || machine->faults.gets_forged_messages)
+        return;
+    counts.elections += machine->led_term != machine->process.raft_status.view.term;
+    machine->led_term = machine->process.raft_status.view.term;
+    for (struct machine *other = machines; other < machines + machine_count; other++) {
+        if (other != machine && other->led_term == machine->led_term)
+            fail("m%u and m%u lead in one term", other->number, machine->number);
+        check_lease(other, machine);
+        check_lease(machine, other);
+    }
+}
