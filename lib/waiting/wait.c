@@ -60,6 +60,9 @@ static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
 /** Returns OK if the call has to look at its keys again. */
 static blitzdb_status sleep_once(struct waiting_call *call) {
     uint64_t start_ns = now_ns(call->core);
+    /* A close does not wake a waiter whose watch has fired already, and the poll has just reset the watch. */
+    if (bzd_closing_has_begun(call->core))
+        return BLITZDB_CLOSED;
     if (start_ns >= call->deadline_ns)
         return BLITZDB_TIMED_OUT;
     enum bzd_event_result result = bzd_event_wait(&call->event, call->deadline_ns - start_ns);

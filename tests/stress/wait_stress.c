@@ -194,6 +194,7 @@ static void run_round(bool is_disturbed) {
     for (uint64_t waiters = 0; waiters < CONSUMERS; sched_yield())
         check(blitzdb_waiter_count(keyspaces[0], &waiters), "count the waiters");
     blitzdb_cancel_token_cancel(token);
+    check(blitzdb_set(keyspaces[0], "z", 1, "", 0), "wake a consumer in vain just before the close");
     check(blitzdb_close(keyspaces[0]), "close");
     for (unsigned i = 0; i < CONSUMERS; i++) {
         join(consumers[i].thread);
