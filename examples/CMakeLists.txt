@@ -1,10 +1,12 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch tentative collections streams strings questions many_readers expiry packages warm_copy)
+foreach(example IN ITEMS hello tour counter notes batch tentative collections streams strings blocking questions
+                         many_readers expiry packages warm_copy)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
+target_link_libraries(blocking PRIVATE Threads::Threads)
 target_link_libraries(many_readers PRIVATE Threads::Threads)
 if(TARGET blitzdb::serve)
     add_executable(serve serve.c)
@@ -54,8 +56,10 @@ string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\n
 blitzdb_expect_output(collections "${collections_output}")
 blitzdb_add_example_test(streams streams)
 blitzdb_expect_output(streams "^resize: cat.png\nresize: cat.png\nresize: cat.png\n0 pending\n$")
+blitzdb_add_example_test(blocking blocking)
+blitzdb_expect_output(blocking "^job: resize\nthe worker ends: CANCELED\n$")
 blitzdb_add_example_test(questions questions)
-blitzdb_expect_output(questions "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\n$")
+blitzdb_expect_output(questions "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\norder:2 150\n$")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
 blitzdb_add_example_test(strings strings)

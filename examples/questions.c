@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Structs as values, an index over them, and two questions: for some keys, and for sums by group.
+ * @brief Structs as values, an index over them, and queries: for some keys, for sums, and as text.
  */
 #include <inttypes.h>
 
@@ -74,6 +74,22 @@ static void show_regions(blitzdb *db) {
     //! [groups]
 }
 
+static void show_by_text(blitzdb *db, const char *region) {
+    //! [text]
+    const char *text = "@region:{$region} @day:[2 +inf] @cents<500";
+    const blitzdb_query_parameter parameter = {{"region", 6}, {region, strlen(region)}};
+    blitzdb_query_options options = BLITZDB_QUERY_OPTIONS_INIT;
+    options.parameters = &parameter;
+    options.parameter_count = 1;
+    const blitzdb_column cents = {"cents", BLITZDB_COLUMN_FIELD, 0};
+    blitzdb_question question = BLITZDB_QUESTION_INIT;
+    question.index = "orders";
+    question.columns = &cents;
+    question.column_count = 1;
+    check(blitzdb_query_run(db, &question, text, strlen(text), &options, show, stdout), "running the query");
+    //! [text]
+}
+
 int main(void) {
     const struct order orders[] = {
         {"north", 1, 900}, {"south", 2, 400}, {"north", 2, 150}, {"north", 3, 700}};
@@ -87,6 +103,7 @@ int main(void) {
     }
     show_largest(db);
     show_regions(db);
+    show_by_text(db, "north");
     check(blitzdb_close(db), "closing");
     return 0;
 }

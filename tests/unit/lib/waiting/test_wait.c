@@ -266,6 +266,15 @@ static void by_store(void) {
                  BLITZDB_OK);
 }
 
+static void by_restore(void) {
+    void *payload;
+    size_t size;
+    push(db, "dumped", "x");
+    cr_assert_eq(blitzdb_dump(db, "dumped", 6, NULL, &payload, &size, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_restore(db, "b", 1, payload, size, NULL, NULL), BLITZDB_OK);
+    blitzdb_free(db, payload);
+}
+
 static void by_batch(void) {
     blitzdb_batch *batch;
     blitzdb *inside;
@@ -337,6 +346,7 @@ Test(wait, every_kind_of_write_wakes) {
                                          by_move,
                                          by_rename,
                                          by_store,
+                                         by_restore,
                                          by_batch,
                                          by_transaction,
                                          by_section,
@@ -402,6 +412,32 @@ Test(wait, streams_wake_all_readers_and_one_consumer) {
         finish(&callers[i], BLITZDB_OK, "b1");
     add_entry("a", 2);
     finish(&callers[3], BLITZDB_OK, "a2");
+}
+
+static int apply_to(void *replica, const void *bytes, size_t size) {
+    return blitzdb_changes_apply(replica, bytes, size);
+}
+
+/* A reader on a replica wakes when a snapshot brings the stream, and when the log brings an entry. */
+Test(wait, replica_wakes_readers) {
+    struct caller reader = caller_of(read_streams, BLITZDB_WAIT_FOREVER);
+    blitzdb_options options = fixture_options();
+    uint64_t position;
+    options.flags = BLITZDB_OPEN_COPY;
+    cr_assert_eq(blitzdb_open(NULL, &options, &reader.db), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_snapshot_share(db, 100), BLITZDB_OK);
+    start(&reader);
+    add_entry("a", 1);
+    cr_assert_eq(blitzdb_changes_snapshot(db, apply_to, reader.db, &position), BLITZDB_OK);
+    finish(&reader, BLITZDB_OK, "a1");
+
+    reader.has_returned = false;
+    start(&reader);
+    add_entry("a", 2);
+    cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+    cr_assert_eq(blitzdb_changes_read(db, &position, 0, apply_to, reader.db), BLITZDB_OK);
+    finish(&reader, BLITZDB_OK, "a1a2");
+    cr_assert_eq(blitzdb_close(reader.db), BLITZDB_OK);
 }
 
 /* -- What ends a call -------------------------------------------------------------------------------- */
