@@ -2,12 +2,6 @@
  * @file
  * @brief Queries as text, in the language of FT.SEARCH: `@city:{Paris} @age:[30 40] hello`.
  *
- *     const char *text = "@city:{Paris} @age:[30 40]";
- *     blitzdb_question question = BLITZDB_QUESTION_INIT;
- *     question.index = "people";
- *     question.limit = 10;
- *     status = blitzdb_query_run(db, &question, text, strlen(text), NULL, show_row, NULL);
- *
  * docs/search.md describes the language. It works on every index, whether blitzdb_index_create() or FT.CREATE
  * declared it. TAG is ::BLITZDB_FIELD_WORD, NUMERIC is ::BLITZDB_FIELD_NUMBER, and GEO is
  * ::BLITZDB_FIELD_POINT. Numbers are read in the same way in every locale.

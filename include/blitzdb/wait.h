@@ -2,11 +2,6 @@
  * @file
  * @brief Blocking pops and stream reads: wait for elements with a timeout, and cancel the wait.
  *
- *     const blitzdb_bytes queues[] = {{"urgent", 6}, {"normal", 6}};
- *     blitzdb_wait wait = BLITZDB_WAIT_INIT;
- *     wait.timeout_ms = 5000;
- *     status = blitzdb_list_pop_any(db, 2, queues, BLITZDB_LIST_HEAD, 1, &wait, copy_job, &job, NULL);
- *
  * A waiting thread sleeps and holds no lock. Every write that gives one of its keys something to take wakes
  * it. Calls that wait for the same key are served in the order of their arrival. A new call that finds an
  * element takes it at once, even if a waiting call has just been woken for it.
