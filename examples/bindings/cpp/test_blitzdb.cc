@@ -91,7 +91,7 @@ static void batch_is_all_or_nothing() {
     EXPECT(batch->append("b", "y").ok() && batch->set_range("b", 1, "\0"s).ok() &&
            batch->expire_at("a", std::int64_t(1) << 42).ok());
     EXPECT(batch->check_present("a").ok() && batch->check_absent("x").ok() && batch->del("c").ok());
-    EXPECT(batch->size() == 8 && *db.count() == 0);
+    EXPECT(batch->size() == 9 && *db.count() == 0);
     EXPECT(batch->commit().ok() && *db.get("a") == "5" && *db.get("b") == "2\0"s);
 
     batch->clear();
