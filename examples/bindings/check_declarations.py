@@ -9,6 +9,7 @@ import ctypes
 import json
 import re
 import sys
+from inspect import ismodule
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -33,7 +34,9 @@ TABLES = {
     "RANGE_KINDS": "RANGE_", "RANGE_FLAGS": "RANGE_", "ENDS": "LIST_", "COMBINATIONS": "", "AGGREGATES": "AGGREGATE_",
     "STREAM_FLAGS": "STREAM_", "KEY_FLAGS": "KEYS_", "FIELD_KINDS": "FIELD_", "FIELD_FLAGS": "FIELD_",
     "FORMATS": "NUMBER_", "METRICS": "METRIC_", "INDEX_FLAGS": "INDEX_", "DATUM_KINDS": "DATUM_", "TESTS": "TEST_",
-    "FILTER_FLAGS": "FILTER_", "COLUMN_KINDS": "COLUMN_",
+    "FILTER_FLAGS": "FILTER_", "COLUMN_KINDS": "COLUMN_", "BITMAP_FLAGS": "BITMAP_", "BITMAP_OPERATIONS": "BITMAP_",
+    "BITFIELD_OPERATIONS": "BITFIELD_", "OVERFLOWS": "BITFIELD_", "GEO_FLAGS": "GEO_", "SORTED_ENDS": "SORTED_SET_",
+    "STREAM_STARTS": "STREAM_START_", "READ_FLAGS": "STREAM_", "SORT_FLAGS": "SORT_",
 }
 
 
@@ -151,7 +154,7 @@ def check_python(check):
         "CONDITIONS": blitzdb.Condition, "DURABILITIES": blitzdb.Durability, "EVICTIONS": blitzdb.Eviction,
         "ONLY": blitzdb.Only, "ENDS": blitzdb.End, "COMBINATIONS": blitzdb.Combination, "AGGREGATES": blitzdb.Aggregate,
     }
-    tables = vars(blitzdb.collection) | vars(blitzdb.stream) | vars(blitzdb.queries)
+    tables = {name: table for module in vars(blitzdb).values() if ismodule(module) for name, table in vars(module).items()}
     check.numbers("Python", tables | {table: kind.__members__ for table, kind in kinds.items()})
     check.version("Python", "%d.%d.%d" % blitzdb.library.VERSION)
 
@@ -198,7 +201,7 @@ def check_node(check):
             found.append((field, at, kind))
             at += size
         check.equal(f"Node {name}", (found, at + -at % 8), check.headers.structure(name))
-    check_tables(check, "Node", text_of("node/blitzdb.cjs", "node/collections.cjs", "node/streams.cjs", "node/queries.cjs"))
+    check_tables(check, "Node", text_of(*sorted(HERE.glob("node/*.cjs"))))
     check.equal("Node ERROR_BYTES", int(re.search(r"ERROR_BYTES = (\d+)", text).group(1)),
                 check.headers.ffi.sizeof("blitzdb_error"))
     check.version("Node", re.search(r"VERSION = '([\d.]+)'", text).group(1))

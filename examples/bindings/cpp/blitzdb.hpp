@@ -14,11 +14,12 @@
  * result, which is a value or a status. (A std::string that finds no memory does what it always does.) Keys
  * and values are std::string_view and hold any bytes; what comes out is copied. Handles are moved, not
  * copied. docs/bindings.md of the source tree is the manual, and the headers of C say what each call
- * promises. Collections are in blitzdb_collections.hpp, indexes in blitzdb_queries.hpp.
+ * promises. Collections, indexes and the other topics are in the headers beside this one.
  */
 #ifndef BLITZDB_HPP
 #define BLITZDB_HPP
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
@@ -130,6 +131,11 @@ struct set_options : blitzdb_set_options {
         condition = BLITZDB_IF_EQUAL;
         expected = value.data();
         expected_size = value.size();
+        return *this;
+    }
+    /** Only if the key is absent or has another value; `value` must live until the call. */
+    set_options &if_not_equal(std::string_view value) noexcept {
+        if_equal(value).condition = BLITZDB_IF_NOT_EQUAL;
         return *this;
     }
 };
@@ -253,6 +259,15 @@ template <typename T, auto Release> class owner {
     T *object_;
 };
 
+/** Owns memory that the library has allocated. */
+struct release {
+    ::blitzdb *db;
+    void operator()(void *memory) const noexcept {
+        blitzdb_free(db, memory);
+    }
+};
+using allocated = std::unique_ptr<void, release>;
+
 inline void close(::blitzdb *db) noexcept {
     blitzdb_close(db); /* nobody is left to be told; database::close() tells */
 }
@@ -344,120 +359,8 @@ class walk {
     blitzdbpp::status status_;
 };
 
-/** Changes that take place together, or not at all. Must be gone before its database is closed. */
-class batch {
-  public:
-    blitzdbpp::status set(std::string_view key, std::string_view value) {
-        return blitzdb_batch_set(batch_.get(), key.data(), key.size(), value.data(), value.size(), nullptr);
-    }
-    blitzdbpp::status set(std::string_view key, std::string_view value, const set_options &how) {
-        return blitzdb_batch_set(batch_.get(), key.data(), key.size(), value.data(), value.size(), &how);
-    }
-    /** One value for each key. */
-    blitzdbpp::status set(const packed &keys, const packed &values, const set_options *how = nullptr) {
-        if (keys.size() != values.size())
-            return BLITZDB_INVALID;
-        return blitzdb_batch_set_packed(batch_.get(), keys.size(), keys.bytes(), keys.sizes(), values.bytes(),
-                                        values.sizes(), how);
-    }
-    blitzdbpp::status del(std::string_view key) {
-        return blitzdb_batch_del(batch_.get(), key.data(), key.size());
-    }
-    blitzdbpp::status del(const packed &keys) {
-        return blitzdb_batch_del_packed(batch_.get(), keys.size(), keys.bytes(), keys.sizes());
-    }
-    blitzdbpp::status increment(std::string_view key, std::int64_t delta = 1) {
-        return blitzdb_batch_increment(batch_.get(), key.data(), key.size(), delta);
-    }
-    blitzdbpp::status append(std::string_view key, std::string_view data) {
-        return blitzdb_batch_append(batch_.get(), key.data(), key.size(), data.data(), data.size());
-    }
-    blitzdbpp::status set_range(std::string_view key, std::size_t offset, std::string_view data) {
-        return blitzdb_batch_set_range(batch_.get(), key.data(), key.size(), offset, data.data(),
-                                       data.size());
-    }
-    blitzdbpp::status expire_at(std::string_view key, std::int64_t expire_at_ms) {
-        return blitzdb_batch_expire_at(batch_.get(), key.data(), key.size(), expire_at_ms);
-    }
-    blitzdbpp::status check_present(std::string_view key) {
-        return blitzdb_batch_check_present(batch_.get(), key.data(), key.size());
-    }
-    blitzdbpp::status check_absent(std::string_view key) {
-        return blitzdb_batch_check_absent(batch_.get(), key.data(), key.size());
-    }
-    std::size_t size() const noexcept {
-        return blitzdb_batch_count(batch_.get());
-    }
-    void clear() noexcept {
-        blitzdb_batch_clear(batch_.get());
-    }
-    /** Applies all changes, or none; they stay in the batch. */
-    blitzdbpp::status commit(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
-        return blitzdb_batch_commit(batch_.get(), durability, &failed_index_);
-    }
-    /** Which change failed, after a commit that did. */
-    std::size_t failed_index() const noexcept {
-        return failed_index_;
-    }
-    /** For collections; NULL when it has ended. */
-    ::blitzdb *handle() const noexcept {
-        ::blitzdb *found = nullptr;
-        return blitzdb_batch_handle(batch_.get(), &found) == BLITZDB_OK ? found : nullptr;
-    }
-    unsigned number() const noexcept {
-        return number_;
-    }
-
-  private:
-    friend class keyspace;
-    detail::owner<blitzdb_batch, blitzdb_batch_destroy> batch_;
-    std::size_t failed_index_ = 0;
-    unsigned number_ = 0;
-};
-
-/** Named keys, called by their index, that are read and changed as one step; without commit() nothing is.
- * Must be gone before its database is closed. */
-class transaction {
-  public:
-    /** Valid until the next call. */
-    result<std::string_view> get(std::size_t index) {
-        const void *value;
-        std::size_t size = 0;
-        blitzdbpp::status found = blitzdb_txn_get(txn_.get(), index, &value, &size, nullptr);
-        if (!found.ok())
-            return found;
-        return std::string_view(static_cast<const char *>(value), size);
-    }
-    blitzdbpp::status set(std::size_t index, std::string_view value, std::int64_t expire_at_ms = 0) {
-        return blitzdb_txn_set(txn_.get(), index, value.data(), value.size(), expire_at_ms);
-    }
-    blitzdbpp::status set_range(std::size_t index, std::size_t offset, std::string_view data) {
-        return blitzdb_txn_set_range(txn_.get(), index, offset, data.data(), data.size());
-    }
-    blitzdbpp::status expire_at(std::size_t index, std::int64_t expire_at_ms) {
-        return blitzdb_txn_expire_at(txn_.get(), index, expire_at_ms);
-    }
-    blitzdbpp::status del(std::size_t index) {
-        return blitzdb_txn_del(txn_.get(), index);
-    }
-    blitzdbpp::status commit(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
-        return txn_.get() == nullptr ? BLITZDB_INVALID : blitzdb_txn_commit(txn_.take(), durability);
-    }
-    /** For collections; NULL when it has ended. */
-    ::blitzdb *handle() const noexcept {
-        ::blitzdb *found = nullptr;
-        return blitzdb_txn_handle(txn_.get(), number_, &found) == BLITZDB_OK ? found : nullptr;
-    }
-    unsigned number() const noexcept {
-        return number_;
-    }
-
-  private:
-    friend class keyspace;
-    detail::owner<blitzdb_txn, blitzdb_txn_abort> txn_;
-    unsigned number_ = 0;
-};
-
+class batch;
+class transaction;
 class section;
 
 /** The keys of a database, or of another keyspace of it; a reference, good as long as the database. */
@@ -471,6 +374,10 @@ class keyspace {
     }
     unsigned number() const noexcept {
         return number_;
+    }
+    /** After INVALID, says why a transaction, a batch or a section has refused the call; otherwise NULL. */
+    const char *handle_error() const noexcept {
+        return blitzdb_handle_error(handle_);
     }
 
     blitzdbpp::status set(std::string_view key, std::string_view value) {
@@ -571,13 +478,17 @@ class keyspace {
     }
     /** Returns at most `size` bytes of a value, from an offset on. */
     result<std::string> get_range(std::string_view key, std::size_t offset, std::size_t size) const {
-        std::string part(size < BLITZDB_SIZE_MAX ? size : BLITZDB_SIZE_MAX, '\0');
-        blitzdbpp::status found =
-            blitzdb_get_range(handle_, key.data(), key.size(), offset, part.data(), part.size(), &size);
-        if (!found.ok())
-            return found;
-        part.resize(size);
-        return part;
+        std::string part;
+        /* The buffer grows with what is there, because `size` may be much larger. */
+        for (std::size_t room = std::min<std::size_t>(size, 4096);; room = std::min(size, room * 8)) {
+            std::size_t copied = 0;
+            part.resize(room);
+            blitzdbpp::status found =
+                blitzdb_get_range(handle_, key.data(), key.size(), offset, part.data(), room, &copied);
+            part.resize(copied);
+            if (!found.ok() || copied < room || room == size)
+                return detail::given(found, std::move(part));
+        }
     }
 
     blitzdbpp::status expire(std::string_view key, milliseconds ttl) {
@@ -618,27 +529,10 @@ class keyspace {
         return found;
     }
     /** Sets many keys, all or none. */
-    blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr) {
-        auto changes = begin_batch();
-        if (!changes)
-            return changes.status();
-        blitzdbpp::status done = changes->set(keys, values, how);
-        return done.ok() ? changes->commit() : done;
-    }
-    result<batch> begin_batch() {
-        batch begun;
-        begun.number_ = number_;
-        blitzdbpp::status done = blitzdb_batch_create(handle_, begun.batch_.out());
-        return detail::given(done, std::move(begun));
-    }
+    blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr);
+    result<batch> begin_batch();
     /** Locks the keys until the transaction ends; this thread must not use the database meanwhile. */
-    result<transaction> begin_transaction(std::initializer_list<std::string_view> keys) {
-        std::vector<blitzdb_key> list = detail::keys_of(keys, number_);
-        transaction begun;
-        begun.number_ = number_;
-        blitzdbpp::status done = blitzdb_txn_begin(handle_, list.data(), list.size(), begun.txn_.out());
-        return detail::given(done, std::move(begun));
-    }
+    result<transaction> begin_transaction(std::initializer_list<std::string_view> keys);
     /** Makes one step of any calls on these keys, or on all if there are none, through what it gives. */
     result<section> begin_section(std::initializer_list<std::string_view> keys = {},
                                   std::uint32_t kind = BLITZDB_SECTION_GROWS);
@@ -680,7 +574,7 @@ class keyspace {
         return blitzdb_flush_keyspace(handle_);
     }
 
-    /** Another set of keys, 0 to 15. */
+    /** Another set of keys, 0 to 15 unless options::keyspaces was set. */
     result<keyspace> select(unsigned number) const {
         ::blitzdb *other = nullptr;
         blitzdbpp::status done = blitzdb_keyspace(handle_, number, &other);
@@ -704,6 +598,166 @@ class keyspace {
         return begun;
     }
 };
+
+namespace detail {
+
+/** The keys as a batch or a transaction sees them. The handle is NULL after its end, or after a move. */
+class scoped_keyspace : public keyspace {
+  protected:
+    scoped_keyspace() noexcept : keyspace(nullptr) {
+    }
+    scoped_keyspace(scoped_keyspace &&other) noexcept
+        : keyspace(std::exchange(other.handle_, nullptr), other.number_) {
+    }
+    scoped_keyspace &operator=(scoped_keyspace &&other) noexcept {
+        handle_ = std::exchange(other.handle_, nullptr);
+        number_ = other.number_;
+        return *this;
+    }
+};
+
+} // namespace detail
+
+/** Changes that take place together, or not at all. It takes the writes of a keyspace, whose results have no
+ * meaning before the commit. Must be gone before its database is closed. */
+class batch : public detail::scoped_keyspace {
+  public:
+    blitzdbpp::status set(std::string_view key, std::string_view value) {
+        return blitzdb_batch_set(batch_.get(), key.data(), key.size(), value.data(), value.size(), nullptr);
+    }
+    blitzdbpp::status set(std::string_view key, std::string_view value, const set_options &how) {
+        return blitzdb_batch_set(batch_.get(), key.data(), key.size(), value.data(), value.size(), &how);
+    }
+    /** One value for each key. */
+    blitzdbpp::status set(const packed &keys, const packed &values, const set_options *how = nullptr) {
+        if (keys.size() != values.size())
+            return BLITZDB_INVALID;
+        return blitzdb_batch_set_packed(batch_.get(), keys.size(), keys.bytes(), keys.sizes(), values.bytes(),
+                                        values.sizes(), how);
+    }
+    blitzdbpp::status del(std::string_view key) {
+        return blitzdb_batch_del(batch_.get(), key.data(), key.size());
+    }
+    blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr) {
+        return set(keys, values, how);
+    }
+    blitzdbpp::status del(const packed &keys) {
+        return blitzdb_batch_del_packed(batch_.get(), keys.size(), keys.bytes(), keys.sizes());
+    }
+    blitzdbpp::status increment(std::string_view key, std::int64_t delta = 1) {
+        return blitzdb_batch_increment(batch_.get(), key.data(), key.size(), delta);
+    }
+    blitzdbpp::status append(std::string_view key, std::string_view data) {
+        return blitzdb_batch_append(batch_.get(), key.data(), key.size(), data.data(), data.size());
+    }
+    blitzdbpp::status set_range(std::string_view key, std::size_t offset, std::string_view data) {
+        return blitzdb_batch_set_range(batch_.get(), key.data(), key.size(), offset, data.data(),
+                                       data.size());
+    }
+    blitzdbpp::status expire_at(std::string_view key, std::int64_t expire_at_ms) {
+        return blitzdb_batch_expire_at(batch_.get(), key.data(), key.size(), expire_at_ms);
+    }
+    blitzdbpp::status check_present(std::string_view key) {
+        return blitzdb_batch_check_present(batch_.get(), key.data(), key.size());
+    }
+    blitzdbpp::status check_absent(std::string_view key) {
+        return blitzdb_batch_check_absent(batch_.get(), key.data(), key.size());
+    }
+    std::size_t size() const noexcept {
+        return blitzdb_batch_count(batch_.get());
+    }
+    void clear() noexcept {
+        blitzdb_batch_clear(batch_.get());
+    }
+    /** Applies all changes, or none; they stay in the batch. */
+    blitzdbpp::status commit(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
+        return blitzdb_batch_commit(batch_.get(), durability, &failed_index_);
+    }
+    /** Which change failed, after a commit that did. */
+    std::size_t failed_index() const noexcept {
+        return failed_index_;
+    }
+
+  private:
+    friend class keyspace;
+    detail::owner<blitzdb_batch, blitzdb_batch_destroy> batch_;
+    std::size_t failed_index_ = 0;
+};
+
+/** Named keys that are read and changed as one step; without commit() nothing is. It takes the calls of a
+ * keyspace, and some also take the index of a key. Must be gone before its database is closed. */
+class transaction : public detail::scoped_keyspace {
+  public:
+    using keyspace::del, keyspace::expire_at, keyspace::get, keyspace::set, keyspace::set_range;
+
+    /** Valid until the next call. */
+    result<std::string_view> get(std::size_t index) {
+        const void *value;
+        std::size_t size = 0;
+        blitzdbpp::status found = blitzdb_txn_get(txn_.get(), index, &value, &size, nullptr);
+        if (!found.ok())
+            return found;
+        return std::string_view(static_cast<const char *>(value), size);
+    }
+    blitzdbpp::status set(std::size_t index, std::string_view value, std::int64_t expire_at_ms = 0) {
+        return blitzdb_txn_set(txn_.get(), index, value.data(), value.size(), expire_at_ms);
+    }
+    blitzdbpp::status set_range(std::size_t index, std::size_t offset, std::string_view data) {
+        return blitzdb_txn_set_range(txn_.get(), index, offset, data.data(), data.size());
+    }
+    blitzdbpp::status expire_at(std::size_t index, std::int64_t expire_at_ms) {
+        return blitzdb_txn_expire_at(txn_.get(), index, expire_at_ms);
+    }
+    blitzdbpp::status del(std::size_t index) {
+        return blitzdb_txn_del(txn_.get(), index);
+    }
+    blitzdbpp::status commit(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
+        handle_ = nullptr;
+        return txn_.get() == nullptr ? BLITZDB_INVALID : blitzdb_txn_commit(txn_.take(), durability);
+    }
+    /** Stages the keys one by one. If one fails, the earlier ones stay staged. */
+    blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr) {
+        blitzdbpp::status done = keys.size() == values.size() ? BLITZDB_OK : BLITZDB_INVALID;
+        const char *key = keys.bytes(), *value = values.bytes();
+        for (std::size_t i = 0; i < keys.size() && done.ok(); i++) {
+            done = blitzdb_set_with(handle_, key, keys.sizes()[i], value, values.sizes()[i], how);
+            key += keys.sizes()[i];
+            value += values.sizes()[i];
+        }
+        return done;
+    }
+
+  private:
+    friend class keyspace;
+    detail::owner<blitzdb_txn, blitzdb_txn_abort> txn_;
+};
+
+inline result<batch> keyspace::begin_batch() {
+    batch begun;
+    begun.number_ = number_;
+    blitzdbpp::status done = blitzdb_batch_create(handle_, begun.batch_.out());
+    if (done.ok())
+        done = blitzdb_batch_handle(begun.batch_.get(), &begun.handle_);
+    return detail::given(done, std::move(begun));
+}
+
+inline result<transaction> keyspace::begin_transaction(std::initializer_list<std::string_view> keys) {
+    std::vector<blitzdb_key> list = detail::keys_of(keys, number_);
+    transaction begun;
+    begun.number_ = number_;
+    blitzdbpp::status done = blitzdb_txn_begin(handle_, list.data(), list.size(), begun.txn_.out());
+    if (done.ok())
+        done = blitzdb_txn_handle(begun.txn_.get(), number_, &begun.handle_);
+    return detail::given(done, std::move(begun));
+}
+
+inline status keyspace::mset(const packed &keys, const packed &values, const set_options *how) {
+    auto changes = begin_batch();
+    if (!changes)
+        return changes.status();
+    blitzdbpp::status done = changes->set(keys, values, how);
+    return done.ok() ? changes->commit() : done;
+}
 
 /** Many calls that others see as one, through `->`; ends where it goes out of scope, which must be before its
  * database is closed. */

@@ -45,6 +45,12 @@ class place {
     blitzdb_key key(std::string_view name) const noexcept {
         return {name.data(), name.size(), keys_.number()};
     }
+    std::vector<blitzdb_key> keys(const strings &names) const {
+        std::vector<blitzdb_key> list;
+        for (std::string_view name : names)
+            list.push_back(key(name));
+        return list;
+    }
 
   private:
     keyspace keys_;
@@ -281,7 +287,7 @@ template <blitzdb_type Type, typename Item> class collection {
   public:
     using many = result<std::vector<Item>>;
 
-    collection(place where, std::string_view key) : where_(where), key_(key) {
+    collection(place holder, std::string_view key) : where_(holder), key_(key) {
     }
     const std::string &key() const noexcept {
         return key_;
@@ -345,6 +351,9 @@ template <blitzdb_type Type, typename Item> class collection {
     ::blitzdb *reader() const noexcept {
         return where_.reader();
     }
+    const place &where() const noexcept {
+        return where_;
+    }
     template <typename Call, typename... More> status call(Call function, More... more) const {
         return function(where_.handle(), key_.data(), key_.size(), more...);
     }
@@ -353,6 +362,13 @@ template <blitzdb_type Type, typename Item> class collection {
         T value{};
         status done = call(function, more..., &value);
         return detail::given(done, value);
+    }
+    /** The same for a call that also writes its result if the key is absent. */
+    template <typename T, typename Call, typename... More>
+    result<T> ask_any(Call function, More... more) const {
+        T value{};
+        status done = call(function, more..., &value);
+        return detail::given(done == BLITZDB_NOT_FOUND ? status() : done, value);
     }
     template <typename Call, typename... More> many show(Call function, More... more) const {
         detail::gathered all(where_.reader());
@@ -374,9 +390,7 @@ template <blitzdb_type Type, typename Item> class collection {
                                 detail::gathered *all, outcome *stored) const {
         if (!how.weights.empty() && how.weights.size() != sources.size())
             return BLITZDB_INVALID;
-        std::vector<blitzdb_key> keys;
-        for (std::string_view source : sources)
-            keys.push_back(where_.key(source));
+        const std::vector<blitzdb_key> keys = where_.keys(sources);
         const blitzdb_key target = where_.key(key_);
         blitzdb_combine_options chosen = {};
         chosen.struct_size = sizeof chosen;
@@ -421,6 +435,14 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
     }
     result<double> increment_double(std::string_view field, double delta) {
         return ask<double>(blitzdb_hash_increment_double, field.data(), field.size(), delta);
+    }
+    /** Adds with the precision and formatting of Redis's HINCRBYFLOAT. Both numbers are text. */
+    result<std::string> increment_decimal(std::string_view field, std::string_view delta) {
+        char sum[BLITZDB_DECIMAL_SIZE_MAX];
+        std::size_t sum_size = 0;
+        status done = call(blitzdb_hash_increment_decimal, field.data(), field.size(), delta.data(),
+                           delta.size(), sum, &sum_size);
+        return detail::given(done, std::string(sum, done.ok() ? sum_size : 0));
     }
     /** Gives a blitzdb_field_result for each. */
     result<std::vector<std::int32_t>> expire_at(const strings &fields, std::int64_t expire_at_ms,

@@ -157,6 +157,18 @@ class question : public blitzdb_question {
         where_ = where_ ? *where_ && which : std::move(which);
         return *this;
     }
+    /** A query in the language of FT.SEARCH, such as "@city:{$city}". A key must pass it and every where().
+     */
+    question &matching(std::string_view query, std::uint32_t dialect = 0) {
+        text_ = query;
+        dialect_ = dialect;
+        return *this;
+    }
+    /** Sets the value of `$name` in that query; it is never read as syntax. Both are copied. */
+    question &parameter(std::string_view name, std::string_view value) {
+        parameters_[std::string(name)] = value;
+        return *this;
+    }
     question &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD,
                      std::int32_t order = 0) {
         columns_.push_back({name, kind, order});
@@ -182,13 +194,26 @@ class question : public blitzdb_question {
         whole.columns = columns_.data();
         whole.column_count = columns_.size();
         std::vector<row> rows;
-        const status done = blitzdb_ask(db.handle(), &whole, wants_none_ ? nullptr : take, &rows);
+        const blitzdb_row_fn see = wants_none_ ? nullptr : take;
+        const status done =
+            text_ ? run_text(db, whole, see, &rows) : blitzdb_ask(db.handle(), &whole, see, &rows);
         return detail::given(done, std::move(rows));
     }
 
   private:
     using blitzdb_question::column_count, blitzdb_question::columns, blitzdb_question::filter;
 
+    blitzdb_status run_text(const keyspace &db, const blitzdb_question &whole, blitzdb_row_fn see,
+                            void *user) const {
+        std::vector<blitzdb_query_parameter> given;
+        for (const auto &[name, value] : parameters_)
+            given.push_back({{name.data(), name.size()}, {value.data(), value.size()}});
+        blitzdb_query_options how = BLITZDB_QUERY_OPTIONS_INIT;
+        how.parameters = given.data();
+        how.parameter_count = given.size();
+        how.dialect = dialect_;
+        return blitzdb_query_run(db.handle(), &whole, text_->data(), text_->size(), &how, see, user);
+    }
     static std::string copy(blitzdb_bytes bytes) {
         return std::string(std::string_view(static_cast<const char *>(bytes.data), bytes.size));
     }
@@ -214,6 +239,9 @@ class question : public blitzdb_question {
     }
     std::optional<blitzdbpp::filter> where_;
     std::vector<blitzdb_column> columns_;
+    std::optional<std::string> text_;
+    std::map<std::string, std::string> parameters_;
+    std::uint32_t dialect_ = 0;
     bool wants_none_ = false;
 };
 

@@ -5,7 +5,9 @@
 
 #include "blitzdb.hpp"
 #include "blitzdb_collections.hpp"
+#include "blitzdb_geo.hpp"
 #include "blitzdb_queries.hpp"
+#include "blitzdb_waits.hpp"
 
 int main() {
     blitzdbpp::options how;
@@ -55,5 +57,14 @@ int main() {
     status = db->set("item:tea", blitzdbpp::bytes_of(item{3}));
     if (auto scarce = blitzdbpp::question("items").where(blitzdbpp::filter::range("stock", {}, 5)).ask(*db))
         std::cout << scarce->at(0).key << "\n";
+    if (auto scarce = blitzdbpp::question("items").matching("@stock:[0 5]").ask(*db))
+        std::cout << scarce->size() << "\n";
+
+    // Positions, and a pop that waits for a member.
+    blitzdbpp::geo towns(*db, "towns");
+    if (towns.set("Bern", {7.45, 46.95}))
+        std::cout << towns.search(blitzdbpp::area({7.4, 47}).circle(20000))->at(0).name << "\n";
+    if (auto last = blitzdbpp::wait_pop_sorted(*db, {"board"}, std::chrono::seconds(5)))
+        std::cout << last->items[0].first << "\n";
     return db->close().ok() ? 0 : 1;
 }

@@ -28,12 +28,13 @@ build() {
 build with_exceptions test_blitzdb.cc -std=c++17
 build without_exceptions test_blitzdb.cc -std=c++20 -fno-exceptions -fno-rtti
 build collections test_collections.cc -std=c++17 -fno-exceptions
+build operations test_operations.cc -std=c++17
 build example example.cc -std=c++17
 for program in with_exceptions without_exceptions; do
     mkdir "$work/$program.db"
     "$work/$program" "$work/$program.db"
 done
-(cd "$work" && ./collections)
+(cd "$work" && ./collections && ./operations)
 (cd "$work" && ./example) | diff "$here/example.txt" -
 serve=$(dirname "$library")/libblitzdb-serve.so
 if [ -e "$serve" ]; then # built with the server only

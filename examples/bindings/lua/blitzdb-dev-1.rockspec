@@ -11,10 +11,16 @@ build = {
   type = "builtin",
   modules = {
     blitzdb = "blitzdb.lua",
+    ["blitzdb.bitmap"] = "blitzdb/bitmap.lua",
     ["blitzdb.collections"] = "blitzdb/collections.lua",
     ["blitzdb.declarations"] = "blitzdb/declarations.lua",
+    ["blitzdb.geo"] = "blitzdb/geo.lua",
+    ["blitzdb.hyperloglog"] = "blitzdb/hyperloglog.lua",
+    ["blitzdb.keys"] = "blitzdb/keys.lua",
     ["blitzdb.queries"] = "blitzdb/queries.lua",
     ["blitzdb.streams"] = "blitzdb/streams.lua",
     ["blitzdb.terms"] = "blitzdb/terms.lua",
+    ["blitzdb.values"] = "blitzdb/values.lua",
+    ["blitzdb.waits"] = "blitzdb/waits.lua",
   },
 }

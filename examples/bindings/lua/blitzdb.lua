@@ -15,35 +15,36 @@ local bit = require "bit"
 require "blitzdb.declarations"
 local Holder = require "blitzdb.collections"
 local Queries = require "blitzdb.queries"
+local Values = require "blitzdb.values"
+local Waits = require "blitzdb.waits"
+local on_keys = require "blitzdb.keys"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
-local check, found, took_place, refuse, fail = terms.check, terms.found, terms.took_place, terms.refuse, terms.fail
+local check, found, refuse, fail = terms.check, terms.found, terms.refuse, terms.fail
 local check_options, option_names = terms.check_options, terms.option_names
+local DURABILITIES, fill_set_options, take = on_keys.DURABILITIES, on_keys.fill_set_options, terms.take
+local pack, key_pack, value_pack = on_keys.pack, on_keys.key_pack, on_keys.value_pack
 
-local OK, NOT_FOUND, BUFFER_TOO_SMALL = 0, -1, -3
+local OK, BUFFER_TOO_SMALL = 0, -3
 local SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
-local KEYSPACE_MAX = 15
-local ABSENT = 0xffffffff -- the size of a value that is not there
-local SMALL, LARGE, SCAN_BYTES = 4096, 1048576, 65536
+local KEYSPACES = 16 -- by default
+local SCAN_BYTES = 65536
 
 local NAME = "libblitzdb.so.0.1" -- of every version
 
 local blitzdb = { VERSION = "0.1.2" } -- of the library that this is made for; later ones have all of it, too
 
 -- Numbers for names.
-local CONDITIONS = { any = 0, absent = 1, present = 2, equal = 3 }
-local DURABILITIES = { default = 0, none = 1, interval = 2, always = 3 }
 local EVICTIONS = {
   none = 0, ["allkeys-lru"] = 1, ["volatile-lru"] = 2, ["allkeys-random"] = 3, ["volatile-random"] = 4,
   ["volatile-ttl"] = 5, ["allkeys-lfu"] = 6, ["volatile-lfu"] = 7,
 }
 
-local SET_OPTIONS = option_names "ttl_ms expire_at_ms keep_ttl condition expected durability"
 local SECTION_OPTIONS = option_names "reads durability"
 local SCAN_OPTIONS = option_names "keys_only"
 local OPEN_OPTIONS = option_names [[library must_exist must_create no_log background durability eviction
   memory_limit_bytes sync_interval_ms snapshot_interval_s snapshot_min_changes snapshot_log_bytes shard_count
-  log_segment_bytes log_buffer_bytes recovery_threads]]
+  log_segment_bytes log_buffer_bytes recovery_threads keyspaces]]
 
 -- The library.
 
@@ -73,15 +74,18 @@ local function load(path)
   return lib
 end
 
+-- Completes a class with the calls on keys. They are copied, because a chain of metatables would slow every call.
+local function class(made, base)
+  for _, part in ipairs { on_keys.Keys, Values, Waits } do
+    for name, method in pairs(part) do made[name] = method end
+  end
+  made.__index = made
+  return setmetatable(made, { __index = base })
+end
+
 -- The database. A core is shared by the handles of all keyspaces; `held` is the transaction or section that is open.
 
-local Database = setmetatable({}, { __index = Queries })
-Database.__index = Database
-
-local function make_room(core, room)
-  core.buffer = ffi.new("char[?]", room)
-  core.room = room
-end
+local Database = class({}, Queries)
 
 local function new_handle(core, handle, keyspace, section)
   return setmetatable({ core = core, handle = handle, number = keyspace, scope = section }, Database)
@@ -147,7 +151,8 @@ function blitzdb.open(path, options)
   local status = lib.blitzdb_open(path, chosen, out)
   if status ~= OK then fail(lib, status, detail) end
   local core = { lib = lib, batches = 0, count_max = 0, size = ffi.new("size_t[1]"), pointer = ffi.gc(out[0], lib.blitzdb_close) }
-  make_room(core, SMALL)
+  core.keyspaces = chosen.keyspaces > 0 and chosen.keyspaces or KEYSPACES
+  on_keys.make_room(core, on_keys.SMALL)
   open_cores[core] = true
   return new_handle(core, out[0], 0)
 end
@@ -167,240 +172,7 @@ function Database:closed()
   return self.core.pointer == nil
 end
 
--- One key.
-
--- Copies what the library allocated, and gives it back.
-local function take(lib, handle, memory, size)
-  local copy = ffi.string(memory[0], size[0])
-  lib.blitzdb_free(handle, memory[0])
-  return copy
-end
-
--- The value of a key, or nil.
-function Database:get(key)
-  local lib, handle, core = enter(self)
-  key = bytes(key)
-  while true do
-    local status = lib.blitzdb_get(handle, key, #key, core.buffer, core.room, core.size)
-    if status == OK then
-      local value = ffi.string(core.buffer, core.size[0])
-      if core.room > LARGE then make_room(core, SMALL) end -- it would stay as long as the database
-      return value
-    end
-    if status == NOT_FOUND then return nil end
-    if status ~= BUFFER_TOO_SMALL then fail(lib, status) end
-    make_room(core, tonumber(core.size[0]))
-  end
-end
-
--- The structure points to `options.expected`, which the caller's table keeps.
-local function fill_set_options(options)
-  check_options(options, SET_OPTIONS)
-  local chosen = ffi.new("blitzdb_set_options")
-  chosen.struct_size = ffi.sizeof(chosen)
-  chosen.condition = number_of(CONDITIONS, options.condition, "condition")
-  chosen.durability = number_of(DURABILITIES, options.durability, "durability")
-  chosen.ttl_ms = in_range("ttl_ms", options.ttl_ms or 0, "int64_t")
-  if options.ttl_ms and chosen.ttl_ms <= 0 then
-    refuse(("ttl_ms is %s: it is 1 at least; without it the key stays"):format(tostring(options.ttl_ms)))
-  end
-  chosen.expire_at_ms = in_range("expire_at_ms", options.expire_at_ms or 0, "int64_t")
-  chosen.keep_ttl = options.keep_ttl and 1 or 0
-  if options.expected then
-    chosen.condition = CONDITIONS.equal
-    chosen.expected = bytes(options.expected)
-    chosen.expected_size = #options.expected
-  end
-  return chosen
-end
-
--- Sets a key; false if the condition did not hold. Options: ttl_ms, expire_at_ms, keep_ttl, condition ("absent",
--- "present"), expected (only if this is the value now), durability.
-function Database:set(key, value, options)
-  local lib, handle = enter(self)
-  key, value = bytes(key), bytes(value)
-  if options == nil then
-    check(lib, lib.blitzdb_set(handle, key, #key, value, #value))
-    return true
-  end
-  local chosen = fill_set_options(options)
-  return took_place(lib, lib.blitzdb_set_with(handle, key, #key, value, #value, chosen))
-end
-
--- Sets a key as set() does, and gives the value before, or nil.
-function Database:swap(key, value, options)
-  local lib, handle = enter(self)
-  key, value = bytes(key), bytes(value)
-  local memory, size = ffi.new("void *[1]"), ffi.new("size_t[1]")
-  local chosen = fill_set_options(options or {})
-  chosen.old_value_out, chosen.old_size_out = memory, size
-  local status = lib.blitzdb_set_with(handle, key, #key, value, #value, chosen)
-  local old = memory[0] ~= nil and take(lib, handle, memory, size) or nil
-  took_place(lib, status)
-  return old
-end
-
-function Database:exists(key)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  return found(lib, lib.blitzdb_exists(handle, key, #key))
-end
-
--- Deletes a key; false if there was none.
-function Database:delete(key)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  return found(lib, lib.blitzdb_del(handle, key, #key))
-end
-
--- Adds to an integer, and gives the sum: a number, or an int64_t if a number is not exact enough.
-function Database:increment(key, delta)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  delta = in_range("delta", delta or 1, "int64_t")
-  local result = ffi.new("int64_t[1]")
-  check(lib, lib.blitzdb_increment(handle, key, #key, delta, result))
-  return exact(result[0])
-end
-
-function Database:increment_double(key, delta)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  local result = ffi.new("double[1]")
-  check(lib, lib.blitzdb_increment_double(handle, key, #key, delta, result))
-  return result[0]
-end
-
--- Appends to a value, and gives its new size.
-function Database:append(key, data)
-  local lib, handle, core = enter(self)
-  key, data = bytes(key), bytes(data)
-  check(lib, lib.blitzdb_append(handle, key, #key, data, #data, core.size))
-  return tonumber(core.size[0])
-end
-
--- Writes into a value at an offset that counts from 0, fills a gap with zeros, and returns the new size.
-function Database:set_range(key, offset, data)
-  local lib, handle, core = enter(self)
-  key, offset, data = bytes(key), in_range("offset", offset, "uint32_t"), bytes(data)
-  check(lib, lib.blitzdb_set_range(handle, key, #key, offset, data, #data, core.size))
-  return tonumber(core.size[0])
-end
-
--- Returns at most `size` bytes of a value from an offset that counts from 0; nil if there is no such key.
-function Database:get_range(key, offset, size)
-  local lib, handle, core = enter(self)
-  key, offset = bytes(key), in_range("offset", offset, "uint32_t")
-  size = math.min(tonumber(in_range("size", size, "uint32_t")), 2 ^ 29)
-  local buffer = size <= core.room and core.buffer or ffi.new("char[?]", size)
-  return found(lib, lib.blitzdb_get_range(handle, key, #key, offset, buffer, size, core.size))
-    and ffi.string(buffer, core.size[0]) or nil
-end
-
--- Lets a key end in some milliseconds; false if there is no such key.
-function Database:expire(key, ttl_ms)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  return found(lib, lib.blitzdb_expire(handle, key, #key, in_range("ttl_ms", ttl_ms, "int64_t")))
-end
-
--- Lets a key end at a Unix time; false if there is no such key.
-function Database:expire_at(key, expire_at_ms)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  return found(lib, lib.blitzdb_expire_at(handle, key, #key, in_range("expire_at_ms", expire_at_ms, "int64_t"), 0))
-end
-
--- Takes the expiry from a key; false if it has none, or does not exist.
-function Database:persist(key)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  return took_place(lib, lib.blitzdb_persist(handle, key, #key))
-end
-
--- Milliseconds a key still has; -1: it does not expire; nil: there is none.
-function Database:ttl(key)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  local left = ffi.new("int64_t[1]")
-  return found(lib, lib.blitzdb_ttl(handle, key, #key, left)) and tonumber(left[0]) or nil
-end
-
-local INFO = { "value_size", "memory_bytes", "expire_at_ms", "use" }
-
--- Size, memory, expiry and use of a key; nil if there is none.
-function Database:inspect(key)
-  local lib, handle = enter(self)
-  key = bytes(key)
-  local info = ffi.new("blitzdb_key_info")
-  info.struct_size = ffi.sizeof(info)
-  if not found(lib, lib.blitzdb_inspect(handle, key, #key, info)) then return nil end
-  local result = {}
-  for _, name in ipairs(INFO) do result[name] = tonumber(info[name]) end
-  return result
-end
-
--- Many keys.
-
--- A place for packed strings, used again and again; one for keys and one for values.
-local function new_pack()
-  return { bytes = ffi.new("char[?]", SMALL), room = SMALL, sizes = ffi.new("uint32_t[?]", 64), count_max = 64 }
-end
-
-local key_pack, value_pack = new_pack(), new_pack()
-
--- Puts the bytes of all one behind the other, and their sizes beside.
-local function pack(into, items)
-  local count, total = #items, 0
-  if count > into.count_max then
-    into.sizes, into.count_max = ffi.new("uint32_t[?]", count), count
-  end
-  local sizes = into.sizes
-  for i = 1, count do
-    local size = #bytes(items[i])
-    sizes[i - 1] = size
-    total = total + size
-  end
-  if total > into.room then
-    into.bytes, into.room = ffi.new("char[?]", total), total
-  end
-  local at = into.bytes + 0
-  for i = 1, count do
-    local item = items[i]
-    ffi.copy(at, item, #item)
-    at = at + #item
-  end
-  return into.bytes, sizes
-end
-
--- The values of a list of keys, all of one moment: a table of the same indexes, nil where there is none.
-function Database:mget(keys)
-  local lib, handle, core = enter(self)
-  local count = #keys
-  local packed, sizes = pack(key_pack, keys)
-  if core.count_max < count then
-    core.value_sizes, core.count_max = ffi.new("uint32_t[?]", count), count
-  end
-  local value_sizes = core.value_sizes
-  local buffer, room = core.buffer, core.room
-  while true do
-    local status = lib.blitzdb_mget_packed(handle, count, packed, sizes, buffer, room, value_sizes, core.size)
-    if status == OK then break end
-    if status ~= BUFFER_TOO_SMALL then fail(lib, status) end
-    room = tonumber(core.size[0])
-    buffer = ffi.new("char[?]", room)
-    if room <= LARGE then core.buffer, core.room = buffer, room end
-  end
-  local values, at = {}, 0
-  for i = 1, count do
-    local size = value_sizes[i - 1]
-    if size ~= ABSENT then
-      values[i] = ffi.string(buffer + at, size)
-      at = at + size
-    end
-  end
-  return values
-end
+-- Many keys. blitzdb/keys.lua has the other calls on keys; these two are atomic here, because they are batches.
 
 local function packed_batch(self, add)
   local lib, handle = enter(self)
@@ -435,8 +207,7 @@ function Database:delete_many(keys)
 end
 
 -- Changes that take place together, in the order in which a function adds them.
-local Batch = setmetatable({ what = "batch" }, { __index = Holder })
-Batch.__index = Batch
+local Batch = class({ what = "batch" }, Holder)
 
 local function add(batch, status)
   if batch.pointer == nil then refuse("the batch is closed") end
@@ -447,7 +218,8 @@ end
 function Batch:enter()
   local out = ffi.new("blitzdb *[1]")
   add(self, function(lib, batch) return lib.blitzdb_batch_handle(batch, out) end)
-  return self.lib, out[0]
+  terms.scoped[self] = out[0]
+  return self.lib, out[0], self.core
 end
 
 function Batch:set(key, value, options)
@@ -456,9 +228,8 @@ function Batch:set(key, value, options)
   add(self, function(lib, batch) return lib.blitzdb_batch_set(batch, key, #key, value, #value, chosen) end)
 end
 
-function Batch:delete(key)
-  key = bytes(key)
-  add(self, function(lib, batch) return lib.blitzdb_batch_del(batch, key, #key) end)
+function Batch:delete(key, options)
+  on_keys.Keys.delete(self, key, options)
 end
 
 function Batch:increment(key, delta)
@@ -506,7 +277,7 @@ function Database:batch(fill, durability)
   if is_filled and batch.count > 0 then
     status = lib.blitzdb_batch_commit(out[0], chosen, failed)
   end
-  batch.pointer = nil
+  batch.pointer, terms.scoped[batch] = nil, nil
   lib.blitzdb_batch_destroy(out[0])
   if not is_filled then error(problem, 0) end
   if status ~= OK then fail(lib, status, nil, { failed_index = tonumber(failed[0]) + 1 }) end
@@ -523,8 +294,7 @@ local function key_array(keys, keyspace)
 end
 
 -- Named keys that are read and changed as one step.
-local Transaction = setmetatable({ what = "transaction" }, { __index = Holder })
-Transaction.__index = Transaction
+local Transaction = class({ what = "transaction" }, Holder)
 
 local function index_of(self, key)
   if self.pointer == nil then refuse("the transaction is closed") end
@@ -535,33 +305,20 @@ function Transaction:enter()
   if self.pointer == nil then refuse("the transaction is closed") end
   local out = ffi.new("blitzdb *[1]")
   check(self.lib, self.lib.blitzdb_txn_handle(self.pointer, self.number, out))
-  return self.lib, out[0]
+  terms.scoped[self] = out[0]
+  return self.lib, out[0], self.core
 end
 
 function Transaction:abandon()
   self.lib.blitzdb_txn_abort(self.pointer)
 end
 
-function Transaction:get(key)
-  local index = index_of(self, key)
-  local value, size = ffi.new("const void *[1]"), ffi.new("size_t[1]")
-  return found(self.lib, self.lib.blitzdb_txn_get(self.pointer, index, value, size, nil))
-    and ffi.string(value[0], size[0]) or nil
-end
-
+-- The third argument is a table of options as for a database, or a Unix time at which the key expires.
 function Transaction:set(key, value, expire_at_ms)
+  if type(expire_at_ms) == "table" then return on_keys.Keys.set(self, key, value, expire_at_ms) end
   value, expire_at_ms = bytes(value), in_range("expire_at_ms", expire_at_ms or 0, "int64_t")
   check(self.lib, self.lib.blitzdb_txn_set(self.pointer, index_of(self, key), value, #value, expire_at_ms))
-end
-
-function Transaction:set_range(key, offset, data)
-  offset, data = in_range("offset", offset, "uint32_t"), bytes(data)
-  check(self.lib, self.lib.blitzdb_txn_set_range(self.pointer, index_of(self, key), offset, data, #data))
-end
-
-function Transaction:delete(key)
-  local index = index_of(self, key)
-  return found(self.lib, self.lib.blitzdb_txn_del(self.pointer, index))
+  return true
 end
 
 -- Locks the keys, calls step(transaction), and commits; gives what step() gave. An error of it drops the changes.
@@ -575,7 +332,7 @@ function Database:transaction(keys, step, durability)
   local txn = setmetatable({ lib = lib, pointer = out[0], indexes = indexes, outer = core.held }, Transaction)
   txn.core, txn.number, core.held = core, self.number, txn
   local is_done, result = pcall(step, txn)
-  txn.pointer = nil
+  txn.pointer, terms.scoped[txn] = nil, nil
   core.held = txn.outer
   if not is_done then
     lib.blitzdb_txn_abort(out[0])
@@ -599,13 +356,14 @@ function Database:section(keys, run, options)
   chosen.whole, chosen.kind = keys and 0 or 1, options.reads and 2 or 0
   local out, inside = ffi.new("blitzdb_section *[1]"), ffi.new("blitzdb *[1]")
   check(lib, lib.blitzdb_section_begin(handle, chosen, out))
-  local section = { what = "section", ended = false, outer = core.held }
+  local section = { what = "section", lib = lib, core = core, ended = false, outer = core.held }
   function section.abandon() return lib.blitzdb_section_end(out[0], durability) end
   core.held = section
   local is_done, result = true, nil
   local status = lib.blitzdb_section_handle(out[0], self.number, inside)
+  terms.scoped[section] = inside[0]
   if status == OK then is_done, result = pcall(run, new_handle(core, inside[0], self.number, section)) end
-  section.ended = true
+  section.ended, terms.scoped[section] = true, nil
   core.held = section.outer
   local ended = lib.blitzdb_section_end(out[0], durability)
   if not is_done then error(result, 0) end
@@ -669,12 +427,12 @@ end
 
 -- The database as a whole.
 
--- Another set of keys of the same database, 0 to 15.
+-- Another set of keys of the same database, 0 to 15 unless it was opened with `keyspaces`.
 function Database:keyspace(number)
   local lib, handle, core = enter(self)
   local out = ffi.new("blitzdb *[1]")
-  if in_range("keyspace", number, "uint32_t") > KEYSPACE_MAX then
-    refuse(("there is no keyspace %s: they are 0 to %d"):format(number, KEYSPACE_MAX))
+  if in_range("keyspace", number, "uint32_t") >= core.keyspaces then
+    refuse(("there is no keyspace %s: they are 0 to %d"):format(number, core.keyspaces - 1))
   end
   check(lib, lib.blitzdb_keyspace(handle, number, out))
   return new_handle(core, out[0], number, self.scope)
@@ -747,6 +505,17 @@ function Database:stats()
   check(lib, lib.blitzdb_stats(handle, info))
   for name in STATS:gmatch("%S+") do result[name] = exact(info[name]) end
   return result
+end
+
+-- The other methods of a database say why a transaction or a batch does not have them.
+for _, source in ipairs { Database, Queries } do
+  for name in pairs(source) do
+    local function explain(self)
+      refuse(("a %s only takes calls on keys, and %s() concerns the whole database: call it outside of the %s")
+        :format(self.what, name, self.what))
+    end
+    Batch[name], Transaction[name] = Batch[name] or explain, Transaction[name] or explain
+  end
 end
 
 return blitzdb

@@ -46,4 +46,16 @@ db:create_index("users", { name = "word", age = "number" }, { prefixes = { "user
 user:set("age", "31")
 local adults = db:ask("users", { where = { field = "age", min = 18 }, columns = { "name" } })
 print(adults[1].key, adults[1][1])
+print(db:ask("users", { where = "@age:[$least +inf]", parameters = { least = 18 } })[1].key)
+
+-- Bitmaps, HyperLogLogs and positions.
+local active, visitors, towns = db:as_bitmap("active"), db:as_hyperloglog("visitors"), db:as_geo("towns")
+active:set(17)
+visitors:add_many { "ann", "bob", "ann" }
+towns:mset { Bern = { 7.45, 46.95 }, Basel = { 7.59, 47.56 } }
+print(active:count(), visitors:count(), towns:search({ 7.4, 47 }, { radius = 20, unit = "km" })[1].name)
+
+-- Waits for a job.
+local queue, taken = db:wait_pop({ "urgent", "jobs" }, { timeout_ms = 5000 })
+print(queue, taken[1])
 db:close()

@@ -20,6 +20,16 @@ local function raises(name, call, ...)
   return problem
 end
 
+-- The arguments as one text, with lists in braces.
+local function text(...)
+  local words = {}
+  for i = 1, select("#", ...) do
+    local one = select(i, ...)
+    words[i] = type(one) == "table" and "{" .. text(unpack(one, 1, table.maxn(one))) .. "}" or tostring(one)
+  end
+  return table.concat(words, " ")
+end
+
 local function with(options, run)
   local db = blitzdb.open(nil, options)
   run(db)
@@ -188,7 +198,7 @@ function tests.numbers_that_do_not_fit()
         function() db:expire_at("n", wrong) end,
         function() db:batch(function(batch) batch:increment("n", wrong) end) end,
         function() db:batch(function(batch) batch:expire_at("n", wrong) end) end,
-        function() db:transaction({ "n" }, function(step) step:set("n", "1", wrong) end) end,
+        function() db:transaction({ "n" }, function(step) step:set("n", "1", type(wrong) == "table" and { expire_at_ms = wrong } or wrong) end) end,
       } do
         refused(call)
       end
@@ -537,7 +547,8 @@ function tests.leaks()
   end)
 end
 
-assert(loadfile(here .. "/test_collections.lua"))(tests, equal, raises, folder)
+assert(loadfile(here .. "/test_collections.lua"))(tests, equal, raises, text, folder)
+assert(loadfile(here .. "/test_operations.lua"))(tests, equal, raises, text)
 
 local failures = 0
 for _, test in ipairs(order) do

@@ -1,20 +1,10 @@
 -- The collections of the Lua binding: tests that test_blitzdb.lua loads and runs with its own.
-local tests, equal, raises, folder = ...
+local tests, equal, raises, text, folder = ...
 local blitzdb = require "blitzdb"
 
 local FAR = 2 ^ 42 -- a time in the future
 local LETTERS, MANY = { "a", "b", "c", "d" }, {}
 for i = 1, 700 do MANY[i] = tostring(i) end
-
--- The arguments as one text, with lists in braces.
-local function text(...)
-  local words = {}
-  for i = 1, select("#", ...) do
-    local one = select(i, ...)
-    words[i] = type(one) == "table" and "{" .. text(unpack(one, 1, table.maxn(one))) .. "}" or tostring(one)
-  end
-  return table.concat(words, " ")
-end
 
 local function sorted(list)
   table.sort(list)

@@ -5,84 +5,49 @@
  */
 
 const { isMainThread } = require('node:worker_threads');
-const { Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream } = require('./collections.cjs');
-const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load, structures } = require('./library.cjs');
+const { Bitmap, Geo, Hash, HyperLogLog, List, MemberSet, PLACE, SortedSet, Stream, errorOf } = require('./collections.cjs');
+const { DURABILITIES, LARGE, SMALL, fillSetOptions, keep, low, pack, pointer, refuse, word } = require('./keys.cjs');
+const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Queries } = require('./queries.cjs');
 const { serve } = require('./server.cjs');
+const { WaitQueue, Waits } = require('./waits.cjs');
 
 const OK = 0;
 const NOT_FOUND = -1;
-const CONDITION_FAILED = -2;
 const BUFFER_TOO_SMALL = -3;
 const INVALID = -4;
-const ABSENT = 0xffffffff; // the size of a value that is not there
-const KEYSPACE_MAX = 15;
-const SMALL = 4096;
-const LARGE = 1 << 20;
+const KEYSPACES = 16; // by default
 const SCAN_BYTES = 65536;
 const [SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY] = [1, 2];
-const [COPY_REPLACE, COPY_MOVE] = [1, 2];
 const HEAD_BYTES = 16; // of an entry that a scan found: key size, value size, expiry
 
-const CONDITIONS = { any: 0, absent: 1, present: 2 };
-const DURABILITIES = { default: 0, none: 1, interval: 2, always: 3 };
 const EVICTIONS = {
   none: 0, 'allkeys-lru': 1, 'volatile-lru': 2, 'allkeys-random': 3, 'volatile-random': 4, 'volatile-ttl': 5,
   'allkeys-lfu': 6, 'volatile-lfu': 7,
 };
-const SET_OPTIONS = ['ttlMs', 'expireAtMs', 'keepTtl', 'condition', 'expected', 'durability'];
 const FLAGS = { mustExist: 1, mustCreate: 2, noLog: 4 };
 /** A worker may be ended anywhere, by terminate(), and runs nothing any more: the library closes the database then. */
 const WITH_THREAD = isMainThread ? 0 : 16;
 
 const EMPTY = Buffer.alloc(0);
 
-function refuse(text) {
-  throw new BlitzError('INVALID', INVALID, text);
-}
-
 /** For what is over: a database, a batch, a transaction, a section. */
 function refuseClosed(what) {
   throw new BlitzError('CLOSED', INVALID, `the ${what} is closed`);
 }
 
-/** A place for text on its way into the library, so that a key needs no Buffer of its own. One call at a time runs. */
-class Scratch {
-  constructor() {
-    this.bytes = Buffer.alloc(SMALL);
-    this.size = 0;
-  }
-
-  /** The bytes of a key or a value, which are not kept here; `size` is their number. */
-  put(data) {
-    if (typeof data === 'string' && data.length * 3 <= SMALL) {
-      this.size = this.bytes.write(data);
-      return this.bytes;
-    }
-    const given = toBytes(data);
-    this.size = given.length;
-    return given;
-  }
-}
-
-const keyScratch = new Scratch();
-const valueScratch = new Scratch();
-const word = new BigUint64Array(1); // what a call gives, seen as one of these; koffi knows little-endian machines only
-const signed = new BigInt64Array(word.buffer);
-const double = new Float64Array(word.buffer);
-const low = new Uint32Array(word.buffer); // the size of a value fits 32 bits
-const pointer = new BigUint64Array(1);
-
 /** What the handles of all keyspaces share. `held` is the transaction or section that is open. */
 class Core {
-  constructor(library, handle) {
+  constructor(library, handle, keyspaces) {
     this.library = library;
+    this.keyspaces = keyspaces;
     this.handle = handle;
     this.held = undefined;
     this.pending = 0; // calls in other threads
     this.batches = 0; // being filled
     this.stops = new Set(); // of its servers
+    this.waits = new WaitQueue(this);
     this.makeRoom(SMALL);
     openCores.add(this);
   }
@@ -109,6 +74,7 @@ class Core {
     const { handle } = this;
     this.handle = null;
     openCores.delete(this);
+    this.waits.close();
     const status = this.library.close(handle);
     if (status !== OK) throw this.library.error(status);
   }
@@ -155,48 +121,6 @@ process.on('exit', () => {
   if (failure !== undefined) throw failure;
 });
 
-const setOptions = new Structure('blitzdb_set_options');
-
-/** Holds what a structure points to, which nobody else may hold, until the call; and the last one until the next. */
-const keep = {};
-
-/** Fills the options of a set; there is one structure for all of them. */
-function fillSetOptions(options) {
-  checkOptions(options, SET_OPTIONS);
-  setOptions.clear();
-  setOptions.set('condition', numberOf(CONDITIONS, options.condition, 'condition'));
-  setOptions.set('durability', numberOf(DURABILITIES, options.durability, 'durability'));
-  if (options.ttlMs <= 0) refuse(`ttlMs is ${options.ttlMs}: it is 1 at least; without it the key stays`);
-  if (options.ttlMs !== undefined) setOptions.set('ttl_ms', options.ttlMs);
-  if (options.expireAtMs !== undefined) setOptions.set('expire_at_ms', options.expireAtMs);
-  if (options.keepTtl) setOptions.set('keep_ttl', 1);
-  if (options.expected !== undefined) {
-    keep.expected = toBytes(options.expected);
-    setOptions.set('condition', 3);
-    setOptions.set('expected', address(keep.expected));
-    setOptions.set('expected_size', keep.expected.length);
-  }
-  return setOptions.bytes;
-}
-
-/** The bytes of all one behind the other, and their sizes. */
-function pack(items) {
-  const parts = Array.isArray(items) ? items : Array.from(items);
-  const count = parts.length;
-  const sizes = new Uint32Array(count);
-  let total = 0;
-  for (let i = 0; i < count; i++) total += sizes[i] = sizeOf(parts[i]);
-  const bytes = Buffer.allocUnsafe(total);
-  for (let i = 0, at = 0; i < count; at += sizes[i++])
-    if (typeof parts[i] === 'string') bytes.write(parts[i], at);
-    else bytes.set(parts[i], at);
-  return { count, bytes, sizes };
-}
-
-function sizeOf(data) {
-  return typeof data === 'string' ? Buffer.byteLength(data) : toBytes(data).length;
-}
-
 /** An array of blitzdb_key. */
 function keyArray(keys, keyspace) {
   keep.keys = keys;
@@ -231,6 +155,9 @@ class Database extends Queries {
     this.#number = number;
     this.#scope = scope;
     this.#owner = owner; // when the last handle is gone, so is this, and the database is closed
+    const enter = () => this.#enter() && handle;
+    const alone = (key, run) => this.transaction([key], run);
+    Object.defineProperty(this, PLACE, { value: { core, number, enter, alone, canWait: scope === undefined } });
   }
 
   /** Every call begins here: the library, if the handle may be used. */
@@ -238,11 +165,6 @@ class Database extends Queries {
     const core = this.#core;
     if (core.held !== this.#scope || core.handle === null) this.#refuseUse();
     return core.library;
-  }
-
-  get [PLACE]() {
-    const enter = () => this.#enter() && this.#handle;
-    return { core: this.#core, number: this.#number, enter, alone: (key, run) => this.transaction([key], run) };
   }
 
   #refuseUse() {
@@ -253,208 +175,16 @@ class Database extends Queries {
   }
 
   #check(status, detail) {
-    if (status !== OK) throw this.#core.library.error(status, detail);
+    if (status !== OK) throw errorOf(this, status, detail);
   }
 
   #found(status) {
     if (status === OK) return true;
     if (status === NOT_FOUND) return false;
-    throw this.#core.library.error(status);
+    throw errorOf(this, status);
   }
 
-  #tookPlace(status) {
-    return status !== CONDITION_FAILED && this.#found(status);
-  }
-
-  /** Looks up; the value's size, its bytes being in the core's buffer, or -1. */
-  #look(key) {
-    const library = this.#enter();
-    const core = this.#core;
-    const given = keyScratch.put(key);
-    for (;;) {
-      const status = library.get(this.#handle, given, keyScratch.size, core.buffer, core.buffer.length, word);
-      if (status === OK) return low[0];
-      if (status === NOT_FOUND) return -1;
-      if (status !== BUFFER_TOO_SMALL) throw library.error(status);
-      core.makeRoom(low[0]);
-    }
-  }
-
-  get(key) {
-    const size = this.#look(key);
-    if (size < 0) return undefined;
-    const large = this.#core.takeLarge();
-    if (large !== undefined) return large.subarray(0, size);
-    const value = Buffer.allocUnsafe(size);
-    this.#core.buffer.copy(value, 0, 0, size);
-    return value;
-  }
-
-  getString(key) {
-    const size = this.#look(key);
-    return size < 0 ? undefined : (this.#core.takeLarge() ?? this.#core.buffer).toString('utf8', 0, size);
-  }
-
-  has(key) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    return this.#found(library.exists(this.#handle, given, keyScratch.size));
-  }
-
-  set(key, value, options) {
-    const library = this.#enter();
-    const givenKey = keyScratch.put(key);
-    const givenValue = valueScratch.put(value);
-    if (options === undefined) {
-      const status = library.set(this.#handle, givenKey, keyScratch.size, givenValue, valueScratch.size);
-      if (status !== OK) throw library.error(status);
-      return true;
-    }
-    const chosen = fillSetOptions(options);
-    return this.#tookPlace(
-      library.set_with(this.#handle, givenKey, keyScratch.size, givenValue, valueScratch.size, chosen));
-  }
-
-  swap(key, value, options = {}) {
-    const library = this.#enter();
-    const givenKey = keyScratch.put(key);
-    const givenValue = valueScratch.put(value);
-    fillSetOptions(options);
-    keep.old = Buffer.alloc(16);
-    const at = address(keep.old);
-    setOptions.set('old_value_out', at);
-    setOptions.set('old_size_out', at + 8n);
-    const status =
-      library.set_with(this.#handle, givenKey, keyScratch.size, givenValue, valueScratch.size, setOptions.bytes);
-    const memory = keep.old.readBigUInt64LE(0);
-    const old = memory === 0n ? undefined : this.#core.take(memory, keep.old.readUInt32LE(8));
-    this.#tookPlace(status);
-    return old;
-  }
-
-  delete(key) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    return this.#found(library.del(this.#handle, given, keyScratch.size));
-  }
-
-  increment(key, delta = 1) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    this.#check(library.increment(this.#handle, given, keyScratch.size, inRange('delta', delta, 63n), word));
-    return exact(signed[0]);
-  }
-
-  incrementDouble(key, delta) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    this.#check(library.increment_double(this.#handle, given, keyScratch.size, delta, word));
-    return double[0];
-  }
-
-  append(key, data) {
-    const library = this.#enter();
-    const givenKey = keyScratch.put(key);
-    const givenData = valueScratch.put(data);
-    this.#check(library.append(this.#handle, givenKey, keyScratch.size, givenData, valueScratch.size, word));
-    return low[0];
-  }
-
-  setRange(key, offset, data) {
-    const library = this.#enter();
-    const at = inRange('offset', offset, 32n);
-    const givenKey = keyScratch.put(key);
-    const givenData = valueScratch.put(data);
-    this.#check(library.set_range(this.#handle, givenKey, keyScratch.size, at, givenData, valueScratch.size, word));
-    return low[0];
-  }
-
-  getRange(key, offset, size) {
-    const library = this.#enter();
-    const at = inRange('offset', offset, 32n);
-    const part = Buffer.allocUnsafe(Math.min(Number(inRange('size', size, 32n)), 2 ** 29));
-    const given = keyScratch.put(key);
-    const status = library.get_range(this.#handle, given, keyScratch.size, at, part, part.length, word);
-    if (!this.#found(status)) return undefined;
-    return low[0] === part.length ? part : Buffer.from(part.subarray(0, low[0]));
-  }
-
-  expire(key, ttlMs) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    return this.#found(library.expire(this.#handle, given, keyScratch.size, inRange('ttlMs', ttlMs, 63n)));
-  }
-
-  expireAt(key, expireAtMs) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    const time = inRange('expireAtMs', expireAtMs, 63n);
-    return this.#found(library.expire_at(this.#handle, given, keyScratch.size, time, 0));
-  }
-
-  persist(key) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    return this.#tookPlace(library.persist(this.#handle, given, keyScratch.size));
-  }
-
-  ttl(key) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    return this.#found(library.ttl(this.#handle, given, keyScratch.size, word)) ? Number(signed[0]) : undefined;
-  }
-
-  inspect(key) {
-    const library = this.#enter();
-    const given = keyScratch.put(key);
-    const info = new Structure('blitzdb_key_info');
-    return this.#found(library.inspect(this.#handle, given, keyScratch.size, info.bytes)) ? info.toObject() : undefined;
-  }
-
-  copy(key, to, options) {
-    return this.#copy(0, toBytes(key), toBytes(to), options);
-  }
-
-  rename(key, to, options) {
-    return this.#copy(COPY_MOVE, toBytes(key), toBytes(to), options);
-  }
-
-  #copy(flags, key, to, options = {}) {
-    checkOptions(options, ['replace', 'keyspace']);
-    const source = structures('blitzdb_key', [{ data: key, size: key.length, keyspace: this.#number }]);
-    const target = structures('blitzdb_key', [{ data: to, size: to.length, keyspace: options.keyspace ?? this.#number }]);
-    const chosen = flags | (options.replace ? COPY_REPLACE : 0);
-    return this.#tookPlace(this.#enter().copy(this.#handle, source, target, chosen));
-  }
-
-  // Many keys.
-
-  mget(keys, ...more) {
-    if (more.length > 0) throw new TypeError("mget() takes one list of keys, as in mget(['a', 'b'])");
-    checkList(keys, 'mget');
-    const library = this.#enter();
-    const core = this.#core;
-    const { count, bytes, sizes } = pack(keys);
-    const valueSizes = new Uint32Array(count);
-    let { buffer } = core;
-    for (;;) {
-      const status =
-        library.mget_packed(this.#handle, count, bytes, sizes, buffer, buffer.length, valueSizes, word);
-      if (status === OK) break;
-      if (status !== BUFFER_TOO_SMALL) throw library.error(status);
-      const room = Number(word[0]);
-      if (room <= LARGE) core.makeRoom(room);
-      buffer = room <= LARGE ? core.buffer : Buffer.allocUnsafeSlow(room);
-    }
-    const values = Buffer.from(buffer.subarray(0, Number(word[0]))); // one copy, of which the values are parts
-    const found = new Array(count);
-    for (let i = 0, at = 0; i < count; i++) {
-      const size = valueSizes[i];
-      found[i] = size === ABSENT ? undefined : values.subarray(at, at + size);
-      if (size !== ABSENT) at += size;
-    }
-    return found;
-  }
+  // Keys has the other calls on keys. These two are atomic here, because they are batches.
 
   mset(entries, options) {
     const pairs = pairsOf(entries);
@@ -634,7 +364,7 @@ class Database extends Queries {
   keyspace(number) {
     const library = this.#enter();
     const chosen = Number(inRange('keyspace', number, 32n));
-    if (chosen > KEYSPACE_MAX) refuse(`there is no keyspace ${number}: they are 0 to ${KEYSPACE_MAX}`);
+    if (chosen >= this.#core.keyspaces) refuse(`there is no keyspace ${number}: they are 0 to ${this.#core.keyspaces - 1}`);
     this.#check(library.keyspace(this.#handle, chosen, pointer));
     return new Database(this.#core, pointer[0], number, this.#scope, this.#owner);
   }
@@ -650,6 +380,7 @@ class Database extends Queries {
     const library = this.#enter();
     const numbers = [inRange('first', first, 32n), inRange('second', second, 32n)];
     this.#check(library.swap_keyspaces(this.#handle, ...numbers));
+    this.#core.waits.wakeAll();
   }
 
   setMemoryLimit(limitBytes, eviction = 'none') {
@@ -740,7 +471,7 @@ function placeOf(step, core, number, ask) {
 }
 
 /** Changes that take place together, at the end of the function that adds them. */
-class Batch extends Holder {
+class Batch extends Waits {
   constructor(core, handle, number) {
     super();
     this.what = 'batch';
@@ -761,8 +492,8 @@ class Batch extends Holder {
     this.#add('batch_set', key, bytes, bytes.length, options === undefined ? null : fillSetOptions(options));
   }
 
-  delete(key) {
-    this.#add('batch_del', key);
+  delete(key, options) {
+    super.delete(key, options);
   }
 
   increment(key, delta = 1) {
@@ -793,7 +524,7 @@ class Batch extends Holder {
 }
 
 /** Named keys that are read and changed as one step. */
-class Transaction extends Holder {
+class Transaction extends Waits {
   #core;
   #indexes;
 
@@ -818,42 +549,34 @@ class Transaction extends Holder {
     return index;
   }
 
-  #check(status) {
-    if (status !== OK) throw this.#core.library.error(status);
-  }
-
   get(key) {
-    const status = this.#core.library.txn_get(this.handle, this.#index(key), pointer, word, null);
-    if (status === NOT_FOUND) return undefined;
-    this.#check(status);
-    return this.#core.copyOut(pointer[0], low[0]);
+    this.#index(key); // its error names the key
+    return super.get(key);
   }
 
   set(key, value, expireAtMs = 0) {
+    if (typeof expireAtMs === 'object') return super.set(key, value, expireAtMs);
     const bytes = toBytes(value);
     const time = inRange('expireAtMs', expireAtMs, 63n);
-    this.#check(this.#core.library.txn_set(this.handle, this.#index(key), bytes, bytes.length, time));
-  }
-
-  setRange(key, offset, data) {
-    const bytes = toBytes(data);
-    const at = inRange('offset', offset, 32n);
-    this.#check(this.#core.library.txn_set_range(this.handle, this.#index(key), at, bytes, bytes.length));
-  }
-
-  delete(key) {
-    const status = this.#core.library.txn_del(this.handle, this.#index(key));
-    if (status === NOT_FOUND) return false;
-    this.#check(status);
+    const status = this.#core.library.txn_set(this.handle, this.#index(key), bytes, bytes.length, time);
+    if (status !== OK) throw errorOf(this, status);
     return true;
   }
 }
+
+// The other methods of a database say why a transaction or a batch does not have them.
+for (const source of [Database.prototype, Queries.prototype])
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(source)))
+    if (typeof value === 'function' && !(name in Waits.prototype))
+      Batch.prototype[name] = Transaction.prototype[name] = function () {
+        refuse(`a ${this.what} only takes calls on keys, and ${name}() concerns the whole database: call it outside of the ${this.what}`);
+      };
 
 const OPTION_NAMES = {
   memoryLimitBytes: 'memory_limit_bytes', syncIntervalMs: 'sync_interval_ms',
   snapshotIntervalS: 'snapshot_interval_s', snapshotMinChanges: 'snapshot_min_changes',
   snapshotLogBytes: 'snapshot_log_bytes', shardCount: 'shard_count', logSegmentBytes: 'log_segment_bytes',
-  logBufferBytes: 'log_buffer_bytes', recoveryThreads: 'recovery_threads',
+  logBufferBytes: 'log_buffer_bytes', recoveryThreads: 'recovery_threads', keyspaces: 'keyspaces',
 };
 
 const OPEN_OPTIONS = [
@@ -883,10 +606,10 @@ function open(path = null, options = {}) {
   const chosen = fillOpenOptions(options, detail);
   const status = library.open(path === null ? null : String(path), chosen.bytes, pointer);
   if (status !== OK) throw library.error(status, detail);
-  const core = new Core(library, pointer[0]);
+  const core = new Core(library, pointer[0], chosen.get('keyspaces') || KEYSPACES);
   const owner = {};
   abandoned.register(owner, core);
   return new Database(core, core.handle, 0, undefined, owner);
 }
 
-module.exports = { BlitzError, Database, Hash, List, MemberSet, SortedSet, Stream, open };
+module.exports = { Bitmap, BlitzError, Database, Geo, Hash, HyperLogLog, List, MemberSet, SortedSet, Stream, open };

@@ -11,6 +11,7 @@ const [OK, NOT_FOUND, CONDITION_FAILED, INVALID, OUT_OF_RANGE] = [0, -1, -2, -4,
 const ABSENT = 0xffffffff; // the size of an element that is not there
 const KEEP_EXPIRY = 16;
 const EXPIRE_FROM_NOW = 16;
+const DECIMAL_BYTES = 5120; // BLITZDB_DECIMAL_SIZE_MAX
 const WALK_STEP = 256; // elements
 
 const TYPES = { string: 1, hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
@@ -89,14 +90,26 @@ function rangeOf(options = {}) {
 const outcome = new Structure('blitzdb_outcome');
 const packed = new Structure('blitzdb_packed_elements');
 
+/** Returns the error for a status. If the handle has refused the call, the error says why. */
+function errorOf(self, status, detail) {
+  const { core: { library }, enter } = self[PLACE];
+  return library.error(status, detail, status === INVALID ? library.handle_error(enter()) : null);
+}
+
+/** Every call that can give a key elements must call this, so that the waits for the key try again. */
+function wake(self, key) {
+  self[PLACE].core.waits.wake(key);
+}
+
 /** False for one of the answers; any other failure is thrown. */
 function isOk(self, status, ...answers) {
-  if (status !== OK && !answers.includes(status)) throw self[PLACE].core.library.error(status);
+  if (status !== OK && !answers.includes(status)) throw errorOf(self, status);
   return status === OK;
 }
 
 function call(self, name, ...more) {
   const key = sized(self.key);
+  wake(self, self.key);
   return self[PLACE].core.library[name](self[PLACE].enter(), ...key, ...more);
 }
 
@@ -111,6 +124,22 @@ function write(self, name, ...more) {
   outcome.bytes.fill(0); // a batch leaves it alone
   isOk(self, call(self, name, ...more, outcome.bytes));
   return outcome.toObject();
+}
+
+/** Makes a write that replaces the key, whose arguments name it. Returns the length of the result. */
+function replace(self, name, ...more) {
+  outcome.bytes.fill(0);
+  wake(self, self.key);
+  isOk(self, self[PLACE].core.library[name](self[PLACE].enter(), ...more, outcome.bytes));
+  return outcome.get('length');
+}
+
+/** Makes one of the calls of decimal.h, which take and return numbers as text. */
+function incrementDecimal(self, name, before, delta) {
+  const text = sized(typeof delta === 'number' || typeof delta === 'bigint' ? String(delta) : delta);
+  const [sum, size] = [Buffer.allocUnsafe(DECIMAL_BYTES), new BigUint64Array(1)];
+  isOk(self, self[PLACE].core.library[name](self[PLACE].enter(), ...before, ...text, sum, size));
+  return sum.toString('latin1', 0, Number(size[0]));
 }
 
 function* unpack(bytes) {
@@ -131,7 +160,7 @@ function* unpack(bytes) {
 function enterToRead(self) {
   const handle = self[PLACE].enter();
   if (self[PLACE].isBatch)
-    throw new BlitzError('INVALID', INVALID, 'a batch takes only writes to one key that read nothing: use a section');
+    throw new BlitzError('INVALID', INVALID, 'a batch runs at its commit, so it cannot return data: use a transaction or a section');
   return handle;
 }
 
@@ -170,18 +199,21 @@ function* walk(self) {
 
 /** The key of a collection of the same keyspace, or the key itself. */
 function keyOf(self, other) {
-  if (!(other instanceof Collection)) return other;
+  if (!(other instanceof Keyed)) return other;
   if (other[PLACE].core !== self[PLACE].core || other[PLACE].number !== self[PLACE].number)
     throw new BlitzError('INVALID', INVALID, `${other.key} is of another database or keyspace`);
   return other.key;
 }
 
+/** Returns an array of blitzdb_key. */
+function keysOf(self, others) {
+  return structures('blitzdb_key', others.map((one) => ({ ...slice(keyOf(self, one)), keyspace: self[PLACE].number })));
+}
+
 /** The arguments of blitzdb_combine(); the target stands behind the sources. */
 function combination(self, kind, sources, options, isStored) {
   checkOptions(options, ['weights', 'aggregate']);
-  const rows = [...sources, self].map((one) => ({ ...slice(keyOf(self, one)), keyspace: self[PLACE].number }));
-  const count = rows.length - 1;
-  const keys = structures('blitzdb_key', rows);
+  const [count, keys] = [sources.length, keysOf(self, [...sources, self])];
   const weights = options.weights && Float64Array.from(options.weights);
   if (weights && weights.length !== count) throw new RangeError(`there are ${weights.length} weights for ${count} sets`);
   return [count, keys, structures('blitzdb_combine_options', [{
@@ -206,7 +238,10 @@ class Keyed {
     this.key = Buffer.from(toBytes(key));
     Object.defineProperty(this, PLACE, { value: holder[PLACE] });
   }
+}
 
+/** A collection or a stream. */
+class Counted extends Keyed {
   get size() {
     enterToRead(this);
     return ask(this, BigUint64Array, 'collection_length', typeOf(this));
@@ -214,7 +249,7 @@ class Keyed {
 }
 
 /** Each kind says what `item` an element becomes, and how `all` are visited. */
-class Collection extends Keyed {
+class Collection extends Counted {
   static item = (one) => one.data;
   static all = walk;
   #holder;
@@ -308,9 +343,7 @@ const withSetOperations = (Base) => class extends Base {
   }
 
   store(kind, sources, options = {}) {
-    const given = combination(this, kind, [sources].flat(), options, true);
-    isOk(this, this[PLACE].core.library.combine(enterToRead(this), ...given, null, null, outcome.bytes));
-    return outcome.get('length');
+    return replace(this, 'combine', ...combination(this, kind, [sources].flat(), options, true), null, null);
   }
 };
 
@@ -334,6 +367,10 @@ class Hash extends Mapping {
 
   incrementDouble(field, delta) {
     return ask(this, Float64Array, 'hash_increment_double', ...sized(field), delta);
+  }
+
+  incrementDecimal(field, delta) {
+    return incrementDecimal(this, 'hash_increment_decimal', [...sized(this.key), ...sized(field)], delta);
   }
 
   expire(fields, ttlMs, options = {}) {
@@ -521,11 +558,20 @@ class List extends Collection {
 
   move(to, end = 'head', toEnd = 'tail') {
     const way = [numberOf(ENDS, end, 'end'), ...sized(keyOf(this, to)), numberOf(ENDS, toEnd, 'end')];
+    wake(this, keyOf(this, to));
     return dataOf(show(this, 'list_move', way))[0];
   }
 }
 
-const Stream = require('./streams.cjs')({ Keyed, TYPES, call, elements, isOk, position, show, sized, slice });
+/** What the modules of the other types are made of. */
+const parts = {
+  Counted, Keyed, Named, PLACE, TYPES, ask, call, conditions, elements, isOk, keysOf, names, position, replace, show, shownBy,
+  sized, slice, write,
+};
+const { Stream, entriesOf, idOf } = require('./streams.cjs')(parts);
+const { Bitmap } = require('./bitmap.cjs')(parts);
+const { HyperLogLog } = require('./hyperloglog.cjs')(parts);
+const { Geo } = require('./geo.cjs')(parts);
 
 /** What has a PLACE. */
 class Holder {
@@ -549,6 +595,18 @@ class Holder {
     return new Stream(this, key);
   }
 
+  asBitmap(key) {
+    return new Bitmap(this, key);
+  }
+
+  asHyperLogLog(key) {
+    return new HyperLogLog(this, key);
+  }
+
+  asGeo(key) {
+    return new Geo(this, key);
+  }
+
   typeOf(key) {
     const type = ask(new Collection(this, key), Uint32Array, 'type_of');
     return type === 0 ? undefined : this[PLACE].core.library.type_name(type);
@@ -556,5 +614,6 @@ class Holder {
 }
 
 module.exports = {
-  Hash, Holder, List, MemberSet, PLACE, SortedSet, Stream, TYPES, WALK_STEP, flagsOf, position, shownBy, slice,
+  ...parts, Bitmap, ENDS, Geo, Hash, Holder, HyperLogLog, List, MemberSet, SortedSet, Stream, WALK_STEP, entriesOf, errorOf,
+  flagsOf, idOf, incrementDecimal, wake,
 };

@@ -1,5 +1,8 @@
 /** Hashes, sets, sorted sets and lists. The Buffers that one call gives are parts of one copy. */
 
+import type { Bitmap } from './bitmap';
+import type { Geo } from './geo';
+import type { HyperLogLog } from './hyperloglog';
 import type { Bytes, Integer } from './index';
 
 export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list' | 'stream';
@@ -8,9 +11,9 @@ export type End = 'head' | 'tail';
 export type FieldResult = 'absent' | 'no-expiry' | 'refused' | 'changed' | 'removed';
 /** What a write did to the elements, and how many there are now. */
 export type Outcome = Record<'added' | 'updated' | 'removed' | 'length', number>;
-type Entries<Value> = Iterable<readonly [Bytes, Value]> | Record<string, Value>;
+export type Entries<Value> = Iterable<readonly [Bytes, Value]> | Record<string, Value>;
 /** One or more collections of the same keyspace, or their keys. */
-type Sources<Kind> = Kind | Bytes | readonly (Kind | Bytes)[];
+export type Sources<Kind> = Kind | Bytes | readonly (Kind | Bytes)[];
 type Combination = 'union' | 'intersection' | 'difference';
 
 /** When an element, a score or an expiry is written. */
@@ -89,6 +92,8 @@ export class Hash extends Mapping<Bytes, Buffer, FieldOptions> {
   /** Adds to a decimal integer, and gives the sum; an absent field counts as 0. */
   increment(field: Bytes, delta?: Integer): Integer;
   incrementDouble(field: Bytes, delta: number): number;
+  /** Adds with the precision and formatting of Redis's HINCRBYFLOAT, and returns the sum as text. */
+  incrementDecimal(field: Bytes, delta: Integer | string): string;
   /** `only` is about the expiry that each has. */
   expire(fields: Iterable<Bytes>, ttlMs: Integer, options?: Only): FieldResult[];
   /** 0 without `only`: never. */
@@ -194,7 +199,8 @@ export class Stream {
 type Write =
   | 'clear' | 'delete' | 'deleteMany' | 'deleteRange' | 'set' | 'mset' | 'increment' | 'incrementDouble' | 'expire'
   | 'expireAt' | 'persist' | 'add' | 'addMany' | 'push' | 'unshift' | 'pushMany' | 'insert' | 'insertBeside' | 'remove'
-  | 'trim' | 'append' | 'createGroup' | 'acknowledge';
+  | 'trim' | 'append' | 'createGroup' | 'acknowledge' | 'incrementDecimal' | 'setRange' | 'copy' | 'rename' | 'store'
+  | 'fields' | 'merge' | 'sortInto' | 'restore';
 
 /** A collection in a batch: writes that read nothing, without their results. */
 export type Batched<Kind> = {
@@ -208,6 +214,9 @@ export interface Holder {
   asSortedSet(key: Bytes): SortedSet;
   asList(key: Bytes): List;
   asStream(key: Bytes): Stream;
+  asBitmap(key: Bytes): Bitmap;
+  asHyperLogLog(key: Bytes): HyperLogLog;
+  asGeo(key: Bytes): Geo;
   typeOf(key: Bytes): KeyType | undefined;
 }
 

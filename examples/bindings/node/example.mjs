@@ -44,6 +44,17 @@ console.log(`${[...user]} ${jobs.shift()} ${board.range({ score: [15, Infinity],
 db.createIndex('users', { name: 'word', age: 'number' }, { prefixes: ['user:'] });
 user.set('age', '31');
 console.log(`${db.ask('users', { where: { field: 'age', min: 18 }, columns: ['name'] })}`);
+console.log(`${db.ask('users', { where: '@age:[$least +inf]', parameters: { least: 18 } })}`);
+
+// Bitmaps, HyperLogLogs and positions.
+const [active, visitors, towns] = [db.asBitmap('active'), db.asHyperLogLog('visitors'), db.asGeo('towns')];
+active.set(17);
+visitors.addMany(['ann', 'bob', 'ann']);
+towns.mset({ Bern: [7.45, 46.95], Basel: [7.59, 47.56] });
+console.log(active.count(), visitors.count(), `${towns.search([7.4, 47], { radius: 20, unit: 'km' })[0].name}`);
+
+// Waits for a job while the event loop runs.
+console.log(`${await db.waitPop(['urgent', 'jobs'], { timeoutMs: 5000 })}`);
 
 await db.snapshot(); // waits for the disk, so it gives a promise
 db.close();

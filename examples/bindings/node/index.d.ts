@@ -2,11 +2,21 @@
 
 /// <reference types="node" />
 
+import type { Bitmap } from './bitmap';
 import type { Batched, Hash, Holder, List, MemberSet, SortedSet, Stream } from './collections';
+import type { Geo } from './geo';
+import type { HyperLogLog } from './hyperloglog';
+import type { Keys } from './keys';
 import type { Queries } from './queries';
+import type { Waits } from './waits';
 
+export * from './bitmap';
 export * from './collections';
+export * from './geo';
+export * from './hyperloglog';
+export * from './keys';
 export * from './queries';
+export * from './waits';
 
 export type Bytes = string | Uint8Array;
 /** An integer of 64 bits: a number as long as it is exact. */
@@ -38,6 +48,8 @@ export interface OpenOptions {
   logSegmentBytes?: Integer;
   logBufferBytes?: Integer;
   recoveryThreads?: number;
+  /** 1 to 1,024; 16 by default. */
+  keyspaces?: number;
 }
 
 /** At most one of ttlMs, expireAtMs and keepTtl. */
@@ -48,6 +60,8 @@ export interface SetOptions {
   condition?: 'any' | 'absent' | 'present';
   /** Only if this is the value now. */
   expected?: Bytes;
+  /** Only if the key is absent or has another value. */
+  unless?: Bytes;
   durability?: Durability;
 }
 
@@ -74,7 +88,7 @@ export class BlitzError extends Error {
    */
   readonly code: string;
   readonly status: number;
-  /** Which file, which offset, why; of open() and snapshots. */
+  /** Which file, which offset, why; of open() and snapshots. Or why a transaction, batch or section has refused the call. */
   readonly detail: string;
   /** Of the system call that failed, or 0. */
   readonly errno: number;
@@ -83,14 +97,12 @@ export class BlitzError extends Error {
   constructor(code: string, status: number, text: string, detail?: string, errno?: number);
 }
 
+/** A batch takes the writes of a database. They run at its end, so they have no results. */
+export interface Batch extends Batched<Omit<Keys, 'set'>> {}
+
 export class Batch {
   private constructor();
   set(key: Bytes, value: Bytes, options?: Omit<SetOptions, 'durability'>): void;
-  /** An absent key is no error. */
-  delete(key: Bytes): void;
-  increment(key: Bytes, delta?: Integer): void;
-  append(key: Bytes, data: Bytes): void;
-  setRange(key: Bytes, offset: Integer, data: Bytes): void;
   /** 0: never. An absent key fails the batch. */
   expireAt(key: Bytes, expireAtMs: Integer): void;
   checkPresent(key: Bytes): void;
@@ -100,19 +112,19 @@ export class Batch {
   asSortedSet(key: Bytes): Batched<SortedSet>;
   asList(key: Bytes): Batched<List>;
   asStream(key: Bytes): Batched<Stream>;
+  asBitmap(key: Bytes): Batched<Bitmap>;
+  asHyperLogLog(key: Bytes): Batched<HyperLogLog>;
+  asGeo(key: Bytes): Batched<Geo>;
 }
 
-export interface Transaction extends Holder {}
-export interface Database extends Holder, Queries {}
+/** The calls on keys work on the keys that the transaction has named. */
+export interface Transaction extends Holder, Omit<Keys, 'set'> {}
+export interface Database extends Holder, Keys, Queries, Waits {}
 
 export class Transaction {
   private constructor();
-  get(key: Bytes): Buffer | undefined;
-  /** expireAtMs 0: never. */
-  set(key: Bytes, value: Bytes, expireAtMs?: Integer): void;
-  setRange(key: Bytes, offset: Integer, data: Bytes): void;
-  /** False if there was none. */
-  delete(key: Bytes): boolean;
+  /** A number as the third argument is the Unix time of the expiry; 0: never. */
+  set(key: Bytes, value: Bytes, options?: Omit<SetOptions, 'durability'> | Integer): boolean;
 }
 
 /**
@@ -121,44 +133,6 @@ export class Transaction {
  */
 export class Database implements Iterable<[Buffer, Buffer]> {
   private constructor();
-  get(key: Bytes): Buffer | undefined;
-  /** The value as text, without a Buffer in between. */
-  getString(key: Bytes): string | undefined;
-  has(key: Bytes): boolean;
-  /** False if the condition did not hold. */
-  set(key: Bytes, value: Bytes, options?: SetOptions): boolean;
-  /** Sets as set() does, and gives the value before. */
-  swap(key: Bytes, value: Bytes, options?: SetOptions): Buffer | undefined;
-  /** False if there was none. */
-  delete(key: Bytes): boolean;
-  /** Adds to a decimal integer, and gives the sum; an absent key counts as 0. */
-  increment(key: Bytes, delta?: Integer): Integer;
-  incrementDouble(key: Bytes, delta: number): number;
-  /** Gives the new size. */
-  append(key: Bytes, data: Bytes): number;
-  /** Writes into a value at an offset, fills a gap with zeros, and returns the new size. */
-  setRange(key: Bytes, offset: Integer, data: Bytes): number;
-  /** Returns at most `size` bytes of a value, from an offset on. */
-  getRange(key: Bytes, offset: Integer, size: Integer): Buffer | undefined;
-  /** Of any type, with the expiry; false if the key is absent, or `to` is there and not to be replaced. */
-  copy(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
-  rename(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
-
-  /** False if there is no such key. */
-  expire(key: Bytes, ttlMs: Integer): boolean;
-  expireAt(key: Bytes, expireAtMs: Integer): boolean;
-  /** False if it has no expiry, or does not exist. */
-  persist(key: Bytes): boolean;
-  /** What a key still has; -1: it does not expire; undefined: there is none. */
-  ttl(key: Bytes): number | undefined;
-  inspect(key: Bytes): Record<'value_size' | 'memory_bytes' | 'expire_at_ms' | 'use', Integer> | undefined;
-
-  /** The values of many keys, all of one moment. They are parts of one Buffer, which lives as long as any of them. */
-  mget(keys: Iterable<Bytes>): (Buffer | undefined)[];
-  /** Sets all of them, or none: those of a Map, a list of pairs or an object. */
-  mset(entries: Iterable<readonly [Bytes, Bytes]> | Record<string, Bytes>, options?: Omit<SetOptions, 'durability'>): void;
-  /** Absent ones are no error. */
-  deleteMany(keys: Iterable<Bytes>): void;
   /** Changes that take place together, or not at all. What the function throws drops them. */
   batch(fill: (batch: Batch) => void, options?: StepOptions): void;
   /** Reads and changes keys as one step. The function must be short, and call the transaction only. */
@@ -183,7 +157,7 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   clear(): void;
   clearAll(): void;
 
-  /** Another set of keys, 0 to 15. */
+  /** Another set of keys, 0 to 15 unless it was opened with `keyspaces`. */
   keyspace(number: number): Database;
   /** The same keys; writes through what is given are as durable as asked. */
   withDurability(durability: Durability): Database;

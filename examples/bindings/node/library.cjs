@@ -114,6 +114,36 @@ int blitzdb_index_create(void *db, void *index, void *error);
 int blitzdb_index_drop(void *db, void *name);
 int blitzdb_index_describe(void *db, void *name, void *fn, void *user);
 int blitzdb_ask(void *db, void *question, void *fn, void *user);
+int blitzdb_query_run(void *db, void *question, void *text, size_t text_size, void *options, void *fn, void *user);
+const char *blitzdb_handle_error(void *handle);
+int blitzdb_del_if(void *db, void *key, size_t key_size, uint32_t condition, void *expected, size_t expected_size);
+int blitzdb_increment_decimal(void *db, void *key, size_t key_size, void *delta, size_t delta_size, void *sum_out, void *sum_size_out);
+int blitzdb_hash_increment_decimal(void *db, void *key, size_t key_size, void *field, size_t field_size, void *delta, size_t delta_size, void *sum_out, void *sum_size_out);
+int blitzdb_lcs(void *db, void *first, size_t first_size, void *second, size_t second_size, void *options, void *statuses_out, void *result_out);
+int blitzdb_bitmap_set(void *db, void *key, size_t key_size, uint64_t offset, int bit, void *previous_out, void *changed_out);
+int blitzdb_bitmap_get(void *db, void *key, size_t key_size, uint64_t offset, void *bit_out);
+int blitzdb_bitmap_count(void *db, void *key, size_t key_size, void *range, void *count_out);
+int blitzdb_bitmap_find(void *db, void *key, size_t key_size, int bit, void *range, void *offset_out);
+int blitzdb_bitmap_combine(void *db, uint32_t operation, size_t count, void *sources, void *target, void *statuses_out, void *outcome_out);
+int blitzdb_bitmap_update_fields(void *db, void *key, size_t key_size, size_t count, void *fields, void *results_out, void *changed_out);
+int blitzdb_bitmap_get_fields(void *db, void *key, size_t key_size, size_t count, void *fields, void *results_out);
+int blitzdb_hyperloglog_add(void *db, void *key, size_t key_size, size_t count, void *elements, void *options, void *changed_out);
+int blitzdb_hyperloglog_count_union(void *db, size_t count, void *sources, void *statuses_out, void *count_out);
+int blitzdb_hyperloglog_count(void *db, void *key, size_t key_size, void *count_out);
+int blitzdb_hyperloglog_merge(void *db, size_t count, void *sources, void *target, void *options, void *statuses_out);
+int blitzdb_geo_add(void *db, void *key, size_t key_size, size_t count, void *members, unsigned int flags, void *outcome_out);
+int blitzdb_geo_positions(void *db, void *key, size_t key_size, size_t count, void *names, void *points_out);
+int blitzdb_geo_distance(void *db, void *key, size_t key_size, void *from, size_t from_size, void *to, size_t to_size, void *distance_m_out);
+int blitzdb_geo_hash(void *point, void *text_out);
+int blitzdb_geo_search(void *db, void *key, size_t key_size, void *query, void *see, void *user, void *count_out);
+int blitzdb_geo_store(void *db, void *source, void *target, void *query, void *outcome_out);
+int blitzdb_sort(void *db, void *key, size_t key_size, void *options, void *see, void *user, void *outcome_out);
+int blitzdb_dump(void *db, void *key, size_t key_size, void *options, void *payload_out, void *size_out, void *expire_at_ms_out);
+int blitzdb_restore(void *db, void *key, size_t key_size, void *payload, size_t size, void *options, void *outcome_out);
+int blitzdb_list_pop_any(void *db, size_t key_count, void *keys, unsigned int end, uint64_t count, void *wait, void *see, void *user, void *outcome_out);
+int blitzdb_sorted_set_pop_any(void *db, size_t key_count, void *keys, unsigned int end, uint64_t count, void *wait, void *see, void *user, void *outcome_out);
+int blitzdb_list_move_wait(void *db, void *key, size_t key_size, unsigned int end, void *to, size_t to_size, unsigned int to_end, void *wait, void *see, void *user, void *outcome_out);
+int blitzdb_stream_read(void *db, size_t cursor_count, void *cursors, void *options, void *wait, void *see, void *user);
 `;
 
 /** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
@@ -123,7 +153,8 @@ const STRUCTURES = {
     memory_limit_bytes:u64 background:u32 snapshot_interval_s:u32 snapshot_min_changes:u64 snapshot_log_bytes:u64
     shard_count:u32 reserved:u32 log_segment_bytes:u64 log_buffer_bytes:u64 env:ptr log:ptr log_user:ptr
     log_level:u32 reserved2:u32 error:ptr progress:ptr progress_user:ptr recovery_threads:u32 reserved3:u32
-    compact_hash_length:u32 compact_hash_size:u32 compact_set_length:u32 compact_set_size:u32`,
+    compact_hash_length:u32 compact_hash_size:u32 compact_set_length:u32 compact_set_size:u32 keyspaces:u32
+    reserved4:u32`,
   blitzdb_set_options: `struct_size:u64 condition:u32 durability:u32 ttl_ms:i64 expire_at_ms:i64 keep_ttl:u32
     reserved:u32 expected:ptr expected_size:u64 old_value_out:ptr old_size_out:ptr`,
   blitzdb_scan_options: 'struct_size:u64 pattern:ptr pattern_size:u64 count:u64 flags:u32 reserved:u32',
@@ -170,6 +201,25 @@ const STRUCTURES = {
   blitzdb_question: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
     near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
     error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr`,
+  blitzdb_bitmap_range: 'struct_size:u64 first:i64 last:i64 flags:u32 reserved:u32',
+  blitzdb_bitfield: 'operation:u32 overflow:u32 width:u32 is_signed:u32 offset:u64 value:i64',
+  blitzdb_bitfield_result: 'value:i64 overflowed:u32 reserved:u32',
+  blitzdb_geo_member: 'data:ptr size:u64 point_longitude:f64 point_latitude:f64 distance:f64 score:f64',
+  blitzdb_geo_query: `struct_size:u64 center_longitude:f64 center_latitude:f64 member:ptr member_size:u64 radius:f64
+    width:f64 height:f64 unit_m:f64 limit:u64 flags:u32 reserved:u32 math:ptr`,
+  blitzdb_restore_options: 'struct_size:u64 replace:u32 reserved:u32 ttl_ms:i64 expire_at_ms:i64',
+  blitzdb_lcs_options: 'struct_size:u64 match_size_min:u64 work_max:u64',
+  blitzdb_lcs_match: 'first_offset:u64 second_offset:u64 size:u64',
+  blitzdb_lcs_result: 'text:ptr size:u64 matches:ptr match_count:u64',
+  blitzdb_sort_options: `struct_size:u64 flags:u32 reserved:u32 by:ptr by_size:u64 get:ptr get_count:u64 offset:u64
+    limit:u64 target:ptr intset_length_max:u64 key_read:ptr`,
+  blitzdb_query_parameter: 'name_data:ptr name_size:u64 value_data:ptr value_size:u64',
+  blitzdb_query_options: `struct_size:u64 parameters:ptr parameter_count:u64 dialect:u32 flags:u32 error_offset_out:ptr
+    text_fields:ptr text_field_count:u64 conditions:ptr condition_count:u64 declaration:ptr`,
+  blitzdb_pop_outcome: 'key_index:u64 removed:u64 length:u64',
+  blitzdb_stream_cursor: `key:ptr key_size:u64 start:u32 status:i32 after_ms:u64 after_sequence:u64 count:u64
+    new_consumers:u64`,
+  blitzdb_stream_read_options: 'struct_size:u64 limit:u64 reader:ptr flags:u32 reserved:u32',
 };
 
 const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };
@@ -224,6 +274,7 @@ class Structure {
     const { at, kind } = this.layout.fields[name];
     if (kind === 'u32') return this.view.getUint32(at, true);
     if (kind === 'i32') return this.view.getInt32(at, true);
+    if (kind === 'f64') return this.view.getFloat64(at, true);
     return exact(kind === 'i64' ? this.view.getBigInt64(at, true) : this.view.getBigUint64(at, true));
   }
 
@@ -253,6 +304,11 @@ function structures(name, rows) {
     }
   });
   return bytes;
+}
+
+/** Returns the structures of an array, for reading. */
+function each(name, bytes, count) {
+  return Array.from({ length: count }, (_, index) => new Structure(name, bytes.subarray(index * LAYOUTS[name].size)));
 }
 
 /** An integer of so many bits, signed if `bits` is 63; a fraction is refused by BigInt(). */
@@ -303,6 +359,8 @@ class Library {
     this.packStreamEntry = dlsym(kept, 'blitzdb_pack_stream_entry');
     this.packScanEntry = dlsym(kept, 'blitzdb_pack_scan_entry');
     this.packIndex = dlsym(kept, 'blitzdb_pack_index');
+    this.packGeoMember = dlsym(kept, 'blitzdb_pack_geo_member');
+    this.packStreamRead = dlsym(kept, 'blitzdb_pack_stream_read');
     this.packRow = dlsym(kept, 'blitzdb_pack_row');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));
@@ -324,13 +382,13 @@ class Library {
         'or later; install that, or take the binding that came with the library');
   }
 
-  /** The error for a status, with what a blitzdb_error says. */
-  error(status, detail) {
+  /** The error for a status, with what a blitzdb_error or blitzdb_handle_error() says. */
+  error(status, detail, reason) {
     const end = detail === undefined ? 0 : detail.indexOf(0, 8);
     const text = detail === undefined ? '' : detail.toString('utf8', 8, end);
     const errno = detail === undefined ? 0 : detail.readInt32LE(4);
     const what = status === INVALID ? INVALID_TEXT : this.status_text(status);
-    return new BlitzError(this.status_name(status), status, what, text, errno);
+    return new BlitzError(this.status_name(status), status, what, reason ?? text, errno);
   }
 }
 
@@ -346,7 +404,7 @@ function load(path) {
 }
 
 module.exports = {
-  BlitzError, ERROR_BYTES, LAYOUTS, Library, PROTOTYPES, Structure, address, exact, inRange, load, structures,
+  BlitzError, ERROR_BYTES, LAYOUTS, Library, PROTOTYPES, Structure, address, each, exact, inRange, load, structures,
 };
 
 /** Where a Buffer is in memory; it must live as long as the address is used. */

@@ -1,9 +1,10 @@
 'use strict';
 /** Keys in order, indexes, and questions to these; queries.d.ts says what each method does. */
 
-const { Holder, PLACE, TYPES, WALK_STEP, flagsOf, position, shownBy, slice } = require('./collections.cjs');
+const { PLACE, TYPES, WALK_STEP, errorOf, flagsOf, position, shownBy, sized, slice } = require('./collections.cjs');
 const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
-const { checkList, checkOptions, numberOf, toBytes } = require('./options.cjs');
+const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { Waits } = require('./waits.cjs');
 
 const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
 const KEY_FLAGS = { reverse: 1, withoutLow: 2, withoutHigh: 4, withValues: 8 };
@@ -18,7 +19,8 @@ const FILTER_FLAGS = { above: 1, below: 2 };
 const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, least: 6, greatest: 7, mean: 8 };
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
-const QUESTION_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort'];
+const QUESTION_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
+  'parameters', 'dialect'];
 
 /** An array of structures that point to the Buffers of their rows, and keep them. What is undefined is zero. */
 function linked(name, rows) {
@@ -33,7 +35,8 @@ function nameOf(name) {
 }
 
 /** The members of a blitzdb_bytes. */
-function bytesOf(data, at = '') {
+function bytesOf(given, at = '') {
+  const data = Array.isArray(given) && given.length === 2 ? Float64Array.from(given) : given; // a point
   const bytes = ArrayBuffer.isView(data) ? Buffer.from(data.buffer, data.byteOffset, data.byteLength) : toBytes(data);
   return { [`${at}data`]: bytes, [`${at}size`]: bytes.length };
 }
@@ -82,6 +85,12 @@ function columnOf(given) {
   return { field: nameOf(it.field), kind: numberOf(COLUMN_KINDS, it.kind, 'kind'), order: it.order };
 }
 
+function textOptionsOf({ parameters = {}, dialect }) {
+  const valueOfParameter = (given) => (typeof given === 'number' || typeof given === 'bigint' ? String(given) : given);
+  const rows = pairsOf(parameters).map(([name, given]) => ({ ...bytesOf(name, 'name_'), ...bytesOf(valueOfParameter(given), 'value_') }));
+  return linked('blitzdb_query_options', [{ parameters: linked('blitzdb_query_parameter', rows), parameter_count: rows.length, dialect }]);
+}
+
 /** Of a column, by its kind: see blitzdb_pack_row(). */
 function valueOf({ data, value, score, expireAtMs: kind }) {
   if (kind === DATUM_KINDS.integer) return exact(value.readBigInt64LE());
@@ -94,13 +103,13 @@ function valueOf({ data, value, score, expireAtMs: kind }) {
 const partsOf = (head, shown) => Array.from({ length: head.score }, () => shown.next().value);
 
 /** The part of a Database that finds keys by their order and by what they hold. */
-class Queries extends Holder {
+class Queries extends Waits {
   get #library() {
     return this[PLACE].core.library;
   }
 
   #isDone(status, answer, detail) {
-    if (status !== OK && status !== answer) throw this.#library.error(status, detail);
+    if (status !== OK && status !== answer) throw errorOf(this, status, detail);
     return status === OK;
   }
 
@@ -154,15 +163,19 @@ class Queries extends Holder {
   ask(index, options = {}) {
     checkOptions(options, QUESTION_OPTIONS);
     const { where, offset, limit = Infinity, total, near = '', nearField, nearest, timeoutMs, effort } = options;
+    const isText = typeof where === 'string';
+    if (!isText && (options.parameters ?? options.dialect) !== undefined)
+      throw new TypeError('parameters and dialect are for a query that is given as text');
     const columns = (options.columns ?? []).map(columnOf);
     const [error, counted] = [Buffer.alloc(ERROR_BYTES), Buffer.alloc(8)];
     const question = linked('blitzdb_question', [{
-      index: nameOf(index), filter: where === undefined ? 0 : linked('blitzdb_filter', [filterOf(where)]),
+      index: nameOf(index), filter: where === undefined || isText ? 0 : linked('blitzdb_filter', [filterOf(where)]),
       columns: linked('blitzdb_column', columns), column_count: columns.length, offset,
       limit: limit === Infinity ? 0 : position(limit), ...bytesOf(near, 'near_'), near_field: nameOf(nearField), nearest,
       timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error,
     }]);
-    const [status, shown] = shownBy(this, 'ask', [question, limit === 0 ? null : this.#library.packRow]);
+    const text = isText ? [...sized(where), textOptionsOf(options)] : [];
+    const [status, shown] = shownBy(this, isText ? 'query_run' : 'ask', [question, ...text, limit === 0 ? null : this.#library.packRow]);
     this.#isDone(status, OK, error);
     const first = columns[0]?.kind >= COLUMN_KINDS.group ? 1 : 0;
     const rows = Array.from(shown, (head) => [head.data, ...partsOf(head, shown).map(valueOf)].slice(first));

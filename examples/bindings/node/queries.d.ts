@@ -1,9 +1,10 @@
 /** Keys in order, indexes, and questions to these. The members are those of the structures of C. */
 
+import type { Point } from './geo';
 import type { Bytes } from './index';
 
 /** A vector, or longitude and latitude. */
-export type Position = Float32Array | Float64Array | Uint8Array;
+export type Position = Float32Array | Float64Array | Uint8Array | Point;
 export type Datum = number | bigint | Bytes;
 export type FieldKind = 'word' | 'number' | 'text' | 'point' | 'vector';
 
@@ -67,7 +68,12 @@ export interface Column {
 }
 
 export interface Question {
-  where?: Filter;
+  /** A filter, or a query in the language of FT.SEARCH, such as '@city:{$city} @age:[18 +inf]'. */
+  where?: Filter | string;
+  /** The value of each `$name` in the text. They are never read as syntax. */
+  parameters?: Record<string, Datum | Float32Array>;
+  /** Of the text: 1 to 4; 2 by default. */
+  dialect?: number;
   columns?: readonly (Column | string)[];
   offset?: number;
   limit?: number;

@@ -40,6 +40,7 @@ function serve(core, handle, settings, options, enter) {
   if (status !== 0) throw library.error(status, detail);
   const end = calls.stop.bind(null, pointer[0]); // a closure would keep the database alive through `enter`
   core.stops.add(end);
+  core.waits.wakeAll(); // the waits poll from now on
   const stop = () => {
     if (!core.stops.has(end)) return;
     enter();

@@ -20,6 +20,12 @@ function idOf(prefix, text) {
 
 const textOf = (bytes) => `${bytes.readBigUInt64LE(0)}-${bytes.readBigUInt64LE(8)}`;
 
+/** Reads what blitzdb_pack_stream_entry() has packed. */
+function entriesOf(shown) {
+  const field = ({ data, value }) => [data, value];
+  return Array.from(shown, (head) => [textOf(head.data), Array.from({ length: head.score }, () => field(shown.next().value))]);
+}
+
 function optionsOf(options, ...others) {
   checkOptions(options, ['maxLength', 'minId', ...others]);
   return structures('blitzdb_stream_options', [{
@@ -30,7 +36,7 @@ function optionsOf(options, ...others) {
   }]);
 }
 
-module.exports = ({ Keyed, TYPES, call, elements, isOk, position, show, sized, slice }) => {
+module.exports = ({ Counted, TYPES, call, elements, isOk, position, show, sized, slice }) => {
   function revise(self, name, ...more) {
     const done = new Structure('blitzdb_stream_outcome');
     isOk(self, call(self, name, ...more, done.bytes));
@@ -40,12 +46,10 @@ module.exports = ({ Keyed, TYPES, call, elements, isOk, position, show, sized, s
   function entries(self, name, before, structure, fields) {
     const limit = position(fields.limit ?? Infinity);
     if (limit === 0n) return []; // which to the library is all
-    const shown = show(self, name, [...before, structures(structure, [{ ...fields, limit }])]);
-    const field = ({ data, value }) => [data, value];
-    return Array.from(shown, (head) => [textOf(head.data), Array.from({ length: head.score }, () => field(shown.next().value))]);
+    return entriesOf(show(self, name, [...before, structures(structure, [{ ...fields, limit }])]));
   }
 
-  return class Stream extends Keyed {
+  class Stream extends Counted {
     static TYPE = TYPES.stream;
 
     append(fields, options = {}) {
@@ -82,5 +86,7 @@ module.exports = ({ Keyed, TYPES, call, elements, isOk, position, show, sized, s
       const array = structures('blitzdb_stream_id', rows);
       return revise(this, 'stream_acknowledge', ...sized(group), rows.length, array, 0, null).get('settled');
     }
-  };
+  }
+
+  return { Stream, entriesOf, idOf };
 };

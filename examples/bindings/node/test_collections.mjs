@@ -6,26 +6,11 @@ import path from 'node:path';
 import test from 'node:test';
 
 import { Hash, List, MemberSet, SortedSet, open } from './blitzdb.mjs';
+import { fails, onMemory, same, text } from './testing.mjs';
 
 const FAR = 2 ** 42; // a time in the future
 const LETTERS = [...'abcd'];
 const MANY = Array.from({ length: 700 }, (_, index) => String(index));
-
-function text(found) {
-  if (Buffer.isBuffer(found)) return found.toString();
-  return typeof found === 'object' && found[Symbol.iterator] ? Array.from(found, text) : found;
-}
-
-const same = (found, wanted) => assert.deepEqual(text(found), wanted);
-const fails = (code, ...calls) => calls.forEach((call) => assert.throws(call, typeof code === 'string' ? { code } : code));
-
-function onMemory(name, run) {
-  test(name, () => {
-    const db = open();
-    run(db.keyspace(3));
-    db.close();
-  });
-}
 
 function fill(holder, items = LETTERS) {
   const made = [holder.asHash('a'), holder.asSet('b'), holder.asSortedSet('c'), holder.asList('d')];

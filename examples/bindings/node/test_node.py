@@ -15,9 +15,7 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-BINDING = """package.json options.cjs library.cjs collections.cjs streams.cjs server.cjs blitzdb.cjs blitzdb.mjs index.d.ts
-    collections.d.ts queries.cjs queries.d.ts""".split()
-FILES = [*BINDING, "test_blitzdb.mjs", "test_collections.mjs", "test_serve.mjs", "test_types.ts", "example.mjs"]
+FILES = ["package.json", *(path.name for pattern in ("*.cjs", "*.mjs", "*.ts") for path in HERE.glob(pattern))]
 
 
 def run(folder, *command):
@@ -55,7 +53,8 @@ def main(folder):
     types = "--noEmit --strict --target es2022 --module node16 --lib es2022,esnext.disposable".split()
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
     run(folder, "node", "--expose-gc", "test_blitzdb.mjs")
-    run(folder, "node", "test_collections.mjs")
+    for name in ("collections", "operations", "waits"):
+        run(folder, "node", f"test_{name}.mjs")
     if Path(os.environ["BLITZDB_LIBRARY"]).with_name("libblitzdb-serve.so").exists():  # built with the server only
         run(folder, "node", "test_serve.mjs")
     with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as place:

@@ -21,6 +21,16 @@ for (const [readOnly, answer, end] of [[false, /^:2/, (db, server) => server.sto
     assert.throws(() => db.serve('port 0'), /closed/);
   });
 
+test('a client ends a wait', async () => {
+  const db = open();
+  const waiting = db.waitPop(['jobs']);
+  const client = net.connect(db.serve('port 0').port, '127.0.0.1');
+  client.write('RPUSH jobs shuffle\r\n');
+  assert.equal(String(await waiting), 'jobs,shuffle');
+  client.destroy();
+  db.close();
+});
+
 test('what is wrong is named, and a server ends with the program', () => {
   const db = open();
   assert.throws(() => db.serve('port 0\ndir x'), /settings:2: 'dir'/);

@@ -24,7 +24,20 @@ db.batch((batch) => batch.asHash('h').set('f', 'v', { only: 'new' }));
 db.createIndex('users', { age: 'number', mail: { kind: 'word', unique: true } }, { prefixes: ['user:'] });
 for (const [key, age] of db.ask<[Buffer, number]>('users', { where: { none: [{ field: 'mail' }] }, columns: ['age'] })) key.length + age;
 for (const [key] of db.ordered({ prefix: 'user:', reverse: true })) key.length;
+db.ask('users', { where: '@age:[$min +inf]', parameters: { min: 18 }, near: [7, 46] });
+const bit: boolean = db.asBitmap('b').set(7);
+db.asBitmap('b').fields([{ type: 'u8', offset: 0, increment: 1, overflow: 'fail' }]);
+db.asHyperLogLog('h').count([db.asHyperLogLog('other'), 'third']).toFixed();
+for (const { name, point, distance } of db.asGeo('g').search([7, 46], { radius: 5, unit: 'km' })) name.length + point[0] + distance;
+db.waitPop(['jobs'], { timeoutMs: 5, signal: AbortSignal.abort() }).then((got) => got?.[1][0].length);
+db.waitRead({ events: 'new' }, { group: 'g', consumer: 'c' }).then((got) => got?.map(([key, entries]) => key.length + entries.length));
+db.transaction(['a', 'b'], (step) => step.increment('a') && step.set('b', 'v', { ttlMs: 5 }) && step.lcs('a', 'b').text);
+db.batch((batch) => [batch.rename('a', 'b'), batch.delete('c', { expected: 'v' }), batch.asBitmap('d').set(1, bit)]);
 
+// @ts-expect-error a transaction would end before the promise
+db.transaction(['l'], (step) => step.waitPop(['l']));
+// @ts-expect-error an area has a size
+db.asGeo('g').search('Bern', { unit: 'km' });
 // @ts-expect-error keys are bytes or text
 db.get(5);
 // @ts-expect-error no such condition

@@ -44,3 +44,14 @@ with blitzdb.open("data", background=True) as db:
     db.create_index("users", {"name": "word", "age": "number"}, prefixes=[b"user:"])
     user[b"age"] = b"31"
     print(db.ask("users", blitzdb.where("age", min=18), columns=["name"]))
+    print(db.ask("users", "@age:[$least +inf]", parameters={"least": 18}))
+
+    # Bitmaps, HyperLogLogs and positions. Text stands for its UTF-8.
+    active, visitors, towns = db.as_bitmap("active"), db.as_hyperloglog("visitors"), db.as_geo("towns")
+    active[17] = 1
+    visitors.update(["ann", "bob", "ann"])
+    towns.mset({"Bern": (7.45, 46.95), "Basel": (7.59, 47.56)})
+    print(active.count(), visitors.count(), [town.name for town in towns.search((7.4, 47), radius=20, unit="km")])
+
+    # Waits for a job while other threads run.
+    print(db.wait_pop(["urgent", "jobs"], timeout_ms=5000))

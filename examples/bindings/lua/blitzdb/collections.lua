@@ -9,7 +9,7 @@ require "blitzdb.declarations"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
 local check, found, took_place, refuse = terms.check, terms.found, terms.took_place, terms.refuse
-local checked, of_type, option_names = terms.checked, terms.of_type, terms.option_names
+local checked, of_type, option_names, array_of = terms.checked, terms.of_type, terms.option_names, terms.array_of
 
 local OUT_OF_RANGE = -7
 local KEEP_EXPIRY, EXPIRE_FROM_NOW = 16, 16
@@ -34,30 +34,6 @@ local SCORING_OPTIONS = option_names "weights aggregate"
 local COPY_OPTIONS = option_names "replace keyspace"
 
 -- Arguments.
-
--- Gives what makes an array of structures from tables of their fields. Strings are copied behind the array, so that
--- they live as long as it does.
-local function array_of(name)
-  local array_type, size = ffi.typeof(name .. "[?]"), ffi.sizeof(name)
-  return function(rows)
-    local total = 0
-    for _, row in ipairs(rows) do
-      for _, value in pairs(row) do total = total + (type(value) == "string" and #value or 0) end
-    end
-    local array = array_type(#rows + math.ceil(total / size))
-    local at = ffi.cast("char *", array + #rows)
-    for i, row in ipairs(rows) do
-      for field, value in pairs(row) do
-        if type(value) == "string" then
-          ffi.copy(at, value, #value)
-          value, at = ffi.cast("void *", at), at + #value
-        end
-        array[i - 1][field] = value
-      end
-    end
-    return array
-  end
-end
 
 local new_elements, new_keys = array_of "blitzdb_element", array_of "blitzdb_key"
 local new_ranges, new_combinations = array_of "blitzdb_range", array_of "blitzdb_combine_options"
@@ -120,12 +96,27 @@ local function key_of(self, other)
   return other.key
 end
 
+-- Returns a count and an array of blitzdb_key, for a collection, a key, or a list of these.
+local function keys_of(self, sources)
+  local rows = {}
+  for i, source in ipairs(type(sources) == "table" and not sources.holder and sources or { key_of(self, sources) }) do
+    rows[i] = slice(key_of(self, source), self.holder.number)
+  end
+  return #rows, new_keys(rows), rows
+end
+
 -- Calls.
 
 -- Gives the library and the status, as check() and its like take them.
 local function call(self, name, ...)
   local lib, handle = self.holder:enter()
   return lib, lib["blitzdb_" .. name](handle, self.key, #self.key, ...)
+end
+
+-- The same for a call whose arguments name all of its keys.
+local function call_on_keys(self, name, ...)
+  local lib, handle = self.holder:enter()
+  return lib, lib["blitzdb_" .. name](handle, ...)
 end
 
 -- Makes a write whose other arguments run(outcome) knows; gives added, updated, removed and length.
@@ -141,7 +132,7 @@ end
 -- An iterator over what the call in run(see, user) shows.
 local function gather(self, run)
   local lib, handle = self.holder:enter()
-  if self.holder.what == "batch" then refuse("a batch takes only writes to one key that read nothing: use a section") end
+  if self.holder.what == "batch" then refuse(terms.BATCH_READS) end
   local is_stream = self.TYPE == TYPES.stream
   local pack = is_stream and lib.blitzdb_pack_stream_entry or lib.blitzdb_pack_element
   local status, shown = terms.shown_by(lib, handle, function(user) return select(2, run(pack, user)) end)
@@ -304,10 +295,7 @@ local Combined = {}
 -- The collection itself is the target if there is an outcome, otherwise the first source.
 local function combine(self, kind, sources, options, see, user, outcome)
   options = checked(options, SCORING_OPTIONS)
-  local rows = {}
-  for i, source in ipairs(type(sources) == "table" and not sources.holder and sources or { key_of(self, sources) }) do
-    rows[i] = slice(key_of(self, source), self.holder.number)
-  end
+  local _, _, rows = keys_of(self, sources)
   table.insert(rows, outcome and #rows + 1 or 1, slice(self.key, self.holder.number))
   local count, keys, weights = outcome and #rows - 1 or #rows, new_keys(rows), options.weights
   if weights and #weights ~= count then error(("there are %d weights for %d sets"):format(#weights, count), 0) end
@@ -376,6 +364,11 @@ function Hash:increment_double(field, delta)
   local sum = ffi.new("double[1]")
   check(call(self, "hash_increment_double", bytes(field), #field, delta, sum))
   return sum[0]
+end
+
+-- Adds to a number with the precision and formatting of Redis's HINCRBYFLOAT, and returns the sum as a string.
+function Hash:increment_decimal(field, delta)
+  return terms.increment_decimal(delta, function(...) return call(self, "hash_increment_decimal", bytes(field), #field, ...) end)
 end
 
 local function expire(self, fields, time_ms, flags)
@@ -529,12 +522,25 @@ function List:move(to, side, to_side)
   return (gather(self, function(see, user) return call(self, "list_move", side, to, #to, to_side, see, user, nil) end)())
 end
 
-local Stream = require "blitzdb.streams"(call, gather, checked, array_of)
-Stream.__index, Stream.TYPE, Stream.count = Stream, TYPES.stream, Any.count
+-- The other types are made in their own files, from these parts.
+local parts = {
+  call = call, call_on_keys = call_on_keys, conditions = conditions, gather = gather, keys_of = keys_of, names = names,
+  new_keys = new_keys, slice = slice, write = write,
+}
 
-function Holder:as_stream(key)
-  return setmetatable({ holder = self, key = bytes(key) }, Stream)
+local function add_class(name, made)
+  made.__index, made.TYPE = made, TYPES[name]
+  Holder["as_" .. name] = function(holder, key) return setmetatable({ holder = holder, key = bytes(key) }, made) end
+  return made
 end
+
+add_class("stream", require("blitzdb.streams").make_class(parts)).count = Any.count
+add_class("bitmap", require "blitzdb.bitmap"(parts))
+add_class("hyperloglog", require "blitzdb.hyperloglog"(parts))
+
+local Geo = add_class("geo", require "blitzdb.geo"(parts))
+Geo.TYPE, Geo.count, Geo.clear, Geo.second = TYPES.sorted_set, Any.count, Any.clear, Any.second
+for name, method in pairs(Named) do Geo[name] = method end
 
 -- Keys of any type.
 

@@ -21,7 +21,7 @@ typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t du
     const blitzdb_env *env; blitzdb_log_fn log; void *log_user; uint32_t log_level; uint32_t reserved2;
     blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
     uint32_t reserved3; uint32_t compact_hash_length; uint32_t compact_hash_size; uint32_t compact_set_length;
-    uint32_t compact_set_size; } blitzdb_options;
+    uint32_t compact_set_size; uint32_t keyspaces; uint32_t reserved4; } blitzdb_options;
 typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
     int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
     size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
@@ -259,4 +259,111 @@ blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, bli
 blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name);
 blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user);
 blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question, blitzdb_row_fn fn, void *user);
+typedef struct blitzdb_bitmap_range { size_t struct_size; int64_t first; int64_t last; uint32_t flags; uint32_t
+    reserved; } blitzdb_bitmap_range;
+typedef struct blitzdb_bitfield { uint32_t operation; uint32_t overflow; uint32_t width; uint32_t is_signed; uint64_t
+    offset; int64_t value; } blitzdb_bitfield;
+typedef struct blitzdb_bitfield_result { int64_t value; uint32_t overflowed; uint32_t reserved; }
+    blitzdb_bitfield_result;
+typedef struct blitzdb_geo_point { double longitude; double latitude; } blitzdb_geo_point;
+typedef struct blitzdb_geo_member { const void *data; size_t size; blitzdb_geo_point point; double distance; double
+    score; } blitzdb_geo_member;
+typedef struct blitzdb_geo_math { double (*sine)(double); double (*cosine)(double); double (*arcsine)(double); }
+    blitzdb_geo_math;
+typedef struct blitzdb_geo_query { size_t struct_size; blitzdb_geo_point center; const void *member; size_t member_size;
+    double radius; double width; double height; double unit_m; uint64_t limit; uint32_t flags; uint32_t reserved; const
+    blitzdb_geo_math *math; } blitzdb_geo_query;
+typedef struct blitzdb_restore_options { size_t struct_size; uint32_t replace; uint32_t reserved; int64_t ttl_ms;
+    int64_t expire_at_ms; } blitzdb_restore_options;
+typedef struct blitzdb_lcs_options { size_t struct_size; size_t match_size_min; uint64_t work_max; }
+    blitzdb_lcs_options;
+typedef struct blitzdb_lcs_match { size_t first_offset; size_t second_offset; size_t size; } blitzdb_lcs_match;
+typedef struct blitzdb_lcs_result { const void *text; size_t size; const blitzdb_lcs_match *matches; size_t match_count;
+    } blitzdb_lcs_result;
+typedef void (*blitzdb_sort_key_fn)(void *user, const void *key, size_t key_size, int exists);
+typedef struct blitzdb_sort_options { size_t struct_size; uint32_t flags; uint32_t reserved; const void *by; size_t
+    by_size; const blitzdb_element *get; size_t get_count; uint64_t offset; uint64_t limit; const blitzdb_key *target;
+    uint64_t intset_length_max; blitzdb_sort_key_fn key_read; } blitzdb_sort_options;
+typedef struct blitzdb_query_parameter { blitzdb_bytes name; blitzdb_bytes value; } blitzdb_query_parameter;
+typedef struct blitzdb_query_condition { blitzdb_bytes field; blitzdb_bytes words[4]; size_t word_count; }
+    blitzdb_query_condition;
+typedef struct blitzdb_query_options { size_t struct_size; const blitzdb_query_parameter *parameters; size_t
+    parameter_count; uint32_t dialect; uint32_t flags; size_t *error_offset_out; const char *const *text_fields; size_t
+    text_field_count; const blitzdb_query_condition *conditions; size_t condition_count; const blitzdb_index
+    *declaration; } blitzdb_query_options;
+typedef struct blitzdb_cancel_token blitzdb_cancel_token;
+typedef struct blitzdb_wait { size_t struct_size; uint64_t timeout_ms; blitzdb_cancel_token *token; uint32_t flags;
+    uint32_t reserved; } blitzdb_wait;
+typedef struct blitzdb_pop_outcome { size_t key_index; uint64_t removed; uint64_t length; } blitzdb_pop_outcome;
+typedef struct blitzdb_stream_cursor { const void *key; size_t key_size; uint32_t start; blitzdb_status status;
+    blitzdb_stream_id after; uint64_t count; uint64_t new_consumers; } blitzdb_stream_cursor;
+typedef struct blitzdb_stream_read_options { size_t struct_size; uint64_t limit; const blitzdb_stream_reader *reader;
+    uint32_t flags; uint32_t reserved; } blitzdb_stream_read_options;
+blitzdb_status blitzdb_query_run(blitzdb *db, const blitzdb_question *question, const char *text, size_t text_size,
+    const blitzdb_query_options *options, blitzdb_row_fn fn, void *user);
+const char *blitzdb_handle_error(blitzdb *handle);
+blitzdb_status blitzdb_del_if(blitzdb *db, const void *key, size_t key_size, uint32_t condition, const void *expected,
+    size_t expected_size);
+blitzdb_status blitzdb_increment_decimal(blitzdb *db, const void *key, size_t key_size, const void *delta, size_t
+    delta_size, char *sum_out, size_t *sum_size_out);
+blitzdb_status blitzdb_hash_increment_decimal(blitzdb *db, const void *key, size_t key_size, const void *field, size_t
+    field_size, const void *delta, size_t delta_size, char *sum_out, size_t *sum_size_out);
+blitzdb_status blitzdb_lcs(blitzdb *db, const void *first, size_t first_size, const void *second, size_t second_size,
+    const blitzdb_lcs_options *options, blitzdb_status statuses_out[], blitzdb_lcs_result **result_out);
+blitzdb_status blitzdb_bitmap_set(blitzdb *db, const void *key, size_t key_size, uint64_t offset, int bit, int
+    *previous_out, int *changed_out);
+blitzdb_status blitzdb_bitmap_get(blitzdb *db, const void *key, size_t key_size, uint64_t offset, int *bit_out);
+blitzdb_status blitzdb_bitmap_count(blitzdb *db, const void *key, size_t key_size, const blitzdb_bitmap_range *range,
+    uint64_t *count_out);
+blitzdb_status blitzdb_bitmap_find(blitzdb *db, const void *key, size_t key_size, int bit, const blitzdb_bitmap_range
+    *range, int64_t *offset_out);
+blitzdb_status blitzdb_bitmap_combine(blitzdb *db, uint32_t operation, size_t count, const blitzdb_key sources[], const
+    blitzdb_key *target, blitzdb_status statuses_out[], blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_bitmap_update_fields(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_bitfield fields[], blitzdb_bitfield_result results_out[], int *changed_out);
+blitzdb_status blitzdb_bitmap_get_fields(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_bitfield fields[], blitzdb_bitfield_result results_out[]);
+typedef struct blitzdb_hyperloglog_options { size_t struct_size; size_t sparse_size_max; } blitzdb_hyperloglog_options;
+blitzdb_status blitzdb_hyperloglog_add(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element elements[], const blitzdb_hyperloglog_options *options, int *changed_out);
+blitzdb_status blitzdb_hyperloglog_count_union(blitzdb *db, size_t count, const blitzdb_key sources[], blitzdb_status
+    statuses_out[], uint64_t *count_out);
+blitzdb_status blitzdb_hyperloglog_count(blitzdb *db, const void *key, size_t key_size, uint64_t *count_out);
+blitzdb_status blitzdb_hyperloglog_merge(blitzdb *db, size_t count, const blitzdb_key sources[], const blitzdb_key
+    *target, const blitzdb_hyperloglog_options *options, blitzdb_status statuses_out[]);
+blitzdb_status blitzdb_geo_add(blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_geo_member
+    members[], unsigned flags, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_geo_positions(blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element
+    names[], blitzdb_geo_point points_out[]);
+blitzdb_status blitzdb_geo_distance(blitzdb *db, const void *key, size_t key_size, const void *from, size_t from_size,
+    const void *to, size_t to_size, double *distance_m_out);
+blitzdb_status blitzdb_geo_hash(const blitzdb_geo_point *point, char text_out[12]);
+typedef int (*blitzdb_geo_member_fn)(void *user, const blitzdb_geo_member *member);
+blitzdb_status blitzdb_geo_search(blitzdb *db, const void *key, size_t key_size, const blitzdb_geo_query *query,
+    blitzdb_geo_member_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_geo_store(blitzdb *db, const blitzdb_key *source, const blitzdb_key *target, const
+    blitzdb_geo_query *query, blitzdb_outcome *outcome_out);
+int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *member);
+blitzdb_status blitzdb_sort(blitzdb *db, const void *key, size_t key_size, const blitzdb_sort_options *options,
+    blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+typedef struct blitzdb_dump_options { size_t struct_size; uint32_t flags; uint32_t stream_version; int64_t replayed_ms;
+    } blitzdb_dump_options;
+blitzdb_status blitzdb_dump(blitzdb *db, const void *key, size_t key_size, const blitzdb_dump_options *options, void
+    **payload_out, size_t *size_out, int64_t *expire_at_ms_out);
+blitzdb_status blitzdb_restore(blitzdb *db, const void *key, size_t key_size, const void *payload, size_t size, const
+    blitzdb_restore_options *options, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_list_pop_any(blitzdb *db, size_t key_count, const blitzdb_bytes keys[], unsigned end, uint64_t
+    count, const blitzdb_wait *wait, blitzdb_element_fn see, void *user, blitzdb_pop_outcome *outcome_out);
+blitzdb_status blitzdb_sorted_set_pop_any(blitzdb *db, size_t key_count, const blitzdb_bytes keys[], unsigned end,
+    uint64_t count, const blitzdb_wait *wait, blitzdb_element_fn see, void *user, blitzdb_pop_outcome *outcome_out);
+blitzdb_status blitzdb_list_move_wait(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
+    size_t to_size, unsigned to_end, const blitzdb_wait *wait, blitzdb_element_fn see, void *user, blitzdb_outcome
+    *outcome_out);
+typedef int (*blitzdb_stream_read_fn)(void *user, size_t cursor_index, blitzdb_stream_entry *entry);
+blitzdb_status blitzdb_stream_read(blitzdb *db, size_t cursor_count, blitzdb_stream_cursor cursors[], const
+    blitzdb_stream_read_options *options, const blitzdb_wait *wait, blitzdb_stream_read_fn see, void *user);
+int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_entry *entry);
+blitzdb_status blitzdb_cancel_token_create(blitzdb *db, blitzdb_cancel_token **token_out);
+void blitzdb_cancel_token_cancel(blitzdb_cancel_token *token);
+void blitzdb_cancel_token_destroy(blitzdb_cancel_token *token);
 ]]

@@ -26,7 +26,7 @@ for name, number in pairs(FIELD_KINDS) do KIND_NAMES[number] = name end
 local RANGE_OPTIONS = option_names "prefix low high after without_low without_high reverse limit keys_only"
 local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case unsorted separator source"
 local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
-local QUESTION_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort"
+local QUESTION_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort parameters dialect"
 
 -- An array of structures, their number, and the tables of members that convert() makes of a list. The array points to
 -- what these hold: keep them in the table of its parent, where the FFI passes over names that are no members.
@@ -39,14 +39,9 @@ local function linked(name, list, convert)
   return ffi.new(name .. "[?]", #rows, rows), #rows, rows
 end
 
-local in_use = {} -- the collector follows no pointer of C
-
 -- Calls a function of the library with a structure of these members behind the handle.
 local function call_with(call, handle, name, members, ...)
-  members.struct_size, in_use[members] = ffi.sizeof(name), true
-  local status = call(handle, ffi.new(name, members), ...)
-  in_use[members] = nil
-  return status
+  return terms.holding(members, call, handle, terms.structure(name, members), ...)
 end
 
 local function name_of(name)
@@ -55,6 +50,7 @@ local function name_of(name)
 end
 
 local function slice(data)
+  if type(data) == "table" and #data == 2 then data = ffi.string(ffi.new("double[2]", data), 16) end -- a point
   return { data = bytes(data), size = #data }
 end
 
@@ -112,13 +108,28 @@ local function question_of(index, options)
     timeout_ms = in_range("timeout_ms", options.timeout_ms or 0, "uint32_t"), error = ffi.new("blitzdb_error"),
     total_out = options.total and ffi.new("uint64_t[1]") or nil,
   }
-  if options.where then
+  if type(options.where) ~= "string" and (options.parameters or options.dialect) then
+    error("parameters and dialect are for a query that is given as text", 3)
+  end
+  if options.where and type(options.where) ~= "string" then
     it.filter_row = filter_of(options.where)
     it.filter = ffi.new("blitzdb_filter", it.filter_row)
   end
   it.columns, it.column_count, it.column_rows = linked("blitzdb_column", options.columns or {}, column_of)
   for _, name in ipairs { "offset", "limit", "nearest", "effort" } do it[name] = in_range(name, options[name] or 0, "uint64_t") end
   return it
+end
+
+-- Returns a blitzdb_query_options, and stores what it points to in the table of the question.
+local function text_options_of(it, options)
+  local rows = {}
+  for name, value in pairs(options.parameters or {}) do
+    rows[#rows + 1] = { name = slice(name), value = slice(terms.number_as_text(value)) }
+  end
+  it.parameters, it.parameter_count, it.parameter_rows = linked("blitzdb_query_parameter", rows)
+  return terms.structure("blitzdb_query_options", {
+    parameters = it.parameters, parameter_count = it.parameter_count, dialect = in_range("dialect", options.dialect or 0, "uint32_t"),
+  })
 end
 
 local function integers(packed)
@@ -209,13 +220,16 @@ function Queries:indexes()
 end
 
 -- A list of rows as of one moment, each a list of its columns with a `key`, which a group has not; with the option
--- `total` also their number without offset and limit.
+-- `total` also their number without offset and limit. `where` is a filter, or a query in the language of FT.SEARCH, in
+-- which the option `parameters` gives the value of each $name.
 function Queries:ask(index, options)
   options = checked(options, QUESTION_OPTIONS)
   local it = question_of(index, options)
   local lib, handle = self:enter()
   local status, shown = shown_by(lib, handle, function(user)
-    return call_with(lib.blitzdb_ask, handle, "blitzdb_question", it, options.limit ~= 0 and lib.blitzdb_pack_row or nil, user)
+    local text, see = options.where, options.limit ~= 0 and lib.blitzdb_pack_row or nil
+    if type(text) ~= "string" then return call_with(lib.blitzdb_ask, handle, "blitzdb_question", it, see, user) end
+    return call_with(lib.blitzdb_query_run, handle, "blitzdb_question", it, text, #text, text_options_of(it, options), see, user)
   end)
   if status ~= OK then terms.fail(lib, status, it.error) end
   local rows, has_keys = {}, it.column_count == 0 or it.columns[0].kind < COLUMN_KINDS.group

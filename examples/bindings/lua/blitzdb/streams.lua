@@ -4,7 +4,7 @@ An id is a text such as "1700000000000-0"; an entry is { id = ..., fields = { na
 ]]
 local ffi = require "ffi"
 local terms = require "blitzdb.terms"
-local bytes, in_range, option_names = terms.bytes, terms.in_range, terms.option_names
+local bytes, in_range, option_names, structure = terms.bytes, terms.in_range, terms.option_names, terms.structure
 
 local STREAM_FLAGS = { given_id = 2, max_length = 8, min_id = 16, again = 512, at_end = 1024, reverse = 32768, up_to = 65536 }
 local APPEND_OPTIONS, TRIM_OPTIONS = option_names "id max_length min_id", option_names "max_length min_id"
@@ -30,11 +30,6 @@ local function flags_of(options, more)
   return flags
 end
 
-local function structure(name, fields)
-  fields.struct_size = ffi.sizeof(name)
-  return ffi.new(name, fields)
-end
-
 local function options_of(options)
   return structure("blitzdb_stream_options", {
     flags = flags_of(options, options.id and "given_id"), id = id_of(options.id), min_id = id_of(options.min_id),
@@ -42,25 +37,32 @@ local function options_of(options)
   })
 end
 
-return function(call, gather, checked, array_of)
+-- Reads what blitzdb_pack_stream_entry() has packed, up to a limit.
+local function entries_of(shown, limit)
+  local found, id = {}, ffi.new("blitzdb_stream_id")
+  while #found ~= limit do
+    local head, _, count = shown()
+    if not head then break end
+    ffi.copy(id, head, #head)
+    found[#found + 1] = { id = text_of(id), fields = {} }
+    for _ = 1, count do
+      local name, value = shown()
+      found[#found].fields[name] = value
+    end
+  end
+  return found
+end
+
+local function make_class(parts)
+  local call, gather, checked, array_of = parts.call, parts.gather, terms.checked, terms.array_of
   local Stream = {}
   local new_elements, new_groups = array_of "blitzdb_element", array_of "blitzdb_stream_group"
   local new_readers = array_of "blitzdb_stream_reader"
 
   local function entries(self, limit, limited, run)
-    local found, id = {}, ffi.new("blitzdb_stream_id")
-    if limit == 0 then return found end -- which to the library is all
+    if limit == 0 then return {} end -- which to the library is all
     limited.limit = in_range("limit", limit or 0, "uint64_t")
-    local shown = gather(self, run)
-    for head, _, count in shown do
-      ffi.copy(id, head, #head)
-      found[#found + 1] = { id = text_of(id), fields = {} }
-      for _ = 1, count do
-        local name, value = shown()
-        found[#found].fields[name] = value
-      end
-    end
-    return found
+    return entries_of(gather(self, run))
   end
 
   -- Adds an entry with the fields in the order of their names, then trims; gives its id. Options: id, max_length, min_id.
@@ -115,3 +117,5 @@ return function(call, gather, checked, array_of)
 
   return Stream
 end
+
+return { make_class = make_class, entries_of = entries_of, id_of = id_of }

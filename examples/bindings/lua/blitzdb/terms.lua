@@ -3,8 +3,10 @@ local ffi = require "ffi"
 
 local OK, NOT_FOUND, CONDITION_FAILED, INVALID = 0, -1, -2, -4
 local ABSENT = 0xffffffff -- the size of an element that is not there
+local DECIMAL_BYTES = 5120 -- BLITZDB_DECIMAL_SIZE_MAX
 -- The library's own words for INVALID are about arguments of C.
 local INVALID_TEXT = "an argument is out of range, or the call is not possible here"
+local BATCH_READS = "a batch runs at its commit, so it cannot return data: use a transaction or a section"
 
 local function number_of(names, name, what)
   if name == nil then return 0 end
@@ -109,12 +111,23 @@ local function raise(fields)
   error(setmetatable(fields, Error), 0)
 end
 
+-- The handles of the transactions, batches and sections that are open, by their objects.
+local scoped = {}
+
+-- Returns the reason if one of these handles has just refused a call.
+local function refusal()
+  for scope, handle in pairs(scoped) do
+    local reason = scope.lib.blitzdb_handle_error(handle)
+    if reason ~= nil then return ffi.string(reason) end
+  end
+end
+
 local function fail(lib, status, detail, more)
   local fields = more or {}
   fields.status = status
   fields.name = ffi.string(lib.blitzdb_status_name(status))
   fields.text = status == INVALID and INVALID_TEXT or ffi.string(lib.blitzdb_status_text(status))
-  fields.detail = detail and ffi.string(detail.text)
+  fields.detail = status == INVALID and refusal() or detail and ffi.string(detail.text)
   fields.errno = detail and detail.system_errno or 0
   raise(fields)
 end
@@ -145,6 +158,77 @@ local function exact(number)
   return math.abs(converted) <= 2 ^ 53 and converted == number and converted or number
 end
 
+-- Gives what makes an array of structures from tables of their fields. Strings are copied behind the array, so that
+-- they live as long as it does.
+local function array_of(name)
+  local array_type, size = ffi.typeof(name .. "[?]"), ffi.sizeof(name)
+  return function(rows)
+    local total = 0
+    for _, row in ipairs(rows) do
+      for _, value in pairs(row) do total = total + (type(value) == "string" and #value or 0) end
+    end
+    local array = array_type(#rows + math.ceil(total / size))
+    local at = ffi.cast("char *", array + #rows)
+    for i, row in ipairs(rows) do
+      for field, value in pairs(row) do
+        if type(value) == "string" then
+          ffi.copy(at, value, #value)
+          value, at = ffi.cast("void *", at), at + #value
+        end
+        array[i - 1][field] = value
+      end
+    end
+    return array
+  end
+end
+
+-- Returns a structure that begins with its size.
+local function structure(name, fields)
+  fields.struct_size = ffi.sizeof(name)
+  return ffi.new(name, fields)
+end
+
+-- Copies what the library allocated, and gives it back.
+local function take(lib, handle, memory, size)
+  local copy = ffi.string(memory[0], size[0])
+  lib.blitzdb_free(handle, memory[0])
+  return copy
+end
+
+-- Returns the option ttl_ms, or 0 without it.
+local function ttl_of(options)
+  if options.ttl_ms and in_range("ttl_ms", options.ttl_ms, "int64_t") <= 0 then
+    refuse(("ttl_ms is %s: it is 1 at least; without it the key stays"):format(tostring(options.ttl_ms)))
+  end
+  return options.ttl_ms or 0
+end
+
+local in_use = {} -- the collector follows no pointer of C
+
+-- Returns the status of call(...), and keeps a table alive meanwhile because a structure points to what it holds.
+local function holding(kept, call, ...)
+  in_use[kept] = true
+  local status = call(...)
+  in_use[kept] = nil
+  return status
+end
+
+-- Returns a number as text that keeps its value, and a string as it is.
+local function number_as_text(given)
+  if ffi.istype("int64_t", given) or ffi.istype("uint64_t", given) then return (tostring(given):gsub("U?LL", "")) end
+  if type(given) ~= "number" then return bytes(given) end
+  local short = ("%.15g"):format(given)
+  return tonumber(short) == given and short or ("%.17g"):format(given)
+end
+
+-- Makes one of the calls of decimal.h, which take and return numbers as text. run() gets its last four arguments.
+local function increment_decimal(delta, run)
+  local sum, size = ffi.new("char[?]", DECIMAL_BYTES), ffi.new("size_t[1]")
+  delta = number_as_text(delta)
+  check(run(delta, #delta, sum, size))
+  return ffi.string(sum, size[0])
+end
+
 -- An iterator over packed elements: data, value, score, expiry; false for one that is absent.
 local function unpacked(copy)
   local head, at = ffi.new("blitzdb_packed_element"), 0
@@ -173,4 +257,6 @@ return {
   number_of = number_of, check_options = check_options, option_names = option_names, bytes = bytes, in_range = in_range,
   fail = fail, refuse = refuse, check = check, found = found, took_place = took_place, exact = exact,
   checked = checked, of_type = of_type, flags_of = flags_of, unpacked = unpacked, shown_by = shown_by,
+  BATCH_READS = BATCH_READS, scoped = scoped, array_of = array_of, structure = structure,
+  increment_decimal = increment_decimal, holding = holding, take = take, ttl_of = ttl_of, number_as_text = number_as_text,
 }

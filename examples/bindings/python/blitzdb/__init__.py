@@ -9,6 +9,7 @@
 docs/bindings.md of the source tree is the manual.
 """
 
+from .bitmap import Bitmap
 from .collection import Outcome
 from .containers import Hash, Range, Set, SortedSet
 from .database import Database, open
@@ -18,6 +19,7 @@ from .errors import (
     ClosedError,
     ConditionFailedError,
     CorruptError,
+    DamagedValueError,
     DuplicateError,
     Error,
     ForkedError,
@@ -30,14 +32,19 @@ from .errors import (
     NoMemoryError,
     NoSpaceError,
     NotADatabaseError,
+    NotAHyperLogLogError,
     NotANumberError,
     NotFoundError,
     OutOfRangeError,
+    TimedOutError,
     TooLargeError,
     UnsupportedError,
     VersionError,
     WrongTypeError,
 )
+from .geo import Geo, GeoMember
+from .hyperloglog import HyperLogLog
+from .lcs import Lcs
 from .library import __version__
 from .queries import Column, Field, Filter, IndexInfo, Rows, where
 from .sequence import List
@@ -45,5 +52,6 @@ from .server import Server
 from .stream import Stream
 from .terms import Aggregate, Combination, Condition, Durability, End, Eviction, FieldResult, Only
 from .together import Batch, Section, Transaction
+from .waits import CancelToken
 
 __all__ = [name for name in dir() if name[0].isupper()] + ["open", "where"]

@@ -11,6 +11,7 @@ import ctypes
 import struct
 from collections.abc import Iterable, Iterator
 from ctypes import byref
+from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from . import library as lib
@@ -24,6 +25,7 @@ C = TypeVar("C", bound="Collection")
 TYPES = {"string": 1, "hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6}
 RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
 RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
+DECIMAL_BYTES = 5120  # BLITZDB_DECIMAL_SIZE_MAX
 WALK_STEP = 256  # elements
 _HEAD = struct.Struct("=IIdq")  # blitzdb_packed_element
 
@@ -101,6 +103,14 @@ def gather(place: Place, function: Any, before: tuple, behind: tuple = ()) -> tu
     return place._call(call), _unpack(copy)
 
 
+def increment_decimal(place: Place, function: Any, *arguments: Any, delta: Decimal | int | Bytes) -> Decimal:
+    """Makes one of the calls of decimal.h, which take and return numbers as text."""
+    text = str(delta) if isinstance(delta, (Decimal, int, float)) else delta
+    total, size = ctypes.create_string_buffer(DECIMAL_BYTES), ctypes.c_size_t()
+    place._check(place._change(function, *arguments, *sized(text), total, byref(size)))
+    return Decimal(ctypes.string_at(total, size.value).decode() or 0)
+
+
 class Keyed:
     """A key and where it is; nothing of its contents is kept here."""
 
@@ -114,23 +124,33 @@ class Keyed:
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {self.key!r}>"
 
-    def __len__(self) -> int:
-        length = ctypes.c_uint64()
-        self._ask(self._lib.collection_length, self._TYPE, length)
-        return length.value
-
     def _is_ok(self, status: int, *answers: int) -> bool:
-        """False for one of the answers; any other failure is raised."""
-        if status != OK and status not in answers:
-            raise self._place._error(status)
-        return status == OK
+        return self._place._check(status, *answers)
 
     def _ask(self, function: Any, *arguments: Any) -> bool:
         """Whether the call found what it is about."""
         return self._is_ok(self._place._call(function, self.key, len(self.key), *arguments), NOT_FOUND)
 
     def _try(self, name: str, *arguments: Any) -> int:
-        return self._place._change(name, self.key, len(self.key), *arguments)
+        return self._place._change(getattr(self._lib, name), self.key, len(self.key), *arguments)
+
+    def _is_beside(self, other: Keyed) -> bool:
+        return other._place._core is self._place._core and other._place._number == self._place._number
+
+    def _key_of(self, other: Keyed | Bytes) -> tuple[bytes, int]:
+        if not isinstance(other, Keyed):
+            return sized(other)
+        if not self._is_beside(other):
+            raise InvalidError(INVALID, "INVALID", f"{other!r} is of another database or keyspace")
+        return sized(other.key)
+
+    def _keys(self, others: Iterable[Keyed | Bytes]) -> tuple[int, Any]:
+        """Returns a count and an array of blitzdb_key."""
+        keys = [lib.Key(*self._key_of(other), self._place._number) for other in others]
+        return len(keys), (lib.Key * len(keys))(*keys)
+
+    def _target(self) -> lib.Key:
+        return lib.Key(*sized(self.key), self._place._number)
 
     def _show(self, function: Any, *arguments: Any, behind: tuple = (None,)) -> Iterator[Any]:
         return self._gather(function, (self.key, len(self.key), *arguments), behind)
@@ -144,7 +164,16 @@ class Keyed:
         return shown
 
 
-class Collection(Keyed):
+class Counted(Keyed):
+    """A collection or a stream."""
+
+    def __len__(self) -> int:
+        length = ctypes.c_uint64()
+        self._ask(self._lib.collection_length, self._TYPE, length)
+        return length.value
+
+
+class Collection(Counted):
     """A hash, set, sorted set or list."""
 
     def clear(self) -> None:
@@ -181,16 +210,6 @@ class Collection(Keyed):
             yield from self._show(self._lib.collection_walk, self._TYPE, cursor, WALK_STEP, behind=())
             if cursor.value == 0:
                 return
-
-    def _is_beside(self, other: Collection) -> bool:
-        return other._place._core is self._place._core and other._place._number == self._place._number
-
-    def _key_of(self, other: Collection | Bytes) -> tuple[bytes, int]:
-        if not isinstance(other, Collection):
-            return sized(other)
-        if not self._is_beside(other):
-            raise InvalidError(INVALID, "INVALID", f"{other!r} is of another database or keyspace")
-        return sized(other.key)
 
     @contextlib.contextmanager
     def _alone(self: C) -> Iterator[C]:

@@ -7,11 +7,12 @@ import ctypes
 import math
 from collections.abc import ItemsView, Iterable, Iterator, MutableMapping, MutableSet, ValuesView
 from collections.abc import Set as AbstractSet
+from decimal import Decimal
 from typing import Any, Generic, TypeVar, Union
 
 from . import library as lib
 from .collection import RANGE_FLAGS, RANGE_KINDS, TYPES, Collection, Element, Outcome, elements, names, ranks, sized
-from .collection import stretch
+from .collection import increment_decimal, stretch
 from .errors import CONDITION_FAILED
 from .terms import Aggregate, Bytes, Combination, FieldResult, Only, Pairs, if_text, in_bits, pairs_of, several, term
 from .terms import to_bytes
@@ -24,7 +25,7 @@ EXPIRE_FROM_NOW = 16
 _RAISE: Any = object()
 
 
-class _Named(Collection):
+class Named(Collection):
     def __iter__(self) -> Iterator[bytes]:
         return (one.data for one in self._walk())
 
@@ -64,7 +65,7 @@ class _Values(ValuesView):
         return if_text(value) in iter(self)
 
 
-class _Map(_Named, MutableMapping[bytes, V], Generic[V, W]):
+class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
     """What MutableMapping would make of several calls is one step here."""
 
     @abc.abstractmethod
@@ -165,6 +166,10 @@ class Hash(_Map[bytes, Bytes]):
         self._is_ok(self._try("hash_increment_double", *sized(field), ctypes.c_double(delta), result))
         return result.value
 
+    def increment_decimal(self, field: Bytes, delta: Decimal | int | Bytes) -> Decimal:
+        """Adds to a number with the precision and formatting of Redis's HINCRBYFLOAT, and returns the sum."""
+        return increment_decimal(self._place, self._lib.hash_increment_decimal, *sized(self.key), *sized(field), delta=delta)
+
     def expire(self, fields: Iterable[Bytes], ttl_ms: int, *, only: Only | str = Only(0)) -> list[FieldResult]:
         """Lets fields end in some milliseconds; `only` is about the expiry that each has."""
         return self._expire(fields, ttl_ms, term(Only, only) | EXPIRE_FROM_NOW)
@@ -187,15 +192,15 @@ class Hash(_Map[bytes, Bytes]):
         return [FieldResult(result) for result in results]
 
 
-class _Members(_Named):
+class _Members(Named):
     """What can be combined."""
 
     def store(self, kind: Combination | str, *sources: Source, **scoring: Any) -> int:
         """Becomes the "union", "intersection" or "difference" of the sources, and gives its length."""
         count, keys, options = self._combination(kind, sources, **scoring)
-        options.target = ctypes.pointer(lib.Key(*sized(self.key), self._place._number))
+        options.target = ctypes.pointer(self._target())
         done = lib.Outcome()
-        self._is_ok(self._place._call(self._lib.combine, count, keys, options, None, None, done))
+        self._is_ok(self._place._change(self._lib.combine, count, keys, options, None, None, done))
         return done.length
 
     def _combine(self, kind: str, others: Iterable[Source], **scoring: Any) -> Iterator[Element]:
@@ -208,7 +213,7 @@ class _Members(_Named):
         weights: Iterable[float] | None = None,
         aggregate: Aggregate | str = Aggregate.SUM,
     ) -> tuple[int, Any, lib.CombineOptions]:
-        keys = [lib.Key(*self._key_of(source), self._place._number) for source in sources]
+        count, keys = self._keys(sources)
         options = lib.CombineOptions(ctypes.sizeof(lib.CombineOptions), type=self._TYPE)
         options.kind, options.aggregate = term(Combination, kind), term(Aggregate, aggregate)
         if weights is not None:
@@ -216,7 +221,7 @@ class _Members(_Named):
             if len(factors) != len(keys):
                 raise ValueError(f"there are {len(factors)} weights for {len(keys)} sets")
             options.weights = (ctypes.c_double * len(keys))(*factors)
-        return len(keys), (lib.Key * len(keys))(*keys), options
+        return count, keys, options
 
 
 def _encoded(operand: Any) -> Any:

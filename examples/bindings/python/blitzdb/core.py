@@ -20,6 +20,12 @@ SMALL = 4096  # bytes of the buffer a thread has for values
 LARGE = 1 << 20  # bytes it keeps at most
 
 
+def cancel_all(waits: set[Callable[[], None]]) -> None:
+    """Takes no lock, so a signal handler may call it. Other threads may change the set meanwhile."""
+    for cancel in waits.copy():
+        cancel()
+
+
 class ThreadState:
     """Of one thread in one database: whether it is in a call, and a buffer for what comes out."""
 
@@ -49,10 +55,12 @@ class _Local(threading.local):
 class Core:
     """An open database."""
 
-    def __init__(self, library: Library, pointer: int) -> None:
+    def __init__(self, library: Library, pointer: int, keyspaces: int) -> None:
         self.library = library
+        self.keyspaces = keyspaces
         self.closing = False
         self.stops: dict[object, Callable[[], None]] = {}  # of its servers
+        self.waits: set[Callable[[], None]] = set()  # each cancels a call that is waiting
         self._pointer: int | None = pointer
         self._process = os.getpid()
         self._changed = threading.Condition()
@@ -86,7 +94,7 @@ class Core:
             self._changed.notify_all()
 
     def close(self) -> int:
-        """Takes the handles away, waits for the calls under way, closes. Returns the status; 0 the second time."""
+        """Takes the handles away, cancels waits, waits for the calls under way, closes. Returns the status; 0 the second time."""
         if os.getpid() != self._process:
             return self._leave_to_parent()
         state = self.local.state
@@ -96,6 +104,7 @@ class Core:
         with self._changed:
             self.closing = True
             self._take_handles()
+            cancel_all(self.waits)
             self._changed.wait_for(lambda: not any(state.busy for state in self._states))
             while self.stops:
                 self.stops.popitem()[1]()
@@ -110,6 +119,7 @@ class Core:
         with self._changed:
             self.closing = True
             self._take_handles()
+            cancel_all(self.waits)
             self._changed.wait_for(lambda: all(state.held for state in self._states if state.busy))
             if self._pointer is not None and any(state.busy for state in self._states):
                 self.library.sync(self._pointer)

@@ -13,24 +13,25 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from . import library as lib
 from .core import LARGE, Core, ThreadState
-from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
-from .library import KeyInfo, Options, ScanOptions, StatsInfo
+from .errors import BUFFER_TOO_SMALL, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
+from .keys import Keys, fields_of
+from .library import Options, ScanOptions, StatsInfo
 from .queries import Queries
 from .server import Server
-from .terms import Bytes, Condition, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
+from .terms import Bytes, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
 from .terms import set_options, term, to_bytes, unpack, unpack_entries
+from .waits import Waits
 
 if TYPE_CHECKING:
     from .together import Batch, Section, Transaction
 
 T = TypeVar("T")
-KEYSPACE_MAX = 15
+KEYSPACES = 16  # by default
 SCAN_BYTES = 65536
 SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
-COPY_REPLACE, COPY_MOVE = 1, 2
 
 
-class Database(Queries, MutableMapping[bytes, bytes]):
+class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ignore[misc]
     """A database, or one of its keyspaces. Every method may be called from any thread.
 
     Keys and values are bytes. A str is accepted as its UTF-8, and a bytearray or memoryview is copied; results are
@@ -53,7 +54,7 @@ class Database(Queries, MutableMapping[bytes, bytes]):
     # What every call is made of.
 
     def _error(self, status: int, detail: lib.ErrorDetail | None = None) -> Exception:
-        return ClosedError() if self._handle is None else self._lib.error(status, detail)
+        return ClosedError() if self._handle is None else super()._error(status, detail)
 
     def _enter(self) -> ThreadState:
         state = self._local.state
@@ -75,31 +76,17 @@ class Database(Queries, MutableMapping[bytes, bytes]):
         finally:
             self._leave(state)
 
+    _change = _call
+
     def _do(self, function: Any, *arguments: Any) -> None:
         status = self._call(function, *arguments)
         if status != OK:
             raise self._error(status)
 
-    def _found(self, function: Any, *arguments: Any) -> bool:
-        """Whether the call found its key."""
-        status = self._call(function, *arguments)
-        if status == OK or status == NOT_FOUND:
-            return status == OK
-        raise self._error(status)
-
-    def _took_place(self, function: Any, *arguments: Any) -> bool:
-        """Whether the call found its key, and its condition held."""
-        status = self._call(function, *arguments)
-        if status == CONDITION_FAILED:
-            return False
-        if status == OK or status == NOT_FOUND:
-            return status == OK
-        raise self._error(status)
-
     def _alone(self, key: bytes) -> Transaction:
         return self.transaction(key)
 
-    # One key. get() is written out, because it is what programs do most.
+    # Keys has the calls on keys. These are written out here, because programs make them most.
 
     def get(self, key: Bytes, default: T = None) -> bytes | T:  # type: ignore[assignment, override]
         """The value of a key, or the default."""
@@ -120,37 +107,8 @@ class Database(Queries, MutableMapping[bytes, bytes]):
         if status == NOT_FOUND:
             return default
         if status == BUFFER_TOO_SMALL:
-            return self._get_large(key, default)
+            return super().get(key, default)
         raise self._error(status)
-
-    def _get_large(self, key: bytes, default: T) -> bytes | T:
-        memory = ctypes.c_void_p()
-        size = ctypes.c_size_t()
-        state = self._enter()
-        try:
-            handle = self._handle
-            status = self._lib.get_alloc(handle, key, len(key), byref(memory), byref(size))
-            if status == OK:
-                return self._take(handle, memory, size)
-        finally:
-            self._leave(state)
-        if status == NOT_FOUND:
-            return default
-        raise self._error(status)
-
-    def _take(self, handle: int | None, memory: ctypes.c_void_p, size: ctypes.c_size_t) -> bytes:
-        """Copies what the library allocated, and gives it back; inside the call that read the handle, which another
-        thread may have taken away since, to close the database behind this call."""
-        try:
-            return ctypes.string_at(memory.value, size.value)  # type: ignore[arg-type]
-        finally:
-            self._lib.free(handle, memory)
-
-    def __getitem__(self, key: Bytes) -> bytes:
-        value = self.get(key, None)
-        if value is None:
-            raise KeyError(key)
-        return value
 
     def __setitem__(self, key: Bytes, value: Bytes) -> None:
         if type(key) is not bytes:
@@ -160,149 +118,6 @@ class Database(Queries, MutableMapping[bytes, bytes]):
         status = self._call(self._lib.set, key, len(key), value, len(value))
         if status != OK:
             raise self._error(status)
-
-    def __delitem__(self, key: Bytes) -> None:
-        if not self.delete(key):
-            raise KeyError(key)
-
-    def __contains__(self, key: object) -> bool:
-        key = to_bytes(key)  # type: ignore[arg-type]
-        return self._found(self._lib.exists, key, len(key))
-
-    def set(
-        self,
-        key: Bytes,
-        value: Bytes,
-        *,
-        ttl_ms: int | None = None,
-        expire_at_ms: int | None = None,
-        keep_ttl: bool = False,
-        condition: Condition | str = Condition.ANY,
-        expected: Bytes | None = None,
-        durability: Durability | str = Durability.DEFAULT,
-    ) -> bool:
-        """Sets a key; False if the condition did not hold. `expected`: only if this is the value now."""
-        key, value = to_bytes(key), to_bytes(value)
-        options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected, durability)
-        return self._took_place(self._lib.set_with, key, len(key), value, len(value), byref(options))
-
-    def swap(self, key: Bytes, value: Bytes, **options: Any) -> bytes | None:
-        """Sets a key as set() does, and gives the value before, or None. If the condition does not hold, nothing is
-        changed, and the value before is the value still."""
-        key, value = to_bytes(key), to_bytes(value)
-        chosen = set_options(**options)
-        memory, size = ctypes.c_void_p(), ctypes.c_size_t()
-        chosen.old_value_out = ctypes.pointer(memory)
-        chosen.old_size_out = ctypes.pointer(size)
-        state = self._enter()
-        try:
-            handle = self._handle
-            status = self._lib.set_with(handle, key, len(key), value, len(value), byref(chosen))
-            old = None if memory.value is None else self._take(handle, memory, size)
-        finally:
-            self._leave(state)
-        if status != OK and status != CONDITION_FAILED:
-            raise self._error(status)
-        return old
-
-    def setdefault(self, key: Bytes, default: Bytes = b"") -> bytes:  # type: ignore[override]
-        """The value of a key; sets it first if there is none. One step for all threads."""
-        default = to_bytes(default)
-        old = self.swap(key, default, condition=Condition.ABSENT)
-        return default if old is None else old
-
-    def delete(self, key: Bytes) -> bool:
-        """Deletes a key; False if there was none."""
-        key = to_bytes(key)
-        return self._found(getattr(self._lib, "del"), key, len(key))
-
-    _RAISE: Any = object()
-
-    def pop(self, key: Bytes, default: Any = _RAISE) -> Any:
-        """Removes a key and gives its value. One step for all threads."""
-        with self.transaction(key) as step:
-            value = step.get(key)
-            if value is not None:
-                del step[key]
-                return value
-        if default is self._RAISE:
-            raise KeyError(key)
-        return default
-
-    def increment(self, key: Bytes, delta: int = 1) -> int:
-        """Adds to the decimal integer a key holds, and gives the sum; an absent key counts as 0."""
-        key = to_bytes(key)
-        result = ctypes.c_int64()
-        self._do(self._lib.increment, key, len(key), in_bits(delta), byref(result))
-        return result.value
-
-    def increment_double(self, key: Bytes, delta: float) -> float:
-        """Adds to the number a key holds, and gives the sum."""
-        key = to_bytes(key)
-        result = ctypes.c_double()
-        self._do(self._lib.increment_double, key, len(key), delta, byref(result))
-        return result.value
-
-    def append(self, key: Bytes, data: Bytes) -> int:
-        """Appends to a value, and gives its new size; an absent key counts as empty."""
-        key, data = to_bytes(key), to_bytes(data)
-        size = ctypes.c_size_t()
-        self._do(self._lib.append, key, len(key), data, len(data), byref(size))
-        return size.value
-
-    def set_range(self, key: Bytes, offset: int, data: Bytes) -> int:
-        """Writes into a value at an offset, fills a gap with zeros, and returns the new size."""
-        key, data = to_bytes(key), to_bytes(data)
-        size = ctypes.c_size_t()
-        self._do(self._lib.set_range, key, len(key), in_bits(offset, 32), data, len(data), byref(size))
-        return size.value
-
-    def get_range(self, key: Bytes, offset: int, size: int) -> bytes | None:
-        """Returns at most `size` bytes of a value from an offset on, or None if there is no such key."""
-        key = to_bytes(key)
-        part = ctypes.create_string_buffer(min(in_bits(size, 32), 1 << 29))
-        copied = ctypes.c_size_t()
-        if not self._found(self._lib.get_range, key, len(key), in_bits(offset, 32), part, len(part), byref(copied)):
-            return None
-        return ctypes.string_at(part, copied.value)
-
-    def copy(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
-        """Copies a key of any type with its expiry; False if it is absent, or `to` is there and not to be replaced."""
-        return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace))
-
-    def rename(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
-        """As copy(), and the key is gone."""
-        return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace) | COPY_MOVE)
-
-    def _copy(self, key: Bytes, to: Bytes, keyspace: int | None, flags: int) -> bool:
-        key, to = to_bytes(key), to_bytes(to)
-        target = lib.Key(to, len(to), self._number if keyspace is None else in_bits(keyspace, 32))
-        return self._took_place(self._lib.copy, lib.Key(key, len(key), self._number), target, flags)
-
-    # Expiry.
-
-    def expire(self, key: Bytes, ttl_ms: int) -> bool:
-        """Lets a key end in some milliseconds; False if there is no such key."""
-        key = to_bytes(key)
-        return self._found(self._lib.expire, key, len(key), in_bits(ttl_ms))
-
-    def expire_at(self, key: Bytes, expire_at_ms: int, flags: int = 0) -> bool:
-        """Lets a key end at a Unix time; False if there is no such key, or the flags did not hold."""
-        key = to_bytes(key)
-        return self._took_place(self._lib.expire_at, key, len(key), in_bits(expire_at_ms), in_bits(flags, 32))
-
-    def persist(self, key: Bytes) -> bool:
-        """Takes the expiry from a key; False if it has none, or does not exist."""
-        key = to_bytes(key)
-        return self._took_place(self._lib.persist, key, len(key))
-
-    def ttl(self, key: Bytes) -> int | None:
-        """Milliseconds a key still has; None if it does not expire. KeyError if there is none."""
-        key = to_bytes(key)
-        left = ctypes.c_int64()
-        if not self._found(self._lib.ttl, key, len(key), byref(left)):
-            raise KeyError(key)
-        return None if left.value < 0 else left.value
 
     # Many keys.
 
@@ -345,10 +160,6 @@ class Database(Queries, MutableMapping[bytes, bytes]):
             self._lib.batch_set_packed,
             len(key_sizes), keys, address(key_sizes), values, address(value_sizes), options,
         )
-
-    def update(self, items: Pairs[Bytes] = (), /, **keywords: Bytes) -> None:  # type: ignore[override]
-        """Works like dict.update(), but sets all keys atomically."""
-        self.mset([*pairs_of(items), *keywords.items()])
 
     def delete_many(self, keys: Iterable[Bytes]) -> None:
         """Deletes many keys at once; absent ones are no error."""
@@ -434,18 +245,7 @@ class Database(Queries, MutableMapping[bytes, bytes]):
 
     def random_key(self) -> bytes | None:
         """Some key, or None if there is none."""
-        memory, size = ctypes.c_void_p(), ctypes.c_size_t()
-        state = self._enter()
-        try:
-            handle = self._handle
-            status = self._lib.random_key(handle, byref(memory), byref(size))
-            if status == OK:
-                return self._take(handle, memory, size)
-        finally:
-            self._leave(state)
-        if status == NOT_FOUND:
-            return None
-        raise self._error(status)
+        return self._fetch(self._lib.random_key)
 
     def clear(self) -> None:
         """Removes all keys of this keyspace."""
@@ -465,9 +265,9 @@ class Database(Queries, MutableMapping[bytes, bytes]):
         )
 
     def keyspace(self, number: int) -> Database:
-        """Another set of keys of the same database, 0 to 15."""
-        if in_bits(number, 32) > KEYSPACE_MAX:
-            text = f"there is no keyspace {number}: they are 0 to {KEYSPACE_MAX}"
+        """Another set of keys of the same database, 0 to 15 unless it was opened with `keyspaces`."""
+        if in_bits(number, 32) >= self._core.keyspaces:
+            text = f"there is no keyspace {number}: they are 0 to {self._core.keyspaces - 1}"
             raise InvalidError(INVALID, "INVALID", text)
         return self._other(number, self._lib.keyspace, number)
 
@@ -511,18 +311,9 @@ class Database(Queries, MutableMapping[bytes, bytes]):
 
     def stats(self) -> dict[str, int]:
         """Sizes and counters of the whole database."""
-        return self._structure(StatsInfo, self._lib.stats)
-
-    def inspect(self, key: Bytes) -> dict[str, int]:
-        """Size, memory, expiry and use of a key, without using it. KeyError if there is none."""
-        key = to_bytes(key)
-        return self._structure(KeyInfo, self._lib.inspect, key, len(key))
-
-    def _structure(self, kind: Any, function: Any, *arguments: Any) -> dict[str, int]:
-        info = kind(struct_size=ctypes.sizeof(kind))
-        if not self._found(function, *arguments, byref(info)):
-            raise KeyError(arguments[0])
-        return {name: getattr(info, name) for name, _ in info._fields_ if name not in ("struct_size", "reserved")}
+        info = StatsInfo(ctypes.sizeof(StatsInfo))
+        self._do(self._lib.stats, byref(info))
+        return fields_of(info)
 
     def serve(self, settings: str = "", *, read_only: bool = False) -> Server:
         """Lets clients of Redis in. `settings` are lines of a configuration file, such as "port 0"."""
@@ -569,7 +360,7 @@ def open(
     `background`: a thread of the library syncs and expires; without it, call pump() now and then. `library`: the
     shared library, otherwise the environment's BLITZDB_LIBRARY, otherwise the installed one. Further options by
     their names in blitzdb_options: memory_limit_bytes, sync_interval_ms, snapshot_interval_s, snapshot_min_changes,
-    snapshot_log_bytes, shard_count, log_segment_bytes, log_buffer_bytes, recovery_threads.
+    snapshot_log_bytes, shard_count, log_segment_bytes, log_buffer_bytes, recovery_threads, keyspaces (1 to 1,024; default 16).
     """
     loaded = lib.load(library)
     detail = lib.ErrorDetail()
@@ -591,7 +382,7 @@ def open(
     status = loaded.open(os.fsencode(path) if path is not None else None, byref(options), byref(handle))
     if status != OK:
         raise loaded.error(status, detail)
-    core = Core(loaded, handle.value)  # type: ignore[arg-type]
+    core = Core(loaded, handle.value, options.keyspaces or KEYSPACES)  # type: ignore[arg-type]
     owner = _Owner()
     weakref.finalize(owner, core.end)
     util = sys.modules.get("multiprocessing.util")
@@ -602,5 +393,5 @@ def open(
 
 _NUMBERS = (
     "memory_limit_bytes sync_interval_ms snapshot_interval_s snapshot_min_changes snapshot_log_bytes shard_count "
-    "log_segment_bytes log_buffer_bytes recovery_threads"
+    "log_segment_bytes log_buffer_bytes recovery_threads keyspaces"
 ).split()

@@ -8,6 +8,9 @@ CONDITION_FAILED = -2
 BUFFER_TOO_SMALL = -3
 INVALID = -4
 OUT_OF_RANGE = -7
+CANCELED = -20
+TIMED_OUT = -23
+CLOSED = -24
 INVALID_TEXT = "an argument is out of range, or the call is not possible here"  # the library's words are about C
 
 
@@ -122,6 +125,18 @@ class DuplicateError(Error):
     """Another key has this value in a unique field of an index; nothing was changed."""
 
 
+class TimedOutError(Error):
+    """Nothing arrived within the timeout. The calls that wait return an empty result instead of raising this."""
+
+
+class NotAHyperLogLogError(WrongTypeError):
+    """The key holds a string that is not a HyperLogLog."""
+
+
+class DamagedValueError(Error, ValueError):
+    """A HyperLogLog or a dump is damaged; nothing was changed."""
+
+
 BY_STATUS: dict[int, type[Error]] = {
     -1: NotFoundError,
     -2: ConditionFailedError,
@@ -144,4 +159,7 @@ BY_STATUS: dict[int, type[Error]] = {
     -20: CanceledError,
     -21: WrongTypeError,
     -22: DuplicateError,
+    -23: TimedOutError,
+    -25: NotAHyperLogLogError,
+    -26: DamagedValueError,
 }

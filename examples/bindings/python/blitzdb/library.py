@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import ctypes
 import os
+from collections.abc import Callable
 from ctypes import POINTER, c_char, c_char_p, c_double, c_int, c_int32, c_int64, c_size_t, c_uint, c_uint32, c_uint64
 from ctypes import c_void_p
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
-from .errors import BY_STATUS, INVALID, INVALID_TEXT, Error, LibraryError
+from .errors import BY_STATUS, CLOSED, INVALID, INVALID_TEXT, ClosedError, Error, LibraryError
 
 __version__ = "0.1.2"  # of the BlitzDB this binding came with
 VERSION = (0, 1, 2)  #: the version this binding is made for; later ones have all of it, too
 NAME = "libblitzdb.so.0.1"  #: of every version
+T = TypeVar("T")
 
 
 class Key(ctypes.Structure):
@@ -53,6 +55,8 @@ class Options(ctypes.Structure):
         ("compact_hash_size", c_uint32),
         ("compact_set_length", c_uint32),
         ("compact_set_size", c_uint32),
+        ("keyspaces", c_uint32),
+        ("reserved4", c_uint32),
     ]
 
 
@@ -341,7 +345,8 @@ class Question(ctypes.Structure):
     ]
 
 
-STRUCTURES = {
+#: By their names in C. The modules of single topics add theirs with declared_as().
+STRUCTURES: dict[str, Any] = {
     "blitzdb_key": Key,
     "blitzdb_error": ErrorDetail,
     "blitzdb_options": Options,
@@ -372,6 +377,12 @@ STRUCTURES = {
     "blitzdb_question": Question,
 }
 
+
+def declared_as(name: str) -> Callable[[T], T]:
+    """Registers a structure, so that a test compares it with the headers."""
+    return lambda structure: STRUCTURES.setdefault(name, structure)
+
+
 _BYTES = (c_char_p, c_size_t)  # bytes of Python go in without a copy
 _PACKED = (c_size_t, c_char_p, c_void_p)  # a count, bytes one behind the other, an array of sizes
 _SIZE_OUT = c_void_p  # of a c_size_t; its address as a number is what ctypes converts fastest
@@ -381,6 +392,8 @@ _ELEMENTS = (c_size_t, POINTER(Element))
 _SEE = (c_void_p, c_void_p)  # a blitzdb_element_fn and what it is handed
 _OUTCOME = POINTER(Outcome)
 _REVISED = POINTER(StreamOutcome)
+_KEYS = (c_size_t, POINTER(Key))
+_REF = c_void_p  # an array, or byref() of a number or of a structure of another module
 
 #: What is called: name without its prefix, result, arguments. A handle is a c_void_p; None is NULL.
 FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
@@ -493,6 +506,42 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("index_drop", c_int, (c_void_p, c_char_p)),
     ("index_describe", c_int, (c_void_p, c_char_p, *_SEE)),
     ("ask", c_int, (c_void_p, POINTER(Question), *_SEE)),
+    ("query_run", c_int, (c_void_p, POINTER(Question), *_BYTES, _REF, *_SEE)),
+    ("handle_error", c_char_p, (c_void_p,)),
+    ("del_if", c_int, (*_KEY, c_uint32, *_BYTES)),
+    ("increment_decimal", c_int, (*_KEY, *_BYTES, _REF, _SIZE_OUT)),
+    ("hash_increment_decimal", c_int, (*_KEY, *_BYTES, *_BYTES, _REF, _SIZE_OUT)),
+    ("lcs", c_int, (*_KEY, *_BYTES, _REF, _REF, _REF)),
+    ("bitmap_set", c_int, (*_KEY, c_uint64, c_int, _REF, _REF)),
+    ("bitmap_get", c_int, (*_KEY, c_uint64, _REF)),
+    ("bitmap_count", c_int, (*_KEY, _REF, _REF)),
+    ("bitmap_find", c_int, (*_KEY, c_int, _REF, _REF)),
+    ("bitmap_combine", c_int, (c_void_p, c_uint32, *_KEYS, POINTER(Key), _REF, _OUTCOME)),
+    ("bitmap_update_fields", c_int, (*_KEY, c_size_t, _REF, _REF, _REF)),
+    ("bitmap_get_fields", c_int, (*_KEY, c_size_t, _REF, _REF)),
+    ("hyperloglog_add", c_int, (*_KEY, *_ELEMENTS, _REF, _REF)),
+    ("hyperloglog_count_union", c_int, (c_void_p, *_KEYS, _REF, _REF)),
+    ("hyperloglog_count", c_int, (*_KEY, _REF)),
+    ("hyperloglog_merge", c_int, (c_void_p, *_KEYS, POINTER(Key), _REF, _REF)),
+    ("geo_add", c_int, (*_KEY, c_size_t, _REF, c_uint, _OUTCOME)),
+    ("geo_positions", c_int, (*_KEY, *_ELEMENTS, _REF)),
+    ("geo_distance", c_int, (*_KEY, *_BYTES, *_BYTES, _REF)),
+    ("geo_hash", c_int, (_REF, _REF)),
+    ("geo_search", c_int, (*_KEY, _REF, *_SEE, _REF)),
+    ("geo_store", c_int, (c_void_p, POINTER(Key), POINTER(Key), _REF, _OUTCOME)),
+    ("pack_geo_member", c_int, (c_void_p, c_void_p)),
+    ("sort", c_int, (*_KEY, _REF, *_SEE, _OUTCOME)),
+    ("dump", c_int, (*_KEY, _REF, _REF, _SIZE_OUT, _REF)),
+    ("restore", c_int, (*_KEY, *_BYTES, _REF, _OUTCOME)),
+    ("list_pop_any", c_int, (c_void_p, c_size_t, POINTER(Slice), c_uint, c_uint64, _REF, *_SEE, _REF)),
+    ("sorted_set_pop_any", c_int, (c_void_p, c_size_t, POINTER(Slice), c_uint, c_uint64, _REF, *_SEE, _REF)),
+    ("list_move_wait", c_int, (*_KEY, c_uint, *_BYTES, c_uint, _REF, *_SEE, _OUTCOME)),
+    ("stream_read", c_int, (c_void_p, c_size_t, _REF, _REF, _REF, *_SEE)),
+    ("pack_stream_read", c_int, (c_void_p, c_size_t, c_void_p)),
+    ("cancel_token_create", c_int, (c_void_p, POINTER(c_void_p))),
+    ("cancel_token_cancel", None, (c_void_p,)),
+    ("cancel_token_destroy", None, (c_void_p,)),
+    ("waiter_count", c_int, (c_void_p, _REF)),
 )
 
 
@@ -533,11 +582,13 @@ class Library:
                 "or later; install that, or take the binding that came with the library"
             )
 
-    def error(self, status: int, detail: ErrorDetail | None = None) -> Error:
-        """The exception for a status."""
+    def error(self, status: int, detail: ErrorDetail | None = None, reason: bytes | None = None) -> Error:
+        """The exception for a status. `reason` is what blitzdb_handle_error() has returned."""
+        if status == CLOSED:
+            return ClosedError()
         text = INVALID_TEXT if status == INVALID else self.status_text(status).decode()
         name = self.status_name(status).decode()
-        more = detail.text.decode(errors="replace") if detail is not None else ""
+        more = (reason or (detail.text if detail is not None else b"")).decode(errors="replace")
         errno = detail.system_errno if detail is not None else 0
         return BY_STATUS.get(status, Error)(status, name, text, more, errno)
 

@@ -7,10 +7,13 @@ import contextlib
 import ctypes
 from typing import Any
 
+from .bitmap import Bitmap
 from .containers import Hash, Set, SortedSet
 from .core import Core
-from .errors import OK
-from .library import ErrorDetail
+from .errors import CONDITION_FAILED, INVALID, NOT_FOUND, OK
+from .geo import Geo
+from .hyperloglog import HyperLogLog
+from .library import ErrorDetail, Library
 from .sequence import List
 from .stream import Stream
 from .terms import Bytes, to_bytes
@@ -21,6 +24,7 @@ class Place(abc.ABC):
     WrongTypeError when it is used."""
 
     _core: Core
+    _lib: Library
     _number: int  # of the keyspace
     _what = "database"
 
@@ -39,6 +43,15 @@ class Place(abc.ABC):
     def as_stream(self, key: Bytes) -> Stream:
         return Stream(self, key)
 
+    def as_bitmap(self, key: Bytes) -> Bitmap:
+        return Bitmap(self, key)
+
+    def as_hyperloglog(self, key: Bytes) -> HyperLogLog:
+        return HyperLogLog(self, key)
+
+    def as_geo(self, key: Bytes) -> Geo:
+        return Geo(self, key)
+
     def type_of(self, key: Bytes) -> str | None:
         """What a key holds: "string", "hash", "set", "zset", "list" or "stream"; None if it is absent."""
         key, number, library = to_bytes(key), ctypes.c_uint32(), self._core.library
@@ -55,13 +68,46 @@ class Place(abc.ABC):
     def _call(self, function: Any, *arguments: Any) -> int:
         """Calls with the handle in front, which stays valid meanwhile; gives the status."""
 
-    def _change(self, name: str, *arguments: Any) -> int:
+    def _change(self, function: Any, *arguments: Any) -> int:
         """The same for a write, which a batch keeps for later."""
-        return self._call(getattr(self._core.library, name), *arguments)
+        return self._call(function, *arguments)
 
     def _error(self, status: int, detail: ErrorDetail | None = None) -> Exception:
-        return self._core.library.error(status, detail)
+        reason: Any = self._call(self._lib.handle_error) if status == INVALID else None
+        return self._lib.error(status, detail, reason)
 
-    def _alone(self, key: bytes) -> contextlib.AbstractContextManager[Place]:
+    def _check(self, status: int, *answers: int, detail: ErrorDetail | None = None) -> bool:
+        """Returns True for OK and False for one of the answers. Any other status is raised."""
+        if status != OK and status not in answers:
+            raise self._error(status, detail)
+        return status == OK
+
+    def _found(self, status: int) -> bool:
+        return status == OK or self._check(status, NOT_FOUND)
+
+    def _took_place(self, status: int) -> bool:
+        return status == OK or self._check(status, NOT_FOUND, CONDITION_FAILED)
+
+    def _fetch(self, function: Any, *arguments: Any) -> bytes | None:
+        """Returns the bytes that a call allocates for its last two arguments, or None if it finds no key."""
+        memory, size, copy = ctypes.c_void_p(), ctypes.c_size_t(), None
+
+        def call(handle: int | None) -> int:
+            nonlocal copy
+            status = function(handle, *arguments, ctypes.byref(memory), ctypes.byref(size))
+            copy = self._take(handle, memory, size)
+            return status
+
+        return (copy or b"") if self._found(self._call(call)) else None
+
+    def _take(self, handle: int | None, memory: ctypes.c_void_p, size: ctypes.c_size_t) -> bytes | None:
+        """Copies and frees what the library allocated. This must happen inside the call that read the handle, because
+        another thread may close the database after it."""
+        try:
+            return None if memory.value is None else ctypes.string_at(memory.value, size.value)
+        finally:
+            self._lib.free(handle, memory)
+
+    def _alone(self, key: bytes) -> contextlib.AbstractContextManager[Any]:
         """A place in which several calls on a key are one step."""
         return contextlib.nullcontext(self)

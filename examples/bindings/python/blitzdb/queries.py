@@ -6,14 +6,15 @@ import ctypes
 import struct
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
+from ctypes import c_size_t, c_uint32, c_void_p
 from itertools import islice
 from typing import Any, NamedTuple, Union
 
 from . import library as lib
 from .collection import TYPES, WALK_STEP, Element, gather, sized
-from .errors import CONDITION_FAILED, NOT_FOUND, OK
+from .errors import CONDITION_FAILED, NOT_FOUND
 from .place import Place
-from .terms import Bytes, in_bits, number_of, several, to_bytes
+from .terms import Bytes, Point, in_bits, number_of, point_of, several, to_bytes
 
 KEY_FLAGS = {"reverse": 1, "without_low": 2, "without_high": 4, "with_values": 8}
 FIELD_KINDS = {"word": 1, "number": 2, "text": 3, "point": 4, "vector": 5}
@@ -26,8 +27,30 @@ TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 
 FILTER_FLAGS = {"above": 1, "below": 2}
 COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "least": 6, "greatest": 7, "mean": 8}
 
-Point = tuple[float, float]  #: longitude and latitude, in degrees
 Datum = Union[int, float, Bytes, array, Point, None]
+Parameter = Union[int, float, Bytes, array]
+
+
+@lib.declared_as("blitzdb_query_parameter")
+class _Parameter(ctypes.Structure):
+    _fields_ = [("name", lib.Slice), ("value", lib.Slice)]
+
+
+@lib.declared_as("blitzdb_query_options")
+class _TextOptions(ctypes.Structure):
+    _fields_ = [
+        ("struct_size", c_size_t),
+        ("parameters", ctypes.POINTER(_Parameter)),
+        ("parameter_count", c_size_t),
+        ("dialect", c_uint32),
+        ("flags", c_uint32),
+        ("error_offset_out", c_void_p),
+        ("text_fields", c_void_p),
+        ("text_field_count", c_size_t),
+        ("conditions", c_void_p),
+        ("condition_count", c_size_t),
+        ("declaration", c_void_p),
+    ]
 
 
 class Field(NamedTuple):
@@ -129,9 +152,7 @@ def _text(shown: Element) -> str:
 
 def _slice(data: Bytes | array | Point) -> lib.Slice:
     if isinstance(data, tuple):
-        if len(data) != 2:
-            raise TypeError(f"a point is (longitude, latitude), not {data!r}; a vector is an array('f', ...)")
-        data = array("d", data)
+        data = point_of(data)
     return lib.Slice(*sized(data.tobytes() if isinstance(data, array) else data))
 
 
@@ -164,14 +185,20 @@ def _column(given: Column | str) -> lib.Column:
     return lib.Column(_name(field), number_of(COLUMN_KINDS, kind, "kind"), order)
 
 
+def _text_options(parameters: Mapping[str, Parameter], dialect: int) -> Any:
+    given = (
+        _Parameter(_slice(name), _slice(str(value) if isinstance(value, (int, float)) else value))
+        for name, value in parameters.items()
+    )
+    return ctypes.byref(_TextOptions(ctypes.sizeof(_TextOptions), *_array(_Parameter, given), in_bits(dialect, 32)))
+
+
 class Queries(Place):
     """The part of a Database that finds keys by their order and by what they hold."""
 
-    _lib: lib.Library
-
     def keep_order(self, on: bool = True) -> None:
         """Switches the order of this keyspace, which is off after every open."""
-        self._is_done(self._call(self._lib.order_set, bool(on)))
+        self._check(self._call(self._lib.order_set, bool(on)))
 
     def ordered(
         self, prefix: Bytes | None = None, *, low: Bytes | None = None, high: Bytes | None = None,
@@ -185,7 +212,7 @@ class Queries(Place):
         for left in range(1 << 64 if limit is None else in_bits(limit, 64), 0, -WALK_STEP):
             span.limit = min(left, WALK_STEP)
             status, shown = gather(self, self._lib.order_scan, (span, self._lib.pack_scan_entry), (None,))
-            self._is_done(status)
+            self._check(status)
             found = [(one.data, one.value, one.expire_at_ms) for one in shown]
             yield from found
             if len(found) < WALK_STEP:
@@ -204,16 +231,16 @@ class Queries(Place):
             *_array(lib.Slice, map(_slice, several(prefixes))), *_array(lib.Field, map(_field, whole, whole.values())),
         )
         detail = lib.ErrorDetail()
-        return self._is_done(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail)
+        return self._check(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail=detail)
 
     def drop_index(self, name: str) -> bool:
         """The keys stay; False if there is no such index."""
-        return self._is_done(self._call(self._lib.index_drop, _name(name)), NOT_FOUND)
+        return self._check(self._call(self._lib.index_drop, _name(name)), NOT_FOUND)
 
     def indexes(self) -> dict[str, IndexInfo]:
         """Those of this keyspace."""
         status, shown = gather(self, self._lib.index_describe, (None, self._lib.pack_index))
-        self._is_done(status)
+        self._check(status)
         kinds, found = {number: kind for kind, number in FIELD_KINDS.items()}, {}
         for head in shown:
             fields = {_text(one): kinds[one.score] for one in islice(shown, int(head.score))}
@@ -221,29 +248,33 @@ class Queries(Place):
         return found
 
     def ask(
-        self, index: str, where: Filter | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
+        self, index: str, where: Filter | str | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
         limit: int | None = None, total: bool = False, near: Bytes | array | Point = b"", near_field: str | None = None,
-        nearest: int = 0, timeout_ms: int = 0, effort: int = 0,
+        nearest: int = 0, timeout_ms: int = 0, effort: int = 0, parameters: Mapping[str, Parameter] | None = None,
+        dialect: int = 0,
     ) -> Rows:
-        """Answers a blitzdb_question, as of one moment. A column may be given by the name of its field alone."""
+        """Answers a blitzdb_question, as of one moment. A column may be given by the name of its field alone.
+
+        `where` is a Filter, or a query in the language of FT.SEARCH, such as "@city:{$city} @age:[18 +inf]". The
+        `parameters` give the value of each `$name` in that text; they are never read as syntax.
+        """
+        if not isinstance(where, str) and (parameters or dialect):
+            raise TypeError("parameters and dialect are for a query that is given as text")
         if isinstance(columns, (str, Column)):
             raise TypeError("columns are a list")
         asked, count = _array(lib.Column, map(_column, columns))
         detail, counted = lib.ErrorDetail(), ctypes.c_uint64()
         question = lib.Question(
-            ctypes.sizeof(lib.Question), _name(index), None if where is None else ctypes.pointer(where._encode()), asked,
+            ctypes.sizeof(lib.Question), _name(index), None if where is None or isinstance(where, str) else ctypes.pointer(where._encode()), asked,
             count, in_bits(offset, 64), in_bits(limit or 0, 64), _slice(near), _name(near_field), in_bits(nearest, 64),
             timeout_ms=in_bits(timeout_ms, 32), effort=in_bits(effort, 64),
             total_out=ctypes.pointer(counted) if total else None, error=ctypes.pointer(detail),
         )
-        status, shown = gather(self, self._lib.ask, (question, None if limit == 0 else self._lib.pack_row))
-        self._is_done(status, detail=detail)
+        text = (*sized(where), _text_options(parameters or {}, dialect)) if isinstance(where, str) else ()
+        function = self._lib.query_run if text else self._lib.ask
+        status, shown = gather(self, function, (question, *text, None if limit == 0 else self._lib.pack_row))
+        self._check(status, detail=detail)
         first = 1 if count and asked[0].kind >= COLUMN_KINDS["group"] else 0
         rows = Rows((head.data, *map(_value, islice(shown, count)))[first:] for head in shown)
         rows.total = counted.value if total else None
         return rows
-
-    def _is_done(self, status: int, answer: int = OK, detail: lib.ErrorDetail | None = None) -> bool:
-        if status not in (OK, answer):
-            raise self._error(status, detail)
-        return status == OK

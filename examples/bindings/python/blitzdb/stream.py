@@ -9,7 +9,7 @@ from itertools import islice
 from typing import Any
 
 from . import library as lib
-from .collection import TYPES, Keyed, elements, sized
+from .collection import TYPES, Counted, elements, sized
 from .errors import CONDITION_FAILED
 from .terms import Bytes, in_bits
 
@@ -20,7 +20,7 @@ Id = tuple[int, int]  # milliseconds and sequence
 Entry = tuple[Id, dict[bytes, bytes]]
 
 
-def _id(given: Id | None) -> lib.StreamId:
+def stream_id(given: Id | None) -> lib.StreamId:
     ms, sequence = given or (0, 0)
     return lib.StreamId(in_bits(ms, 64), in_bits(sequence, 64))
 
@@ -31,10 +31,17 @@ def _flags(**given: object) -> int:
 
 def _options(id: Id | None, max_length: int | None, min_id: Id | None) -> lib.StreamOptions:
     flags = _flags(given_id=id, max_length=max_length, min_id=min_id)
-    return lib.StreamOptions(sizeof(lib.StreamOptions), flags, 0, _id(id), _id(min_id), in_bits(max_length or 0, 64))
+    return lib.StreamOptions(sizeof(lib.StreamOptions), flags, 0, stream_id(id), stream_id(min_id), in_bits(max_length or 0, 64))
 
 
-class Stream(Keyed):
+def entries_of(shown: Iterator[Any]) -> Iterator[Entry]:
+    """Reads what blitzdb_pack_stream_entry() has packed."""
+    for head in shown:
+        ms, sequence = struct.unpack("=QQ", head.data)
+        yield (ms, sequence), {one.data: one.value for one in islice(shown, int(head.score))}
+
+
+class Stream(Counted):
     """An entry is its id and a dict of its fields. A group that is not there raises NotFoundError."""
 
     _TYPE = TYPES["stream"]
@@ -52,7 +59,7 @@ class Stream(Keyed):
 
     def range(self, min: Id | None = None, max: Id | None = None, *, reverse: bool = False, limit: int = ALL) -> list[Entry]:
         """Both ends are in it."""
-        span = lib.StreamSpan(sizeof(lib.StreamSpan), _flags(reverse=bool(reverse), up_to=max), 0, _id(min), _id(max))
+        span = lib.StreamSpan(sizeof(lib.StreamSpan), _flags(reverse=bool(reverse), up_to=max), 0, stream_id(min), stream_id(max))
         return self._entries(self._lib.stream_range, limit, span)
 
     def trim(self, *, max_length: int | None = None, min_id: Id | None = None) -> int:
@@ -71,7 +78,7 @@ class Stream(Keyed):
 
     def acknowledge(self, group: Bytes, ids: Iterable[Id]) -> int:
         """Gives how many of them were pending."""
-        listed = list(map(_id, ids))
+        listed = list(map(stream_id, ids))
         array = (lib.StreamId * len(listed))(*listed)
         return self._revise("stream_acknowledge", *sized(group), len(listed), array, 0, None).settled
 
@@ -84,8 +91,4 @@ class Stream(Keyed):
         if limit == 0:  # which to the library is all
             return []
         arguments[-1].limit = in_bits(limit, 64)
-        shown, entries = self._show(function, *arguments), []
-        for head in shown:
-            ms, sequence = struct.unpack("=QQ", head.data)
-            entries.append(((ms, sequence), {one.data: one.value for one in islice(shown, int(head.score))}))
-        return entries
+        return list(entries_of(self._show(function, *arguments)))

@@ -17,6 +17,7 @@ from .library import SetOptions
 T = TypeVar("T")
 Bytes = Union[bytes, bytearray, memoryview, str]  #: a str stands for its UTF-8
 Pairs = Union[Mapping[Any, T], Iterable[tuple[Bytes, T]]]  #: keys or names, each with a value
+Point = tuple[float, float]  #: longitude and latitude, in degrees
 ABSENT = 0xFFFFFFFF  # the size of a value that is not there
 _HEAD = struct.Struct("=IIq")  # of an entry that a scan found: key size, value size, expiry
 
@@ -50,6 +51,7 @@ class Condition(enum.IntEnum):
     ABSENT = 1
     PRESENT = 2
     EQUAL = 3
+    NOT_EQUAL = 4
 
 
 class Only(enum.IntFlag):
@@ -103,7 +105,7 @@ def term(kind: type[enum.Enum], given: int | str) -> int:
     return number_of(names, given, kind.__name__.lower())
 
 
-def number_of(names: dict[str, int], given: str, what: str) -> int:
+def number_of(names: Mapping[str, T], given: str, what: str) -> T:
     if given not in names:
         raise ValueError(f"there is no {what} {given!r}; there are {', '.join(names)}")
     return names[given]
@@ -159,6 +161,13 @@ def in_bits(number: int, bits: int = 63) -> int:
     return number
 
 
+def point_of(point: Point) -> array:
+    """Returns the two doubles of a point."""
+    if not isinstance(point, (tuple, list)) or len(point) != 2:
+        raise TypeError(f"a point is (longitude, latitude), not {point!r:.60}")
+    return array("d", point)
+
+
 def pack(items: Iterable[Bytes]) -> tuple[bytes, array]:
     """The bytes of all one behind the other, and their sizes."""
     parts = [item if type(item) is bytes else to_bytes(item) for item in several(items)]
@@ -192,6 +201,15 @@ def address(numbers: array) -> int:
     return numbers.buffer_info()[0]
 
 
+def comparison(expected: Bytes | None, unless: Bytes | None) -> tuple[Condition, bytes]:
+    """Returns the condition and the value for whichever of the two options is given."""
+    if unless is None and expected is not None:
+        return Condition.EQUAL, to_bytes(expected)
+    if expected is None and unless is not None:
+        return Condition.NOT_EQUAL, to_bytes(unless)
+    raise TypeError("give either expected or unless, not both")
+
+
 def set_options(
     ttl_ms: int | None = None,
     expire_at_ms: int | None = None,
@@ -199,6 +217,7 @@ def set_options(
     condition: Condition | str = Condition.ANY,
     expected: Bytes | None = None,
     durability: Durability | str = Durability.DEFAULT,
+    unless: Bytes | None = None,
 ) -> SetOptions:
     options = SetOptions(struct_size=ctypes.sizeof(SetOptions))
     options.condition, options.durability = term(Condition, condition), term(Durability, durability)
@@ -207,9 +226,7 @@ def set_options(
         raise InvalidError(INVALID, "INVALID", f"ttl_ms is {ttl_ms}: it is 1 at least; without it the key stays")
     options.expire_at_ms = in_bits(expire_at_ms or 0)
     options.keep_ttl = keep_ttl
-    if expected is not None:
-        expected = to_bytes(expected)
-        options.condition = Condition.EQUAL
-        options.expected = expected
-        options.expected_size = len(expected)
+    if expected is not None or unless is not None:
+        options.condition, compared = comparison(expected, unless)
+        options.expected, options.expected_size = compared, len(compared)
     return options

@@ -5,35 +5,46 @@ from __future__ import annotations
 import ctypes
 import threading
 from ctypes import byref
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .core import ThreadState
 from .database import Database
-from .errors import NOT_FOUND, OK, ClosedError, InvalidError
+from .errors import INVALID, OK, ClosedError, InvalidError
+from .keys import Keys
 from .library import Key, SectionOptions
-from .place import Place
 from .terms import Bytes, Condition, in_bits, set_options, to_bytes
+from .waits import Waits
 
 
-class Batch(Place):
+class _OnKeys(Keys, Waits):
+    """Has the methods of a Database that work on keys, and says why the others are missing."""
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> Any:
+            if name.startswith("_") or not hasattr(Database, name):
+                raise AttributeError(f"a {self._what} has no attribute {name!r}")
+            raise AttributeError(f"a {self._what} only takes calls on keys, and {name} concerns the whole database: "
+                                 f"use it outside of the {self._what}")
+
+
+class Batch(_OnKeys):
     """Changes that are collected here, and applied together at the end of the `with` block, or not at all."""
 
     _what = "batch"
 
     def __init__(self, db: Database, durability: int) -> None:
         self._db, self._core, self._number = db, db._core, db._number
+        self._lib = db._lib
         self._durability = in_bits(durability, 32)
-        self._changes: list[tuple[str, tuple]] = []
+        self._changes: list[tuple[Any, tuple]] = []
 
-    def _change(self, name: str, *arguments: Any) -> int:
-        self._changes.append((name, arguments))
+    def _change(self, function: Any, *arguments: Any) -> int:
+        self._changes.append((function, arguments))
         return OK
 
     def _call(self, function: Any, *arguments: Any) -> int:
-        raise InvalidError(-4, "INVALID", "a batch takes only writes to one key that read nothing: use a section")
-
-    def __setitem__(self, key: Bytes, value: Bytes) -> None:
-        self.set(key, value)
+        raise InvalidError(-4, "INVALID", "a batch runs at its commit, so it cannot return data: use a transaction or a section")
 
     def __delitem__(self, key: Bytes) -> None:
         self.delete(key)
@@ -41,7 +52,7 @@ class Batch(Place):
     def __len__(self) -> int:
         return len(self._changes)
 
-    def set(
+    def set(  # type: ignore[override]
         self,
         key: Bytes,
         value: Bytes,
@@ -51,43 +62,43 @@ class Batch(Place):
         keep_ttl: bool = False,
         condition: Condition | str = Condition.ANY,
         expected: Bytes | None = None,
+        unless: Bytes | None = None,
     ) -> None:
         """Sets a key; a condition that does not hold fails the batch."""
         key, value = to_bytes(key), to_bytes(value)
-        options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected)
-        self._change("batch_set", key, len(key), value, len(value), options)
+        options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected, unless=unless)
+        self._change(self._lib.batch_set, key, len(key), value, len(value), options)
 
-    def delete(self, key: Bytes) -> None:
-        """Deletes a key; an absent one is no error."""
+    def delete(self, key: Bytes, *, expected: Bytes | None = None, unless: Bytes | None = None) -> None:  # type: ignore[override]
+        """Deletes a key; an absent one is no error. A comparison that is false fails the batch."""
+        super().delete(key, expected=expected, unless=unless)
+
+    def increment(self, key: Bytes, delta: int = 1) -> None:  # type: ignore[override]
         key = to_bytes(key)
-        self._change("batch_del", key, len(key))
+        self._change(self._lib.batch_increment, key, len(key), in_bits(delta))
 
-    def increment(self, key: Bytes, delta: int = 1) -> None:
-        key = to_bytes(key)
-        self._change("batch_increment", key, len(key), in_bits(delta))
-
-    def append(self, key: Bytes, data: Bytes) -> None:
+    def append(self, key: Bytes, data: Bytes) -> None:  # type: ignore[override]
         key, data = to_bytes(key), to_bytes(data)
-        self._change("batch_append", key, len(key), data, len(data))
+        self._change(self._lib.batch_append, key, len(key), data, len(data))
 
-    def set_range(self, key: Bytes, offset: int, data: Bytes) -> None:
+    def set_range(self, key: Bytes, offset: int, data: Bytes) -> None:  # type: ignore[override]
         key, data = to_bytes(key), to_bytes(data)
-        self._change("batch_set_range", key, len(key), in_bits(offset, 32), data, len(data))
+        self._change(self._lib.batch_set_range, key, len(key), in_bits(offset, 32), data, len(data))
 
-    def expire_at(self, key: Bytes, expire_at_ms: int) -> None:
+    def expire_at(self, key: Bytes, expire_at_ms: int) -> None:  # type: ignore[override]
         """Lets a key end at a Unix time, 0: never; an absent key fails the batch."""
         key = to_bytes(key)
-        self._change("batch_expire_at", key, len(key), in_bits(expire_at_ms))
+        self._change(self._lib.batch_expire_at, key, len(key), in_bits(expire_at_ms))
 
     def check_present(self, key: Bytes) -> None:
         """The batch fails if there is no such key."""
         key = to_bytes(key)
-        self._change("batch_check_present", key, len(key))
+        self._change(self._lib.batch_check_present, key, len(key))
 
     def check_absent(self, key: Bytes) -> None:
         """The batch fails if there is such a key."""
         key = to_bytes(key)
-        self._change("batch_check_absent", key, len(key))
+        self._change(self._lib.batch_check_absent, key, len(key))
 
     def commit(self) -> None:
         """Applies all changes, or none; then the batch is empty. An Error tells with `failed_index` which one failed."""
@@ -96,18 +107,19 @@ class Batch(Place):
         state = self._db._enter()
         try:
             status = library.batch_create(self._db._handle, byref(batch)) or library.batch_handle(batch, byref(handle))
-            for index, (name, arguments) in enumerate(self._changes):
+            for index, (function, arguments) in enumerate(self._changes):
                 if status != OK:
                     break
                 failed.value = index
-                status = getattr(library, name)(batch if name.startswith("batch_") else handle, *arguments)
+                status = function(batch if function.__name__.startswith("blitzdb_batch_") else handle, *arguments)
             if status == OK:
                 status = library.batch_commit(batch, self._durability, byref(failed))
+            reason = library.handle_error(handle) if status == INVALID else None
         finally:
             library.batch_destroy(batch)
             self._db._leave(state)
         if status != OK:
-            error = self._db._error(status)
+            error = library.error(status, None, reason) if reason else self._db._error(status)
             error.failed_index = failed.value  # type: ignore[attr-defined]
             raise error
         self._changes.clear()
@@ -127,14 +139,15 @@ class _Step:
 
     def __init__(self, db: Database, keys: tuple[Bytes, ...], durability: int) -> None:
         self._db, self._core, self._number = db, db._core, db._number
-        self._keys = [to_bytes(key) for key in keys]
+        self._lib = db._lib
+        self._named = [to_bytes(key) for key in keys]
         self._durability = in_bits(durability, 32)
         self._pointer = ctypes.c_void_p()
         self._state: ThreadState | None = None
         self._thread = 0
 
     def _key_array(self) -> Any:
-        named: list[Any] = [(key, len(key), self._db._number) for key in self._keys]
+        named: list[Any] = [(key, len(key), self._db._number) for key in self._named]
         return (Key * len(named))(*named)
 
     def _begin(self, function: Any, *arguments: Any) -> None:
@@ -152,14 +165,14 @@ class _Step:
             if status != OK:
                 self._db._leave(state)
 
-    def _check(self) -> None:
+    def _check_open(self) -> None:
         if self._state is None:
             raise ClosedError(self._what)
         if self._thread != threading.get_ident():
             raise InvalidError(-4, "INVALID", f"a {self._what} is used in the thread that began it")
 
     def _end(self, function: Any, *arguments: Any) -> None:
-        self._check()
+        self._check_open()
         state, self._state = self._state, None
         try:
             status = function(self._pointer, *arguments)
@@ -170,7 +183,7 @@ class _Step:
             raise self._db._lib.error(status)
 
 
-class Transaction(_Step, Place):
+class Transaction(_Step, _OnKeys):
     """Named keys that are read and changed as one step. An exception in the block drops the changes.
 
     Others wait for these keys meanwhile, so the block should be short. It must not use the database itself.
@@ -179,8 +192,8 @@ class Transaction(_Step, Place):
     _what = "transaction"
 
     def __enter__(self) -> Transaction:
-        self._index = {key: index for index, key in enumerate(self._keys)}
-        self._begin(self._db._lib.txn_begin, self._key_array(), len(self._keys))
+        self._index = {key: index for index, key in enumerate(self._named)}
+        self._begin(self._db._lib.txn_begin, self._key_array(), len(self._named))
         return self
 
     def __exit__(self, kind: Any, *_: object) -> None:
@@ -191,58 +204,33 @@ class Transaction(_Step, Place):
             self._end(library.txn_abort)
 
     def _call(self, function: Any, *arguments: Any) -> int:
-        self._check()
+        self._check_open()
         handle = ctypes.c_void_p()
         return self._db._lib.txn_handle(self._pointer, self._number, byref(handle)) or function(handle, *arguments)
 
-    def _call_on(self, function: Any, key: Bytes, *arguments: Any) -> int:
-        self._check()
+    def _do(self, function: Any, key: Bytes, *arguments: Any) -> None:
+        """Makes a call that names its key by the index."""
+        self._check_open()
         index = self._index.get(to_bytes(key))
         if index is None:
             raise InvalidError(-4, "INVALID", f"{to_bytes(key)!r} is not a key of this transaction")
-        return function(self._pointer, index, *arguments)
-
-    def _do(self, function: Any, key: Bytes, *arguments: Any) -> None:
-        status = self._call_on(function, key, *arguments)
-        if status == NOT_FOUND:
+        if not self._found(function(self._pointer, index, *arguments)):
             raise KeyError(key)
-        if status != OK:
-            raise self._db._lib.error(status)
 
-    def get(self, key: Bytes, default: bytes | None = None) -> bytes | None:
-        value, size = ctypes.c_void_p(), ctypes.c_size_t()
-        status = self._call_on(self._db._lib.txn_get, key, byref(value), byref(size), None)
-        if status == NOT_FOUND:
-            return default
-        if status != OK:
-            raise self._db._lib.error(status)
-        return ctypes.string_at(value.value, size.value) if size.value else b""  # type: ignore[arg-type]
-
-    def __getitem__(self, key: Bytes) -> bytes:
-        value = self.get(key)
-        if value is None:
-            raise KeyError(key)
-        return value
-
-    def __contains__(self, key: Bytes) -> bool:
-        return self.type_of(key) is not None
-
-    def set(self, key: Bytes, value: Bytes, expire_at_ms: int = 0) -> None:
+    def set(self, key: Bytes, value: Bytes, expire_at_ms: int | None = None, **options: Any) -> bool:  # type: ignore[override]
+        """Works like Database.set(). The expiry may also be the third argument, where 0 means never."""
+        if options:
+            return super().set(key, value, expire_at_ms=expire_at_ms, **options)
         value = to_bytes(value)
-        self._do(self._db._lib.txn_set, key, value, len(value), in_bits(expire_at_ms))
+        self._do(self._lib.txn_set, key, value, len(value), in_bits(expire_at_ms or 0))
+        return True
 
-    def set_range(self, key: Bytes, offset: int, data: Bytes) -> None:
-        data = to_bytes(data)
-        self._do(self._db._lib.txn_set_range, key, in_bits(offset, 32), data, len(data))
-
-    def __setitem__(self, key: Bytes, value: Bytes) -> None:
-        self.set(key, value)
-
-    def __delitem__(self, key: Bytes) -> None:
-        self._do(self._db._lib.txn_del, key)
-
-    def expire_at(self, key: Bytes, expire_at_ms: int) -> None:
-        self._do(self._db._lib.txn_expire_at, key, in_bits(expire_at_ms))
+    def expire_at(self, key: Bytes, expire_at_ms: int, flags: int = 0) -> bool:
+        """Without flags this differs from Database.expire_at(): 0 means never, and an absent key raises KeyError."""
+        if flags:
+            return super().expire_at(key, expire_at_ms, flags)
+        self._do(self._lib.txn_expire_at, key, in_bits(expire_at_ms))
+        return True
 
 
 class _SectionLocal:
@@ -254,7 +242,7 @@ class _SectionLocal:
 
     @property
     def state(self) -> ThreadState:
-        self._section._check()
+        self._section._check_open()
         return self._own
 
 
@@ -277,7 +265,7 @@ class Section(_Step):
             keys=keys,
             key_count=len(keys),
             kind=2 if self._reads else 0,
-            whole=not self._keys,
+            whole=not self._named,
         )
         self._begin(self._db._lib.section_begin, byref(options))
         try:

@@ -1,0 +1,155 @@
+/** Bitmaps, HyperLogLogs, geo and the other calls on keys, on every handle: node test_operations.mjs. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { open } from './blitzdb.mjs';
+import { fails, onMemory, same } from './testing.mjs';
+
+const TOWNS = { Palermo: [13.361389, 38.115556], Catania: [15.087269, 37.502669] };
+
+onMemory('bitmaps', (db) => {
+  const bits = db.asBitmap('b');
+  same([bits.get(9), bits.count(), bits.indexOf(1), bits.indexOf(0), bits.fields([{ type: 'u8', offset: 0 }])], [false, 0, -1, 0, [0]]);
+  same([bits.set(1), bits.set(1), bits.set(9, 1), bits.get(9), bits.set(7, false), db.get('b')], [false, true, false, true, false, '@@']);
+  same([bits.count(), bits.count({ first: -1 }), bits.count({ first: 2, last: 8, unit: 'bit' }), bits.indexOf(true, { first: 1 })], [2, 1, 0, 9]);
+  db.set('other', '!');
+  same([db.asBitmap('to').store('or', [bits, 'other']), db.get('to')], [2, 'a@']);
+  const field = { type: 'u4', offset: 16 };
+  same(bits.fields([{ ...field, set: 14 }, { ...field, increment: 3, overflow: 'fail' }, { ...field, increment: 3, overflow: 'saturate' },
+    { ...field, type: 'i4' }, { type: 'i64', offset: 32, increment: -(2n ** 63n) }]), [0, undefined, 15, -1, -(2n ** 63n)]);
+  fails(TypeError, () => bits.set(0, 2), () => bits.store('nand', 'b'), () => bits.fields([{ type: 'u64', offset: 0 }]),
+    () => bits.count({ unit: 'bits' }), () => bits.fields([{ ...field, set: 1, increment: 1 }]));
+  fails(RangeError, () => bits.get(-1));
+  fails('TOO_LARGE', () => bits.set(2 ** 32));
+  fails('INVALID', () => bits.store('not', ['b', 'other']));
+});
+
+onMemory('HyperLogLogs', (db) => {
+  const [one, two] = [db.asHyperLogLog('1'), db.asHyperLogLog('2')];
+  same([one.count(), one.add('a'), one.add('a'), two.addMany(['a', 'b', 'c']), one.count(), one.count([two, 'none'])], [0, true, false, true, 1, 3]);
+  one.merge(two);
+  same(one.count(), 3);
+  db.set('text', 'plain');
+  fails('NOT_A_HYPERLOGLOG', () => db.asHyperLogLog('text').add('a'), () => one.merge('text'));
+  fails(TypeError, () => one.addMany('abc'));
+});
+
+onMemory('geo', (db) => {
+  const towns = db.asGeo('g');
+  const names = (...given) => towns.search(...given).map(({ name }) => name);
+  same([towns.mset(TOWNS).added, towns.set('Palermo', [0, 0], { only: 'new' }), towns.size, towns.get('none')], [2, false, 2, undefined]);
+  same(towns.get('Palermo').map((degrees) => degrees.toFixed(4)), ['13.3614', '38.1156']);
+  same([towns.distance('Palermo', 'Catania', 'km').toFixed(4), towns.distance('Palermo', 'none')], ['166.2742', undefined]);
+  same([towns.geohash('Palermo'), towns.geohash('none')], ['sqc8b49rny0', undefined]);
+  const [nearest] = towns.search([15, 37], { radius: 200, unit: 'km', limit: 1 });
+  same([nearest.name, nearest.point, nearest.distance.toFixed(4)], ['Catania', towns.get('Catania'), '56.4413']);
+  same([names('Catania', { box: [400, 400], unit: 'km', reverse: true }), names('Catania', { radius: 5 })], [['Palermo', 'Catania'], ['Catania']]);
+  same([db.asGeo('to').store(towns, 'Catania', { radius: 5, distances: true }), db.asSortedSet('to')], [1, [['Catania', 0]]]);
+  fails('OUT_OF_RANGE', () => towns.set('pole', [0, 90]));
+  fails('NOT_FOUND', () => names('none', { radius: 1 }));
+  fails(TypeError, () => towns.set('a', [1]), () => names([0, 0]), () => names([0, 0], { radius: 1, unit: 'yd' }));
+  same([towns.delete('Palermo'), towns, towns.entries()], [true, ['Catania'], [['Catania', towns.get('Catania')]]]);
+});
+
+onMemory('numbers, comparisons and the longest common subsequence', (db) => {
+  same([db.incrementDecimal('n', 10.5), db.incrementDecimal('n', '0.25'), db.asHash('h').incrementDecimal('f', 2n)], ['10.5', '10.75', '2']);
+  fails('NOT_A_NUMBER', () => db.incrementDecimal('n', 'x'));
+  db.mset({ a: 'ohmytext', b: 'mynewtext' });
+  assert.deepEqual(db.lcs('a', 'b'), { text: Buffer.from('mytext'), matches: [{ first: 2, second: 0, size: 2 }, { first: 4, second: 5, size: 4 }] });
+  same([db.lcs('a', 'b', { minMatchSize: 3 }).matches.length, db.lcs('a', 'none').text], [1, '']);
+  fails('TOO_LARGE', () => db.lcs('a', 'b', { maxWork: 5 }));
+  same([db.set('a', '1', { unless: 'ohmytext' }), db.set('a', '1', { unless: 'x' })], [false, true]);
+  same([db.delete('a', { expected: '2' }), db.delete('a', { unless: '1' }), db.delete('a', { expected: '1' })], [false, false, true]);
+  fails(TypeError, () => db.delete('b', { expected: '1', unless: '2' }));
+  same([db.getAndExpire('b', 1e6), db.ttl('b') > 0, db.getAndExpire('b', null), db.ttl('b')], ['mynewtext', true, 'mynewtext', -1]);
+  same([db.getAndDelete('b'), db.getAndDelete('b')], ['mynewtext', undefined]);
+});
+
+onMemory('sort', (db) => {
+  db.asList('l').push('10', '9', '1');
+  db.mset({ 'w:1': '3', 'w:9': '2', 'w:10': '1', 'n:9': 'nine' });
+  same([db.sort('l'), db.sort('l', { alpha: true, reverse: true }), db.sort('l', { limit: 0 })], [['1', '9', '10'], ['9', '10', '1'], []]);
+  same(db.sort('l', { by: 'w:*', get: ['#', 'n:*'], offset: 1, limit: 2 }), ['9', 'nine', '1', undefined]);
+  same([db.sortInto('l', 'to', { limit: 2 }), db.asList('to'), db.sort('none')], [2, ['1', '9'], []]);
+  fails('NOT_A_NUMBER', () => db.sort('l', { by: 'n:*' }));
+  fails(TypeError, () => db.sort('l', { get: '#' }));
+});
+
+onMemory('dump and restore', (db) => {
+  db.asHash('h').set('f', 'v');
+  const payload = db.dump('h');
+  same([db.dump('none'), db.restore('h', payload), db.restore('to', payload), db.asHash('to')], [undefined, false, true, [['f', 'v']]]);
+  same([db.restore('h', payload, { replace: true, ttlMs: 1e6 }), db.ttl('h') > 0], [true, true]);
+  fails('CORRUPT', () => db.restore('bad', payload.subarray(1)));
+  fails('INVALID', () => db.restore('bad', payload, { ttlMs: 0 }));
+});
+
+onMemory('query text', (db) => {
+  db.createIndex('people', { city: 'word', age: 'number', at: 'point' });
+  db.asHash('ann').mset({ city: 'Basel', age: '31', at: '7.59,47.56' });
+  db.asHash('bob').mset({ city: 'Bern', age: '17', at: '7.45,46.95' });
+  same(db.ask('people', { where: '@age:[18 +inf]', columns: ['city'] }), [['ann', 'Basel']]);
+  same(db.ask('people', { where: '@city:{$city} @age:[$min 20]', parameters: { city: 'Bern', min: 16.5 } }), [['bob']]);
+  same(db.ask('people', { where: { field: 'at', near: [7.4, 47], within: 20000 } }), [['bob']]);
+  fails({ code: 'INVALID', detail: /offset/ }, () => db.ask('people', { where: '@age:[18' }));
+  fails(TypeError, () => db.ask('people', { parameters: { a: 1 } }));
+});
+
+const KEYS = ['sorted', 'a', 'b', 'c', 'bits', 'not', 'hll', 'geo', 'near'];
+
+function write(holder) {
+  holder.mset({ a: '1', c: 'gone' });
+  holder.increment('a');
+  holder.incrementDecimal('a', 0.5);
+  holder.append('a', '0');
+  holder.setRange('a', 0, '3');
+  holder.rename('a', 'b');
+  holder.expire('b', 1e6);
+  holder.deleteMany(['c']);
+  holder.asBitmap('bits').set(1);
+  holder.asBitmap('not').store('not', 'bits');
+  holder.asHyperLogLog('hll').addMany(['x', 'y']);
+  holder.asGeo('geo').mset(TOWNS);
+  holder.asGeo('near').store('geo', 'Catania', { radius: 5 });
+  holder.sortInto('geo', 'sorted', { alpha: true });
+}
+
+function expectWritten(holder) {
+  same([holder.mget(['a', 'b', 'c']), holder.getRange('b', 1, 2), holder.ttl('b') > 0, holder.has('b')], [[undefined, '3.50', undefined], '.5', true, true]);
+  same([holder.asBitmap('not').count(), holder.asHyperLogLog('hll').count(), holder.asGeo('near')], [7, 2, ['Catania']]);
+  same(holder.asList('sorted'), ['Catania', 'Palermo']);
+}
+
+onMemory('a transaction takes the calls of a database', (db) => {
+  fails(/undo/, () => db.transaction(KEYS, (step) => {
+    write(step);
+    throw new Error('undo');
+  }));
+  same(db.size, 0);
+  db.transaction(KEYS, (step) => {
+    write(step);
+    expectWritten(step);
+    same([step.set('b', 'x', { condition: 'absent' }), step.swap('c', '1'), step.getAndDelete('c')], [false, undefined, '1']);
+    fails({ code: 'INVALID', detail: /transaction/ }, () => step.increment('other'), () => step.asBitmap('other').get(0));
+    fails(/concerns the whole database/, () => step.clear(), () => step.ask('index'));
+  });
+  expectWritten(db);
+});
+
+onMemory('a batch takes the writes of a database', (db) => {
+  db.batch((batch) => {
+    write(batch);
+    fails({ code: 'INVALID', message: /batch/ }, () => batch.get('a'), () => batch.asBitmap('bits').count(), () => batch.scan());
+    same(db.size, 0);
+  });
+  expectWritten(db);
+});
+
+test('the number of keyspaces', () => {
+  const db = open(null, { keyspaces: 1024 });
+  db.keyspace(1023).set('k', 'v');
+  same([db.keyspace(1023).get('k'), db.get('k')], ['v', undefined]);
+  fails(/0 to 1023/, () => db.keyspace(1024));
+  fails('INVALID', () => open(null, { keyspaces: 1025 }));
+  db.close();
+});
