@@ -148,7 +148,8 @@ void bzd_hll_make_dense(struct bzd_hll *hll) {
 }
 
 /** Replaces bytes. There is always room, because no run takes more than two bytes per register. */
-static void splice(struct bzd_hll *hll, size_t at, size_t removed, const uint8_t *added, size_t added_size) {
+static void replace_bytes(struct bzd_hll *hll, size_t at, size_t removed, const uint8_t *added,
+                          size_t added_size) {
     detach(hll);
     memmove(hll->own + at + added_size, hll->own + at + removed, hll->size - at - removed);
     memcpy(hll->own + at, added, added_size);
@@ -163,7 +164,7 @@ static void join_runs(struct bzd_hll *hll, size_t at) {
         blitzdb_hyperloglog_run next = run_at(hll->bytes + at + run.size);
         uint8_t joined[2];
         if (run.value > 0 && run.value == next.value && run.length + next.length <= HLL_RUN_LENGTH_MAX)
-            splice(hll, at, 2, joined, put_run(joined, run.value, run.length + next.length));
+            replace_bytes(hll, at, 2, joined, put_run(joined, run.value, run.length + next.length));
         else
             at += run.size;
     }
@@ -200,7 +201,7 @@ static bool raise_register(struct bzd_hll *hll, struct run_position *from, unsig
         size += put_run(parts + size, value, 1);
         size += put_run(parts + size, run.value, place.index + run.length - index - 1);
         if (size <= run.size || hll->size + size - run.size <= hll->sparse_size_max) {
-            splice(hll, place.at, run.size, parts, size);
+            replace_bytes(hll, place.at, run.size, parts, size);
             join_runs(hll, from->at);
             return true;
         }

@@ -27,6 +27,6 @@
 #define BZD_FOR_EACH_TARGET inline __attribute__((always_inline))
 
 /** Four words, which the compiler keeps in the widest registers that the function may use. */
-typedef uint64_t bzd_wide __attribute__((vector_size(32)));
+typedef uint64_t __attribute__((vector_size(32))) bzd_wide;
 
 #endif
