@@ -160,6 +160,79 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_expire_at(
     blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element fields[],
     int64_t expire_at_ms, unsigned flags, int32_t results_out[], blitzdb_outcome *outcome_out);
 
+/**
+ * @brief Sets fields and gives all of them the same expiry (HSETEX).
+ *
+ * @param[in] db,key,key_size the handle and the key.
+ * @param[in] count,fields the name and the value of each field; they are copied.
+ * @param[in] flags ::BLITZDB_ONLY_NEW sets them only if none exists, and ::BLITZDB_ONLY_EXISTING only if all
+ * exist. ::BLITZDB_KEEP_EXPIRY keeps their expiries, and cannot be combined with a time.
+ * @param[in] expire_at_ms a Unix time in milliseconds, or 0 for never. A past time removes the fields.
+ * @param[in] expire_flags 0, or ::BLITZDB_EXPIRE_FROM_NOW if the time is relative.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_CONDITION_FAILED the condition does not hold, and no field was set.
+ * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * logarithmic in the length, for each field.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set_and_expire(
+    blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element fields[],
+    unsigned flags, int64_t expire_at_ms, unsigned expire_flags, blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Returns fields and changes their expiry (HGETEX).
+ *
+ * @param[in] db,key,key_size the handle and the key.
+ * @param[in] count,fields the fields; only `data` and `size` are read.
+ * @param[in] expire_at_ms,flags as for blitzdb_hash_expire_at().
+ * @param[in] see,user called for each field before it is changed, with NULL if it is absent. The key is
+ * locked meanwhile, and the result is ignored. The call can still fail afterwards. May be NULL.
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if no field was there.
+ * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * logarithmic in the length, for each field.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get_and_expire(
+    blitzdb *db, const void *key, size_t key_size, size_t count, const blitzdb_element fields[],
+    int64_t expire_at_ms, unsigned flags, blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+
+/**
+ * @brief Returns fields and removes them (HGETDEL).
+ *
+ * @param[in] db,key,key_size the handle and the key.
+ * @param[in] count,fields the fields; only `data` and `size` are read.
+ * @param[in] see,user as for blitzdb_hash_get_and_expire().
+ * @param[out] outcome_out what was done; may be NULL.
+ * @retval BLITZDB_OK done, even if no field was there.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * logarithmic in the length, for each field.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_get_and_del(blitzdb *db, const void *key,
+                                                                      size_t key_size, size_t count,
+                                                                      const blitzdb_element fields[],
+                                                                      blitzdb_element_fn see, void *user,
+                                                                      blitzdb_outcome *outcome_out);
+
 #ifdef __cplusplus
 }
 #endif

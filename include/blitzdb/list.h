@@ -247,6 +247,31 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_move(blitzdb *db, cons
                                                                unsigned to_end, blitzdb_element_fn see,
                                                                void *user, blitzdb_outcome *outcome_out);
 
+/** Receives an index. It may run under the key's read lock. A result other than 0 ends the search. */
+typedef int (*blitzdb_list_index_fn)(void *user, uint64_t index);
+
+/**
+ * @brief Finds the indexes at which a list has an element (LPOS).
+ *
+ * @param[in] db,key,key_size the handle and the key.
+ * @param[in] element,element_size the element.
+ * @param[in] rank the first match to report: 1 is the first from the head, 2 the second, and so on. A
+ * negative rank searches from the tail. It must not be 0.
+ * @param[in] scan_max the greatest number of elements to compare; 0 compares all.
+ * @param[in] see,user called for each match. Indexes always count from the head.
+ * @retval BLITZDB_OK done, even if nothing was found.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the number of elements that are compared.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size,
+                                                               const void *element, size_t element_size,
+                                                               int64_t rank, uint64_t scan_max,
+                                                               blitzdb_list_index_fn see, void *user);
+
 #ifdef __cplusplus
 }
 #endif

@@ -126,6 +126,30 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_increment(blitzd
                                                                           unsigned flags, double *score_out,
                                                                           blitzdb_outcome *outcome_out);
 
+/**
+ * @brief Stores a range of a sorted set under another key (ZRANGESTORE).
+ *
+ * @param[in] db any handle except that of a value.
+ * @param[in] source the key that is read.
+ * @param[in] target loses its old value and its expiry. It is removed if the range is empty.
+ * @param[in] range which members; NULL selects all.
+ * @param[out] outcome_out the `length` of the result; `removed` is 1 if the target existed. May be NULL.
+ * @retval BLITZDB_OK done.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * O(n log n) for n members in the range.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_store_range(blitzdb *db,
+                                                                            const blitzdb_key *source,
+                                                                            const blitzdb_key *target,
+                                                                            const blitzdb_range *range,
+                                                                            blitzdb_outcome *outcome_out);
+
 #ifdef __cplusplus
 }
 #endif

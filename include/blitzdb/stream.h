@@ -110,6 +110,7 @@ enum blitzdb_stream_flags {
     BLITZDB_STREAM_GIVEN_DELIVERIES = 0x4000, /**< it gets `deliveries` */
     BLITZDB_STREAM_REVERSE = 0x8000,          /**< from the greatest id to the least */
     BLITZDB_STREAM_UP_TO = 0x10000,           /**< the range ends at `max` */
+    BLITZDB_STREAM_KEEP_COUNTERS = 0x20000,   /**< see blitzdb_stream_set_ids(). Since 0.1.2 */
 };
 
 /** How an entry is added, and how a stream is trimmed. */
@@ -469,7 +470,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_list_pending(
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] info its `last_id`, `added` and `max_removed_id`.
- * @param[in] flags 0 or ::BLITZDB_STREAM_EXISTING.
+ * @param[in] flags ::BLITZDB_STREAM_EXISTING and ::BLITZDB_STREAM_KEEP_COUNTERS. With the second, an `added`
+ * of UINT64_MAX and a `max_removed_id` of 0-0 keep their current values, and removed entries count as entries
+ * for the check of `last_id`.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_NOT_FOUND no such key, with ::BLITZDB_STREAM_EXISTING.
  * @retval BLITZDB_CONDITION_FAILED an entry has a greater id than `last_id`.

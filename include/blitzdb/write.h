@@ -177,6 +177,27 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_with(blitzdb *db, const
                                                               const void *value, size_t value_size,
                                                               const blitzdb_set_options *options);
 
+/**
+ * @brief Deletes several keys atomically (DEL).
+ *
+ * @param[in] db any handle except that of a value.
+ * @param[in] count,keys at least one key, each with its keyspace. A key that is named twice is deleted once.
+ * @param[out] deleted_out receives 1 for each key that was deleted and 0 for the others; may be NULL. It has
+ * no meaning after a failure.
+ * @param[out] count_out the number of keys that were deleted; may be NULL.
+ * @retval BLITZDB_OK done, even if no key was there.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the keys.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_del_many(blitzdb *db, size_t count,
+                                                              const blitzdb_key keys[], uint8_t deleted_out[],
+                                                              uint64_t *count_out);
+
 #ifdef __cplusplus
 }
 #endif

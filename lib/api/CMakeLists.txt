@@ -23,6 +23,8 @@ target_sources(
             db_rename.c
             db_derive.c
             db_combine.c
+            db_del_many.c
+            db_store_range.c
             db_section.c
             key_list.c
             db_pop.c

@@ -80,12 +80,11 @@ blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key, size_
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-/** The time that a request means; 0: never. */
-static int64_t deadline_of(struct bzd_editing *editing, const struct bzd_request *request) {
-    int64_t at_ms = request->number;
-    if (at_ms == 0 && request->flags == 0)
+/** The time that a number and the flags of an expiry mean; 0: never. */
+static int64_t deadline_of(struct bzd_editing *editing, int64_t at_ms, unsigned flags) {
+    if (at_ms == 0 && flags == 0)
         return 0;
-    if ((request->flags & BLITZDB_EXPIRE_FROM_NOW) != 0 && at_ms <= BLITZDB_EXPIRE_MAX_MS)
+    if ((flags & BLITZDB_EXPIRE_FROM_NOW) != 0 && at_ms <= BLITZDB_EXPIRE_MAX_MS)
         at_ms += bzd_editing_now_ms(editing);
     return at_ms > 0 ? at_ms : 1;
 }
@@ -115,15 +114,19 @@ static blitzdb_status put_expiry(struct bzd_editing *editing, const blitzdb_elem
     return bzd_editing_apply(editing, &edit, found, is_last);
 }
 
+/** Passes each field to the `see` of the request. Without one, its `user` is the array of results. */
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
-    int32_t *results = request->results.user;
-    int64_t at_ms = deadline_of(editing, request);
+    const blitzdb_element_fn see = request->results.see;
+    int32_t *results = see == NULL ? request->results.user : NULL;
+    int64_t at_ms = deadline_of(editing, request->number, request->flags);
     blitzdb_status status = at_ms <= BLITZDB_EXPIRE_MAX_MS ? BLITZDB_OK : BLITZDB_OUT_OF_RANGE;
     for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
         struct bzd_found found;
         const blitzdb_element *old =
             bzd_editing_find(editing, bzd_element_name(&request->elements[i]), &found);
         int32_t result = judge(editing, old, at_ms, request->flags);
+        if (see != NULL)
+            (void)see(request->results.user, old);
         if (results != NULL)
             results[i] = result;
         if (result < BLITZDB_FIELD_CHANGED)
@@ -150,4 +153,78 @@ blitzdb_status blitzdb_hash_expire_at(blitzdb *db, const void *key, size_t key_s
                                         .results = {.outcome = outcome_out, .user = results_out}};
     return flags < 2 * BLITZDB_EXPIRE_FROM_NOW ? bzd_request_submit(&request, db, key, key_size)
                                                : BLITZDB_INVALID;
+}
+
+blitzdb_status blitzdb_hash_get_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                           const blitzdb_element fields[], int64_t expire_at_ms,
+                                           unsigned flags, blitzdb_element_fn see, void *user,
+                                           blitzdb_outcome *outcome_out) {
+    const struct bzd_request request = {
+        .run = run_expire_at,
+        .type = BLITZDB_TYPE_HASH,
+        .count = count,
+        .elements = fields,
+        .flags = flags,
+        .number = expire_at_ms,
+        .results = {.outcome = outcome_out, .see = see, .user = see != NULL ? user : NULL}};
+    return flags < 2 * BLITZDB_EXPIRE_FROM_NOW ? bzd_request_submit(&request, db, key, key_size)
+                                               : BLITZDB_INVALID;
+}
+
+blitzdb_status blitzdb_hash_get_and_del(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                        const blitzdb_element fields[], blitzdb_element_fn see, void *user,
+                                        blitzdb_outcome *outcome_out) {
+    return blitzdb_hash_get_and_expire(db, key, key_size, count, fields, 0, BLITZDB_EXPIRE_FROM_NOW, see,
+                                       user, outcome_out);
+}
+
+/** The request of blitzdb_hash_set_and_expire() has the flags of the expiry above those of the elements. */
+enum { EXPIRE_FLAGS_SHIFT = 8 };
+
+static bool all_are_allowed(struct bzd_editing *editing, const struct bzd_request *request) {
+    if ((request->flags & (BLITZDB_ONLY_NEW | BLITZDB_ONLY_EXISTING)) == 0)
+        return true;
+    for (size_t i = 0; i < request->count; i++) {
+        struct bzd_found found;
+        const blitzdb_element *old =
+            bzd_editing_find(editing, bzd_element_name(&request->elements[i]), &found);
+        if (!bzd_conditions_allow(request->flags, old, 0))
+            return false;
+    }
+    return true;
+}
+
+static blitzdb_status run_set_and_expire(struct bzd_editing *editing, const struct bzd_request *request) {
+    const int64_t at_ms = deadline_of(editing, request->number, request->flags >> EXPIRE_FLAGS_SHIFT);
+    blitzdb_status status = all_are_allowed(editing, request) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
+        const blitzdb_element *given = &request->elements[i];
+        struct bzd_found found;
+        const blitzdb_element *old = bzd_editing_find(editing, bzd_element_name(given), &found);
+        const bool keeps = old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0;
+        const blitzdb_element field = {given->data,       given->size, given->value,
+                                       given->value_size, 0,           keeps ? old->expire_at_ms : at_ms};
+        status = bzd_put_element(editing, &field, old, &found, i + 1 == request->count);
+    }
+    return status;
+}
+
+blitzdb_status blitzdb_hash_set_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                           const blitzdb_element fields[], unsigned flags,
+                                           int64_t expire_at_ms, unsigned expire_flags,
+                                           blitzdb_outcome *outcome_out) {
+    const bool has_time = expire_at_ms != 0 || expire_flags != 0;
+    const unsigned condition = has_time ? flags : flags & ~(unsigned)BLITZDB_KEEP_EXPIRY;
+    if (condition > BLITZDB_ONLY_EXISTING || (expire_flags & ~(unsigned)BLITZDB_EXPIRE_FROM_NOW) != 0)
+        return BLITZDB_INVALID;
+    const struct bzd_request request = {.run = run_set_and_expire,
+                                        .type = BLITZDB_TYPE_HASH,
+                                        .grows = true,
+                                        .has_values = true,
+                                        .count = count,
+                                        .elements = fields,
+                                        .flags = flags | expire_flags << EXPIRE_FLAGS_SHIFT,
+                                        .number = expire_at_ms,
+                                        .results.outcome = outcome_out};
+    return bzd_request_submit(&request, db, key, key_size);
 }

@@ -269,3 +269,50 @@ blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key, size_t key_size
                                         .results.outcome = outcome_out};
     return bzd_request_submit(&request, db, key, key_size);
 }
+
+struct list_search {
+    struct bzd_slice wanted;
+    uint64_t to_skip; /**< matches that are not reported */
+    uint64_t index;   /**< of the next element */
+    bool backwards;
+    blitzdb_list_index_fn see;
+    void *user;
+};
+
+static int report_match(void *user, const blitzdb_element *element) {
+    struct list_search *search = user;
+    const uint64_t index = search->backwards ? --search->index : search->index++;
+    if (!bzd_slice_equal(bzd_element_name(element), search->wanted))
+        return 0;
+    if (search->to_skip == 0)
+        return search->see(search->user, index);
+    search->to_skip--;
+    return 0;
+}
+
+blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, const void *element,
+                                 size_t element_size, int64_t rank, uint64_t scan_max,
+                                 blitzdb_list_index_fn see, void *user) {
+    struct bzd_reading reading;
+    blitzdb_status status =
+        rank != 0 && see != NULL ? bzd_check_bytes(element, element_size) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_LIST);
+    if (status != BLITZDB_OK)
+        return status;
+    const bool backwards = rank < 0;
+    const uint64_t length = bzd_value_count(&reading.value);
+    const uint64_t count = scan_max != 0 && scan_max < length ? scan_max : length;
+    const struct bzd_stretch stretch = {
+        .rank = backwards ? length - count : 0, .count = count, .backwards = backwards};
+    struct list_search search = {bzd_slice_of(element, element_size),
+                                 (uint64_t)(backwards ? -(rank + 1) : rank - 1),
+                                 backwards ? length : 0,
+                                 backwards,
+                                 see,
+                                 user};
+    bzd_reading_expect(&reading, count);
+    (void)bzd_stretch_show(&reading.value, &stretch, report_match, &search);
+    bzd_reading_end(&reading);
+    return BLITZDB_OK;
+}

@@ -127,23 +127,29 @@ blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size,
 
 static blitzdb_status run_set_ids(struct bzd_revision *revision) {
     const blitzdb_stream_info *info = &revision->call.order->info;
+    const bool keeps = (revision->call.order->flags & BLITZDB_STREAM_KEEP_COUNTERS) != 0;
     struct bzd_rows entries;
     if (bzd_revision_lacks_stream(revision))
         return BLITZDB_NOT_FOUND;
+    const struct bzd_stream_head old = bzd_rows_head(revision->now);
     bzd_rows_of_entries(&entries, revision->now, BZD_ID_MIN, info->last_id);
-    if (entries.ranks.end < bzd_value_count(revision->now))
+    if (entries.ranks.end < bzd_value_count(revision->now) ||
+        (keeps && bzd_id_is_less(info->last_id, old.max_removed_id)))
         return BLITZDB_CONDITION_FAILED;
     if (info->added < bzd_rows_left(&entries))
         return BLITZDB_OUT_OF_RANGE;
-    const struct bzd_stream_head head = {info->added - bzd_rows_left(&entries), info->last_id,
-                                         info->max_removed_id, bzd_rows_head(revision->now).groups_ever};
+    const bool keeps_added = keeps && info->added == UINT64_MAX;
+    const bool keeps_removed_id = keeps && !bzd_id_is_less(BZD_ID_MIN, info->max_removed_id);
+    const struct bzd_stream_head head = {
+        keeps_added ? old.gone : info->added - bzd_rows_left(&entries), info->last_id,
+        keeps_removed_id ? old.max_removed_id : info->max_removed_id, old.groups_ever};
     bzd_revision_put_head(revision, &head);
     return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_stream_set_ids(blitzdb *db, const void *key, size_t key_size,
                                       const blitzdb_stream_info *info, unsigned flags) {
-    if (info == NULL || flags > BLITZDB_STREAM_EXISTING)
+    if (info == NULL || (flags & ~(unsigned)(BLITZDB_STREAM_EXISTING | BLITZDB_STREAM_KEEP_COUNTERS)) != 0)
         return BLITZDB_INVALID;
     const struct bzd_stream_order order = {.run = run_set_ids, .grows = true, .flags = flags, .info = *info};
     return bzd_revision_submit(&(struct bzd_stream_call){.order = &order}, db, key, key_size, NULL);

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The calls that compute with a whole collection. call_sweep.c sweeps them in a database that has
- * collections.
+ * @brief The calls that compute with collections or combine several steps. call_sweep.c sweeps them in a
+ * database that has collections.
  */
 #ifndef BLITZDB_TESTS_CALL_SWEEP_DERIVED_H
 #define BLITZDB_TESTS_CALL_SWEEP_DERIVED_H
@@ -93,10 +93,46 @@ static blitzdb_status do_rdb(struct probe *probe) {
     return is_right ? status : BLITZDB_CORRUPT;
 }
 
+static blitzdb_status do_del_many(struct probe *probe) {
+    static const blitzdb_key keys[] = {{"a", 1, 0}, {"l0", 2, 0}, {"absent", 6, 0}};
+    return blitzdb_del_many(probe->db, 3, keys, NULL, NULL);
+}
+
+static int count_index(void *count, uint64_t index) {
+    *(unsigned *)count += index < 4;
+    return 0;
+}
+
+static blitzdb_status do_store_range(struct probe *probe) {
+    static const blitzdb_key keys[] = {{"z0", 2, 0}, {"z1", 2, 0}};
+    unsigned seen = 0;
+    if (blitzdb_list_find(probe->db, "l0", 2, "1", 1, 1, 0, count_index, &seen) != BLITZDB_OK || seen != 1)
+        return BLITZDB_CORRUPT;
+    return blitzdb_sorted_set_store_range(probe->db, &keys[0], &keys[1], NULL, NULL);
+}
+
+static const blitzdb_element two_fields[] = {{"1", 1, "a longer value", 14, 0, 0}, {"2", 1, "", 0, 0, 0}};
+
+static blitzdb_status do_hash_set_and_expire(struct probe *probe) {
+    return blitzdb_hash_set_and_expire(probe->db, "h0", 2, 2, two_fields, 0, MEM_ENV_START_MS + 90000, 0,
+                                       NULL);
+}
+
+static blitzdb_status do_hash_get_and_expire(struct probe *probe) {
+    return blitzdb_hash_get_and_expire(probe->db, "h0", 2, 2, two_fields, MEM_ENV_START_MS + 90000, 0, NULL,
+                                       NULL, NULL);
+}
+
+static blitzdb_status do_hash_get_and_del(struct probe *probe) {
+    return blitzdb_hash_get_and_del(probe->db, "h0", 2, 2, two_fields, NULL, NULL, NULL);
+}
+
 static void sweep_derived(void (*sweep)(const struct world *, const struct call *)) {
     static blitzdb_status (*const runs[])(struct probe *) = {
-        do_geo_add,        do_geo_reads,    do_geo_store,      do_sort,
-        do_sort_and_store, do_restore_hash, do_restore_string, do_rdb};
+        do_geo_add,         do_geo_reads,    do_geo_store,           do_sort,
+        do_sort_and_store,  do_restore_hash, do_restore_string,      do_rdb,
+        do_del_many,        do_store_range,  do_hash_set_and_expire, do_hash_get_and_expire,
+        do_hash_get_and_del};
     swept = (struct operation){0};
     for (unsigned i = 0; i < sizeof runs / sizeof *runs; i++)
         sweep_in_turn(runs[i], 100 + i, sweep);

@@ -127,37 +127,38 @@ static void run_hpexpiretime(struct bzs_call *call) {
     tell_times(call, 0);
 }
 
-/** One field after the other: one that is named twice may be gone the second time. */
-static blitzdb_status stage_gets(blitzdb *db, const struct bzs_fields *fields, struct bzs_listing *listing,
-                                 blitzdb_outcome *sum) {
-    struct bzs_slice key = listing->call->argv[1];
-    blitzdb_status status = BLITZDB_OK;
+static blitzdb_status get_and_expire(struct bzs_listing *listing, const struct bzs_fields *fields,
+                                     blitzdb_outcome *outcome_out) {
+    const struct bzs_call *call = listing->call;
+    struct bzs_slice key = call->argv[1];
 
-    for (size_t i = 0; i < fields->count && status == BLITZDB_OK; i++) {
-        const blitzdb_element *field = &fields->elements.list[i];
-        blitzdb_outcome one = {0};
-
-        status = blitzdb_collection_find(db, key.data, key.size, BLITZDB_TYPE_HASH, 1, field, bzs_listing_add,
-                                         listing);
-        if (status == BLITZDB_OK && fields->has_expiry)
-            status = blitzdb_hash_expire_at(db, key.data, key.size, 1, field, fields->time_ms,
-                                            expire_flags(fields), NULL, &one);
-        *sum = (blitzdb_outcome){0, sum->updated + one.updated, sum->removed + one.removed, one.length};
-    }
-    return status;
+    if (!fields->has_expiry)
+        return blitzdb_collection_find(call->db, key.data, key.size, BLITZDB_TYPE_HASH, fields->count,
+                                       fields->elements.list, bzs_listing_add, listing);
+    return blitzdb_hash_get_and_expire(call->db, key.data, key.size, fields->count, fields->elements.list,
+                                       fields->time_ms, expire_flags(fields), bzs_listing_add, listing,
+                                       outcome_out);
 }
 
-/** Answers the values of the fields, gives them their expiry, and releases them. */
-static void get_and_expire(struct bzs_call *call, struct bzs_fields *fields) {
+static blitzdb_status get_and_del(struct bzs_listing *listing, const struct bzs_fields *fields,
+                                  blitzdb_outcome *outcome_out) {
+    const struct bzs_call *call = listing->call;
+    struct bzs_slice key = call->argv[1];
+
+    return blitzdb_hash_get_and_del(call->db, key.data, key.size, fields->count, fields->elements.list,
+                                    bzs_listing_add, listing, outcome_out);
+}
+
+/** Replies with the values that `get` lists, sends the events of its change, and releases the fields. */
+static void reply_values(struct bzs_call *call, struct bzs_fields *fields,
+                         blitzdb_status (*get)(struct bzs_listing *, const struct bzs_fields *,
+                                               blitzdb_outcome *)) {
     struct bzs_listing listing;
     uint64_t count = fields->count;
     blitzdb_outcome outcome = {0};
-    blitzdb_txn *txn = NULL;
-    blitzdb *db = NULL;
 
     bzs_listing_begin(&listing, call, BZS_WITHOUT_NAMES | BZS_WITH_VALUES, &count);
-    if (bzs_data_begin_collection(call, &txn, &db) &&
-        bzs_listing_end(&listing, bzs_data_end(txn, stage_gets(db, fields, &listing, &outcome))))
+    if (bzs_listing_end(&listing, get(&listing, fields, &outcome)))
         note_expiry(call, fields, &outcome);
     bzs_elements_deinit(&fields->elements);
 }
@@ -166,60 +167,30 @@ static void run_hgetex(struct bzs_call *call) {
     struct bzs_fields fields;
 
     if (bzs_fields_parse_options(&fields, call, false))
-        get_and_expire(call, &fields);
+        reply_values(call, &fields, get_and_expire);
 }
 
-/** The same as HGETEX with PX 0. */
 static void run_hgetdel(struct bzs_call *call) {
     struct bzs_fields fields;
 
-    if (!bzs_fields_parse(&fields, call))
-        return;
-    fields.has_expiry = true;
-    fields.time = BZS_TIME_RELATIVE;
-    get_and_expire(call, &fields);
-}
-
-static int count_present(void *user, const blitzdb_element *field) {
-    *(size_t *)user += field != NULL;
-    return 0;
-}
-
-/** Sets all fields, or none: CONDITION_FAILED. The outcome is that of their expiry. */
-static blitzdb_status stage_sets(blitzdb *db, struct bzs_slice key, const struct bzs_fields *fields,
-                                 blitzdb_outcome *outcome_out) {
-    const blitzdb_element *list = fields->elements.list;
-    blitzdb_status status = BLITZDB_OK;
-    size_t present = 0;
-
-    if (fields->presence != 0)
-        status = blitzdb_collection_find(db, key.data, key.size, BLITZDB_TYPE_HASH, fields->count, list,
-                                         count_present, &present);
-    if (status != BLITZDB_OK)
-        return status;
-    if (present != (fields->presence == BLITZDB_ONLY_EXISTING ? fields->count : 0))
-        return BLITZDB_CONDITION_FAILED;
-    status = blitzdb_collection_add(db, key.data, key.size, BLITZDB_TYPE_HASH, fields->count, list,
-                                    fields->has_expiry ? BLITZDB_KEEP_EXPIRY : 0, NULL);
-    if (status != BLITZDB_OK || fields->time == 0)
-        return status;
-    return blitzdb_hash_expire_at(db, key.data, key.size, fields->count, list, fields->time_ms,
-                                  expire_flags(fields), NULL, outcome_out);
+    if (bzs_fields_parse(&fields, call))
+        reply_values(call, &fields, get_and_del);
 }
 
 static void set_and_expire(struct bzs_call *call, const struct bzs_fields *fields) {
-    blitzdb_outcome outcome = {0};
-    blitzdb_txn *txn = NULL;
-    blitzdb *db = NULL;
-
-    if (!bzs_data_begin_collection(call, &txn, &db))
-        return;
-
-    blitzdb_status status = bzs_data_end(txn, stage_sets(db, call->argv[1], fields, &outcome));
+    struct bzs_slice key = call->argv[1];
+    unsigned flags = fields->presence | (fields->has_expiry && fields->time == 0 ? BLITZDB_KEEP_EXPIRY : 0);
+    blitzdb_outcome outcome;
+    blitzdb_status status =
+        blitzdb_hash_set_and_expire(call->db, key.data, key.size, fields->count, fields->elements.list, flags,
+                                    fields->time_ms, expire_flags(fields), &outcome);
 
     if (status == BLITZDB_OK) {
-        bzs_call_changed(call, BZS_EVENTS_HASH, "hset", call->argv[1]);
-        note_expiry(call, fields, &outcome);
+        bzs_call_changed(call, BZS_EVENTS_HASH, "hset", key);
+        if (outcome.added + outcome.updated == 0) /* The time was past. */
+            bzs_elements_changed(call, BLITZDB_TYPE_HASH, "hdel", key, outcome.length);
+        else if (fields->time != 0)
+            bzs_call_changed(call, BZS_EVENTS_HASH, "hexpire", key);
     }
     if (status == BLITZDB_CONDITION_FAILED || bzs_data_succeeded(call, status))
         bzs_reply_integer(call->reply, status == BLITZDB_OK);

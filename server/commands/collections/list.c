@@ -3,7 +3,6 @@
  * @brief Lists: pushing, reading and changing in place. What takes from their ends stands in list_pop.c.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "commands/blocking.h"
 #include "commands/collections/elements.h"
@@ -143,12 +142,10 @@ static void run_lrem(struct bzs_call *call) {
 
 /** What LPOS asks for, and how far it is. */
 struct search {
-    struct bzs_slice wanted;
     int64_t rank;       /**< the match to begin with; below 0: from the tail */
     int64_t count;      /**< 0: all; -1: one, and not as an array */
     int64_t passed_max; /**< 0: all */
-    uint64_t length;
-    int64_t passed, matches, found;
+    int64_t found;
     struct bzs_reply indexes;
 };
 
@@ -169,33 +166,24 @@ static bool read_search_option(struct bzs_call *call, size_t index, struct searc
                             "... or use negative to start from the end of the list");
 }
 
-static int compare(void *user, const blitzdb_element *element) {
+static int add_index(void *user, uint64_t index) {
     struct search *search = user;
-    bool is_match = element->size == search->wanted.size &&
-                    (element->size == 0 || memcmp(element->data, search->wanted.data, element->size) == 0);
 
-    search->passed++;
-    if (is_match && ++search->matches >= llabs(search->rank)) {
-        bzs_reply_integer(&search->indexes,
-                          search->rank > 0 ? search->passed - 1 : (int64_t)search->length - search->passed);
-        if (++search->found == llabs(search->count))
-            return 1;
-    }
-    return search->passed == search->passed_max;
+    bzs_reply_integer(&search->indexes, (int64_t)index);
+    return ++search->found == llabs(search->count);
 }
 
 static void run_lpos(struct bzs_call *call) {
-    struct bzs_slice key = call->argv[1];
-    struct search search = {.wanted = call->argv[2], .rank = 1, .count = -1};
-    blitzdb_range range = BLITZDB_RANGE_INIT;
+    struct bzs_slice key = call->argv[1], wanted = call->argv[2];
+    struct search search = {.rank = 1, .count = -1};
 
     for (size_t i = 3; i < call->argc; i += 2)
         if (!read_search_option(call, i, &search))
             return;
-    range.flags = search.rank < 0 ? BLITZDB_RANGE_REVERSE : 0;
     bzs_reply_init(&search.indexes);
-    if (bzs_data_succeeded(call, blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_LIST,
-                                                          &range, compare, &search, &search.length))) {
+    if (bzs_data_succeeded(call,
+                           blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size,
+                                             search.rank, (uint64_t)search.passed_max, add_index, &search))) {
         if (search.count >= 0)
             bzs_reply_array(call->reply, (size_t)search.found);
         else if (search.found == 0)
@@ -203,7 +191,7 @@ static void run_lpos(struct bzs_call *call) {
         bzs_reply_take(call->reply, &search.indexes);
     }
     bzs_reply_deinit(&search.indexes);
-    bzs_elements_read(call, key, search.length > 0);
+    bzs_elements_read(call, key, search.found > 0);
 }
 
 const struct bzs_command bzs_commands_list[] = {

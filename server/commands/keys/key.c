@@ -10,23 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/** Deletes what there is of the keys and marks it; a key that is named twice is gone the second time. */
-static blitzdb_status stage_deletions(blitzdb_txn *txn, size_t count, bool *was_there, int64_t *deleted_out) {
-    blitzdb_status status = BLITZDB_OK;
-    int64_t deleted = 0;
-
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        status = blitzdb_txn_del(txn, i);
-        if (status == BLITZDB_OK)
-            deleted++;
-        was_there[i] = status == BLITZDB_OK;
-        if (status == BLITZDB_NOT_FOUND)
-            status = BLITZDB_OK;
-    }
-    *deleted_out = deleted;
-    return status;
-}
-
 /** Most keys for which DEL keeps its notes on the stack. */
 #define DELETIONS_INLINE 64
 
@@ -34,23 +17,28 @@ static blitzdb_status stage_deletions(blitzdb_txn *txn, size_t count, bool *was_
  * What was there is always noted: a client that begins to track, and reads an old value, while this waits for
  * its locks has to be told, so whether anybody wants to know is asked once the keys are gone.
  */
-static void delete_noting(struct bzs_call *call, size_t count, bool *was_there) {
-    int64_t deleted = 0;
-    blitzdb_txn *txn = NULL;
+static void delete_noting(struct bzs_call *call, size_t count, uint8_t *was_there) {
+    struct bzs_data_keys keys;
+    uint64_t deleted = 0;
 
-    if (!bzs_data_begin(call, count, &txn) ||
-        !bzs_data_succeeded(call, bzs_data_end(txn, stage_deletions(txn, count, was_there, &deleted))))
+    if (!bzs_data_keys_init(&keys, call, 1, count))
+        return;
+
+    blitzdb_status status = blitzdb_del_many(call->db, count, keys.list, was_there, &deleted);
+
+    bzs_data_keys_deinit(&keys);
+    if (!bzs_data_succeeded(call, status))
         return;
     for (size_t i = 0; i < count; i++)
         if (was_there[i])
             bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", call->argv[i + 1]);
-    bzs_reply_integer(call->reply, deleted);
+    bzs_reply_integer(call->reply, (int64_t)deleted);
 }
 
 static void delete_many(struct bzs_call *call) {
-    bool inline_notes[DELETIONS_INLINE];
+    uint8_t inline_notes[DELETIONS_INLINE];
     size_t count = call->argc - 1;
-    bool *was_there = count <= DELETIONS_INLINE ? inline_notes : malloc(count * sizeof(*was_there));
+    uint8_t *was_there = count <= DELETIONS_INLINE ? inline_notes : malloc(count * sizeof(*was_there));
 
     if (was_there == NULL)
         bzs_reply_status(call, BLITZDB_NO_MEMORY);

@@ -203,27 +203,6 @@ static void remove_range(struct bzs_call *call, unsigned form) {
         bzs_elements_changed(call, BLITZDB_TYPE_SORTED_SET, call->command->name, key, outcome.length);
 }
 
-struct copy {
-    blitzdb *result;
-    blitzdb_status status;
-};
-
-static int copy_member(void *user, const blitzdb_element *member) {
-    struct copy *copy = user;
-
-    copy->status = blitzdb_sorted_set_add(copy->result, NULL, 0, member->data, member->size, member->score);
-    return copy->status != BLITZDB_OK;
-}
-
-static blitzdb_status copy_range(void *range, size_t count, blitzdb *const sources[], blitzdb *result) {
-    struct copy copy = {result, BLITZDB_OK};
-    blitzdb_status status = blitzdb_collection_range(sources[0], NULL, 0, BLITZDB_TYPE_SORTED_SET, range,
-                                                     copy_member, &copy, NULL);
-
-    (void)count;
-    return status != BLITZDB_OK ? status : copy.status;
-}
-
 static void run_zrangestore(struct bzs_call *call) {
     blitzdb_key target = bzs_data_key(call, 1), source = bzs_data_key(call, 2);
     struct request request;
@@ -233,7 +212,7 @@ static void run_zrangestore(struct bzs_call *call) {
         return;
     bzs_elements_read(call, request.key, false);
     if (bzs_data_succeeded(
-            call, blitzdb_derive(call->db, 1, &source, &target, copy_range, &request.range, &outcome)))
+            call, blitzdb_sorted_set_store_range(call->db, &source, &target, &request.range, &outcome)))
         bzs_elements_stored(call, BLITZDB_TYPE_SORTED_SET, "zrangestore", call->argv[1], &outcome);
 }
 

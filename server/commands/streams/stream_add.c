@@ -180,41 +180,33 @@ static bool read_ids(struct bzs_call *call, blitzdb_stream_info *wanted) {
     return is_valid;
 }
 
-/** Keeps what was not given. False: the error reply has been written. */
-static bool stage_ids(struct bzs_call *call, blitzdb *handle, blitzdb_stream_info wanted) {
+/** Replies to an id that is smaller than that of an entry, which may have been removed. */
+static void refuse_id(struct bzs_call *call, blitzdb_stream_id id) {
     struct bzs_slice key = call->argv[1];
     blitzdb_stream_info info;
-    blitzdb_status status = blitzdb_stream_describe(handle, key.data, key.size, &info);
-    if (status != BLITZDB_OK)
-        return status == BLITZDB_NOT_FOUND ? bzs_refuse(call, "ERR no such key")
-                                           : bzs_data_succeeded(call, status);
-    if (bzs_stream_id_is_less(wanted.last_id, info.max_removed_id))
-        return bzs_refuse(call,
-                          "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
-    if (wanted.added == added_unchanged)
-        wanted.added = info.added;
-    if (bzs_stream_id_is_zero(wanted.max_removed_id))
-        wanted.max_removed_id = info.max_removed_id;
-    status = blitzdb_stream_set_ids(handle, key.data, key.size, &wanted, BLITZDB_STREAM_EXISTING);
-    if (status == BLITZDB_CONDITION_FAILED)
-        return bzs_refuse(call, "ERR The ID specified in XSETID is smaller than the target stream top item");
-    if (status == BLITZDB_OUT_OF_RANGE)
-        return bzs_refuse(
-            call, "ERR The entries_added specified in XSETID is smaller than the target stream length");
-    return bzs_data_succeeded(call, status);
+    bool is_removed = blitzdb_stream_describe(call->db, key.data, key.size, &info) == BLITZDB_OK &&
+                      bzs_stream_id_is_less(id, info.max_removed_id);
+    bzs_reply_error(call->reply, "ERR The ID specified in XSETID is smaller than %s",
+                    is_removed ? "current max_deleted_entry_id" : "the target stream top item");
 }
 
 static void run_xsetid(struct bzs_call *call) {
+    struct bzs_slice key = call->argv[1];
     blitzdb_stream_info wanted = {.added = added_unchanged};
-    blitzdb_txn *txn;
-    blitzdb *handle;
-    if (!read_ids(call, &wanted) || !bzs_data_begin_collection(call, &txn, &handle))
+    if (!read_ids(call, &wanted))
         return;
-    if (!stage_ids(call, handle, wanted)) {
-        blitzdb_txn_abort(txn);
-    } else if (bzs_data_succeeded(call, bzs_data_end(txn, BLITZDB_OK))) {
+    blitzdb_status status = blitzdb_stream_set_ids(call->db, key.data, key.size, &wanted,
+                                                   BLITZDB_STREAM_EXISTING | BLITZDB_STREAM_KEEP_COUNTERS);
+    if (status == BLITZDB_NOT_FOUND) {
+        bzs_refuse(call, "ERR no such key");
+    } else if (status == BLITZDB_CONDITION_FAILED) {
+        refuse_id(call, wanted.last_id);
+    } else if (status == BLITZDB_OUT_OF_RANGE) {
+        bzs_refuse(call,
+                   "ERR The entries_added specified in XSETID is smaller than the target stream length");
+    } else if (bzs_data_succeeded(call, status)) {
         bzs_reply_simple(call->reply, "OK");
-        bzs_call_event(call, BZS_EVENTS_STREAM, "xsetid", call->argv[1]);
+        bzs_call_event(call, BZS_EVENTS_STREAM, "xsetid", key);
     }
 }
 
