@@ -24,6 +24,14 @@ if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON)
     endif()
     blitzdb_add_script(style 120 symbols ${style} symbols $<TARGET_FILE:blitzdb_static>)
     blitzdb_add_script(style 120 exports ${style} exports $<TARGET_FILE:blitzdb>)
+    # The test reads machine code, in which only x86-64 has the address of a callback in one instruction.
+    if(TARGET blitzdb_server_core AND CMAKE_OBJDUMP AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+        add_executable(data_commands data_commands.c)
+        target_link_libraries(data_commands PRIVATE blitzdb_server_core blitzdb_test_support blitzdb_warnings)
+        blitzdb_add_script(
+            style 120 commands ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_commands.py ${PROJECT_SOURCE_DIR}
+            $<TARGET_FILE:data_commands> $<TARGET_FILE:blitzdb> ${CMAKE_OBJDUMP} ${CMAKE_NM})
+    endif()
     set(documents ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_documents.py)
     foreach(rule IN ITEMS links files quotes)
         blitzdb_add_script(style 120 document_${rule} ${documents} ${rule} ${PROJECT_SOURCE_DIR})
