@@ -55,6 +55,7 @@ static bool create_database(struct bzs_playback *replay) {
     blitzdb *db = NULL;
     env.now_ms = read_clock;
     options.env = &env;
+    options.keyspaces = BLITZDB_KEYSPACES_MAX;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;
     replay->server->loader.db = db; /* closed by the server */
