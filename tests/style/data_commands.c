@@ -23,7 +23,8 @@ int main(void) {
         if (parent == NULL || strchr(command->name, '|') == NULL)
             parent = command;
         if (command->handler != NULL && is_data_command(command, parent->group))
-            printf("%s %lld\n", command->name, (long long)((intptr_t)command->handler - (intptr_t)bzs_families_declare));
+            printf("%s %lld\n", command->name,
+                   (long long)((intptr_t)command->handler - (intptr_t)bzs_families_declare));
     }
     return 0;
 }

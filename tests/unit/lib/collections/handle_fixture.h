@@ -99,6 +99,11 @@ static blitzdb_status keep_subsequence(blitzdb_status status) {
     return status;
 }
 
+static int keep_index(void *kept, uint64_t index) {
+    *(uint64_t *)kept = index;
+    return 0;
+}
+
 static blitzdb_status keep_info(blitzdb_status status) {
     out.count = status == BLITZDB_OK ? info.value_size + info.memory_bytes : 0;
     return status;
