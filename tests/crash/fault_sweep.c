@@ -113,6 +113,8 @@ static void do_writes(struct sweep *sweep) {
         operation_joined(OPERATION_ABORTED_TXN, operation_range("large", 22, "undone"),
                          operation_range("large", 6000, "too")),
         operation_single(STEP_DEL, 0, "twin", ""),
+        operation_sized(operation_elements(STEP_ADD, BLITZDB_TYPE_HASH, 7, 2), 1024),
+        expiring(operation_elements(STEP_EXPIRE_FIELDS, BLITZDB_TYPE_HASH, 7, 2), 70000),
         expiring(operation_single(STEP_EXPIRE_AT, 0, "a", ""), 50000),
         operation_single(STEP_PERSIST, 0, "a", ""),
         operation_joined(OPERATION_BATCH, operation_single(STEP_SET, 0, "p", "1"),

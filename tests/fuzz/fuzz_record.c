@@ -40,7 +40,7 @@ static void check_applied(struct bzd_store *store, const struct bzd_record *reco
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
     bzd_ref ref = bzd_table_find(bzd_shard_table(store->shards, record->keyspace), hash, record->key);
     struct bzd_value value;
-    if (ref == 0)
+    if (ref == 0 || bzd_entry_is_string(bzd_arena_at(store->shards->arena, ref)))
         return;
     bzd_shard_value(store->shards, ref, &value);
     for (unsigned i = 0; i < value.type->tree_count; i++)

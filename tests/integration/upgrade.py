@@ -58,11 +58,15 @@ def position(member):
     return int(member.info()["master_repl_offset"])
 
 
-def logs_partially(leader):
-    """Makes a partial write on a group that has no other load, and tells how it was logged."""
+def logged_for_one_byte(leader):
+    """Makes a partial write on a group that has no other load, and returns the size of its record."""
     before = position(leader)
     expect(leader.ask("SETRANGE", "probe", SIZE, "x") == SIZE + 1, "the leader takes a write")
-    return until(lambda: position(leader) - before, "the position moves") < SIZE
+    return until(lambda: position(leader) - before, "the position moves")
+
+
+def logs_partially(leader):
+    return logged_for_one_byte(leader) < SIZE
 
 
 def is_raised(member):
@@ -139,7 +143,7 @@ def a_rolling_upgrade_under_load(options):
         group.digest()
         leader = group.leader()
         expect(all(leader.ask("GETBIT", "{k}bits", bit) == 1 for bit in load.acknowledged), "a write is lost")
-        expect(logs_partially(leader), "the upgraded group logs whole values")
+        until(lambda: logged_for_one_byte(leader) <= len("probe") + 1 + 48, "the group logs only the changed byte")
 
 
 def a_downgrade_before_the_first_partial_write(options):
@@ -210,9 +214,10 @@ def main():
     if not os.path.exists(options.old):
         print("%s is missing; tests/run.sh builds it from the history of the repository" % options.old)
         sys.exit(77)
-    for case in CASES:
-        if not options.cases or case.__name__ in options.cases:
-            case(options)
+    chosen = [case for case in CASES if not options.cases or case.__name__ in options.cases]
+    with concurrent.futures.ThreadPoolExecutor(len(CASES)) as pool:  # the cases mostly wait for timers
+        for case, outcome in [(case, pool.submit(case, options)) for case in chosen]:
+            outcome.result()
             print("%s: passed" % case.__name__, flush=True)
 
 

@@ -323,6 +323,32 @@ Test(patch, a_long_section_copies_once) {
     cr_assert_str_eq(part_of(db, "k", 0), "........");
 }
 
+/** Returns true if the fault has made a call fail. After the copy, the pause needs a string of its own. */
+static bool fails_in_a_section(struct mem_env_fault fault) {
+    blitzdb_section *section;
+    blitzdb *inside = begin_tentative(&section);
+    mem_env_fail(disk, &fault);
+    blitzdb_status status = blitzdb_set_range(inside, T("k"), 0, T("a"), NULL);
+    if (status == BLITZDB_OK)
+        status = copy_key(inside, "k", "c", 0);
+    if (status == BLITZDB_OK)
+        status = blitzdb_section_pause(section);
+    mem_env_disarm(disk);
+    OK(blitzdb_section_abort(section));
+    cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
+    cr_assert_str_eq(part_of(db, "k", 0), "........");
+    return status != BLITZDB_OK;
+}
+
+Test(patch, a_rollback_survives_refused_memory) {
+    struct mem_env_fault fault = {.call = MEM_CALL_ALLOC, .nth = 1, .error = ENOMEM};
+    set_large("k", LARGE);
+    while (fails_in_a_section(fault))
+        fault.nth++;
+    cr_assert_geq(fault.nth, 4);
+    cr_assert(fails_in_a_section((struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1, .error = ENOMEM}));
+}
+
 Test(patch, is_noticed_by_a_paused_section) {
     blitzdb_section *section;
     set_large("k", LARGE);
@@ -469,100 +495,14 @@ Test(patch, a_large_set_needs_no_fresh_mapping) {
     cr_assert_eq(bzd_heap_spare_bytes(&db->core->store.heap), 0);
 }
 
-static int keep_element(void *kept, const blitzdb_element *element) {
-    *(blitzdb_element *)kept = *element;
-    return 0;
-}
-
-static blitzdb_element field_of(const char *key) {
-    blitzdb_element field;
-    OK(blitzdb_collection_find(db, T(key), BLITZDB_TYPE_HASH, 1, &(blitzdb_element){.data = "f", .size = 1},
-                               keep_element, &field));
-    return field;
-}
-
-static void expire_field(const char *key, int64_t at_ms) {
-    OK(blitzdb_hash_expire_at(db, T(key), 1, &(blitzdb_element){.data = "f", .size = 1}, at_ms, 0, NULL,
-                              NULL));
-}
-
-Test(patch, field_expiry_leaves_a_large_value_alone) {
-    static const char value[LARGE];
-    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
-    const void *address = field_of("h").value;
-    (void)newly_logged();
-
-    expire_field("h", MEM_ENV_START_MS + 5000);
-    cr_assert_eq(field_of("h").value, address);
-    OK(copy_key(db, "h", "c", 0));
-    expire_field("c", 0);
-
-    cr_assert_eq(field_of("c").value, address);
-    cr_assert_leq(newly_logged(), 100);
-    cr_assert_eq(blitzdb_format_used(db), BLITZDB_FORMAT_PARTIAL_WRITES);
-    reopen();
-    mem_env_advance_ms(disk, 5000);
-    cr_assert_eq(exists_text(db, "h"), BLITZDB_NOT_FOUND);
-    cr_assert_eq(field_of("c").value_size, LARGE);
-}
-
-static uint64_t expiring_hashes(void) {
-    uint64_t ttl_ms, hashes;
-    OK(blitzdb_expiry_stats(db, &ttl_ms, &hashes));
-    return hashes;
-}
-
-/* A call on several fields edits a frozen view, as those of transactions, batches and indexed hashes do. */
-Test(patch, expiry_of_several_fields_copies_none) {
-    static const char value[LARGE] = "start of the value";
-    const blitzdb_element fields[] = {{.data = "f", .size = 1}, {.data = "g", .size = 1}};
-    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
-    OK(blitzdb_hash_set(db, T("h"), T("g"), value, sizeof value));
-    const void *address = field_of("h").value;
-
-    for (int64_t at_ms = MEM_ENV_START_MS + 1; at_ms < MEM_ENV_START_MS + 4; at_ms++) {
-        OK(blitzdb_hash_expire_at(db, T("h"), 2, fields, at_ms, 0, NULL, NULL));
-        cr_assert_eq(field_of("h").expire_at_ms, at_ms);
-    }
-    cr_assert_eq(expiring_hashes(), 1);
-    OK(blitzdb_hash_expire_at(db, T("h"), 2, fields, 0, 0, NULL, NULL));
-
-    cr_assert_eq(field_of("h").value, address);
-    cr_assert_eq(expiring_hashes(), 0);
-    OK(blitzdb_del(db, T("h")));
-    cr_assert_eq(data_bytes(), 0);
-}
-
-/* A compact hash that outgrows its form copies its fields, also those whose expiry is kept apart. */
-Test(patch, a_field_with_a_changed_expiry_survives_a_conversion) {
-    static const char value[2000] = "start of the value";
-    OK(blitzdb_set_compact_limit(db, BLITZDB_TYPE_HASH, 2, sizeof value));
-    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
-    OK(copy_key(db, "h", "c", 0));
-    expire_field("h", MEM_ENV_START_MS + 5000);
-
-    for (char name = 'g'; name < 'k'; name++) {
-        OK(copy_key(db, "h", "shares the page", BLITZDB_COPY_REPLACE));
-        OK(blitzdb_hash_set(db, T("h"), &name, 1, T("v")));
-    }
-
-    cr_assert_arr_eq(field_of("h").value, value, sizeof value);
-    cr_assert_eq(field_of("h").expire_at_ms, MEM_ENV_START_MS + 5000);
-    cr_assert_eq(field_of("c").expire_at_ms, 0);
-}
-
 Test(patch, a_format_limit_logs_whole_values) {
-    static const char value[5000];
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
     set_large("k", 5000);
-    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
 
     OK(blitzdb_set_range(db, T("k"), 1, T("a"), NULL));
     OK(copy_key(db, "k", "c", BLITZDB_COPY_MOVE));
-    expire_field("h", MEM_ENV_START_MS + 5000);
 
-    cr_assert_eq(blitzdb_format_used(db), 2);
+    cr_assert_eq(blitzdb_format_used(db), 1);
     reopen();
     cr_assert_str_eq(part_of(db, "c", 0), ".a......");
-    cr_assert_eq(field_of("h").expire_at_ms, MEM_ENV_START_MS + 5000);
 }

@@ -2,6 +2,8 @@
  * scenario runs at every moment of a snapshot, with a log and without; then the database is opened again. */
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
+#include <errno.h>
+
 #include "db_fixture.h"
 #include "operation.h"
 
@@ -117,6 +119,22 @@ static void rename_without_room(void) {
 /* The first source uses up the room for frozen values, so the second is logged whole. */
 Test(patch_replay, a_snapshot_freezes_only_so_much) {
     run_everywhere(rename_without_room);
+}
+
+static uint64_t refused; /* which allocation of the rename */
+
+static void rename_without_memory(void) {
+    const struct operation rename = operation_between(STEP_RENAME, "a", "b");
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ALLOC, .nth = refused, .error = ENOMEM});
+    blitzdb_status status = blitzdb_rename(db, "a", 1, "b", 1);
+    mem_env_disarm(disk);
+    if (status != BLITZDB_NO_MEMORY)
+        cr_assert_eq(operation_apply(&model, &rename, mem_env_now_ms(disk)), status);
+}
+
+Test(patch_replay, a_source_that_cannot_be_frozen_is_logged) {
+    for (refused = 1; refused <= 4; refused++)
+        run_everywhere(rename_without_memory);
 }
 
 static void copy_and_roll_back(void) {
