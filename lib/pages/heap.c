@@ -64,10 +64,11 @@ static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {
 static void release_blob(struct freeing *freeing, bzd_ref ref, size_t item_size) {
     if (!loses_last_owner(freeing->heap, ref))
         return;
-    const bzd_ref blob = bzd_alias_blob(bzd_heap_head(freeing->heap, ref));
-    free_block(freeing, ref, blob != 0 ? sizeof(struct bzd_alias) : sizeof(struct bzd_head) + item_size);
+    const struct bzd_alias *alias = bzd_heap_at(freeing->heap, ref);
+    const bzd_ref blob = bzd_alias_blob(&alias->head);
     if (blob != 0)
-        release_blob(freeing, blob, item_size);
+        release_blob(freeing, blob, alias->blob_item_size);
+    free_block(freeing, ref, blob != 0 ? sizeof *alias : sizeof(struct bzd_head) + item_size);
 }
 
 static void release_blobs(struct freeing *freeing, const uint8_t *sizes, unsigned count,

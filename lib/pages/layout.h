@@ -5,7 +5,8 @@
  *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
  *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
  *     blob   one item that is too long for a page, which has the size 255 and a stub for it: reference, size
- *     alias  takes the place of a blob whose first bytes, the *front*, have changed while it was shared
+ *     alias  takes the place of a blob whose first bytes, the *front*, have changed in size, or while it was
+ * shared
  *
  * Each block counts who refers to it. One that has several owners is never changed.
  */
@@ -51,20 +52,22 @@ struct bzd_page {
 
 enum { BZD_FRONT_SIZE = 12 };
 
-/** The item is its own front, and the rest of the blob that it owns. The stub has the size of the whole item.
+/** The item is the alias's front, and the rest of the blob that it owns. The stub has the size of that item.
  */
 struct bzd_alias {
     struct bzd_head head;
     uint8_t front[BZD_FRONT_SIZE];
+    uint32_t blob_item_size;
     uint8_t blob_ref[6];
-    uint8_t item_address[sizeof(void *)]; /**< of the item in that blob */
+    uint8_t rest[sizeof(void *)]; /**< see bzd_blob_rest() */
 };
 
-/** Returns where an item of a blob or an alias has the bytes after its front, at their usual offsets. */
+/** Returns the address from which the bytes after the front of an item in a blob or alias have their offsets.
+ */
 static inline const uint8_t *bzd_blob_rest(const uint8_t *item) {
     const struct bzd_head *head = (const struct bzd_head *)(const void *)item - 1;
     if ((head->flags & BZD_IS_ALIAS) != 0)
-        memcpy(&item, ((const struct bzd_alias *)head)->item_address, sizeof item);
+        memcpy((void *)&item, ((const struct bzd_alias *)head)->rest, sizeof item);
     return item;
 }
 

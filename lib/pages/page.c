@@ -255,30 +255,36 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     return BLITZDB_OK;
 }
 
-/** Puts an alias with the same bytes in the place of a shared blob or alias. False: no memory. */
-static bool make_alias(struct bzd_home home, uint8_t *stub) {
-    const struct bzd_head *shared = bzd_heap_head(home.heap, bzd_stub_ref(stub));
-    const bzd_ref blob = bzd_alias_blob(shared) != 0 ? bzd_alias_blob(shared) : bzd_stub_ref(stub);
-    const void *item = bzd_heap_head(home.heap, blob) + 1;
+/** Puts an alias with a new front in the place of a blob or alias. False: no memory. */
+static bool make_alias(struct bzd_home home, uint8_t *stub, size_t old_front_size, struct bzd_slice front) {
+    const struct bzd_alias *old = bzd_heap_at(home.heap, bzd_stub_ref(stub));
+    const bool was_alias = bzd_alias_blob(&old->head) != 0;
+    const uint8_t *rest = bzd_blob_rest((const uint8_t *)(&old->head + 1)) + old_front_size - front.size;
+    const size_t size = bzd_stub_size(stub) - old_front_size + front.size;
     bzd_ref ref;
     struct bzd_alias *alias = bzd_heap_alloc(home.heap, home.arena, sizeof *alias, &ref);
     if (alias == NULL)
         return false;
     alias->head.flags = BZD_IS_ALIAS;
-    memcpy(alias->front, shared + 1, sizeof alias->front);
-    (void)bzd_put_u48(alias->blob_ref, blob);
-    memcpy(alias->item_address, (const void *)&item, sizeof item);
-    bzd_heap_retain(home.heap, blob);
+    memcpy(alias->front, front.data, front.size);
+    memcpy(alias->front + front.size, rest + front.size, sizeof alias->front - front.size);
+    alias->blob_item_size = was_alias ? old->blob_item_size : (uint32_t)bzd_stub_size(stub);
+    (void)bzd_put_u48(alias->blob_ref, was_alias ? bzd_alias_blob(&old->head) : bzd_stub_ref(stub));
+    memcpy(alias->rest, (const void *)&rest, sizeof rest);
+    bzd_heap_retain(home.heap, bzd_alias_blob(&alias->head));
     bzd_heap_release_blobs(home.heap, &(uint8_t){BZD_BLOB_MARK}, 1, stub);
-    (void)bzd_put_u48(stub, ref);
+    (void)bzd_put_u32(bzd_put_u48(stub, ref), (uint32_t)size);
     return true;
 }
 
-uint8_t *bzd_page_own_front(struct bzd_home home, struct bzd_page *page, unsigned index) {
+bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
+                            size_t old_front_size, struct bzd_slice front) {
     uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
-    if (bzd_head_is_shared(bzd_heap_head(home.heap, bzd_stub_ref(stub))) && !make_alias(home, stub))
-        return NULL;
-    return (uint8_t *)(bzd_heap_head(home.heap, bzd_stub_ref(stub)) + 1);
+    struct bzd_head *head = bzd_heap_head(home.heap, bzd_stub_ref(stub));
+    if (front.size != old_front_size || bzd_head_is_shared(head))
+        return make_alias(home, stub, old_front_size, front);
+    memcpy(head + 1, front.data, front.size);
+    return true;
 }
 
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {

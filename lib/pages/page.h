@@ -63,8 +63,10 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
 /** Writes an item before the one at `index`, or in its place. BLITZDB_NO_MEMORY changes nothing. */
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item);
-/** Returns the front of an item in a blob, for changing it. Copies nothing else. NULL: no memory. */
-uint8_t *bzd_page_own_front(struct bzd_home home, struct bzd_page *page, unsigned index);
+/** Replaces the first bytes of an item in a blob by at most 8 more, and copies nothing else. False: no
+ * memory. */
+bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
+                            size_t old_front_size, struct bzd_slice front);
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);
 
 #endif

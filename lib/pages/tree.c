@@ -120,15 +120,15 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
     return status;
 }
 
-blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place,
+blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place, size_t old_front_size,
                                         struct bzd_slice front, int64_t deadline_ms) {
     if (bzd_tree_own(tree, place) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     struct bzd_page *page = bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
-    uint8_t *item = bzd_page_own_front(tree->home, page, place->index);
-    if (item == NULL)
+    if (!bzd_page_replace_front(tree->home, page, place->index, old_front_size, front))
         return BLITZDB_NO_MEMORY;
-    memcpy(item, front.data, front.size);
+    if (front.size != old_front_size)
+        bzd_tree_note_change(tree, place, place->depth);
     if (deadline_ms == 0) {
         note_lost_deadline(tree, place);
     } else {

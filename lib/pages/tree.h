@@ -20,9 +20,9 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
 /** Puts one with the same key in the place of another. Other places can still be used for a change.
  * NO_MEMORY. */
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
-/** Gives an item in a blob a new deadline (0: none), and writes `front`, which says so, over its first bytes.
- * The rest of the item is not copied, whoever shares it. NO_MEMORY. */
-blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place,
+/** Gives an item in a blob a new deadline (0: none), and writes `front`, which says so, in the place of its
+ * first bytes. The rest of the item is not copied, whoever shares it. NO_MEMORY. */
+blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place, size_t old_front_size,
                                         struct bzd_slice front, int64_t deadline_ms);
 /** Removes an item. NO_MEMORY, but not if the way to it was owned before, inserts in between or not. */
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);

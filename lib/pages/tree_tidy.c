@@ -2,11 +2,15 @@
 #include "pages/tree.h"
 #include "pages/tree_balance.h"
 
+static bool should_move(struct bzd_heap *heap, bzd_ref ref, size_t size) {
+    return bzd_arena_should_move(&heap->arenas[bzd_heap_arena_of(ref)], bzd_heap_in_arena(ref), size);
+}
+
 /** Moves a block that has one owner, if that helps; returns the bytes moved. Lack of memory is harmless. */
 static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
     const bzd_ref old = *link;
     unsigned arena = bzd_heap_arena_of(old);
-    if (!bzd_arena_should_move(&heap->arenas[arena], bzd_heap_in_arena(old), size))
+    if (!should_move(heap, old, size))
         return 0;
     void *block = bzd_heap_alloc(heap, arena, size, link);
     if (block == NULL)
@@ -16,13 +20,23 @@ static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
     return size;
 }
 
-/** Puts the blob of an alias back in its place. Neither has another owner. */
-static bzd_ref drop_alias(struct bzd_heap *heap, bzd_ref ref) {
-    const struct bzd_alias *alias = bzd_heap_at(heap, ref);
-    const bzd_ref blob = bzd_alias_blob(&alias->head);
-    memcpy(bzd_heap_head(heap, blob) + 1, alias->front, sizeof alias->front);
-    bzd_heap_free(heap, ref, sizeof *alias);
-    return blob;
+/** Moves an alias and its blob, which have no other owner, by making one blob of them. Returns the bytes
+ * moved. */
+static size_t move_alias(struct bzd_heap *heap, uint8_t *stub) {
+    const struct bzd_alias *alias = bzd_heap_at(heap, bzd_stub_ref(stub));
+    const size_t size = bzd_stub_size(stub);
+    bzd_ref ref = bzd_alias_blob(&alias->head);
+    if (!should_move(heap, bzd_stub_ref(stub), sizeof *alias) &&
+        !should_move(heap, ref, sizeof(struct bzd_head) + alias->blob_item_size))
+        return 0;
+    struct bzd_head *blob = bzd_heap_alloc(heap, bzd_heap_arena_of(ref), sizeof *blob + size, &ref);
+    if (blob == NULL)
+        return 0;
+    uint8_t *item = memcpy(blob + 1, alias->front, BZD_FRONT_SIZE);
+    memcpy(item + BZD_FRONT_SIZE, bzd_blob_rest(alias->front) + BZD_FRONT_SIZE, size - BZD_FRONT_SIZE);
+    bzd_heap_release_blobs(heap, &(uint8_t){BZD_BLOB_MARK}, 1, stub);
+    (void)bzd_put_u48(stub, ref);
+    return size;
 }
 
 static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
@@ -33,8 +47,10 @@ static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
         if (sizes[i] != BZD_BLOB_MARK || bzd_page_shares_blob(heap, body))
             continue;
         bzd_ref ref = bzd_stub_ref(body);
-        if (bzd_alias_blob(bzd_heap_head(heap, ref)) != 0)
-            ref = drop_alias(heap, ref);
+        if (bzd_alias_blob(bzd_heap_head(heap, ref)) != 0) {
+            bytes += move_alias(heap, body);
+            continue;
+        }
         bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
         (void)bzd_put_u48(body, ref);
     }

@@ -4,8 +4,8 @@
  *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
  *     | 6 bytes: the expiry, if it has one | field | value |
  *
- * A field with a large value always has room for an expiry, which is 0 if it does not expire. So its
- * expiry changes with the front of its blob alone, or in an alias if the blob is shared (pages/layout.h).
+ * The expiry of a large field changes with the front of its item alone, if need be in an alias
+ * (pages/layout.h). Such an item keeps the room for its expiry, which is 0 once it no longer expires.
  */
 #include "types/type_hash.h"
 
@@ -24,7 +24,7 @@ static inline blitzdb_element element_of(struct bzd_slice item) {
         at += 6;
     }
     const size_t front_size = (size_t)(at - (const uint8_t *)item.data);
-    if ((first & EXPIRES) != 0 && item.size >= BZD_HASH_LARGE_VALUE)
+    if ((first & EXPIRES) != 0 && item.size >= BZD_BLOB_MARK)
         at = bzd_blob_rest(item.data) + front_size;
     element.data = at;
     element.value = at + element.size;
@@ -87,10 +87,11 @@ static uint32_t room_for(const blitzdb_element fields[], size_t count) {
 }
 
 /** Writes what an item has before its field. */
-static inline struct bzd_slice front_of(const blitzdb_element *element, uint8_t front[BZD_FRONT_SIZE]) {
+static inline struct bzd_slice front_of(const blitzdb_element *element, bool has_expiry,
+                                        uint8_t front[BZD_FRONT_SIZE]) {
     front[0] = element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD;
     uint8_t *end = element->size < LONG_FIELD ? front + 1 : bzd_put_u32(front + 1, (uint32_t)element->size);
-    if (element->expire_at_ms != 0 || element->value_size >= BZD_HASH_LARGE_VALUE) {
+    if (has_expiry) {
         front[0] |= EXPIRES;
         end = bzd_put_u48(end, (uint64_t)element->expire_at_ms);
     }
@@ -100,7 +101,9 @@ static inline struct bzd_slice front_of(const blitzdb_element *element, uint8_t 
 static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
     uint8_t front[BZD_FRONT_SIZE];
     const struct bzd_item item = {
-        .parts = {front_of(element, front), bzd_element_name(element), {element->value, element->value_size}},
+        .parts = {front_of(element, element->expire_at_ms != 0, front),
+                  bzd_element_name(element),
+                  {element->value, element->value_size}},
         .hash = found->hash,
         .room = found->room,
         .deadline_ms = element->expire_at_ms,
@@ -118,7 +121,9 @@ static blitzdb_status put_expiry(struct bzd_tree *tree, int64_t expire_at_ms, st
     element.expire_at_ms = expire_at_ms;
     if (element.value_size < BZD_HASH_LARGE_VALUE)
         return put(tree, &element, found);
-    return bzd_tree_change_deadline(tree, found->places, front_of(&element, front), expire_at_ms);
+    const size_t old_front_size = bzd_place_item(found->places).size - element.size - element.value_size;
+    return bzd_tree_change_deadline(tree, found->places, old_front_size, front_of(&element, true, front),
+                                    expire_at_ms);
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {

@@ -10,7 +10,7 @@
 
 enum {
     BZD_HASH_LONG_FIELD = 0x7F,
-    BZD_HASH_LARGE_VALUE = 1024, /**< from this size on, the expiry of a field changes without its value */
+    BZD_HASH_LARGE_VALUE = 256, /**< from this size on, the expiry of a field changes without its value */
 };
 
 /** The root in the anchor (value.h) of the entry of a hash. */

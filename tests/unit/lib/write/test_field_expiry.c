@@ -1,6 +1,7 @@
 /* A new expiry for a large field of a hash neither copies nor logs its value. */
-#include "collections/scope.h" /* before the fixture, whose `db` its parameters would shadow */
-#include "pages/tree.h"
+#include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include <stdio.h>
 
 #include "db_fixture.h"
 
@@ -115,26 +116,37 @@ Test(field_expiry, a_field_with_a_changed_expiry_survives_a_conversion) {
     cr_assert_eq(field_of("c").expire_at_ms, 0);
 }
 
-/* Compaction gives a value that is no longer shared its expiry back, so that it can move the value. */
-Test(field_expiry, compaction_removes_the_alias) {
-    static const char value[2000];
-    struct bzd_draft draft = {.key = {"h", 1}};
-    struct bzd_txn txn;
-    struct bzd_value hash;
-    OK(blitzdb_hash_set(db, T("h"), T("f"), value, sizeof value));
-    const uint64_t before = data_bytes();
-    OK(copy_key(db, "h", "c", 0));
-    expire_field("h", MEM_ENV_START_MS + 5000);
-    OK(blitzdb_del(db, T("c")));
-    cr_assert_gt(data_bytes(), before);
+/* Nine of ten hashes go, so that compaction moves the values of the others together with their expiries. */
+Test(field_expiry, survives_compaction) {
+    enum { HASHES = 20000 };
+    static char value[1000];
+    char key[8];
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    blitzdb_options options = fixture_options();
+    OK(blitzdb_close(db));
+    OK(blitzdb_open(NULL, &options, &db));
+    for (int i = 0; i < HASHES; i++) {
+        (void)snprintf(key, sizeof key, "%d", i);
+        OK(blitzdb_hash_set(db, T(key), T("f"), memcpy(value, key, sizeof key), sizeof value));
+        expire_field(key, MEM_ENV_START_MS + 1000000 + i);
+    }
+    OK(blitzdb_stats(db, &stats));
+    const uint64_t before = stats.arena_bytes;
+    for (int i = 0; i < HASHES; i++)
+        if (i % 10 != 0)
+            OK(blitzdb_del(db, key, (size_t)snprintf(key, sizeof key, "%d", i)));
 
-    OK(bzd_txn_begin(&txn, db, &draft, 1, 0));
-    bzd_draft_value(&draft, &hash);
-    (void)bzd_tree_tidy(hash.trees, &(uint64_t){0});
-    bzd_txn_abort(&txn);
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        OK(blitzdb_pump(db, &next_ms));
 
-    cr_assert_eq(data_bytes(), before);
-    cr_assert_eq(field_of("h").expire_at_ms, MEM_ENV_START_MS + 5000);
+    OK(blitzdb_stats(db, &stats));
+    cr_assert_lt(stats.arena_bytes, before / 2);
+    for (int i = 0; i < HASHES; i += 10) {
+        (void)snprintf(key, sizeof key, "%d", i);
+        const blitzdb_element field = field_of(key);
+        cr_assert_str_eq(field.value, key);
+        cr_assert(field.value_size == sizeof value && field.expire_at_ms == MEM_ENV_START_MS + 1000000 + i);
+    }
 }
 
 Test(field_expiry, a_format_limit_logs_the_value) {
