@@ -179,7 +179,29 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
                                                                 size_t *value_size_out);
 
 /**
- * @brief Gives up a value of blitzdb_get_pinned(); its bytes may be gone at once.
+ * @brief Keeps the large string that a view is showing readable after the callback has returned.
+ *
+ * This is blitzdb_get_pinned() for calls that show several keys as of one moment, or that also change the
+ * key. It never copies. Call it only inside a ::blitzdb_view_fn, with the entry of a whole string that this
+ * has received.
+ *
+ * @param[in] db the handle through which the view was made; not that of a section or a transaction.
+ * @param[in] entry as the callback has received it. Its `value` stays valid until blitzdb_unpin().
+ * @param[out] pinned_out what keeps the value; release it with blitzdb_unpin() before the database is closed.
+ * @retval BLITZDB_OK pinned.
+ * @retval BLITZDB_CONDITION_FAILED the entry has no string of more than 512 KiB: copy the value instead.
+ * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry,
+                                                              blitzdb_pinned **pinned_out);
+
+/**
+ * @brief Gives up a pinned value; its bytes may be gone at once.
  *
  * @param[in] pinned what keeps the value; NULL is allowed.
  * @par Threads

@@ -213,6 +213,27 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
     return BLITZDB_OK;
 }
 
+blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry, blitzdb_pinned **pinned_out) {
+    enum { COPIED_MAX = 512 * 1024 }; /* a larger blob has a region of its own, which can be pinned */
+    blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= COPIED_MAX)
+        return BLITZDB_CONDITION_FAILED;
+    blitzdb_pinned *pinned = bzd_alloc(&db->core->env, sizeof *pinned);
+    if (pinned == NULL)
+        return BLITZDB_NO_MEMORY;
+    const struct bzd_string_blob *blob = (const struct bzd_string_blob *)entry->value - 1;
+    *pinned = (blitzdb_pinned){.core = db->core};
+    pinned->region = bzd_string_blob_pin(&db->core->store.heap, blob, &pinned->arena);
+    if (pinned->region == NULL) {
+        bzd_free(&db->core->env, pinned);
+        return BLITZDB_CONDITION_FAILED;
+    }
+    *pinned_out = pinned;
+    return BLITZDB_OK;
+}
+
 void blitzdb_unpin(blitzdb_pinned *pinned) {
     if (pinned == NULL || pinned->core->lanes->is_alive != 1)
         return;

@@ -22,6 +22,9 @@ struct bzd_string_blob {
     uint8_t bytes[];
 };
 
+_Static_assert(sizeof(struct bzd_string_blob) == offsetof(struct bzd_string_blob, bytes),
+               "a blob is found by its bytes");
+
 /** Bytes that are written into a string. */
 struct bzd_patch {
     size_t offset;

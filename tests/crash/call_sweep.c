@@ -447,6 +447,7 @@ static const struct call calls[] = {
     {"del_if", do_del_if},
     {"get_and_del", do_get_and_del},
     {"get_and_expire", do_get_and_expire},
+    {"view_pin", do_view_pin},
     {"rename", do_rename},
     {"rename_if_absent", do_rename_if_absent},
     {"move_key", do_move_key},

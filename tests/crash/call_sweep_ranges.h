@@ -27,6 +27,16 @@ static blitzdb_status do_get_range(struct probe *probe) {
     return status == BLITZDB_OK ? blitzdb_get_range(probe->db, "a", 1, 1, part, sizeof part, &size) : status;
 }
 
+static void try_to_pin(void *probe, const blitzdb_view_entry *entry) {
+    blitzdb_pinned *pinned;
+    if (blitzdb_view_pin(((struct probe *)probe)->db, entry, &pinned) == BLITZDB_OK)
+        blitzdb_unpin(pinned);
+}
+
+static blitzdb_status do_view_pin(struct probe *probe) {
+    return blitzdb_view(probe->db, 1, (const void *[]){"a"}, (size_t[]){1}, try_to_pin, probe);
+}
+
 static blitzdb_status do_rename(struct probe *probe) {
     return blitzdb_rename(probe->db, "a", 1, "renamed", 7);
 }

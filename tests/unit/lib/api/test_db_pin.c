@@ -1,5 +1,6 @@
 /* A value that is kept stays readable and the same, whatever becomes of its key, and its memory comes back.
  */
+#include <errno.h>
 #include <stdlib.h>
 
 #include "db_fixture.h"
@@ -149,4 +150,31 @@ Test(db_pin, refuses) {
     cr_assert_eq(blitzdb_get_pinned(handle, "large", 5, &pinned, &value, &size), BLITZDB_INVALID);
     cr_assert_eq(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT), BLITZDB_OK);
     cr_assert_null(pinned);
+}
+
+static void pin_shown(void *kept, const blitzdb_view_entry *entry) {
+    blitzdb_pinned *pinned;
+    if (entry->value_size < LARGE) {
+        cr_assert_eq(blitzdb_view_pin(db, entry, &pinned), BLITZDB_CONDITION_FAILED);
+        return;
+    }
+    cr_assert_eq(blitzdb_view_pin(db, NULL, &pinned), BLITZDB_INVALID);
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ALLOC, .nth = 1, .error = ENOMEM});
+    cr_assert_eq(blitzdb_view_pin(db, entry, &pinned), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_view_pin(db, entry, &pinned), BLITZDB_OK);
+    *(struct kept *)kept = (struct kept){pinned, entry->value, entry->value_size};
+}
+
+/* A view can pin a large string, and is told to copy anything else. */
+Test(db_pin, from_a_view) {
+    struct kept large = {NULL, NULL, 0};
+    cr_assert_eq(blitzdb_set(db, "small", 5, bytes, 512 * 1024), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_view(db, 3, (const void *[]){"small", "large", "other"}, (size_t[]){5, 5, 5},
+                              pin_shown, &large),
+                 BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_set_range(db, "large", 5, 0, "b", 1, NULL), BLITZDB_OK);
+    expect_large(&large, 'a');
+    blitzdb_unpin(large.pinned);
 }
