@@ -280,7 +280,7 @@ def others_go_on(stage):
     stage.run("SETRANGE text 300000 x")
     stage.own.ask("SADD", "set", *range(5000))
     stage.own.ask("HSET", "hash", *range(10000))
-    for line in ("LPOS long x", "HGETALL hash", "SUNIONSTORE a set", "SORT set STORE b", "DUMP set", "COPY text c"):
+    for line in ("LPOS long x", "HGETALL hash", "SUNIONSTORE a set", "SORT set STORE b", "DUMP set", "DUMP text"):
         slow, other = stage.client(), stage.client()
         with stage.one_turn():
             send(slow, "SET state begun", line, "SET state done")
@@ -366,7 +366,7 @@ def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are done and kept."""
     stage.fill()
     with stage.side_held():
-        stage.abandon("SORT long STORE a", "LRANGE long 0 -1", "COPY long b", "SORT long DESC STORE c")
+        stage.abandon("SORT long STORE a", "LRANGE long 0 -1", "SORT long STORE b", "SORT long DESC STORE c")
         same(stage.run("EXISTS a b c"), 0)
         tasks = "/proc/%d/task" % stage.server.process.pid
         before = len(os.listdir(tasks))

@@ -4,7 +4,6 @@
  */
 #include "cluster/gate.h"
 #include "commands/data.h"
-#include "commands/long.h"
 #include "session/changes.h"
 
 #include <stdlib.h>
@@ -279,7 +278,6 @@ const struct bzs_command bzs_commands_key[] = {
      .arguments = "key:key"},
     {.name = "rename",
      .handler = run_rename,
-     .is_long = bzs_long_keys,
      .arity = 3,
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_OW | BZS_UPDATE, .first = 2}},
@@ -289,7 +287,6 @@ const struct bzs_command bzs_commands_key[] = {
      .arguments = "key:key newkey:key#1"},
     {.name = "renamenx",
      .handler = run_renamenx,
-     .is_long = bzs_long_keys,
      .arity = 3,
      .flags = BZS_WRITE | BZS_FAST,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_OW | BZS_INSERT, .first = 2}},
@@ -300,7 +297,6 @@ const struct bzs_command bzs_commands_key[] = {
      .history = "3.2.0 no error if both names are the same"},
     {.name = "copy",
      .handler = run_copy,
-     .is_long = bzs_long_keys,
      .arity = -3,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .traits = BZS_MORE_KEYS,
@@ -312,7 +308,6 @@ const struct bzs_command bzs_commands_key[] = {
      .arguments = "source:key destination:key#1 ?destination-db:integer=DB ?replace=REPLACE"},
     {.name = "move",
      .handler = run_move,
-     .is_long = bzs_long_keys,
      .arity = 3,
      .flags = BZS_WRITE | BZS_FAST,
      .traits = BZS_MORE_KEYS,
