@@ -72,6 +72,17 @@ def many_bits_take_little_memory(options):
             expect(client.ask("BITCOUNT", "k") == number * len(bits), "all bits are set")
 
 
+def a_reply_keeps_the_bytes_that_were_read(options):
+    """The replies are sent from the stored string, after the commands that follow them have changed it."""
+    with logging_server(options) as (_, client):
+        client.ask("SET", "k", b"." * SIZE)
+        reads = (("GET", "k"), ("MGET", "k", "none", "k"), ("GETEX", "k", "EX", 1000), ("GETDEL", "k"))
+        commands = [command for i, read in enumerate(reads) for command in (read, ("SETRANGE", "k", i, "x"))]
+        replies = ask_all(client, commands)
+        values = [(b"x" * i).ljust(SIZE, b".") for i in range(len(reads))]
+        expect(replies[::2] == [values[0], [values[1], None, values[1]], *values[2:]], "a reply has changed")
+
+
 def bad_offsets_change_nothing(options):
     with logging_server(options) as (_, client):
         client.ask("SET", "k", "text")
@@ -120,7 +131,7 @@ def replies_are_those_of_redis(options):
 
 
 CASES = [the_log_gets_what_changed, many_bits_take_little_memory, bad_offsets_change_nothing,
-         replies_are_those_of_redis]
+         a_reply_keeps_the_bytes_that_were_read, replies_are_those_of_redis]
 
 
 def main():

@@ -134,6 +134,22 @@ static void run_getset(struct bzs_call *call) {
     set_and_get(call, call->argv[2], &how);
 }
 
+static void unpin(void *pinned) {
+    blitzdb_unpin(pinned);
+}
+
+/** Replies with the string that a view shows. A large one is sent without a copy, unless the library refuses
+ * to pin it, as it does in a transaction or a script. */
+static inline void reply_string(struct bzs_call *call, const blitzdb_view_entry *entry) {
+    enum { COPIED_MAX = 512 * 1024 };
+    blitzdb_pinned *pinned;
+
+    if (entry->value_size > COPIED_MAX && blitzdb_view_pin(call->db, entry, &pinned) == BLITZDB_OK)
+        bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, unpin, pinned);
+    else
+        bzs_reply_bulk(call->reply, entry->value, entry->value_size);
+}
+
 /** View callback of GET and MGET: one value or null, counted as hit or miss. */
 static void reply_value(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
@@ -143,7 +159,7 @@ static void reply_value(void *user, const blitzdb_view_entry *entry) {
         bzs_reply_null(call->reply);
     } else {
         bzs_call_hit(call);
-        bzs_reply_bulk(call->reply, entry->value, entry->value_size);
+        reply_string(call, entry);
     }
 }
 
@@ -156,56 +172,19 @@ static void reply_array_of_values(void *user, const blitzdb_view_entry *entry) {
     reply_value(call, entry);
 }
 
-/* From this size on a value is sent from where it stands: the library keeps those without a copy. */
-static const size_t kept_value_min = (size_t)1024 * 1024;
-
-/** A GET that looks before it answers. */
-struct get {
-    struct bzs_call *call;
-    bool is_large; /**< it did not answer: the value is better sent without a copy */
-};
-
-static void reply_unless_large(void *user, const blitzdb_view_entry *entry) {
-    struct get *get = user;
-
-    get->is_large = entry->value_size >= kept_value_min;
+/** View callback of GET. */
+static void reply_string_or_refuse(void *user, const blitzdb_view_entry *entry) {
     if (bzs_data_is_no_string(entry))
-        refuse_read(get->call, BLITZDB_WRONG_TYPE);
-    else if (!get->is_large)
-        reply_value(get->call, entry);
-}
-
-static void unpin(void *pinned) {
-    blitzdb_unpin(pinned);
-}
-
-/** Answers with a value that stays where it is; by now it may be gone, or small. */
-static void get_large(struct bzs_call *call) {
-    blitzdb_pinned *pinned = NULL;
-    const void *value = NULL;
-    size_t size = 0;
-
-    blitzdb_status status =
-        blitzdb_get_pinned(call->db, call->argv[1].data, call->argv[1].size, &pinned, &value, &size);
-
-    if (status == BLITZDB_INVALID) { /* in a transaction, which ends before the value is sent */
-        (void)bzs_data_succeeded(call, bzs_data_view(call, 1, reply_value, call));
-    } else if (status == BLITZDB_NOT_FOUND) {
-        reply_value(call, &(blitzdb_view_entry){0});
-    } else if (bzs_data_succeeded(call, status)) {
-        bzs_call_hit(call);
-        bzs_reply_bulk_kept(call->reply, value, size, unpin, pinned);
-    }
+        refuse_read(user, BLITZDB_WRONG_TYPE);
+    else
+        reply_value(user, entry);
 }
 
 static void run_get(struct bzs_call *call) {
-    struct get get = {call, false};
     const void *key = call->argv[1].data;
 
-    if (bzs_data_succeeded(call,
-                           blitzdb_view(call->db, 1, &key, &call->argv[1].size, reply_unless_large, &get)) &&
-        get.is_large)
-        get_large(call);
+    (void)bzs_data_succeeded(
+        call, blitzdb_view(call->db, 1, &key, &call->argv[1].size, reply_string_or_refuse, call));
 }
 
 static void run_mget(struct bzs_call *call) {
@@ -223,7 +202,7 @@ static void reply_before_change(void *user, const blitzdb_view_entry *entry) {
     struct get_and_change *get = user;
 
     get->had_expiry = entry->expire_at_ms != 0;
-    bzs_reply_bulk(get->call->reply, entry->value, entry->value_size);
+    reply_string(get->call, entry);
 }
 
 /** Returns true if the key was changed. Otherwise a null or an error takes the place of the value in the
