@@ -43,6 +43,7 @@ static bool create_server(struct bzs_playback *replay) {
     if (!replay->has_config ||
         !bzs_config_parse(&replay->config, "replay", settings, sizeof settings - 2, &error))
         return false;
+    replay->config.databases = BLITZDB_KEYSPACES_MAX;
     replay->has_messages = bzs_messages_open(&replay->messages, &replay->config);
     if (replay->has_messages)
         replay->server = bzs_server_create(&replay->config, &replay->messages);

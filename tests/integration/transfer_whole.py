@@ -36,7 +36,7 @@ LOGS = (
     ("MULTI|SADD new 1|SELECT 1|HSET h f 1|HFUTURE h f|EXEC|HSET h g 1|MULTI|EXEC", "good new", "bad 1:h"),
     ("MULTI|DEL bad|SADD bad 1|SFUTURE good|EXEC", "bad", "good"),
     ("RPUSH list 1|LPOP list 1 FUTURE|XADD x 1-1 f v|XGROUP CREATE x g 0 FUTURE|XADD x 2-1 f v", "good", "bad list x"),
-    ("MOVE good 99", "", "bad good"),
+    ("MOVE good 9999", "", "bad good"),
     ("JSON.SET doc $ 1|BF.ADD filter good|TS.MADD t1 1 1 t2 1 1|FT.CREATE good SCHEMA f TEXT", "good", "bad doc filter t1 t2"),
     ("FUTURE.MOVE from good to unused|RPUSH to 1", "", "bad good from to"),
     ("EVAL script 1 good|PUBLISH other 1|SET other 1", "other", "bad good"),
@@ -74,7 +74,7 @@ def damaged_keys(place):
     write_log(place, [("FUTURE", "chosen\n"), ("FUTURE", "chosen"), ("FUTURE", "other")])
     import_log(place, target, "--pattern", "chosen?", "--quiet")
     same("only chosen keys are named", named_keys(place), {(0, b"chosen\n")})
-    write_log(place, commands_of("SET a 1|SWAPDB 0 99"))
+    write_log(place, commands_of("SET a 1|SWAPDB 0 9999"))
     place.run(1, "import", "--aof", "log.aof", "--dir", "target")
 
 
