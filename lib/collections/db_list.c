@@ -282,7 +282,7 @@ struct list_search {
 static int report_match(void *user, const blitzdb_element *element) {
     struct list_search *search = user;
     const uint64_t index = search->backwards ? --search->index : search->index++;
-    if (!bzd_slice_equal(bzd_element_name(element), search->wanted))
+    if (element->size != search->wanted.size || !bzd_slice_equal(bzd_element_name(element), search->wanted))
         return 0;
     if (search->to_skip == 0)
         return search->see(search->user, index);
