@@ -19,7 +19,7 @@ enum blitzdb_key_event {
     BLITZDB_KEY_CREATED = 1, /**< a write made a key that was not there */
     BLITZDB_KEY_EXPIRED = 2, /**< an expired key was removed: by the upkeep, or because a write replaced it */
     BLITZDB_KEY_EVICTED = 3, /**< a key was removed for the memory limit */
-    BLITZDB_KEY_FIELDS_EXPIRED = 4, /**< the upkeep removed expired fields of a hash */
+    BLITZDB_KEY_FIELDS_EXPIRED = 4, /**< the upkeep or a write removed expired fields of a hash */
     BLITZDB_KEY_EMPTIED = 5,        /**< they were its last ones: the key is gone */
 };
 

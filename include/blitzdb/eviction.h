@@ -22,8 +22,8 @@ extern "C" {
  * LRU and LFU keep no time and no counter: a hit sets one bit, if it is not set yet, and a clock hand
  * decides, with one more bit, what stays (docs/performance.md has the hit ratios). Both spare what is used
  * again and again from a scan of keys that are used once; LFU forgets more slowly. A key that was just
- * written has to be used once to stay. The policies for keys with an expiry read entries to find such keys:
- * if these are fewer than one in some 25,000, a write may be refused although there is one.
+ * written has to be used once to stay. The policies for keys with an expiry refuse a write only if no such
+ * key is left.
  */
 enum blitzdb_eviction {
     BLITZDB_EVICTION_NONE = 0,            /**< refuse growing writes with ::BLITZDB_MEMORY_LIMIT */
@@ -39,9 +39,11 @@ enum blitzdb_eviction {
 /**
  * @brief Changes the memory limit of an open database.
  *
- * The limit bounds what entries, rounded to their size class, and tables take. A write that finds no room
- * evicts first what makes up for it, or is refused. So the data passes the limit by no more than one entry
- * for each thread that is writing just then; a batch or transaction counts as one entry of all its bytes.
+ * The limit bounds what entries, rounded to their size class, and tables take. A limit above 4 MiB also
+ * covers the free space between entries and the log's buffers: from 16 MiB on, `memory_bytes` of
+ * blitzdb_stats() stays within 3 % of the limit in a full database. A write that finds no room evicts first
+ * what makes up for it, or is refused. So the data passes the limit by no more than one entry for each thread
+ * that is writing just then; a batch or transaction counts as one entry of all its bytes.
  *
  * There are two exceptions. A limit may be below what there is already, set here or met by a recovery: every
  * write then evicts some 64 entries more than it needs, until the data is below. And blitzdb_expire() and its
@@ -55,7 +57,8 @@ enum blitzdb_eviction {
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * of a write at the limit: the entries that make up for its bytes, with one or two buckets looked at for each
- * as a rule, and at most 4096 in all with the policies for keys with an expiry. A hit writes at most one bit.
+ * as a rule. While value sizes change, it also moves entries together in proportion to its bytes. A hit
+ * writes at most one bit.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes,

@@ -101,7 +101,7 @@ typedef struct blitzdb_options {
     uint32_t sync_interval_ms; /**< longest time without a sync in mode interval, if there is a thread or
                                     somebody pumps; default 1000 */
     uint32_t eviction;         /**< ::blitzdb_eviction at the memory limit; default none */
-    /** Bound on entries, rounded to their size class, and tables; default 0: none. What it promises is said
+    /** Bound on the memory of the database; default 0: none. What it promises is said
      * at blitzdb_set_memory_limit(). */
     uint64_t memory_limit_bytes;
     uint32_t background;           /**< ::blitzdb_background; default the caller's blitzdb_pump() */

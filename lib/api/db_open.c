@@ -190,18 +190,24 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
     blitzdb_status status = bzd_orders_init(&core->orders, &core->store);
     if (status != BLITZDB_OK)
         return status;
+    status = bzd_mutex_init(&core->reclaim.mutex);
+    if (status != BLITZDB_OK)
+        goto err_orders;
     status = bzd_store_init(&core->store, &core->env, options->shard_count,
                             (options->flags & BLITZDB_OPEN_COUNT_SLOTS) != 0);
-    if (status != BLITZDB_OK) {
-        bzd_orders_deinit(&core->orders);
-        return status;
-    }
+    if (status != BLITZDB_OK)
+        goto err_mutex;
     struct bzd_heap *heap = &core->store.heap;
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_HASH, options->compact_hash_length,
                                options->compact_hash_size);
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, options->compact_set_length,
                                options->compact_set_size);
     return BLITZDB_OK;
+err_mutex:
+    bzd_mutex_deinit(&core->reclaim.mutex);
+err_orders:
+    bzd_orders_deinit(&core->orders);
+    return status;
 }
 
 /** Refuses a number of keyspaces that would hide recovered keys. */
@@ -270,6 +276,7 @@ err_close_dir:
     close_dir(core);
     bzd_flush_free_all(&core->store);
     bzd_store_deinit(&core->store);
+    bzd_mutex_deinit(&core->reclaim.mutex);
     bzd_orders_deinit(&core->orders);
 err_unmap:
     bzd_lanes_destroy(&core->env, core->lanes);
@@ -376,6 +383,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     close_dir(core);
     bzd_flush_free_all(&core->store);
     bzd_store_deinit(&core->store);
+    bzd_mutex_deinit(&core->reclaim.mutex);
     bzd_orders_deinit(&core->orders);
     bzd_lanes_destroy(&env, core->lanes);
     bzd_free(&env, core);

@@ -135,6 +135,14 @@ static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref o
     return BLITZDB_OK;
 }
 
+/** Returns true if replacing an entry, or none, must be reported or counted, which only a transaction does.
+ */
+static inline bool has_events(const blitzdb *db, const struct bzd_shard *shard, bzd_ref ref,
+                              const uint8_t *block) {
+    return bzd_key_events_wanted(shard) || (ref != 0 && bzd_shard_may_expire(shard, block) &&
+                                            bzd_shard_has_expired(shard, block, bzd_clock_ms(db)));
+}
+
 /**
  * The short way of a SET: a look-up that writes over a value of the same size, or, if it `may_grow`, an entry
  * that is put there; and a record if writes are logged. The shard is locked. NOT_FOUND: it is not that
@@ -155,8 +163,9 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
                 (value.size <= BZD_INLINE_STRING_MAX ||
                  bzd_string_blob_is_private(shard->home.heap, bzd_entry_blob(block), 1));
     if (!fits)
-        return may_grow && !bzd_key_events_wanted(shard) ? put_at(db, spot, ref, key, value, position_out)
-                                                         : BLITZDB_NOT_FOUND;
+        return may_grow && !has_events(db, shard, ref, block)
+                   ? put_at(db, spot, ref, key, value, position_out)
+                   : BLITZDB_NOT_FOUND;
     blitzdb_status status = append_set(db, spot, key, value, position_out);
     if (status == BLITZDB_OK) {
         bzd_shard_overwrite(shard, spot->hash, ref, value);
@@ -237,7 +246,8 @@ blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const 
     if (status != BLITZDB_OK)
         return status;
     bool may_grow = bzd_evict_has_room(db->core, key_size + value_size);
-    if (!may_grow && !bzd_evict_has_room(db->core, 0)) /* above it, every write evicts */
+    /* Above the limit every write evicts, or helps to give memory back. */
+    if (may_grow ? bzd_reclaim_is_due(db->core, value_size) : !bzd_evict_has_room(db->core, 0))
         return set_grown(db, name, bytes);
     status = set_outside(db, name, bytes, may_grow, &position);
     return status == BLITZDB_NOT_FOUND ? set_grown(db, name, bytes) : settle(db, status, position);

@@ -22,6 +22,8 @@ blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_elemen
         return bzd_editing_remove(editing, bzd_element_name(element), is_last);
     if (old != NULL && (editing->value.type->parts & BZD_PART_VALUE) == 0 && old->score == element->score)
         return BLITZDB_OK;
+    if (old == NULL && (editing->value.type->parts & BZD_PART_EXPIRY) != 0)
+        editing->expired_fields += found->is_there;
     editing->outcome.added += old == NULL;
     editing->outcome.updated += old != NULL;
     return bzd_editing_apply(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element}, found,

@@ -7,7 +7,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->subject = subject;
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->is_frozen = false;
-    editing->ways = editing->rider_count = 0;
+    editing->ways = editing->rider_count = editing->expired_fields = 0;
     editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
     if (subject.txn != NULL)
@@ -195,6 +195,7 @@ static blitzdb_status stage(struct bzd_editing *editing) {
         return BLITZDB_OK;
     }
     if (editing->outcome.length == 0) {
+        editing->expired_fields += (uint32_t)bzd_value_count(&editing->value);
         bzd_txn_del(subject->draft);
         return BLITZDB_OK;
     }
@@ -209,6 +210,8 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
         status = status == BLITZDB_OK ? stage(editing) : status;
         bzd_value_release(&editing->value);
     }
+    if (editing->expired_fields > 0 && status == BLITZDB_OK && editing->subject.txn != NULL)
+        editing->subject.draft->expired_fields += editing->expired_fields;
     if (editing->edits.data != NULL)
         bzd_buffer_deinit(&editing->edits);
     return status;

@@ -29,6 +29,7 @@ struct bzd_editing {
     struct bzd_buffer edits; /**< so far, if they are logged */
     struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
     uint64_t ways;           /**< from a root to a page, that the edits may have copied */
+    uint32_t expired_fields; /**< that the edits have overwritten or dropped */
     unsigned rider_count;
     struct bzd_edit riders[BZD_RIDERS_MAX];
     blitzdb_outcome outcome;

@@ -142,6 +142,10 @@ static void take_group(struct bzd_log *log) {
     log->taken = load(&log->position);
 }
 
+static size_t kept_capacity(const struct bzd_buffer *buffer) {
+    return buffer->capacity <= BZD_LOG_KEPT_BYTES ? buffer->capacity : 0;
+}
+
 /** Hands the group to the file. The mutex is held at call and return, not during the work. */
 static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     if (log->group.size == 0)
@@ -160,6 +164,7 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
         bzd_buffer_clear(&log->group, BZD_LOG_KEPT_BYTES);
     bzd_mutex_acquire(&log->mutex);
     log->rotating = false;
+    log->kept_bytes = kept_capacity(&log->collecting) + kept_capacity(&log->group);
     note_result(log, status);
     return status;
 }
@@ -480,6 +485,8 @@ void bzd_log_stop(struct bzd_log *log) {
 uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {
     bzd_mutex_acquire(&log->mutex);
     uint64_t bytes = log->collecting.capacity + (log->writing ? 0 : log->group.capacity);
+    if (log->writing && bytes < log->kept_bytes)
+        bytes = log->kept_bytes;
     bzd_mutex_release(&log->mutex);
     return bytes;
 }

@@ -66,7 +66,8 @@ struct bzd_log {
     _Atomic uint64_t durable;
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
-    _Atomic uint32_t format; /**< see bzd_log_need_format() */
+    _Atomic uint32_t format;     /**< see bzd_log_need_format() */
+    _Atomic uint64_t kept_bytes; /**< capacity that the two buffers keep between writes */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
     /* guarded by `mutex`; for feeds */

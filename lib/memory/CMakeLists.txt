@@ -2,6 +2,8 @@
 target_sources(
     blitzdb_internal
     PRIVATE arena_region.c
+            arena_idle.c
             arena_drain.c
+            arena_evacuate.c
             arena.c
             arena_check.c)

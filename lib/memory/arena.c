@@ -83,8 +83,10 @@ void bzd_run_unlink(struct bzd_arena *arena, struct bzd_run *run) {
 static bool make_run(struct bzd_arena *arena, unsigned class_index) {
     unsigned span_count = bzd_class_spans(bzd_class_size(class_index));
     unsigned span;
-    struct bzd_region *region =
-        bzd_region_take(arena, BZD_REGION_BLOCKS, span_count, (size_t)span_count * BZD_SPAN_SIZE, &span);
+    size_t size = (size_t)span_count * BZD_SPAN_SIZE, rest = size % bzd_class_size(class_index);
+    if (rest >= BZD_PAGE_SIZE && arena->scarcity != BZD_UNLIMITED)
+        size -= rest;
+    struct bzd_region *region = bzd_region_take(arena, BZD_REGION_BLOCKS, span_count, size, &span);
     if (region == NULL)
         return false;
     struct bzd_run *run = &region->spans[span];
@@ -120,8 +122,21 @@ static inline uint32_t take_block(struct bzd_arena *arena, struct bzd_region *re
     return unit;
 }
 
+/** Returns a class with room whose blocks are at most an eighth larger, or else `class_index` itself. With
+ * many different sizes, a run for each of them would leave much of a small limit unused. */
+static unsigned find_similar_class(const struct bzd_arena *arena, unsigned class_index) {
+    size_t size_max = bzd_class_size(class_index) + bzd_class_size(class_index) / 8;
+    for (unsigned other = class_index + 1; other < BZD_ARENA_CLASSES && bzd_class_size(other) <= size_max;
+         other++)
+        if (arena->partial_runs[other] != 0)
+            return other;
+    return class_index;
+}
+
 static inline blitzdb_status alloc_small(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     unsigned class_index = bzd_class_of(size);
+    if (arena->partial_runs[class_index] == 0 && arena->scarcity == BZD_NEARLY_FULL)
+        class_index = find_similar_class(arena, class_index);
     size_t block_size = bzd_class_size(class_index);
     if (arena->partial_runs[class_index] == 0 && !make_run(arena, class_index))
         return BLITZDB_NO_MEMORY;
@@ -139,7 +154,8 @@ static inline blitzdb_status alloc_small(struct bzd_arena *arena, size_t size, b
 
 static bool is_spare(const struct bzd_arena *arena, const struct bzd_region *region,
                      const struct bzd_run *run) {
-    return arena->keeps_spare_runs && !region->is_drained && run->previous == 0 && run->next == 0;
+    return arena->keeps_spare_runs && arena->scarcity != BZD_NEARLY_FULL && bzd_run_is_offered(region, run) &&
+           run->previous == 0 && run->next == 0;
 }
 
 static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
@@ -164,14 +180,14 @@ static void free_small(struct bzd_arena *arena, struct bzd_region *region, struc
                        uint32_t unit) {
     bool was_full = bzd_run_is_full(region, run);
     if (--run->used_count == 0 && (was_full || !is_spare(arena, region, run))) {
-        if (!was_full && !region->is_drained)
+        if (!was_full && bzd_run_is_offered(region, run))
             bzd_run_unlink(arena, run);
         bzd_region_release(arena, region, (unsigned)(run - region->spans));
         return;
     }
     memcpy(bzd_region_at(region, unit), &run->free_block, sizeof run->free_block);
     run->free_block = unit;
-    if (!was_full || region->is_drained)
+    if (!was_full || !bzd_run_is_offered(region, run))
         return;
     if (arena->keeps_spare_runs)
         release_spare_run(arena, run->class_index);
@@ -262,8 +278,9 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
     BZD_ASSERT(size > 0 && size <= (size_t)1 << 31);
     bzd_mutex_acquire(&arena->mutex);
     blitzdb_status status = alloc_any(arena, size, ref_out);
-    if (status != BLITZDB_OK && arena->drained_regions != 0) {
+    if (status != BLITZDB_OK && (arena->drained_regions != 0 || arena->is_evacuating)) {
         bzd_drain_end(arena); /* the room in the regions that were to leave is needed after all */
+        bzd_evacuation_cancel(arena);
         status = alloc_any(arena, size, ref_out);
     }
     bzd_mutex_release(&arena->mutex);
@@ -311,10 +328,18 @@ static bool is_sparse(const struct bzd_arena *arena) {
 }
 
 bool bzd_arena_wants_tidying(const struct bzd_arena *arena) {
-    return bzd_arena_is_small(arena) && is_sparse(arena);
+    return bzd_arena_is_small(arena) && is_sparse(arena) && arena->scarcity != BZD_NEARLY_FULL;
+}
+
+bool bzd_arena_is_evacuated(const struct bzd_arena *arena, bzd_ref ref) {
+    const struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
+    uint32_t span = ref_unit(ref) >> (BZD_SPAN_BITS - BZD_UNIT_BITS);
+    return !region->is_large && atomic_load_explicit(&region->spans[span].is_evacuated, memory_order_relaxed);
 }
 
 bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+    if (atomic_load_explicit(&arena->is_evacuating, memory_order_relaxed))
+        return bzd_arena_is_evacuated(arena, ref);
     bool is_drained = bzd_arena_drain(arena) != 0;
     if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_wants_tidying(arena))))
         return false;
@@ -328,16 +353,18 @@ bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     bzd_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
-    size_t block_size = bzd_arena_block_size(size);
-    bzd_arena_count(&arena->used_bytes, (uint64_t)0 - block_size);
     if (region->is_large) {
         BZD_ASSERT(region->size == bzd_region_large_size(size));
+        bzd_arena_count(&arena->used_bytes, (uint64_t)0 - region->size);
         bzd_region_destroy(arena, region);
     } else {
         struct bzd_run *run = run_of(region, ref);
+        BZD_ASSERT((size > SMALL_MAX) == (run->class_index == BZD_CLASS_NONE));
+        size_t block_size = size <= SMALL_MAX ? bzd_class_size(run->class_index) : bzd_arena_block_size(size);
+        BZD_ASSERT(block_size >= size &&
+                   block_size <= bzd_arena_block_size(size) / 8 + bzd_arena_block_size(size));
+        bzd_arena_count(&arena->used_bytes, (uint64_t)0 - block_size);
         region->used_bytes -= (uint32_t)block_size;
-        BZD_ASSERT(size <= SMALL_MAX ? run->class_index == bzd_class_of(size)
-                                     : run->class_index == BZD_CLASS_NONE);
         if (run->class_index == BZD_CLASS_NONE)
             bzd_region_release(arena, region, (unsigned)(run - region->spans));
         else

@@ -51,6 +51,14 @@ enum bzd_region_use {
     BZD_REGION_USES,
 };
 
+/** How scarce memory is. The scarcer it is, the less an arena trades memory for speed. */
+enum bzd_scarcity {
+    BZD_UNLIMITED,
+    BZD_LIMITED,     /**< Runs that leave pages untouched get no huge pages. */
+    BZD_NEARLY_FULL, /**< Only a very large arena asks for huge pages, and it neither drains, tidies nor keeps
+                        spare runs. A block may come from a slightly larger class. */
+};
+
 struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
@@ -87,17 +95,20 @@ struct bzd_arena {
     bool ready_was_useless;     /**< one was given back since the last region was taken */
     uint32_t filling_uses;      /**< a bit for each use whose regions were filling up, the last time */
     uint32_t ready_trims;       /**< calls of bzd_arena_trim() since a run was last taken */
-    uint64_t idle_bytes;        /**< touched pages in free spans, a part of `held_bytes` */
-    uint64_t gone_bytes;        /**< blocks freed while they were pinned, a part of `held_bytes` */
+    bool leaves_pages;          /**< The run that was taken last leaves some of its pages untouched. */
     struct bzd_condition *call; /**< signalled when a region should be made ready; NULL: nobody waits */
     /* atomic, for looking without a lock */
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */
     _Atomic uint32_t drains;     /**< number of the last one */
     _Atomic bool wants_region;   /**< it should have another region ready */
+    _Atomic bool is_evacuating;  /**< see bzd_arena_begin_evacuation() */
+    _Atomic uint8_t scarcity;    /**< ::bzd_scarcity */
     _Atomic uint64_t used_bytes; /**< blocks in use, rounded to their class */
     _Atomic uint32_t sweeps;     /**< sweeps at work now: they give idle pages back themselves */
     _Atomic uint64_t mappings;   /**< regions mapped and unmapped so far */
     _Atomic uint64_t held_bytes; /**< memory held: touched pages of 4 KiB, headers, region tables */
+    _Atomic uint64_t idle_bytes; /**< touched pages in free spans, a part of `held_bytes` */
+    _Atomic uint64_t gone_bytes; /**< blocks freed while they were pinned, a part of `held_bytes` */
 };
 
 blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env);
@@ -152,6 +163,27 @@ bool bzd_arena_begin_drain(struct bzd_arena *arena);
  * no better.
  */
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number);
+
+/**
+ * Chooses runs whose blocks fit into the free blocks of other runs, and runs that are mostly empty. Returns
+ * the bytes that moving their blocks will free. Nothing new is put there, and bzd_arena_should_move() names
+ * their blocks. This is finer than a drain and needs no extra memory, but it frees single pages instead of
+ * regions. It ends a drain, and none begins until the evacuation has ended. Only one thread at a time may
+ * begin or end an evacuation.
+ */
+uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena);
+/** Lets new blocks use the chosen runs that are still there. */
+void bzd_arena_end_evacuation(struct bzd_arena *arena);
+/** Returns true if a block is in a chosen run. It reads no byte of the block and takes no lock. */
+bool bzd_arena_is_evacuated(const struct bzd_arena *arena, bzd_ref ref);
+/** Gives about `wanted` bytes of idle pages back, even those that the arena would rather keep. Returns the
+ * bytes. */
+uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted);
+
+static inline void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity) {
+    if (atomic_load_explicit(&arena->scarcity, memory_order_relaxed) != scarcity)
+        atomic_store_explicit(&arena->scarcity, (uint8_t)scarcity, memory_order_relaxed);
+}
 
 /** Blocks that grow go from class to class, and each time a run would be made and released for one of them.
  * So an arena can keep an empty run that is the only one with room in its class, until this is called.

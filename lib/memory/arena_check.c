@@ -42,7 +42,8 @@ static bool check_run(const struct bzd_arena *arena, const struct bzd_region *re
                       struct totals *totals) {
     const struct bzd_run *run = &region->spans[span];
     for (unsigned i = 0; i < run->span_count; i++)
-        if (run[i].span_count != run->span_count || run[i].distance != i)
+        if (run[i].span_count != run->span_count || run[i].distance != i ||
+            run[i].is_evacuated != run->is_evacuated)
             return false;
     if ((run->class_index == BZD_CLASS_LENT) != (region->use == BZD_REGION_LENT))
         return false;
@@ -54,7 +55,7 @@ static bool check_run(const struct bzd_arena *arena, const struct bzd_region *re
         return is_touched(arena, region, span, size);
     }
     totals->used_bytes += run->used_count * bzd_class_size(run->class_index);
-    if (!bzd_run_is_full(region, run))
+    if (!bzd_run_is_full(region, run) && !run->is_evacuated)
         totals->partial_runs[run->class_index]++;
     return (run->used_count > 0 || arena->keeps_spare_runs) &&
            run->span_count == bzd_class_spans(bzd_class_size(run->class_index)) &&

@@ -128,7 +128,7 @@ static uint32_t pause_after(const struct bzd_arena *arena) {
 
 /** Starts a drain in the next window; returns whether there is something to do in it. */
 static bool begin(struct bzd_arena *arena) {
-    if (arena->index_end < 2)
+    if (arena->index_end < 2 || arena->is_evacuating)
         return false;
     uint32_t length = arena->index_end - 1;
     struct census census = {.begin = 1, .length = length < WINDOW_REGIONS ? length : WINDOW_REGIONS};
@@ -143,7 +143,7 @@ static bool begin(struct bzd_arena *arena) {
     arena->drain_wanted = surplus;
     drain_emptiest(arena, &census, surplus);
     /* That may have been all the room there was, and the next run must not wait for a new region. */
-    if (arena->region_count >= BZD_HUGE_FROM_REGIONS && arena->empty_region_count + arena->ready_count == 0)
+    if (bzd_arena_wants_huge_pages(arena) && arena->empty_region_count + arena->ready_count == 0)
         atomic_store_explicit(&arena->wants_region, true, memory_order_relaxed);
     uint32_t number = atomic_load_explicit(&arena->drains, memory_order_relaxed) + 1;
     number += number == 0;
@@ -155,7 +155,7 @@ static bool begin(struct bzd_arena *arena) {
 bool bzd_arena_begin_drain(struct bzd_arena *arena) {
     if (bzd_arena_drain(arena) != 0)
         return true;
-    if (!may_be_worth_it(arena))
+    if (!may_be_worth_it(arena) || arena->scarcity == BZD_NEARLY_FULL)
         return false;
     bzd_mutex_acquire(&arena->mutex);
     bool goes_on = bzd_arena_drain(arena) != 0 || (!has_pause(arena) && begin(arena));

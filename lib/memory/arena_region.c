@@ -5,12 +5,6 @@
 #include "os/mapping.h"
 
 enum {
-    IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that a run that comes and goes is cheap */
-    IDLE_SHIFT = 5,       /* and this part (1/32) of the bytes in use */
-    IDLE_HUGE_SHIFT = 3,  /* or this one (1/8), before huge pages are broken up */
-    TRIM_REGIONS = 4,     /* regions looked at for idle pages in one call */
-    SWEEP_REGIONS = 64,   /* the same for a sweep, until so many bytes were given back: */
-    SWEEP_BYTES = 256 * 1024,
     /* Large blocks that are aligned for huge pages. To the system each of them is a mapping of its own, of
      * which it lets a process have 65530; those without a gap between them count as one. */
     ALIGNED_MAX = 4096,
@@ -18,7 +12,6 @@ enum {
      * second. After one that was useless, writers are taken to be slow. */
     READY_ROOM = BZD_REGION_SPANS / 4,
     READY_ROOM_SLOW = BZD_REGION_SPANS / 16,
-    READY_TRIMS = 10, /* it is given back after so many calls without a new run: a second or so */
 };
 
 /* -- The tables of regions ------------------------------------------------------------------------- */
@@ -155,11 +148,6 @@ static bool enter_mapped(struct bzd_arena *arena, struct bzd_region *region) {
     return true;
 }
 
-/** Whether a new region asks for huge pages. */
-static bool next_is_huge(const struct bzd_arena *arena) {
-    return arena->region_count >= BZD_HUGE_FROM_REGIONS;
-}
-
 /** Takes a region that is ready, if there is one. Nothing of it counts as touched from now on: the system
  * holds as much of any huge page. */
 static struct bzd_region *take_ready(struct bzd_arena *arena) {
@@ -169,7 +157,7 @@ static struct bzd_region *take_ready(struct bzd_arena *arena) {
     return arena->ready[--arena->ready_count];
 }
 
-static void drop_ready(struct bzd_arena *arena) {
+void bzd_region_drop_ready(struct bzd_arena *arena) {
     while (arena->ready_count > 0)
         unmap_region(arena, take_ready(arena));
 }
@@ -178,10 +166,10 @@ static void drop_ready(struct bzd_arena *arena) {
 static struct bzd_region *create_region(struct bzd_arena *arena, size_t size, bool is_large) {
     struct bzd_region *region = is_large ? NULL : take_ready(arena);
     if (region == NULL)
-        region = map_region(arena, size, is_large, next_is_huge(arena));
+        region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
     if (region == NULL && arena->ready_count > 0) {
-        drop_ready(arena); /* this may be the memory that is missing */
-        region = map_region(arena, size, is_large, next_is_huge(arena));
+        bzd_region_drop_ready(arena); /* this may be the memory that is missing */
+        region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
     }
     if (region == NULL || enter_mapped(arena, region))
         return region;
@@ -244,7 +232,7 @@ void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region) {
 }
 
 void bzd_region_destroy_all(struct bzd_arena *arena) {
-    drop_ready(arena);
+    bzd_region_drop_ready(arena);
     for (uint32_t index = 1; index < arena->index_end; index++) {
         struct bzd_region *region = bzd_region_find(arena, index);
         if (region != NULL && region->pin_count > 0)
@@ -290,11 +278,7 @@ void bzd_region_link(struct bzd_arena *arena, struct bzd_region *region) {
     *head = region->index;
 }
 
-/**
- * Finds the next stretch of free spans from `*begin` on; returns its end, or `*begin` at the end of the
- * region.
- */
-static unsigned next_stretch(const struct bzd_region *region, unsigned *begin) {
+unsigned bzd_region_next_stretch(const struct bzd_region *region, unsigned *begin) {
     while (*begin < BZD_REGION_SPANS && region->spans[*begin].span_count > 0)
         *begin += region->spans[*begin].span_count;
     unsigned end = *begin;
@@ -307,7 +291,7 @@ unsigned bzd_region_longest_stretch(const struct bzd_region *region) {
     unsigned longest = 0;
     unsigned end;
     for (unsigned begin = 0; begin < BZD_REGION_SPANS; begin = end) {
-        end = next_stretch(region, &begin);
+        end = bzd_region_next_stretch(region, &begin);
         if (end - begin > longest)
             longest = end - begin;
     }
@@ -317,10 +301,10 @@ unsigned bzd_region_longest_stretch(const struct bzd_region *region) {
 /** The first stretch that is long enough; the caller knows that there is one. */
 static unsigned first_fit(const struct bzd_region *region, unsigned span_count) {
     unsigned begin = 0;
-    unsigned end = next_stretch(region, &begin);
+    unsigned end = bzd_region_next_stretch(region, &begin);
     while (end - begin < span_count) {
         begin = end;
-        end = next_stretch(region, &begin);
+        end = bzd_region_next_stretch(region, &begin);
     }
     return begin;
 }
@@ -366,99 +350,11 @@ static struct bzd_region *region_with_room(struct bzd_arena *arena, enum bzd_reg
     return region;
 }
 
-/* -- Idle pages ----------------------------------------------------------------------------------- */
-
-static bool has_too_much_idle(const struct bzd_arena *arena, unsigned shift) {
-    uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
-    return arena->idle_bytes > IDLE_MIN + (used >> shift);
-}
-
-size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end) {
-    /* The system takes whole pages: of a larger one, no span that it covers can go alone. */
-    const unsigned mask = (arena->page_parts - 1) / BZD_SPAN_PAGES;
-    begin = (begin + mask) & ~mask;
-    end &= ~mask;
-    size_t bytes = begin < end ? bzd_region_touched_bytes(region, begin, end) : 0;
-    if (bytes == 0)
-        return 0;
-    uint8_t *address = bzd_region_at(region, bzd_span_unit(begin));
-    arena->env->discard(arena->env->user, address, (size_t)(end - begin) * BZD_SPAN_SIZE);
-    for (unsigned span = begin; span < end; span++)
-        region->spans[span].touched = 0;
-    bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
-    return bytes;
-}
-
-/** Gives idle pages of a region back while there are too many. */
-static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
-    unsigned shift = region->is_huge && !bzd_arena_is_small(arena) ? IDLE_HUGE_SHIFT : IDLE_SHIFT;
-    unsigned end;
-    if (region->is_huge && bzd_arena_drain(arena) != 0) /* whole regions are about to go */
-        return;
-    for (unsigned begin = 0; begin < BZD_REGION_SPANS && has_too_much_idle(arena, shift); begin = end) {
-        end = next_stretch(region, &begin);
-        arena->idle_bytes -= bzd_region_discard(arena, region, begin, end);
-    }
-}
-
-/** Gives idle pages back in the region whose turn it is. */
-static void trim_next(struct bzd_arena *arena) {
-    arena->trim_index = arena->trim_index + 1 < arena->index_end ? arena->trim_index + 1 : 1;
-    struct bzd_region *region = bzd_region_find(arena, arena->trim_index);
-    if (region != NULL && !region->is_large)
-        trim_region(arena, region);
-}
-
-/** Gives idle pages back, here first and then in a few more regions, which take turns: the work is bounded.
- */
-static void trim_arena(struct bzd_arena *arena, struct bzd_region *region) {
-    if (atomic_load_explicit(&arena->sweeps, memory_order_relaxed) > 0)
-        return;
-    trim_region(arena, region);
-    for (unsigned i = 0; i < TRIM_REGIONS && has_too_much_idle(arena, IDLE_SHIFT); i++)
-        trim_next(arena);
-}
-
-void bzd_arena_begin_sweep(struct bzd_arena *arena) {
-    (void)atomic_fetch_add_explicit(&arena->sweeps, 1, memory_order_relaxed);
-}
-
-void bzd_arena_end_sweep(struct bzd_arena *arena) {
-    (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
-}
-
-bool bzd_arena_trim(struct bzd_arena *arena) {
-    bzd_mutex_acquire(&arena->mutex);
-    uint64_t before = arena->idle_bytes;
-    for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, IDLE_SHIFT); i++) {
-        if (before - arena->idle_bytes >= SWEEP_BYTES)
-            break;
-        trim_next(arena);
-    }
-    if (arena->ready_count > 0 && ++arena->ready_trims > READY_TRIMS) {
-        drop_ready(arena);
-        arena->ready_was_useless = true;
-    }
-    bool trimmed = arena->idle_bytes < before;
-    bzd_mutex_release(&arena->mutex);
-    return trimmed;
-}
-
-/**
- * Gives back what an earlier owner of a run touched behind the bytes that will be used: that is not in use
- * and, as the run is taken, not idle either. A span that is used in part loses all its pages and touches some
- * again.
- */
-static void discard_tail(struct bzd_arena *arena, struct bzd_region *region, unsigned span, size_t size) {
-    unsigned whole_spans = (unsigned)(size / BZD_SPAN_SIZE);
-    (void)bzd_region_discard(arena, region, span + whole_spans, span + region->spans[span].span_count);
-}
-
 /* -- The next region ------------------------------------------------------------------------------- */
 
 /** Whether the regions of a use are filling up, and a new one would have huge pages. */
 static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use) {
-    if (!next_is_huge(arena) || arena->empty_region_count > 0)
+    if (!bzd_arena_wants_huge_pages(arena) || arena->empty_region_count > 0)
         return false;
     unsigned enough = arena->ready_was_useless ? READY_ROOM_SLOW : READY_ROOM;
     for (unsigned room = enough; room <= BZD_REGION_SPANS; room++)
@@ -510,8 +406,20 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
 
 /* -- Runs ----------------------------------------------------------------------------------------- */
 
+/**
+ * Gives back what an earlier owner of a run touched behind the bytes that will be used: that is not in use
+ * and, as the run is taken, not idle either. A span that is used in part loses all its pages and touches some
+ * again.
+ */
+static void discard_tail(struct bzd_arena *arena, struct bzd_region *region, unsigned span, size_t size) {
+    unsigned whole_spans = (unsigned)(size / BZD_SPAN_SIZE);
+    (void)bzd_region_discard(arena, region, span + whole_spans, span + region->spans[span].span_count);
+}
+
 struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use use, unsigned span_count,
                                    size_t size, unsigned *span_out) {
+    if (use == BZD_REGION_BLOCKS)
+        arena->leaves_pages = size + BZD_PAGE_SIZE <= (size_t)span_count * BZD_SPAN_SIZE;
     struct bzd_region *region = region_with_room(arena, use, span_count);
     if (region == NULL)
         return NULL;
@@ -540,7 +448,7 @@ static void destroy_empty(struct bzd_arena *arena, struct bzd_region *region) {
 /** Whether so much is in use that an empty region, whose pages stay, does not matter. */
 static bool may_keep_empty(const struct bzd_arena *arena, const struct bzd_region *region) {
     uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
-    return !region->is_huge || used >> IDLE_SHIFT >= BZD_REGION_SIZE;
+    return !region->is_huge || used >> BZD_IDLE_SHIFT >= BZD_REGION_SIZE;
 }
 
 void bzd_region_review_empty(struct bzd_arena *arena) {
@@ -564,7 +472,7 @@ static void settle_empty(struct bzd_arena *arena, struct bzd_region *region) {
     }
     bzd_region_link(arena, region);
     arena->empty_region_count++;
-    trim_arena(arena, region);
+    bzd_region_trim(arena, region);
 }
 
 void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsigned span) {
@@ -573,13 +481,14 @@ void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsi
     for (unsigned i = 0; i < span_count; i++) {
         region->spans[span + i].span_count = 0;
         region->spans[span + i].distance = 0;
+        atomic_store_explicit(&region->spans[span + i].is_evacuated, false, memory_order_relaxed);
     }
     region->used_spans = (uint16_t)(region->used_spans - span_count);
     update_room(arena, region);
     if (region->used_spans == 0)
         settle_empty(arena, region);
     else
-        trim_arena(arena, region);
+        bzd_region_trim(arena, region);
 }
 
 void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t offset, size_t size) {
@@ -591,7 +500,7 @@ void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t
         if ((run->touched & bit) == 0) {
             run->touched = (uint8_t)(run->touched | bit);
             bzd_arena_count(&arena->held_bytes, BZD_PAGE_SIZE);
-            arena->idle_bytes += run->span_count == 0 ? BZD_PAGE_SIZE : 0;
+            bzd_arena_count(&arena->idle_bytes, run->span_count == 0 ? BZD_PAGE_SIZE : 0);
         }
     }
 }

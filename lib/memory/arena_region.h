@@ -28,9 +28,11 @@ enum {
     BZD_SPAN_PAGES = BZD_SPAN_SIZE / BZD_PAGE_SIZE,
     BZD_SPAN_ID_BITS = BZD_REGION_BITS - BZD_SPAN_BITS,
     BZD_REGION_SIZE = 1 << BZD_REGION_BITS,
+    BZD_IDLE_SHIFT = 5,             /**< Idle pages may be this part (1/32) of the bytes in use. */
     BZD_REGION_INDEX_END = 1 << 21, /**< what fits above the offset in 40 bits */
     /* An arena of so many is worth huge pages, of which the last ones are half empty. */
     BZD_HUGE_FROM_REGIONS = 16,
+    BZD_HUGE_FROM_REGIONS_IF_FULL = 128, /**< Near a memory limit, those must be a smaller share. */
 };
 
 /** Ends a chain of freed blocks. */
@@ -44,9 +46,10 @@ struct bzd_run {
     uint32_t fresh;      /**< the first block that was never used; behind the pages of a block of its own */
     uint16_t used_count; /**< blocks in use */
     uint16_t class_index;
-    uint8_t span_count; /**< in every span of the run; 0: the span is free */
-    uint8_t distance;   /**< spans back to the first of the run */
-    uint8_t touched;    /**< one bit for each page of this span; kept while the span is free */
+    uint8_t span_count;        /**< in every span of the run; 0: the span is free */
+    uint8_t distance;          /**< spans back to the first of the run */
+    uint8_t touched;           /**< one bit for each page of this span; kept while the span is free */
+    _Atomic bool is_evacuated; /**< in every span of the run, which is then in no list */
 };
 
 struct bzd_region {
@@ -103,6 +106,10 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
 void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsigned span);
 /** Gives the touched pages of some spans back, as far as the system takes them. Returns their bytes. */
 size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end);
+/** Gives surplus idle pages back, first in this region and then in a few others, which take turns. */
+void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region);
+/** Unmaps the regions that were made ready. */
+void bzd_region_drop_ready(struct bzd_arena *arena);
 /** Notes that bytes of a run are about to be used, and with them the pages of the system they stand in. */
 void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t offset, size_t size);
 
@@ -115,14 +122,31 @@ void bzd_run_link(struct bzd_arena *arena, struct bzd_region *region, struct bzd
 void bzd_run_unlink(struct bzd_arena *arena, struct bzd_run *run);
 /** Ends a drain; the mutex is held. */
 void bzd_drain_end(struct bzd_arena *arena);
+/** Ends an evacuation at once. */
+void bzd_evacuation_cancel(struct bzd_arena *arena);
 
 /** Unmaps the region without a block that is kept, if too little is in use for that. */
 void bzd_region_review_empty(struct bzd_arena *arena);
 
+/** Finds the next stretch of free spans from `*begin` on. Returns its end, or `*begin` if there is none. */
+unsigned bzd_region_next_stretch(const struct bzd_region *region, unsigned *begin);
 /** Length of the longest stretch of free spans. */
 unsigned bzd_region_longest_stretch(const struct bzd_region *region);
 /** Bytes of the touched pages among some spans. */
 size_t bzd_region_touched_bytes(const struct bzd_region *region, unsigned begin, unsigned end);
+
+/** Returns true if a new region would ask for huge pages. */
+static inline bool bzd_arena_wants_huge_pages(const struct bzd_arena *arena) {
+    if (arena->scarcity != BZD_UNLIMITED && arena->leaves_pages)
+        return false;
+    return arena->region_count >=
+           (arena->scarcity == BZD_NEARLY_FULL ? BZD_HUGE_FROM_REGIONS_IF_FULL : BZD_HUGE_FROM_REGIONS);
+}
+
+/** Returns true if the run is in the list of its class whenever it has room. */
+static inline bool bzd_run_is_offered(const struct bzd_region *region, const struct bzd_run *run) {
+    return !region->is_drained && !atomic_load_explicit(&run->is_evacuated, memory_order_relaxed);
+}
 
 /** Where a span begins. */
 static inline uint32_t bzd_span_unit(unsigned span) {

@@ -3,6 +3,7 @@
 #include <blitzdb/types.h>
 
 enum { BLOCKS_AT_ONCE = 48 }; /* and the blobs of the last page among them */
+enum { LARGE_BLOCK_MIN = 4096 };
 
 /** What one call has freed. */
 struct freeing {
@@ -36,6 +37,10 @@ void bzd_heap_deinit(struct bzd_heap *heap) {
 
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out) {
     bzd_ref ref;
+    /* Runs of large blocks are long. Under a memory limit one arena has them all, so few are partly filled.
+     */
+    if (size > LARGE_BLOCK_MIN && heap->arenas[arena].scarcity != BZD_UNLIMITED)
+        arena = 0;
     if (bzd_arena_alloc(&heap->arenas[arena], size, &ref) != BLITZDB_OK)
         return NULL;
     *ref_out = ref | (bzd_ref)arena << BZD_HEAP_ARENA_SHIFT;

@@ -1,14 +1,16 @@
 #include "store/compact.h"
 
 /* Work is measured in bytes that could be moved in the same time. */
-enum { COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
+enum { COST_SLOT = 32, COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /* A pass looks at every key. Beside writers, who make new slack all the time, a round rests for so many
  * pieces. */
 enum { PIECES_PER_REST = 64 };
 
 struct piece {
     struct bzd_compaction *at;
+    const struct bzd_store *store;
     struct bzd_shard *shard;
+    bool reads_values;     /**< of this shard */
     uint32_t entries_seen; /**< of the bucket */
     size_t cost;
 };
@@ -62,16 +64,33 @@ static bool tidy_unread(struct piece *piece, bzd_ref ref) {
     return is_through;
 }
 
+/** Lack of memory is harmless. */
+static void move_entry(struct piece *piece, bzd_ref ref) {
+    const uint8_t *block = bzd_arena_at(piece->shard->arena, ref);
+    struct bzd_entry entry;
+    bzd_entry_decode(block, &entry);
+    piece->cost += COST_ENTRY + bzd_entry_block_size(block);
+    (void)bzd_shard_tidy(piece->shard, bzd_store_hash(piece->store, entry.keyspace, entry.key), ref);
+}
+
+static void prefetch_entry(void *user, bzd_ref ref) {
+    const struct piece *piece = user;
+    __builtin_prefetch(bzd_arena_at(piece->shard->arena, ref));
+}
+
 static void visit(void *user, bzd_ref ref) {
     struct piece *piece = user;
     if (piece->entries_seen++ != piece->at->entries_done)
         return;
-    piece->cost += COST_ENTRY;
-    if (!bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) || tidy_unread(piece, ref)) {
-        piece->at->entries_done++;
-        piece->at->tree = 0;
-        piece->at->rank = 0;
-    }
+    piece->cost += piece->reads_values ? COST_ENTRY : COST_SLOT;
+    if (piece->reads_values && bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) &&
+        !tidy_unread(piece, ref))
+        return;
+    piece->at->entries_done++;
+    piece->at->tree = 0;
+    piece->at->rank = 0;
+    if (piece->at->moves_entries && bzd_arena_is_evacuated(piece->shard->arena, ref))
+        move_entry(piece, ref);
 }
 
 /** Goes on in a shard; returns whether it is through. */
@@ -83,12 +102,15 @@ static bool tidy_shard(struct piece *piece) {
         at->partition = &shard->first;
     while (at->partition != NULL && piece->cost < BZD_TIDY_BYTES) {
         const struct bzd_partition *partition = at->partition;
-        if (partition->collections == 0 || at->bucket >= partition->table.bucket_count) {
+        piece->reads_values = partition->collections > 0 && !at->skips_values;
+        if ((!piece->reads_values && !at->moves_entries) || at->bucket >= partition->table.bucket_count) {
             at->partition = bzd_partition_next(partition);
             at->bucket = at->entries_done = 0;
             continue;
         }
         piece->entries_seen = 0;
+        if (piece->reads_values && at->bucket + 1 < partition->table.bucket_count)
+            bzd_table_visit_bucket(&partition->table, at->bucket + 1, prefetch_entry, piece);
         bzd_table_visit_bucket(&partition->table, at->bucket, visit, piece);
         if (at->entries_done >= piece->entries_seen) {
             at->bucket++;
@@ -130,14 +152,30 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
     return at->pieces > 0;
 }
 
-static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
-    struct piece piece = {.at = at};
-    at->pieces++;
+bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store) {
+    struct piece piece = {.at = at, .store = store};
     for (; at->shard < store->shard_count; at->shard++) {
         piece.shard = &store->shards[at->shard];
         if (!tidy_shard(&piece))
-            return;
+            return false;
     }
+    return true;
+}
+
+uint64_t bzd_compact_pieces(const struct bzd_compaction *at, const struct bzd_store *store,
+                            uint64_t moved_bytes) {
+    enum { TABLE_BYTES_PER_KEY = 12 };
+    uint64_t keys = store->table_claim / TABLE_BYTES_PER_KEY;
+    uint64_t cost = moved_bytes + keys * (at->skips_values ? COST_SLOT : COST_ENTRY);
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->skips_values; i++)
+        cost += 2 * store->heap.arenas[i].used_bytes;
+    return cost / BZD_TIDY_BYTES + 1;
+}
+
+static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
+    at->pieces++;
+    if (!bzd_compact_piece(at, store))
+        return;
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         bzd_arena_end_drain(&store->heap.arenas[i], bzd_arena_drain(&store->heap.arenas[i]));
     at->slack_bytes = UINT64_MAX;

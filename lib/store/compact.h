@@ -16,6 +16,8 @@ struct bzd_compaction {
     _Atomic bool is_taken; /**< by a thread, which alone uses the rest */
     _Atomic bool has_more; /**< the last answer of bzd_compact() */
     bool is_passing;
+    bool moves_entries; /**< The pass also moves entries out of evacuated runs. */
+    bool skips_values;  /**< It leaves collections and large strings where they are. */
     uint32_t shard;
     const struct bzd_partition *partition; /**< of that shard; NULL: the pass has not begun there */
     uint32_t bucket;
@@ -30,5 +32,12 @@ struct bzd_compaction {
 /** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. A pass
  * begins only if it `is_quiet`: nothing else is about to be removed. */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
+
+/** Does one piece of a pass that the caller has begun. Returns true if the pass is complete. No lock is held.
+ */
+bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store);
+/** Estimates the number of pieces, at least 1, of a pass that moves `moved_bytes`. */
+uint64_t bzd_compact_pieces(const struct bzd_compaction *at, const struct bzd_store *store,
+                            uint64_t moved_bytes);
 
 #endif

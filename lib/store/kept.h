@@ -31,6 +31,7 @@ struct bzd_kept {
     size_t undo_cost;      /**< spent on `undo` so far; above the size of the blob, one copy is cheaper */
     uint8_t *leaving;      /**< during an exchange: the copy of the entry in the table */
     bzd_ref coming;        /**< and the block for its place */
+    uint64_t expired_keys, expired_fields; /**< that the section's writes have replaced */
     struct bzd_slice key;
 };
 

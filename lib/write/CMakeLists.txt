@@ -7,8 +7,10 @@ target_sources(
             section.c
             tentative.c
             journal.c
+            reclaim.c
             evict.c
             admit.c
+            txn_events.c
             txn.c
             patch.c
             whole.c

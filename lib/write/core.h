@@ -6,8 +6,9 @@
  * `struct blitzdb` is one keyspace of a database; `struct bzd_core` is the database. The store holds the
  * data, the log what must survive; the files of this folder tie the two together and know no file format.
  *
- * Lock order: shard locks ascending, then those of the indexes, then arena mutex, then log mutex. The wake
- * mutex of the background thread and the mutex of a snapshot's pace are never held together with another one.
+ * Lock order: the mutex of reclaim.h, then shard locks ascending, then those of the indexes, then arena
+ * mutex, then log mutex. The wake mutex of the background thread and the mutex of a snapshot's pace are never
+ * held together with another one.
  */
 #ifndef BZD_CORE_H
 #define BZD_CORE_H
@@ -22,8 +23,8 @@
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
-#include "store/compact.h"
 #include "write/lane.h"
+#include "write/reclaim.h"
 
 /** Values of ::blitzdb_durability. */
 enum { BZD_DURABILITIES = BLITZDB_DURABILITY_ALWAYS + 1 };
@@ -97,6 +98,7 @@ struct bzd_core {
     struct bzd_orders orders;
     struct bzd_checkpoint checkpoint;
     struct bzd_compaction compaction;
+    struct bzd_reclaim reclaim;
     /* guarded by all shards' write locks; read under any of them */
     bool logging;           /**< writes append records now */
     bool logs_whole_values; /**< no record of format 7 may be written: see blitzdb_format_limit() */

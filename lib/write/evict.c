@@ -32,8 +32,14 @@ static uint64_t demand_of(uint64_t limit, size_t growth) {
     return bzd_arena_block_size(growth + BZD_ENTRY_HEADER_MAX) + margin;
 }
 
+/** Returns what counts against the limit. */
+static uint64_t counted_bytes(const struct bzd_core *core) {
+    return bzd_store_claimed_bytes(&core->store) +
+           atomic_load_explicit(&core->reclaim.overhead_bytes, memory_order_relaxed);
+}
+
 static bool fits(const struct bzd_core *core, uint64_t limit, uint64_t demand) {
-    return bzd_store_claimed_bytes(&core->store) + demand <= limit;
+    return counted_bytes(core) + demand <= limit;
 }
 
 bool bzd_evict_has_room(const struct bzd_core *core, size_t growth) {
@@ -91,13 +97,16 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
     size_t evicted_before = hunt->evicted;
     blitzdb_status status = BLITZDB_OK;
-    for (uint32_t skipped = 0; skipped < core->store.shard_count;) {
-        uint32_t index = atomic_fetch_add(&core->evict_shard, 1) % core->store.shard_count;
-        struct bzd_shard *shard = &core->store.shards[index];
+    /* The index is local, or other threads could take the turn of the only shard with candidates. */
+    uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
+    for (uint32_t skipped = 0; skipped < core->store.shard_count; index++) {
+        struct bzd_shard *shard = &core->store.shards[index % core->store.shard_count];
         if (bzd_victim_count_candidates(shard, hunt->search.eviction) == 0) {
             skipped++;
             continue;
         }
+        if (skipped > 0)
+            atomic_store_explicit(&core->evict_shard, index + 1, memory_order_relaxed);
         skipped = 0;
         status = evict_from(hunt, shard);
         if (status != BLITZDB_OK || hunt->evicted > evicted_before)
@@ -125,13 +134,8 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
  * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
  * same room can pass the limit, each by what it adds. Tables count before they grow.
  */
-blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
-    uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
-    if (limit == 0)
-        return BLITZDB_OK;
-    uint64_t demand = demand_of(limit, growth);
-    if (fits(core, limit, demand))
-        return BLITZDB_OK;
+static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand) {
+    bzd_reclaim_review_overhead(core, limit);
     if (core->is_copy || collect_dropped(core, limit, demand))
         return BLITZDB_OK;
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
@@ -141,7 +145,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     hunt.search.eviction = eviction;
     hunt.search.dice = bzd_random(core);
     while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < demand) {
-        uint64_t missing = bzd_store_claimed_bytes(&core->store) + demand;
+        uint64_t missing = counted_bytes(core) + demand;
         missing = missing > limit ? missing - limit : 0;
         hunt.wanted_bytes = missing + limit / SPARE_SHARE;
         blitzdb_status status = evict_some(&hunt);
@@ -154,11 +158,23 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     return BLITZDB_OK;
 }
 
+blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
+    uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
+    if (limit == 0)
+        return BLITZDB_OK;
+    uint64_t demand = demand_of(limit, growth);
+    blitzdb_status status = fits(core, limit, demand) ? BLITZDB_OK : evict_for(core, limit, demand);
+    if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
+        bzd_reclaim_for_write(core, demand);
+    return status;
+}
+
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes);
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
-    atomic_store(&core->memory_limit, limit_bytes);
+    if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes)
+        bzd_reclaim_reset(&core->reclaim);
     for (unsigned i = 0; i < BZD_LANES; i++) {
         atomic_store(&core->lanes->of[i].tracks_use, core->tracks_use);
         do { /* again if another thread has set the limit meanwhile */

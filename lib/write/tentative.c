@@ -296,6 +296,10 @@ static void become_ordinary(struct bzd_section *section) {
             bzd_shard_unwatch(shard, env, &kept->watch);
         if (is_final)
             bzd_shard_note_put(shard, kept->spot.hash);
+        if (is_final && kept->expired_keys + kept->expired_fields > 0) {
+            shard->expired += kept->expired_keys;
+            shard->expired_elements += kept->expired_fields;
+        }
         if (is_final && tentative->resumed_ms != 0) /* for who began to count during a pause */
             bzd_shard_count_write(shard);
         bzd_kept_destroy(kept);

@@ -1,13 +1,13 @@
 #include "write/txn.h"
 
 #include "base/invariant.h"
-#include "store/key_events.h"
 #include "store/patched.h"
 #include "table/table_lookup.h"
 #include "write/admit.h"
 #include "write/evict.h"
 #include "write/journal.h"
 #include "write/tentative.h"
+#include "write/txn_events.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
@@ -89,7 +89,8 @@ static inline void release(struct bzd_txn *txn) {
 
 /** Shows a draft the entry of its key, which was looked up. */
 static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
-    draft->present = false;
+    draft->present = draft->had_expired = false;
+    draft->expired_fields = 0;
     draft->change = BZD_CHANGE_NONE;
     draft->has_records = false;
     draft->staged = 0;
@@ -99,7 +100,8 @@ static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
     bzd_entry_decode(draft->old_block, &draft->now);
     draft->present = !bzd_shard_may_expire(draft->shard, draft->old_block) ||
                      !bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn));
-    if (!draft->present)
+    draft->had_expired = !draft->present;
+    if (draft->had_expired)
         bzd_core_report_expired(txn->core, draft->shard, draft->keyspace, draft->hash);
     bzd_touch(txn->core, draft->shard, draft->keyspace, draft->hash, draft->old_ref);
 }
@@ -430,23 +432,6 @@ static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out
     return BLITZDB_OK;
 }
 
-/** Tells that a change takes the place of an expired entry, and that it makes a key. */
-static void tell(struct bzd_txn *txn, const struct bzd_draft *draft) {
-    bool is_new = draft->old_ref == 0;
-    if (!is_new && bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn))) {
-        bool by_fields = bzd_entry_is_live(bzd_entry_expire_at(draft->old_block), txn->now_ms);
-        if (by_fields)
-            bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
-                                BLITZDB_KEY_FIELDS_EXPIRED);
-        bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
-                            by_fields ? BLITZDB_KEY_EMPTIED : BLITZDB_KEY_EXPIRED);
-        is_new = true;
-    }
-    if (is_new && draft->present)
-        bzd_key_events_tell(&txn->core->store, draft->shard, draft->keyspace, draft->key,
-                            BLITZDB_KEY_CREATED);
-}
-
 /** Makes the changes visible; cannot fail. The tables are resized behind all of them: that may use reserved
  * room. */
 static void publish(struct bzd_txn *txn) {
@@ -454,8 +439,8 @@ static void publish(struct bzd_txn *txn) {
         struct bzd_draft *draft = &txn->drafts[i];
         if (draft->change == BZD_CHANGE_NONE)
             continue;
-        if (bzd_key_events_wanted(draft->shard) && (draft->staged != 0 || !draft->present))
-            tell(txn, draft);
+        if (bzd_txn_events_are_possible(draft))
+            bzd_txn_events_report(txn, draft);
         if (draft->staged != 0)
             bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
         else if (draft->present && draft->now.blob != NULL) /* it was patched in place */

@@ -43,12 +43,14 @@ struct bzd_draft {
     const uint8_t *old_block; /**< its address */
     /* what the transaction sees */
     bool present;
+    bool had_expired;     /**< The entry in the table had expired when the transaction began. */
     struct bzd_entry now; /**< valid if `present` */
     /* what it will do */
     enum bzd_change change;
-    bool has_records;      /**< some records of the transaction are about it */
-    bzd_ref staged;        /**< block to publish; 0: none, or the one in the table was changed */
-    struct bzd_undo *undo; /**< of the patches to the string in the table */
+    bool has_records;        /**< some records of the transaction are about it */
+    uint32_t expired_fields; /**< that the edits overwrite or drop */
+    bzd_ref staged;          /**< block to publish; 0: none, or the one in the table was changed */
+    struct bzd_undo *undo;   /**< of the patches to the string in the table */
 };
 
 /** Whether a call on a string has to answer WRONG_TYPE. */

@@ -96,6 +96,7 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     prepare_memory(core);
     blitzdb_status status = bzd_journal_sync_if_due(core);
     bool busy = bzd_sweep_round(core);
+    busy |= bzd_reclaim_round(core);
     busy |= bzd_orders_upkeep(&core->orders);
     struct bzd_guard *indexes = core->indexes;
     busy |= indexes != NULL && indexes->work(indexes);

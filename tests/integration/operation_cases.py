@@ -136,9 +136,28 @@ def case_eviction(program):
         client = Client(server)
         fields = client.info()
         expect(int(fields["evicted_keys"]) == 100000 - client.ask("DBSIZE"), "what is not there was evicted")
-        # The limit is for entries and tables; free space between entries and buffers come on top.
-        expect(int(fields["used_memory"]) <= limit * 1.1, "used_memory %s" % fields["used_memory"])
+        expect(int(fields["used_memory"]) <= limit * 1.03, "used_memory %s" % fields["used_memory"])
         expect(client.ask("DBSIZE") > 10000, "no more than necessary is evicted: %d" % client.ask("DBSIZE"))
+    finally:
+        server.stop()
+
+
+def case_memory_follows_the_limit(program):
+    """used_memory stays within 3 % of maxmemory while the values of a full cache grow and shrink."""
+    limit = 16 << 20
+    server = ServerProcess(program, "--maxmemory", str(limit), "--maxmemory-policy", "allkeys-lru")
+    try:
+        client = Client(server)
+        number = 0
+        for size in (1000, 3000, 20000, 1500):
+            for _ in range(limit // 120000):
+                keys = range(number, number + 120000 // size)
+                number = keys.stop
+                client.ask("MSET", *(word for key in keys for word in (key, b"x" * size)))
+                fields = client.info("memory")
+                share = int(fields["used_memory"]) / limit
+                expect(share <= 1.03 and (share >= 0.97 or size == 1000), "size %d: %.3f" % (size, share))
+            expect(int(fields["used_memory_dataset"]) > 0.9 * limit, "the cache stays full: %r" % fields)
     finally:
         server.stop()
 
@@ -321,6 +340,7 @@ ON_THEIR_OWN = [
     case_in_use,
     case_timeout,
     case_eviction,
+    case_memory_follows_the_limit,
     case_no_eviction,
     case_failing_disk,
     case_failing_snapshot,

@@ -122,6 +122,8 @@ blitzdb_add_unit_test(lib/store/keyspaces)
 blitzdb_add_unit_test(lib/store/flush)
 blitzdb_add_unit_test(lib/store/victim)
 blitzdb_add_unit_test(lib/write/evict)
+blitzdb_add_unit_test(lib/write/reclaim)
+blitzdb_add_unit_test(lib/write/txn_events)
 blitzdb_add_unit_test(lib/write/expire)
 blitzdb_add_unit_test(lib/write/whole)
 

@@ -1,6 +1,8 @@
 /* The memory limit: what is let in, what is refused, and that the limit holds. */
 #include "write/core.h"
 
+#include <pthread.h>
+
 #include "db_fixture.h"
 #include "rng.h"
 #include "used_bytes.h"
@@ -175,6 +177,47 @@ Test(evict, volatile_policies) {
         cr_assert_eq(exists_text(db, "key7777"), BLITZDB_NOT_FOUND);
         cr_assert_eq(count_keys(db), 2001);
     }
+}
+
+enum { EVICTING_THREADS = 4, WRITES_PER_THREAD = 500 };
+static _Atomic uint64_t next_number, refusals;
+
+static void *write_lasting_keys(void *handle) {
+    for (unsigned i = 0; i < WRITES_PER_THREAD; i++) {
+        uint64_t key = next_number++;
+        refusals += blitzdb_set(handle, &key, sizeof key, (char[200]){0}, 200) != BLITZDB_OK;
+    }
+    return NULL;
+}
+
+/* Threads that evict at the same time all find the only shard that has keys with an expiry. */
+Test(evict, volatile_keys_in_one_shard) {
+    static const char value[200];
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    blitzdb_set_options expiring = BLITZDB_SET_OPTIONS_INIT;
+    blitzdb *cache;
+    options.shard_count = 128;
+    expiring.ttl_ms = 1000000;
+    cr_assert_eq(blitzdb_open(NULL, &options, &cache), BLITZDB_OK);
+    const struct bzd_store *store = &cache->core->store;
+    for (unsigned count = 0; count < 2 * EVICTING_THREADS * WRITES_PER_THREAD;) {
+        uint64_t key = next_number++;
+        if (bzd_store_shard_index(store, bzd_store_hash(store, 0, bzd_slice_of(&key, sizeof key))) != 0)
+            continue;
+        cr_assert_eq(blitzdb_set_with(cache, &key, sizeof key, value, sizeof value, &expiring), BLITZDB_OK);
+        count++;
+    }
+    cr_assert_eq(blitzdb_set_memory_limit(cache, used_bytes_of(store), BLITZDB_EVICTION_VOLATILE_TTL),
+                 BLITZDB_OK);
+
+    pthread_t threads[EVICTING_THREADS];
+    for (unsigned i = 0; i < EVICTING_THREADS; i++)
+        cr_assert_eq(pthread_create(&threads[i], NULL, write_lasting_keys, cache), 0);
+    for (unsigned i = 0; i < EVICTING_THREADS; i++)
+        cr_assert_eq(pthread_join(threads[i], NULL), 0);
+
+    cr_assert_eq(refusals, 0);
+    cr_assert_eq(blitzdb_close(cache), BLITZDB_OK);
 }
 
 /* A write frees what it needs in one go, however many entries that are, and not much more. */

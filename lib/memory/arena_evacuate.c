@@ -1,0 +1,145 @@
+/** Chooses the runs whose blocks fit into the free blocks of other runs, so that they can be emptied. */
+#include "memory/arena_region.h"
+
+/** Sums over the runs of one class that have room. All but `runs` count blocks. */
+struct class_census {
+    uint64_t runs;
+    uint64_t used;
+    uint64_t free;
+};
+
+struct census {
+    struct class_census classes[BZD_ARENA_CLASSES];
+    uint64_t gain_bytes;
+};
+
+typedef void (*run_fn)(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
+                       struct census *census);
+
+static void visit_region(struct bzd_arena *arena, struct bzd_region *region, run_fn visit,
+                         struct census *census) {
+    for (unsigned span = 0; span < BZD_REGION_SPANS;) {
+        struct bzd_run *run = &region->spans[span];
+        if (run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES && !bzd_run_is_full(region, run))
+            visit(arena, region, run, census);
+        span += run->span_count > 0 ? run->span_count : 1;
+    }
+}
+
+/** Visits the runs with room, last region first. It locks the mutex for one region at a time. */
+static void visit_runs(struct bzd_arena *arena, run_fn visit, struct census *census) {
+    for (uint32_t index = BZD_REGION_INDEX_END; index > 0;) {
+        bzd_mutex_acquire(&arena->mutex);
+        index = index < arena->index_end ? index : arena->index_end;
+        struct bzd_region *region = index > 0 && --index > 0 ? bzd_region_find(arena, index) : NULL;
+        if (region != NULL && !region->is_large)
+            visit_region(arena, region, visit, census);
+        bzd_mutex_release(&arena->mutex);
+    }
+}
+
+static size_t held_bytes_of(const struct bzd_region *region, const struct bzd_run *run) {
+    unsigned span = (unsigned)(run - region->spans);
+    return bzd_region_touched_bytes(region, span, span + run->span_count);
+}
+
+/** Returns how many blocks the run can hold without touching another page. */
+static size_t capacity_of(const struct bzd_region *region, const struct bzd_run *run) {
+    return held_bytes_of(region, run) / bzd_class_size(run->class_index);
+}
+
+static void set_evacuated(struct bzd_run *run, bool is_evacuated) {
+    for (unsigned i = 0; i < run->span_count; i++)
+        atomic_store_explicit(&run[i].is_evacuated, is_evacuated, memory_order_relaxed);
+}
+
+/** Gives back the pages after the last block that was ever used. An earlier run may have touched them. */
+static void discard_unused_pages(struct bzd_arena *arena, struct bzd_region *region,
+                                 const struct bzd_run *run) {
+    size_t begin = ((size_t)run->fresh * BZD_UNIT_SIZE + BZD_PAGE_SIZE - 1) / BZD_PAGE_SIZE, bytes = 0;
+    size_t end = ((size_t)(run - region->spans) + run->span_count) * BZD_SPAN_PAGES;
+    for (size_t page = begin; page < end && arena->page_parts == 1; page++) {
+        uint8_t *touched = &region->spans[page / BZD_SPAN_PAGES].touched;
+        unsigned bit = 1u << page % BZD_SPAN_PAGES;
+        bytes += (*touched & bit) != 0 ? BZD_PAGE_SIZE : 0;
+        *touched = (uint8_t)(*touched & ~bit);
+    }
+    if (bytes == 0)
+        return;
+    arena->env->discard(arena->env->user, region->base + begin * BZD_PAGE_SIZE,
+                        (end - begin) * BZD_PAGE_SIZE);
+    bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
+}
+
+static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
+                      struct census *census) {
+    struct class_census *sums = &census->classes[run->class_index];
+    discard_unused_pages(arena, region, run);
+    sums->runs++;
+    sums->used += run->used_count;
+    sums->free += capacity_of(region, run) - run->used_count;
+}
+
+/** Returns the bytes that emptying a run would free, or 0 if it should stay. A run goes if it is no fuller
+ * than the average and the others have room for its blocks, or if a new run would need only two thirds of its
+ * pages. */
+static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run, struct class_census *sums) {
+    size_t capacity = capacity_of(region, run), held = held_bytes_of(region, run);
+    if (capacity <= sums->free && run->used_count * sums->runs < sums->used + sums->runs) {
+        sums->free -= capacity;
+        return held;
+    }
+    size_t needed = run->used_count * bzd_class_size(run->class_index) + BZD_PAGE_SIZE;
+    if (3 * needed > 2 * held)
+        return 0;
+    sums->free -= capacity - run->used_count < sums->free ? capacity - run->used_count : sums->free;
+    return held - needed;
+}
+
+static void choose_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
+                       struct census *census) {
+    if (!arena->is_evacuating || run->used_count == 0)
+        return;
+    size_t gain = gain_of(region, run, &census->classes[run->class_index]);
+    if (gain == 0)
+        return;
+    census->gain_bytes += gain;
+    bzd_run_unlink(arena, run);
+    set_evacuated(run, true);
+}
+
+static void keep_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
+                     struct census *census) {
+    (void)census;
+    if (!run->is_evacuated)
+        return;
+    set_evacuated(run, false);
+    bzd_run_link(arena, region, run);
+}
+
+uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena) {
+    struct census census = {0};
+    bzd_mutex_acquire(&arena->mutex);
+    bzd_drain_end(arena);
+    arena->is_evacuating = true;
+    bzd_mutex_release(&arena->mutex);
+    visit_runs(arena, count_run, &census);
+    visit_runs(arena, choose_run, &census);
+    return census.gain_bytes;
+}
+
+void bzd_arena_end_evacuation(struct bzd_arena *arena) {
+    if (!arena->is_evacuating)
+        return;
+    visit_runs(arena, keep_run, NULL);
+    arena->is_evacuating = false;
+}
+
+void bzd_evacuation_cancel(struct bzd_arena *arena) {
+    for (uint32_t index = 1; index < arena->index_end; index++) {
+        struct bzd_region *region = bzd_region_find(arena, index);
+        if (region != NULL && !region->is_large)
+            visit_region(arena, region, keep_run, NULL);
+    }
+    arena->is_evacuating = false;
+}

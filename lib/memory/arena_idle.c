@@ -1,0 +1,121 @@
+/** Gives the pages of free spans back to the system. */
+#include "memory/arena_region.h"
+
+enum {
+    IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that a run that comes and goes is cheap */
+    IDLE_HUGE_SHIFT = 3,  /* replaces BZD_IDLE_SHIFT (1/8) before huge pages are broken up */
+    TRIM_REGIONS = 4,     /* regions looked at for idle pages in one call */
+    SWEEP_REGIONS = 64,   /* the same for a sweep, until so many bytes were given back: */
+    SWEEP_BYTES = 256 * 1024,
+    READY_TRIMS = 10, /* a ready region is given back after so many calls without a new run: a second or so */
+    /* Fewer idle bytes than this part (1/1024) of those in use are not worth a search through the regions. */
+    SEARCH_SHIFT = 10,
+};
+
+static bool has_too_much_idle(const struct bzd_arena *arena, unsigned shift) {
+    uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
+    return arena->idle_bytes > IDLE_MIN + (used >> shift);
+}
+
+size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end) {
+    /* The system takes whole pages: of a larger one, no span that it covers can go alone. */
+    const unsigned mask = (arena->page_parts - 1) / BZD_SPAN_PAGES;
+    begin = (begin + mask) & ~mask;
+    end &= ~mask;
+    size_t bytes = begin < end ? bzd_region_touched_bytes(region, begin, end) : 0;
+    if (bytes == 0)
+        return 0;
+    uint8_t *address = bzd_region_at(region, bzd_span_unit(begin));
+    arena->env->discard(arena->env->user, address, (size_t)(end - begin) * BZD_SPAN_SIZE);
+    for (unsigned span = begin; span < end; span++)
+        region->spans[span].touched = 0;
+    bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
+    return bytes;
+}
+
+/** Gives idle pages of a region back while there are too many. */
+static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
+    unsigned shift = region->is_huge && !bzd_arena_is_small(arena) ? IDLE_HUGE_SHIFT : BZD_IDLE_SHIFT;
+    unsigned end;
+    if (region->is_huge && bzd_arena_drain(arena) != 0) /* whole regions are about to go */
+        return;
+    for (unsigned begin = 0; begin < BZD_REGION_SPANS && has_too_much_idle(arena, shift); begin = end) {
+        end = bzd_region_next_stretch(region, &begin);
+        arena->idle_bytes -= bzd_region_discard(arena, region, begin, end);
+    }
+}
+
+/** Returns the region whose turn it is, or NULL if that has no spans. */
+static struct bzd_region *next_region(struct bzd_arena *arena) {
+    arena->trim_index = arena->trim_index + 1 < arena->index_end ? arena->trim_index + 1 : 1;
+    struct bzd_region *region = bzd_region_find(arena, arena->trim_index);
+    return region != NULL && !region->is_large ? region : NULL;
+}
+
+static void trim_next(struct bzd_arena *arena) {
+    struct bzd_region *region = next_region(arena);
+    if (region != NULL)
+        trim_region(arena, region);
+}
+
+void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region) {
+    if (atomic_load_explicit(&arena->sweeps, memory_order_relaxed) > 0)
+        return;
+    trim_region(arena, region);
+    for (unsigned i = 0; i < TRIM_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++)
+        trim_next(arena);
+}
+
+void bzd_arena_begin_sweep(struct bzd_arena *arena) {
+    (void)atomic_fetch_add_explicit(&arena->sweeps, 1, memory_order_relaxed);
+}
+
+void bzd_arena_end_sweep(struct bzd_arena *arena) {
+    (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
+}
+
+bool bzd_arena_trim(struct bzd_arena *arena) {
+    bzd_mutex_acquire(&arena->mutex);
+    uint64_t before = arena->idle_bytes;
+    for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++) {
+        if (before - arena->idle_bytes >= SWEEP_BYTES)
+            break;
+        trim_next(arena);
+    }
+    if (arena->ready_count > 0 && ++arena->ready_trims > READY_TRIMS) {
+        bzd_region_drop_ready(arena);
+        arena->ready_was_useless = true;
+    }
+    bool trimmed = arena->idle_bytes < before;
+    bzd_mutex_release(&arena->mutex);
+    return trimmed;
+}
+
+static uint64_t discard_from(struct bzd_arena *arena, struct bzd_region *region, uint64_t wanted) {
+    uint64_t bytes = 0;
+    unsigned end;
+    for (unsigned begin = 0; begin < BZD_REGION_SPANS && bytes < wanted; begin = end) {
+        end = bzd_region_next_stretch(region, &begin);
+        bytes += bzd_region_discard(arena, region, begin, end);
+    }
+    arena->idle_bytes -= bytes;
+    return bytes;
+}
+
+uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
+    uint64_t bytes = 0;
+    bzd_mutex_acquire(&arena->mutex);
+    if (!bzd_arena_wants_huge_pages(arena)) {
+        bytes = arena->ready_count * bzd_region_ready_size();
+        bzd_region_drop_ready(arena);
+    }
+    for (uint32_t i = 1;
+         i < arena->index_end && bytes < wanted && arena->idle_bytes > arena->used_bytes >> SEARCH_SHIFT;
+         i++) {
+        struct bzd_region *region = next_region(arena);
+        if (region != NULL && region->room > 0)
+            bytes += discard_from(arena, region, wanted - bytes);
+    }
+    bzd_mutex_release(&arena->mutex);
+    return bytes;
+}

@@ -1,0 +1,257 @@
+#include "write/reclaim.h"
+
+#include "write/core.h"
+
+enum {
+    /* Under a limit of this size or less, a few partly filled pages would be a large share of it. */
+    LIMIT_MIN = 4 * 1024 * 1024,
+    /* Work begins one and a half tolerances above the limit, and the footprint may grow by one during a pass.
+     */
+    TOLERANCE_SHARE = 144,
+    TOLERANCE_MIN = 128 * 1024,
+    /* Eviction leaves this part of the limit to ordinary churn, which then causes no work. */
+    MARGIN_SHARE = 200,
+    STEP_SHARE = 4,     /* A gain or a growth below this part of the tolerance is not worth a pass. */
+    OVERHEAD_SHARE = 3, /* The overhead takes at most this part of the limit. */
+    NEARLY_FULL_SHARE = 8,
+    DISCARD_BYTES = 128 * 1024, /* given back in one piece */
+};
+
+static uint64_t larger(uint64_t left, uint64_t right) {
+    return left > right ? left : right;
+}
+
+static uint64_t smaller(uint64_t left, uint64_t right) {
+    return left < right ? left : right;
+}
+
+static uint64_t minus(uint64_t left, uint64_t right) {
+    return left > right ? left - right : 0;
+}
+
+static uint64_t load(const _Atomic uint64_t *number) {
+    return atomic_load_explicit(number, memory_order_relaxed);
+}
+
+static uint64_t tolerance_of(uint64_t bytes) {
+    return larger(bytes / TOLERANCE_SHARE, TOLERANCE_MIN);
+}
+
+static uint64_t step_of(uint64_t bytes) {
+    return tolerance_of(bytes) / STEP_SHARE;
+}
+
+static uint64_t ceiling_of(uint64_t limit) {
+    return limit + smaller(tolerance_of(limit) * 3 / 2, UINT64_MAX - limit);
+}
+
+/** Memory that is kept only for readers is left out, because it goes when they have finished. */
+static uint64_t footprint_of(const struct bzd_core *core) {
+    const struct bzd_store *store = &core->store;
+    uint64_t bytes = load(&store->table_claim) + load(&core->log.kept_bytes);
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        bytes += minus(load(&store->arenas[i].held_bytes), load(&store->arenas[i].gone_bytes));
+    return minus(bytes, load(&store->retired_bytes));
+}
+
+/** Returns the slack without the idle pages, which can be given back at any time. */
+static uint64_t slack_of(const struct bzd_core *core) {
+    uint64_t others = bzd_store_claimed_bytes(&core->store);
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        others += load(&core->store.arenas[i].idle_bytes);
+    return minus(footprint_of(core), others);
+}
+
+static uint64_t overhead_for(uint64_t limit, uint64_t slack) {
+    return smaller(slack + limit / MARGIN_SHARE, minus(limit, LIMIT_MIN) / OVERHEAD_SHARE);
+}
+
+void bzd_reclaim_review_overhead(struct bzd_core *core, uint64_t limit) {
+    uint64_t overhead = load(&core->reclaim.overhead_bytes);
+    uint64_t most = overhead > 0 ? overhead_for(limit, slack_of(core)) : 0;
+    if (most < overhead)
+        (void)atomic_compare_exchange_strong(&core->reclaim.overhead_bytes, &overhead, most);
+}
+
+void bzd_reclaim_reset(struct bzd_reclaim *reclaim) {
+    reclaim->threshold_bytes = 0;
+    reclaim->overhead_bytes = 0;
+}
+
+/* -- The work. The mutex is held. -------------------------------------------------------------------- */
+
+/** Gives some idle pages back. Returns false if there are none. */
+static bool discard_idle(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_ARENAS && bytes < DISCARD_BYTES; i++) {
+        struct bzd_arena *arena = &core->store.arenas[reclaim->next_arena++ % BZD_ARENAS];
+        bytes += bzd_arena_discard_idle(arena, DISCARD_BYTES - bytes);
+    }
+    if (bytes > 0)
+        reclaim->overhead_bytes = larger(reclaim->overhead_bytes, overhead_for(reclaim->limit_bytes, 0));
+    return bytes > 0;
+}
+
+static void end_evacuation(struct bzd_arena *arenas, unsigned count) {
+    for (unsigned i = 0; i < count; i++)
+        bzd_arena_end_evacuation(&arenas[i]);
+}
+
+/** Chooses runs in some arenas, and adds their bytes to `*gain`. Returns false if they are not worth a pass.
+ */
+static bool begin_evacuation(struct bzd_arena *arenas, unsigned count, uint64_t gain_min, uint64_t *gain) {
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < count; i++)
+        bytes += bzd_arena_begin_evacuation(&arenas[i]);
+    *gain += bytes;
+    if (bytes < gain_min)
+        end_evacuation(arenas, count);
+    return bytes >= gain_min;
+}
+
+/** Frees the blocks and runs that are kept for reuse, and gives all idle pages back. */
+static void free_spares(struct bzd_core *core) {
+    bzd_heap_free_spares(&core->store.heap, false);
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        while (!bzd_arena_release_spare_runs(&core->store.arenas[i]))
+            continue;
+    while (discard_idle(core))
+        continue;
+}
+
+/** Measures the overhead, and begins a pass if that would gain enough. */
+static void plan(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    struct bzd_store *store = &core->store;
+    free_spares(core);
+    uint64_t slack = slack_of(core), gain = 0;
+    uint64_t scale = larger(reclaim->limit_bytes, footprint_of(core)), gain_min = step_of(scale) / 2;
+    bool moves_entries = begin_evacuation(store->arenas, BZD_ENTRY_ARENAS, gain_min, &gain);
+    bool moves_values = begin_evacuation(store->heap.arenas, BZD_HEAP_ARENAS, gain_min, &gain);
+    slack = smaller(slack, slack_of(core));
+    reclaim->overhead_bytes = overhead_for(reclaim->limit_bytes, minus(slack, gain));
+    reclaim->planned_claim = bzd_store_claimed_bytes(store);
+    reclaim->pass = (struct bzd_compaction){.is_passing = moves_entries || moves_values,
+                                            .moves_entries = moves_entries,
+                                            .skips_values = !moves_values};
+    reclaim->credit_left = tolerance_of(scale);
+    reclaim->piece_credit = reclaim->credit_left / bzd_compact_pieces(&reclaim->pass, store, gain);
+}
+
+static void end_pass(struct bzd_core *core) {
+    end_evacuation(core->store.arenas, BZD_ARENAS);
+    core->reclaim.pass.is_passing = false;
+    core->reclaim.has_passed = true;
+    core->reclaim.threshold_bytes = ceiling_of(core->reclaim.limit_bytes);
+}
+
+/** Does one piece of the pass, and lets the footprint grow a little for it. What the piece frees lowers the
+ * threshold. Otherwise writes could live on that memory while the pass stands still and new slack builds up.
+ */
+static void continue_pass(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    uint64_t credit = smaller(reclaim->piece_credit, reclaim->credit_left), slack = slack_of(core);
+    bool is_complete = bzd_compact_piece(&reclaim->pass, &core->store);
+    uint64_t freed = minus(slack, slack_of(core));
+    reclaim->credit_left -= credit;
+    reclaim->threshold_bytes = larger(minus(reclaim->threshold_bytes + credit, freed), 1);
+    if (is_complete)
+        end_pass(core);
+}
+
+/** Follows a change of the limit, and tells the arenas how scarce memory is. Returns false if there is no
+ * limit that concerns the footprint. */
+static bool follow_limit(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    uint64_t limit = core->memory_limit, footprint = footprint_of(core);
+    if (limit != reclaim->limit_bytes || reclaim->threshold_bytes == 0) {
+        end_pass(core);
+        reclaim->limit_bytes = limit;
+        reclaim->threshold_bytes = larger(ceiling_of(limit), footprint);
+        reclaim->overhead_bytes = 0;
+        reclaim->last_bytes = footprint;
+        reclaim->planned_claim = UINT64_MAX;
+        reclaim->has_passed = false;
+    }
+    uint64_t counted = bzd_store_claimed_bytes(&core->store) + reclaim->overhead_bytes;
+    enum bzd_scarcity scarcity = counted > limit - limit / NEARLY_FULL_SHARE ? BZD_NEARLY_FULL : BZD_LIMITED;
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        bzd_arena_set_scarcity(&core->store.arenas[i], limit > LIMIT_MIN ? scarcity : BZD_UNLIMITED);
+    return limit > LIMIT_MIN;
+}
+
+/** Lets the footprint grow by a step before runs are chosen again. */
+static void rest(struct bzd_core *core, uint64_t demand) {
+    uint64_t footprint = footprint_of(core) + demand;
+    core->reclaim.threshold_bytes =
+        larger(ceiling_of(core->reclaim.limit_bytes), footprint + step_of(footprint));
+    core->reclaim.has_passed = false;
+}
+
+/** A footprint that is far above the threshold, after the limit was lowered, comes down piece by piece. */
+static void work_for_write(struct bzd_core *core, uint64_t demand) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    uint64_t enough = minus(reclaim->last_bytes, DISCARD_BYTES);
+    bool may_plan = true;
+    while (footprint_of(core) + demand > larger(reclaim->threshold_bytes, enough)) {
+        if (discard_idle(core))
+            continue;
+        if (reclaim->pass.is_passing) {
+            continue_pass(core);
+        } else if (may_plan && (!reclaim->has_passed || demand > step_of(reclaim->limit_bytes))) {
+            may_plan = false;
+            plan(core);
+        } else {
+            rest(core, demand);
+        }
+    }
+    reclaim->last_bytes = footprint_of(core) + demand;
+}
+
+static bool work_for_upkeep(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    uint64_t footprint = footprint_of(core), ceiling = ceiling_of(reclaim->limit_bytes);
+    bzd_reclaim_review_overhead(core, reclaim->limit_bytes);
+    if (reclaim->pass.is_passing) {
+        continue_pass(core);
+        return true;
+    }
+    reclaim->threshold_bytes =
+        larger(ceiling, smaller(reclaim->threshold_bytes, footprint + step_of(footprint)));
+    if (footprint <= ceiling)
+        return false;
+    if (discard_idle(core))
+        return true;
+    /* A pass is repeated only after the footprint has grown, or after data has gone. */
+    if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
+        rest(core, 0);
+    if (footprint <= reclaim->threshold_bytes &&
+        bzd_store_claimed_bytes(&core->store) + step_of(footprint) > reclaim->planned_claim)
+        return false;
+    plan(core);
+    if (!reclaim->pass.is_passing)
+        rest(core, 0);
+    return reclaim->pass.is_passing;
+}
+
+/* -- Callers ----------------------------------------------------------------------------------------- */
+
+bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand) {
+    return load(&core->memory_limit) > LIMIT_MIN &&
+           footprint_of(core) + demand > load(&core->reclaim.threshold_bytes);
+}
+
+void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand) {
+    bzd_mutex_acquire(&core->reclaim.mutex);
+    if (follow_limit(core))
+        work_for_write(core, demand);
+    bzd_mutex_release(&core->reclaim.mutex);
+}
+
+bool bzd_reclaim_round(struct bzd_core *core) {
+    bzd_mutex_acquire(&core->reclaim.mutex);
+    bool has_more = follow_limit(core) && work_for_upkeep(core);
+    bzd_mutex_release(&core->reclaim.mutex);
+    return has_more;
+}

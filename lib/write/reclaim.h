@@ -1,0 +1,56 @@
+/**
+ * @file
+ * @brief Keeps the memory that a database holds close to its limit, by giving unused memory back.
+ *
+ * Eviction limits the *claimed* bytes: blocks in use and tables. The *footprint* adds the *slack*: free
+ * blocks, idle pages and the log's buffers. Evicting small values for large ones leaves free blocks that no
+ * large value can use, and evicting more would only leave more of them. So a footprint above the limit is
+ * cured otherwise:
+ *
+ * 1. Idle pages are given back to the system.
+ * 2. When there are none, some runs are evacuated: one pass over all keys moves their blocks into the free
+ *    blocks of other runs, which leaves idle pages again.
+ * 3. Slack that no move can remove is the *overhead*. Eviction counts it against the limit.
+ *
+ * The upkeep does this work. A write helps when it finds the footprint above a threshold. Each piece of a
+ * pass raises that threshold a little, so the work of a write follows the memory that it adds, and the pass
+ * ends before the footprint has grown by another percent.
+ */
+#ifndef BZD_RECLAIM_H
+#define BZD_RECLAIM_H
+
+#include "store/compact.h"
+
+struct bzd_core;
+
+/** Zeroed at first. */
+struct bzd_reclaim {
+    /* changed under `mutex`, and reset by a new limit; writes read them without it */
+    _Atomic uint64_t threshold_bytes; /**< A write helps if it would take the footprint above this. */
+    _Atomic uint64_t overhead_bytes;
+    struct bzd_mutex mutex; /**< It is taken before the lock of any shard. */
+    /* guarded by `mutex` */
+    uint64_t limit_bytes;   /**< the limit that the other fields belong to */
+    uint64_t last_bytes;    /**< the footprint after the last write that helped */
+    uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
+    uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
+    uint64_t credit_left;   /**< what the rest of the pass may add to it */
+    bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
+    unsigned next_arena;    /**< the arena that gives idle pages back next */
+    struct bzd_compaction pass;
+};
+
+/** Forgets what was measured under the last limit. */
+void bzd_reclaim_reset(struct bzd_reclaim *reclaim);
+
+/** Returns true if a write that allocates `demand` bytes must call bzd_reclaim_for_write(). It takes no lock.
+ */
+bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
+/** Does the share of the work that falls to such a write. The caller holds no lock. */
+void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand);
+/** Does one piece of the work for the upkeep, and returns true if there is more. The caller holds no lock. */
+bool bzd_reclaim_round(struct bzd_core *core);
+/** Lowers the overhead if the slack has shrunk since it was measured. It takes no lock. */
+void bzd_reclaim_review_overhead(struct bzd_core *core, uint64_t limit);
+
+#endif

@@ -1,0 +1,20 @@
+/**
+ * @file
+ * @brief Counts and reports what a commit does besides its writes: it creates keys, and it removes expired
+ * keys and fields that the upkeep has not reached yet.
+ */
+#ifndef BZD_TXN_EVENTS_H
+#define BZD_TXN_EVENTS_H
+
+#include "store/key_events.h"
+#include "write/txn.h"
+
+/** Returns false for most drafts, which then need no call of bzd_txn_events_report(). */
+static inline bool bzd_txn_events_are_possible(const struct bzd_draft *draft) {
+    return draft->had_expired || draft->expired_fields > 0 || bzd_key_events_wanted(draft->shard);
+}
+
+/** Reports the events of a changed draft, just before it is published. */
+void bzd_txn_events_report(struct bzd_txn *txn, const struct bzd_draft *draft);
+
+#endif
