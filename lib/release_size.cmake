@@ -1,11 +1,11 @@
 # Keeps the stripped library of a release build under 700 KiB, by compiling each file for what it is used for.
 
 # Look-ups and pages: only these are worth what -O3 adds.
-set(fastest "^api/db_(string|read_many)|^pages/p|^base/hash")
+set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
 set(writing "^write/txn|^store/shard|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
     "check"
-    "^api/db_(agreed|changes|copy|derive|format|index|keyspace|open|options|order|read_packed|upkeep|value)"
+    "^api/db_(agreed|changes|copy|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
     "^base/(error|logger|status)"
     "^index/(build|declaration|indexes|unique)"
     "^log/(agreement|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"

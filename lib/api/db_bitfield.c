@@ -23,9 +23,7 @@ static blitzdb_status check_fields(size_t count, const blitzdb_bitfield *fields,
         if (field->operation > operation_max || field->overflow > BLITZDB_BITFIELD_FAIL ||
             field->width == 0 || field->width > (field->is_signed != 0 ? 64 : 63))
             return BLITZDB_INVALID;
-        if (field->offset >> 3 >= BLITZDB_SIZE_MAX ||
-            (field->operation != BLITZDB_BITFIELD_GET &&
-             (field->offset + field->width - 1) >> 3 >= BLITZDB_SIZE_MAX))
+        if (field->offset >> 3 >= BLITZDB_SIZE_MAX) /* the end of a field is checked when it is written */
             return BLITZDB_TOO_LARGE;
     }
     return BLITZDB_OK;

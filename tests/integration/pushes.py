@@ -519,6 +519,21 @@ def expired_keys(server):
         connection.close()
 
 
+def misses_precede_a_new_key(server):
+    """A command that reads some keys and creates one reports its misses first, as Redis does."""
+    listener, writer = Connection(server, 3), Connection(server)
+    writer.ask("CONFIG", "SET", "notify-keyspace-events", "Emn")
+    writer.ask("SET", "bits:source", "x")
+    listener.ask("PSUBSCRIBE", "__keyevent@0__:*")
+    writer.ask("BITOP", "OR", "bits:target", "bits:source", "bits:absent")
+    writer.ask("PFMERGE", "bits:union")
+    events = [listener.read()[2].split(b":")[1] for _ in range(4)]
+    expect(events == [b"keymiss", b"new"] * 2, "the order of the events: %r" % events)
+    writer.ask("CONFIG", "SET", "notify-keyspace-events", "")
+    for connection in (listener, writer):
+        connection.close()
+
+
 def pauses(server):
     """While the server pauses, commands wait in order; UNPAUSE or the end of the time lets them run."""
     one, other = Connection(server), Connection(server)
@@ -610,6 +625,7 @@ CASES = [
     soft_limit,
     many_subscriptions,
     expired_keys,
+    misses_precede_a_new_key,
     pauses,
     broken_redirection,
     kill_of_a_closing_client,

@@ -131,14 +131,13 @@ static void run_bitop(struct bzs_call *call) {
     struct bzs_lookups sources;
     blitzdb_outcome outcome;
 
-    if (!parse_operation(call, &operation) || !bzs_lookups_begin(&sources, call, 3))
+    if (!parse_operation(call, &operation) || !bzs_lookups_begin_write(&sources, call, 3, 2))
         return;
 
-    blitzdb_status status = blitzdb_bitmap_combine(call->db, operation, sources.count, sources.keys.list,
+    blitzdb_status status = blitzdb_bitmap_combine(sources.db, operation, sources.count, sources.keys.list,
                                                    &target, sources.statuses, &outcome);
 
-    bzs_lookups_end(&sources, call);
-    if (!bzs_data_succeeded(call, status))
+    if (!bzs_lookups_end(&sources, call, status))
         return;
     if (outcome.length > 0)
         bzs_call_changed(call, BZS_EVENTS_STRING, "set", call->argv[2]);

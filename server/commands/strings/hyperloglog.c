@@ -70,8 +70,7 @@ static void count_union(struct bzs_call *call) {
     blitzdb_status status =
         blitzdb_hyperloglog_count_union(call->db, sources.count, sources.keys.list, sources.statuses, &count);
 
-    bzs_lookups_end(&sources, call);
-    if (bzs_data_succeeded(call, status))
+    if (bzs_lookups_end(&sources, call, status))
         bzs_reply_integer(call->reply, (int64_t)count);
 }
 
@@ -86,14 +85,13 @@ static void run_pfmerge(struct bzs_call *call) {
     const blitzdb_hyperloglog_options options = options_of(call);
     struct bzs_lookups sources; /* the target is the first of them, because its lookup counts too */
 
-    if (!bzs_lookups_begin(&sources, call, 1))
+    if (!bzs_lookups_begin_write(&sources, call, 1, 1))
         return;
 
-    blitzdb_status status = blitzdb_hyperloglog_merge(call->db, sources.count, sources.keys.list,
+    blitzdb_status status = blitzdb_hyperloglog_merge(sources.db, sources.count, sources.keys.list,
                                                       sources.keys.list, &options, sources.statuses);
 
-    bzs_lookups_end(&sources, call);
-    if (bzs_data_succeeded(call, status)) {
+    if (bzs_lookups_end(&sources, call, status)) {
         bzs_reply_simple(call->reply, "OK");
         bzs_call_changed(call, BZS_EVENTS_STRING, "pfadd", call->argv[1]);
     }

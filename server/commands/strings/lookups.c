@@ -15,6 +15,8 @@ bool bzs_lookup_succeeded(struct bzs_call *call, blitzdb_status status) {
 }
 
 bool bzs_lookups_begin(struct bzs_lookups *lookups, struct bzs_call *call, size_t first) {
+    lookups->txn = NULL;
+    lookups->db = call->db;
     lookups->first = first;
     lookups->count = call->argc - first;
     if (!bzs_data_keys_init(&lookups->keys, call, first, lookups->count))
@@ -32,10 +34,28 @@ bool bzs_lookups_begin(struct bzs_lookups *lookups, struct bzs_call *call, size_
     return true;
 }
 
-void bzs_lookups_end(struct bzs_lookups *lookups, const struct bzs_call *call) {
+bool bzs_lookups_begin_write(struct bzs_lookups *lookups, struct bzs_call *call, size_t first,
+                             size_t target) {
+    blitzdb_txn *txn = NULL;
+
+    if (!bzs_data_begin_at(call, target, call->argc - target, &txn))
+        return false;
+    if (!bzs_lookups_begin(lookups, call, first)) {
+        blitzdb_txn_abort(txn);
+        return false;
+    }
+    lookups->txn = txn;
+
+    blitzdb_status status = blitzdb_txn_handle(txn, bzs_data_keyspace(call), &lookups->db);
+
+    return status == BLITZDB_OK || bzs_lookups_end(lookups, call, status);
+}
+
+bool bzs_lookups_end(struct bzs_lookups *lookups, struct bzs_call *call, blitzdb_status status) {
     for (size_t i = 0; i < lookups->count; i++)
         count_lookup(call, lookups->first + i, lookups->statuses[i]);
     bzs_data_keys_deinit(&lookups->keys);
     if (lookups->statuses != lookups->few)
         free(lookups->statuses);
+    return bzs_data_succeeded(call, lookups->txn != NULL ? bzs_data_end(lookups->txn, status) : status);
 }

@@ -14,6 +14,8 @@ bool bzs_lookup_succeeded(struct bzs_call *call, blitzdb_status status);
 /** The keys from one argument to the last, with room for the status of each. */
 struct bzs_lookups {
     size_t first, count;
+    blitzdb_txn *txn; /**< of a write; otherwise NULL */
+    blitzdb *db;      /**< the handle to call the library with */
     struct bzs_data_keys keys;
     blitzdb_status *statuses;
     blitzdb_status few[BZS_DATA_KEYS_INLINE];
@@ -22,7 +24,12 @@ struct bzs_lookups {
 /** Returns false after replying with an error. */
 bool bzs_lookups_begin(struct bzs_lookups *lookups, struct bzs_call *call, size_t first);
 
-/** Counts the keys that the library has looked up, and frees the arrays. */
-void bzs_lookups_end(struct bzs_lookups *lookups, const struct bzs_call *call);
+/** Also begins a transaction over the keys from argument `target` on, so that the misses are reported before
+ * the events of the commit. */
+bool bzs_lookups_begin_write(struct bzs_lookups *lookups, struct bzs_call *call, size_t first, size_t target);
+
+/** Counts the keys that were looked up, frees the arrays, and commits a write if `status` is OK. Returns
+ * false after replying with an error. */
+bool bzs_lookups_end(struct bzs_lookups *lookups, struct bzs_call *call, blitzdb_status status);
 
 #endif
