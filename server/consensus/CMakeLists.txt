@@ -1,4 +1,4 @@
-# How members agree. A library of its own, without threads and sockets, for the simulation.
+# Raft. This is a separate library without threads and sockets, so that the simulation can link it.
 add_library(blitzdb_consensus STATIC raft_status.c)
 target_link_libraries(
     blitzdb_consensus

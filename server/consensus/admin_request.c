@@ -1,20 +1,24 @@
 #include "consensus/admin_request.h"
 
+#include <assert.h>
+
 #include "consensus/fsm.h"
 #include "consensus/membership.h"
 #include "consensus/raft_step.h"
 
 enum {
     STAGE_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS,
-    GRACE_MS = 5, /* for commands that were admitted before the leader began to yield */
+    GRACE_MS = 5, /* Commands that were admitted before the transfer began get this long to finish. */
 };
 
 static void set_role(struct bzs_member *member, enum bzs_role role) {
+    assert(bzs_member_leads(member));
     member->setup.raft_status->role = (int)role;
     member->setup.host->notify(member->setup.user, false);
 }
 
 static void complete_request(struct bzs_member *member, const char *failure) {
+    assert(member->request.op != BZS_ADMIN_NONE);
     member->request.op = BZS_ADMIN_NONE;
     if (member->setup.raft_status->role == BZS_ROLE_TRANSFERRING)
         set_role(member, BZS_ROLE_LEADER);
@@ -25,6 +29,7 @@ static bool has_timed_out(const struct bzs_member *member) {
     return !bzs_member_is_within(member, member->request.since_ms, STAGE_HEARTBEATS);
 }
 
+/** Invites the empty server until it sends a join request (see membership.c) and the change is committed. */
 static void add_member(struct bzs_member *member, bool is_heartbeat) {
     bool is_listed = bzs_membership_find(member, member->request.address) != NULL;
     if (is_listed && bzs_membership_may_change(member))
@@ -39,6 +44,7 @@ static void add_member(struct bzs_member *member, bool is_heartbeat) {
         bzs_member_send(member, member->request.address, (struct bzs_raft_message){.kind = BZS_RAFT_TERM});
 }
 
+/** The leader never removes itself. The operator transfers leadership first (thesis, section 4.2.2). */
 static void remove_member(struct bzs_member *member) {
     const struct raft_server *server = bzs_membership_find(member, member->request.address);
     bool may_change = bzs_membership_may_change(member);
@@ -54,7 +60,10 @@ static void remove_member(struct bzs_member *member) {
         member->request.has_acted = bzs_membership_remove(member, server->id);
 }
 
-/** Of those that are asked for and could lead, the one with most entries; 0: none. */
+/**
+ * Returns the id of the ready voter with the highest match index, or 0 if there is none. If `wanted` is not
+ * NULL, only that member is considered.
+ */
 static uint64_t choose_target(struct bzs_member *member, const struct raft_server *wanted) {
     const struct raft_configuration *members = &member->raft.configuration;
     const struct bzs_peer_state *best = NULL;
@@ -70,7 +79,11 @@ static uint64_t choose_target(struct bzs_member *member, const struct raft_serve
     return best != NULL ? best->id : 0;
 }
 
-/** Gives the lease up for good: the heir may ask for votes at any time from now on. */
+/**
+ * Transfers leadership (thesis, section 3.10). The leader pauses commands, waits until the target has the
+ * whole log, and then has libraft send TimeoutNow. It gives up its lease permanently first, because the
+ * target may ask for votes at any time after that.
+ */
 static void transfer_to(struct bzs_member *member, uint64_t target) {
     uint64_t last = bzs_raft_log_last_index(member->log);
     if (member->setup.raft_status->role == BZS_ROLE_LEADER) {
@@ -100,7 +113,7 @@ static void transfer_leadership(struct bzs_member *member) {
         transfer_to(member, target);
 }
 
-/** It is in office once it vouches for what it has sent. */
+/** The transfer is complete when the new leader has echoed a timestamp, which shows that it has a lease. */
 static void await_new_leader(struct bzs_member *member) {
     const struct raft_server *wanted = bzs_membership_find(member, member->request.address);
     if (member->view.leader_id != 0 && member->leader.is_ready)

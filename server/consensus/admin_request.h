@@ -1,13 +1,14 @@
 /**
  * @file
- * @brief Carries out what an operator has asked for, a stage at a time.
+ * @brief Carries out an operator's request in stages: adding a member, removing one, or transferring
+ * leadership.
  */
 #ifndef BLITZDB_SERVER_ADMIN_REQUEST_H
 #define BLITZDB_SERVER_ADMIN_REQUEST_H
 
 #include "consensus/member_state.h"
 
-/** Goes on with the order, if there is one, and answers it when it is over. */
+/** Advances the current request, if there is one, and reports its result when it is complete. */
 void bzs_admin_request_advance(struct bzs_member *member, bool is_heartbeat);
 
 #endif

@@ -1,5 +1,6 @@
 #include "consensus/fsm.h"
 
+#include <assert.h>
 #include <errno.h>
 
 #include <blitzdb/agreed.h>
@@ -12,9 +13,13 @@ static bool check(struct bzs_member *member, const char *doing, blitzdb_status s
     return status == BLITZDB_OK || bzs_member_fail(member, doing, blitzdb_status_text(status));
 }
 
-/** Who finds the new reign finds neither the duty nor the freshness of the old one. */
+/**
+ * Begins a role epoch. The order of the stores ensures that a thread which sees the new epoch sees neither
+ * the role nor the lease of the old one.
+ */
 static void begin_role_epoch(struct bzs_member *member, enum bzs_role role) {
     struct bzs_raft_status *raft_status = member->setup.raft_status;
+    assert(role != BZS_ROLE_TRANSFERRING);
     pthread_mutex_lock(&raft_status->mutex);
     raft_status->role = BZS_ROLE_NONE;
     raft_status->fresh_until_ms = 0;
@@ -62,6 +67,9 @@ void bzs_fsm_step_down(struct bzs_member *member) {
 }
 
 void bzs_fsm_lead(struct bzs_member *member) {
+    assert(bzs_member_is_elected(member));
+    assert(!bzs_member_leads(member));
+    assert(!member->fsm.is_loading);
     if (!check(member, "beginning to lead", blitzdb_agreed_lead(member->setup.db)))
         return;
     member->fsm.own_term = raft_current_term(&member->raft);
@@ -70,7 +78,10 @@ void bzs_fsm_lead(struct bzs_member *member) {
     bzs_member_say(member, false, "this member leads, in term %llu", raft_current_term(&member->raft));
 }
 
-/** Nobody may read what a failure leaves. */
+/**
+ * Checks that the database has reached `position`, unless that is 0. After a failure the role epoch ends, so
+ * that nobody reads the partly applied data.
+ */
 static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status,
                        uint64_t position) {
     if (status == BLITZDB_OK && position != 0 && blitzdb_changes_position(member->setup.db) != position)
@@ -82,6 +93,7 @@ static bool check_data(struct bzs_member *member, const char *doing, blitzdb_sta
 
 static void load_chunk(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;
+    assert(fsm->loaded < member->snapshot.size);
     uint64_t left = member->snapshot.size - fsm->loaded;
     size_t size = left < member->setup.chunk_bytes ? left : member->setup.chunk_bytes;
     if (!bzs_member_check(member, "reading the image",
@@ -93,7 +105,10 @@ static void load_chunk(struct bzs_member *member) {
                      fsm->is_loading ? 0 : member->snapshot.metadata.position);
 }
 
-/** False: not now. A barrier drops the frame that an earlier leader has left unfinished. */
+/**
+ * Applies one entry. Returns false if it has to be tried again later, or if the member has failed. A barrier
+ * discards a frame that an earlier leader left unfinished.
+ */
 static bool apply(struct bzs_member *member, uint64_t index, struct bzs_raft_entry entry) {
     if (entry.kind == BZS_ENTRY_CONFIGURATION)
         return true;
@@ -107,6 +122,10 @@ static bool apply(struct bzs_member *member, uint64_t index, struct bzs_raft_ent
     return status != BLITZDB_BUSY && check_data(member, "applying changes", status, entry.position);
 }
 
+/**
+ * Applies entries up to the commit index (thesis, section 3.5). The member's own entries are already in the
+ * data, unless another leader has replaced them. Returns true if work remains.
+ */
 static bool apply_committed(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;
     for (uint64_t spent = 0; fsm->applied < member->commit_index; fsm->applied++) {
@@ -130,7 +149,7 @@ bool bzs_fsm_advance(struct bzs_member *member) {
     struct bzs_raft_status *raft_status = member->setup.raft_status;
     if (fsm->is_loading) {
         if (member->pending.stage == BZS_PENDING_WRITING)
-            return false; /* it is about to end */
+            return false; /* The canceled snapshot has to end first. */
         load_chunk(member);
         return true;
     }

@@ -1,26 +1,27 @@
 /**
  * @file
- * @brief The member's database: loaded from the image, kept up with what is agreed on, and open to writes
- *        during a reign.
+ * @brief The replicated state machine (FSM), which is the member's database.
  *
- * Changes cannot be taken back. Whoever has made some that the others do not agree on loads its data anew.
+ * The database is loaded from the snapshot, and committed entries are then applied to it. On the leader it
+ * accepts writes before they are committed. These cannot be rolled back, so a former leader whose writes are
+ * not committed reloads its data.
  */
 #ifndef BLITZDB_SERVER_FSM_H
 #define BLITZDB_SERVER_FSM_H
 
 #include "consensus/member_state.h"
 
-/** Ends the reign as leader, if there is one. */
+/** Ends the member's role epoch as leader, if it has one, and makes the database read-only. */
 void bzs_fsm_step_down(struct bzs_member *member);
-/** Begins one; all entries are applied. */
+/** Begins a role epoch as leader. Every entry of the log must have been applied. */
 void bzs_fsm_lead(struct bzs_member *member);
-/** Drops the data, and begins to load the image. */
+/** Drops the data and starts loading the snapshot. */
 void bzs_fsm_reload(struct bzs_member *member);
-/** Loads or applies a bounded piece; true if more is to be done at once. */
+/** Loads a chunk of the snapshot, or applies a bounded number of entries. Returns true if work remains. */
 bool bzs_fsm_advance(struct bzs_member *member);
-/** Has the draft given up. */
+/** Cancels the snapshot that is being written from this database. */
 void bzs_fsm_cancel_snapshot(struct bzs_member *member);
-/** Whether a follower is so close behind that it could lead at once. */
+/** Returns true if a follower has applied so much of the committed log that it could lead at once. */
 bool bzs_fsm_is_ready(const struct bzs_member *member);
 
 #endif

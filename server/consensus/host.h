@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What a member (member.h) is given by whoever runs it: a server, or a simulation.
+ * @brief The interface between a member (member.h) and its host, which is a server or the simulation.
  */
 #ifndef BLITZDB_SERVER_HOST_H
 #define BLITZDB_SERVER_HOST_H
@@ -9,52 +9,66 @@
 
 #include "consensus/raft_status.h"
 
-/** Largest message between members. */
+/** The size in bytes of the largest Raft message. */
 enum { BZS_RAFT_MESSAGE_SIZE_MAX = 2 << 20 };
 
-/** What an operator asks of a member. */
+/** The operations that an operator can request from the leader. */
 enum bzs_admin_op {
     BZS_ADMIN_NONE,
-    BZS_ADMIN_ADD,      /**< an empty server; done when it is listed, and it votes once it has caught up */
-    BZS_ADMIN_REMOVE,   /**< another member than the leader */
-    BZS_ADMIN_TRANSFER, /**< to the member at an address, or with "" to any */
+    /**
+     * Adds an empty server. The request is complete when the new configuration is committed. The server
+     * becomes a voter later, when it has caught up.
+     */
+    BZS_ADMIN_ADD,
+    BZS_ADMIN_REMOVE, /**< Removes a member other than the leader. */
+    /** Transfers leadership to the member at an address, or to any member if the address is "". */
+    BZS_ADMIN_TRANSFER,
 };
 
-/** What a member needs done. All are called from its own calls, and make none themselves. */
+/** The host's callbacks. They run inside calls of the member, and must not call the member. */
 struct bzs_member_host {
-    /** Sends at once what it can. Messages may be lost, late, doubled or out of order, but not changed. */
+    /**
+     * Sends a message without blocking. It may be lost, delayed, duplicated or reordered, but not changed.
+     */
     void (*send)(void *user, const char *address, const void *bytes, size_t size);
-    /** The standing has changed: its progress only, or also reign, duty, leader, members or freshness. */
+    /**
+     * Reports a change of the ::bzs_raft_status. If `is_progress_only` is false, then the role epoch, role,
+     * leader, configuration or lease may have changed, and not only the commit progress.
+     */
     void (*notify)(void *user, bool is_progress_only);
-    /** Has bzs_member_work() called once, beside the turns; never before the last such call has ended. */
+    /** Asks the host to call bzs_member_work() once on a second thread. The previous call has ended. */
     void (*begin_work)(void *user);
-    /** Whether it should not propose yet; then the host gives it another turn soon. May be NULL. */
+    /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
     bool (*lingers)(void *user);
-    /** The order is over; `failure` is a constant text, or NULL. */
+    /** Reports the end of an admin request. `failure` is a constant string, or NULL on success. */
     void (*complete_request)(void *user, const char *failure);
-    /** A line for the operator. */
+    /** Writes a line to the server's log. */
     void (*say)(void *user, bool is_warning, const char *text);
 };
 
-/** How a member begins. What it points to is borrowed. */
+/** The parameters of a member. Everything that they point to is borrowed. */
 struct bzs_member_setup {
-    const blitzdb_env *env; /**< complete */
+    const blitzdb_env *env; /**< Every function must be set. */
     const char *dir;
-    blitzdb *db; /**< just opened with ::BLITZDB_OPEN_AGREED */
+    blitzdb *db; /**< Newly opened with ::BLITZDB_OPEN_AGREED. */
     struct bzs_raft_status *raft_status;
     const struct bzs_member_host *host;
     void *user;
     const char *address;
-    /** Whom an empty member greets. If it is among them, they found a group once all are there and empty, and
-     * later it takes the place of who had its address. Otherwise it asks them to be added. */
+    /**
+     * The addresses to which an empty member sends join requests. If its own address is among them, it is a
+     * founder: the founders bootstrap a group once all of them are up and empty. A founder that starts empty
+     * later replaces the member that had its address. Any other member asks the contacts to add it.
+     */
     const char *contacts[BZS_MEMBERS_MAX];
     unsigned contact_count;
     unsigned election_ms;
-    unsigned lag_max_ms;  /**< of a follower that is read */
-    bool skips_lease;     /**< a leader needs no lease */
-    bool recovers;        /**< makes a new group of itself alone, with all that its journal has */
-    uint32_t chunk_bytes; /**< of entries and of images on their way; 0: 1 MiB, which is the most */
-    uint64_t log_bytes;   /**< an image is written when the journal has outgrown this and the last one */
+    unsigned lag_max_ms;  /**< A follower serves reads only while it lags less than this. */
+    bool skips_lease;     /**< The leader serves reads without a lease. */
+    bool recovers;        /**< Starts a new group of this member alone, and keeps its whole log. */
+    uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
+    /** A snapshot is taken when the log is larger than this and than the last snapshot. */
+    uint64_t log_bytes;
 };
 
 #endif

@@ -1,5 +1,6 @@
 #include "consensus/member.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 
@@ -19,7 +20,10 @@ enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, CH
 
 /* ---- Opening ---- */
 
-/** A crash may have come between a fetched image and the end of the journal before it. */
+/**
+ * Checks that log and snapshot belong together. The log is reset if a crash came after a fetched snapshot was
+ * installed but before the old log was discarded.
+ */
 static bool fit_log_to_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     if (bzs_raft_log_first_index(member->log) > metadata->index + 1 ||
@@ -32,7 +36,10 @@ static bool fit_log_to_snapshot(struct bzs_member *member) {
     return true;
 }
 
-/** One without entries has promised nothing, and is empty again. */
+/**
+ * A member without entries has promised nothing, so it starts as an empty member again. One that has lost its
+ * directory gets a new id, because it may not return under its old one (thesis, section 3.8).
+ */
 static bool assign_id_if_empty(struct bzs_member *member) {
     uint64_t id = bzs_raft_log_hard_state(member->log).id;
     if (bzs_raft_log_last_index(member->log) > 0)
@@ -54,10 +61,11 @@ static bool has_its_address(struct bzs_member *member) {
 }
 
 /**
- * A follower promises its leader not to vote for one election timeout, and the leader's lease rests on that
- * (Ongaro's thesis, sections 4.2.3 and 6.4.1). The timeout may have been longer before the restart, so its
- * length is kept on disk. A longer timeout is recorded here, before the first promise that uses it. A shorter
- * one is recorded by beat() after the old promise has ended, because the member may restart again before.
+ * A follower promises its leader not to vote for one election timeout, and the leader's lease depends on that
+ * (thesis, sections 4.2.3 and 6.4.1). The timeout may have been longer before the restart, so its length is
+ * kept on disk. A longer timeout is recorded here, before the first promise that uses it. A shorter one is
+ * recorded by on_heartbeat() after the old promise has ended, because the member may restart again before
+ * then.
  */
 static void resume_promise(struct bzs_member *member) {
     uint32_t promise_ms = bzs_raft_log_promise_ms(member->log);
@@ -89,6 +97,8 @@ static void refuse(blitzdb_error *error, blitzdb_status status, const char *dir)
 }
 
 struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb_error *error) {
+    assert(setup->chunk_bytes <= BZS_ENTRY_SIZE_MAX);
+    assert(setup->contact_count <= BZS_MEMBERS_MAX);
     const blitzdb_env *env = setup->env;
     uint64_t segment_bytes = SEGMENT_BYTES_MIN + setup->log_bytes / SEGMENTS;
     struct bzs_member *member =
@@ -123,13 +133,20 @@ void bzs_member_close(struct bzs_member *member) {
     member->setup.env->free(member->setup.env->user, member);
 }
 
-/* ---- A turn ---- */
+/* ---- A tick ---- */
 
+/**
+ * Lets libraft act on its timers. A leader sends heartbeats and steps down if it has lost contact with its
+ * quorum. Any other voter starts a pre-vote.
+ */
 static void time_out(struct bzs_member *member) {
     (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_TIMEOUT}, NULL);
 }
 
-/** To all at once: libraft stops sending ahead to whoever has not answered between two of these. */
+/**
+ * Sends a heartbeat to all followers at the same time. libraft stops pipelining entries to a follower that
+ * has not replied between two timeout events.
+ */
 static void send_heartbeats(struct bzs_member *member) {
     raft_set_heartbeat_timeout(&member->raft, 0);
     time_out(member);
@@ -138,6 +155,10 @@ static void send_heartbeats(struct bzs_member *member) {
         bzs_raft_send_peer_status(member);
 }
 
+/**
+ * Runs once per heartbeat interval. A leader whose leadership transfer has timed out moves to the next term
+ * instead of resuming (as it would in the thesis, section 3.10), because it has given up its lease.
+ */
 static void on_heartbeat(struct bzs_member *member) {
     bzs_raft_log_compact(member->log, member->raft.trail.offset + 1);
     if (member->now_ms >= member->old_promise_end_ms)
@@ -151,16 +172,22 @@ static void on_heartbeat(struct bzs_member *member) {
         send_heartbeats(member);
 }
 
-/** When it asks for votes. One that is loading leaves that to the others. */
+/**
+ * Returns the time at which the election timeout expires (thesis, section 3.4). A member that is loading its
+ * data leaves the election to the others.
+ */
 static int64_t election_due_ms(struct bzs_member *member) {
     bool may_campaign =
         bzs_member_is_healthy(member) && !bzs_member_is_elected(member) && !member->fsm.is_loading;
     int64_t due_ms = may_campaign ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
-    /* A candidate votes for itself, which an old promise forbids too. */
+    /* A candidate votes for itself, which an old promise also forbids. */
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
-/** One frame is under way at a time: what is written meanwhile shares the next syncs. */
+/**
+ * Only one frame of changes is uncommitted at a time. The writes that arrive meanwhile are batched into the
+ * next frame and share its syncs (thesis, section 10.2.2).
+ */
 bool bzs_member_may_propose(const struct bzs_member *member) {
     uint64_t last = bzs_raft_log_last_index(member->log);
     bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
@@ -168,6 +195,7 @@ bool bzs_member_may_propose(const struct bzs_member *member) {
            last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1);
 }
 
+/** Appends the database's new changes to the log, which sends them to the followers. */
 static void propose(struct bzs_member *member) {
     while (bzs_member_may_propose(member)) {
         size_t size = 0;
@@ -193,7 +221,11 @@ static bool lingers(const struct bzs_member *member) {
     return host->lingers != NULL && bzs_member_may_propose(member) && host->lingers(member->setup.user);
 }
 
-/** A reign begins behind a barrier: when that is applied, so is all that anybody has acknowledged. */
+/**
+ * Does the work of an elected member. It first appends a no-op entry, the barrier, and accepts writes only
+ * when the whole log is applied. By then its data has everything that any earlier leader acknowledged
+ * (thesis, sections 3.6.2 and 6.4).
+ */
 static void lead(struct bzs_member *member) {
     uint64_t last = bzs_raft_log_last_index(member->log);
     bzs_upgrade_choose_format(member);
@@ -207,14 +239,16 @@ static void lead(struct bzs_member *member) {
         member->next_heartbeat_ms = member->now_ms + 1;
     }
     bool is_early = lingers(member);
-    bzs_status_update(member); /* replies leave while the disk is waited for */
+    /* Updating the status first lets replies go out while this thread waits for the disk. */
+    bzs_status_update(member);
     bzs_membership_promote(member);
     if (!is_early)
         propose(member);
+    /* The leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
     bzs_raft_persist(member);
 }
 
-/** True if more is to be done at once. */
+/** Runs the timers, applies entries, proposes and advances the snapshot. Returns true if work remains. */
 static bool do_due_work(struct bzs_member *member, bool is_heartbeat) {
     if (is_heartbeat)
         on_heartbeat(member);
@@ -256,6 +290,8 @@ void bzs_member_save(struct bzs_member *member) {
 
 void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address) {
     bzs_member_read_clock(member);
+    assert(op != BZS_ADMIN_NONE);
+    assert(member->request.op == BZS_ADMIN_NONE);
     member->request = (struct bzs_admin_request){.op = op, .since_ms = member->now_ms};
     snprintf(member->request.address, sizeof(member->request.address), "%s", address);
 }

@@ -1,5 +1,6 @@
 #include "consensus/member_state.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdarg.h>
 
@@ -117,6 +118,7 @@ int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_r
 
 void bzs_member_forward(struct bzs_member *member, const char *address,
                         const struct bzs_raft_message *message) {
+    assert(message->body.size <= BZS_ENTRY_SIZE_MAX);
     const char *header = bzs_raft_message_encode_header(message, member->body);
     if (bzs_member_is_healthy(member))
         member->setup.host->send(member->setup.user, address, header,

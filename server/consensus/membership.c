@@ -1,5 +1,6 @@
 #include "consensus/membership.h"
 
+#include <assert.h>
 #include <errno.h>
 
 #include "consensus/raft_start.h"
@@ -13,7 +14,7 @@ static bool is_same_address(const char *one, const char *other) {
                             (struct bzs_slice){other, strcspn(other, "@")});
 }
 
-/** The count of contacts if it is none of them. */
+/** Returns the index of an address among the contacts, or `contact_count` if it is not a contact. */
 static unsigned contact_at(const struct bzs_member_setup *setup, const char *address) {
     unsigned i = 0;
     while (i < setup->contact_count && !is_same_address(setup->contacts[i], address))
@@ -27,7 +28,7 @@ static void report_missing(struct bzs_member *member, const char *address) {
                        "waiting for %s: a new group needs all its members, an old one a leader", address);
 }
 
-/* ---- An empty member ---- */
+/* ---- On an empty member ---- */
 
 void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
@@ -47,7 +48,10 @@ void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
         if (!is_empty)
             report_missing(member, setup->contacts[i]);
     }
-    /* With nobody to ask it listens first: it may have had a group, which others have joined. */
+    /*
+     * A lone founder listens first, because it may have lost the directory of a group that others have
+     * joined.
+     */
     if (bootstraps &&
         (setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS)))
         (void)bzs_raft_bootstrap(member);
@@ -70,9 +74,11 @@ bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs
     return true;
 }
 
-/* ---- The leader ---- */
+/* ---- On the leader ---- */
 
-/** Members may have gone since, so every list is looked at. Before the first write the journal has them all.
+/**
+ * Returns true if any configuration had this many voters. Members may have been removed since then, so every
+ * configuration is checked. Before the first write they are all still in the log.
  */
 static bool has_had_voters(struct bzs_member *member, unsigned count) {
     for (uint64_t index = bzs_raft_log_last_index(member->log); index > 0; index--)
@@ -102,15 +108,22 @@ const struct raft_server *bzs_membership_find(const struct bzs_member *member, c
     return NULL;
 }
 
-/* Before an entry of its own term is agreed on, a change by an earlier leader may still come true. */
+/*
+ * Only one change may be uncommitted (thesis, section 4.1). In addition, an entry of the leader's own term
+ * must be committed first. Until then, a change that an earlier leader started could still be committed.
+ */
 bool bzs_membership_may_change(struct bzs_member *member) {
     return bzs_member_is_healthy(member) && member->barrier != 0 && member->commit_index >= member->barrier &&
            member->raft.configuration_uncommitted_index == 0;
 }
 
-/** Adds or replaces the member with this id, or removes it if it has no address. The others keep their
- * places, on which libraft relies. */
+/**
+ * Appends a configuration entry that adds or replaces the member with this id, or removes it if `changed` has
+ * no address. The other members keep their order, because libraft relies on it.
+ */
 static void change_configuration(struct bzs_member *member, struct raft_server changed) {
+    assert(member->raft.configuration_uncommitted_index == 0);
+    assert(member->commit_index >= member->barrier);
     const struct raft_configuration *old = &member->raft.configuration;
     struct raft_server servers[BZS_MEMBERS_MAX];
     struct raft_configuration members = {servers, 0};
@@ -135,6 +148,7 @@ static bool is_responsive(struct bzs_member *member, uint64_t id) {
 
 bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
     const struct raft_configuration *members = &member->raft.configuration;
+    assert(id != member->raft.id);
     int surplus = 0;
     for (unsigned i = 0; i < members->n; i++)
         if (members->servers[i].id != id && members->servers[i].role == RAFT_VOTER)
@@ -146,7 +160,10 @@ bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
     return true;
 }
 
-/** Only a greeting that is younger than the last sign of the listed member proves that it is gone. */
+/**
+ * Removes the member whose address an empty server now uses. A join request proves that the member is gone
+ * only if it was sent after the member was last heard. Otherwise the sender gets a new timestamp to echo.
+ */
 static void remove_predecessor(struct bzs_member *member, uint64_t id, const struct bzs_raft_message *join) {
     if (id == member->raft.id)
         return;
@@ -188,7 +205,10 @@ static bool has_caught_up(struct bzs_member *member, uint64_t id) {
            match + CAUGHT_UP_ENTRIES >= member->commit_index;
 }
 
-/** Others come after the founders: they do not know whom the group is waiting for, and might be elected. */
+/**
+ * The founders are promoted first. Another member does not know which founders the group is waiting for, and
+ * it might be elected.
+ */
 static bool may_promote(struct bzs_member *member, const char *address) {
     return contact_at(&member->setup, address) < member->setup.contact_count ||
            bzs_membership_is_bootstrapped(member);

@@ -1,31 +1,36 @@
 /**
  * @file
- * @brief Who is in the group: founding it, and how members come and go, one change at a time.
+ * @brief Group membership: bootstrapping a group, and adding and removing one member at a time (thesis,
+ * section 4.1).
  *
- * A member that has lost its directory has forgotten its promises, so it comes back under another id: it is
- * listed without a vote, and gets one when it has caught up. All founders but the first come the same way.
+ * A new member is added as a non-voter (a learner), and is promoted when it has caught up (section 4.2.1). A
+ * member that has lost its directory has forgotten its votes, so it returns in the same way under a new id.
+ * The first founder bootstraps a group of one, and the other founders also join in this way (section 4.4).
  */
 #ifndef BLITZDB_SERVER_MEMBERSHIP_H
 #define BLITZDB_SERVER_MEMBERSHIP_H
 
 #include "consensus/member_state.h"
 
-/** What an empty member does with a heartbeat: greets the others, or founds the group. */
+/** Called on an empty member at every heartbeat. Sends join requests, or bootstraps the group. */
 void bzs_membership_join_or_bootstrap(struct bzs_member *member);
-/** What it does with a letter; true if it belongs to the sender's group from now on. */
+/** Handles a message on an empty member. Returns true if the member has now joined the sender's group. */
 bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message);
-/** What others do with its greeting. */
+/** Handles a join request. The leader adds the sender, and a follower forwards the request to the leader. */
 void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raft_message *join);
-/** Gives a vote to a member that has caught up. */
+/** On the leader: promotes a non-voter that has caught up. */
 void bzs_membership_promote(struct bzs_member *member);
-/** False while founders lack their votes: what was acknowledged then would be on too few disks. */
+/**
+ * Returns true once all founders have become voters. Until then an acknowledged write would be on too few
+ * disks.
+ */
 bool bzs_membership_is_bootstrapped(struct bzs_member *member);
 
-/** The member with this address for clients, or NULL. */
+/** Returns the member that has this client address, or NULL. */
 const struct raft_server *bzs_membership_find(const struct bzs_member *member, const char *address);
-/** Whether this member may change the list now. */
+/** Returns true if this member is the leader and may start a configuration change now. */
 bool bzs_membership_may_change(struct bzs_member *member);
-/** Takes another off the list; false: the rest would have no majority that answers. */
+/** Starts removing another member. Returns false if the remaining voters would have no responsive quorum. */
 bool bzs_membership_remove(struct bzs_member *member, uint64_t id);
 
 #endif

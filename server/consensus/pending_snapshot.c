@@ -1,5 +1,6 @@
 #include "consensus/pending_snapshot.h"
 
+#include <assert.h>
 #include <errno.h>
 
 #include <blitzdb/agreed.h>
@@ -9,13 +10,14 @@
 #include "consensus/raft_step.h"
 
 enum {
-    ENTRY_BYTES = 64, /* about what one takes in the journal beyond its changes */
+    ENTRY_BYTES = 64, /* The approximate overhead of one entry in the log. */
     RETRY_HEARTBEATS = 10 * BZS_ELECTION_HEARTBEATS,
-    CATCH_UP_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS, /* with a member that fetches or catches up */
+    /* How long to wait for a member that fetches a snapshot or catches up. */
+    CATCH_UP_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS,
     RESEND_HEARTBEATS = 3,
 };
 
-/* ---- Beside the turns ---- */
+/* ---- On the second thread ---- */
 
 static int append_snapshot_bytes(void *user, const void *bytes, size_t size) {
     struct bzs_pending_snapshot *pending = user;
@@ -35,6 +37,7 @@ static void write_snapshot(struct bzs_pending_snapshot *pending, const struct bz
 }
 
 void bzs_pending_snapshot_work(struct bzs_member *member) {
+    assert(member->pending.is_working);
     if (member->pending.stage == BZS_PENDING_WRITING)
         write_snapshot(&member->pending, &member->setup);
     else
@@ -43,18 +46,20 @@ void bzs_pending_snapshot_work(struct bzs_member *member) {
 }
 
 static void begin_work(struct bzs_member *member, enum bzs_pending_snapshot_stage stage) {
+    assert(!member->pending.is_working);
+    assert(stage == BZS_PENDING_WRITING || stage == BZS_PENDING_CLOSING);
     member->pending.stage = stage;
     member->pending.is_working = true;
     member->setup.host->begin_work(member->setup.user);
 }
 
-/* ---- The end of a draft ---- */
+/* ---- Publishing or discarding the pending snapshot ---- */
 
 static void postpone(struct bzs_member *member, int heartbeats) {
     member->next_snapshot_ms = member->now_ms + heartbeats * bzs_member_heartbeat_ms(member);
 }
 
-/** True for 0; for an errno the draft is given up. */
+/** Returns true if `error` is 0. Otherwise it discards the pending snapshot and postpones the next one. */
 static bool check_or_discard(struct bzs_member *member, int error) {
     if (error == 0)
         return true;
@@ -92,14 +97,17 @@ static bool publish(struct bzs_member *member) {
     return true;
 }
 
-/* ---- From the own data ---- */
+/* ---- Writing a snapshot of the member's own data ---- */
 
 static uint64_t bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last) {
     return bzs_member_entry(member, last).position - bzs_member_entry(member, first).position +
            (last - first) * ENTRY_BYTES;
 }
 
-/** Entries before an image that stay, for members that are briefly away or are catching up. */
+/**
+ * Returns how many entries up to `index` stay in the log after the snapshot. They spare an InstallSnapshot
+ * for members that are briefly away or are catching up.
+ */
 static unsigned trailing(struct bzs_member *member, uint64_t index) {
     const struct raft_configuration *members = &member->raft.configuration;
     uint64_t oldest = member->snapshot.metadata.index, first = index;
@@ -114,6 +122,7 @@ static unsigned trailing(struct bzs_member *member, uint64_t index) {
     return (unsigned)(index - first + 1);
 }
 
+/** Fills in the index and term of the last included entry, and the latest configuration up to that entry. */
 static bool fill_metadata(struct bzs_member *member, uint64_t index) {
     struct bzs_raft_snapshot_metadata *metadata = &member->pending.snapshot.metadata;
     *metadata = member->snapshot.metadata;
@@ -131,6 +140,7 @@ static bool fill_metadata(struct bzs_member *member, uint64_t index) {
 }
 
 static void finish(struct bzs_member *member) {
+    assert(member->pending.index <= member->fsm.applied);
     uint64_t index = member->pending.index;
     struct raft_event event = {.type = RAFT_SNAPSHOT, .snapshot.trailing = trailing(member, index)};
     if (fill_metadata(member, index) && publish(member) &&
@@ -138,7 +148,7 @@ static void finish(struct bzs_member *member) {
         (void)bzs_raft_step(member, &event, NULL);
 }
 
-/** The nearest entry up to an index that is no change of the members. */
+/** Returns the last index up to `index` whose entry is not a configuration change. */
 static uint64_t skip_configurations(const struct bzs_member *member, uint64_t index) {
     while (index > member->snapshot.metadata.index &&
            bzs_member_entry(member, index).kind == BZS_ENTRY_CONFIGURATION)
@@ -162,7 +172,11 @@ static bool add_entry(struct bzs_member *member, uint64_t index) {
                             bzs_raft_snapshot_append(&member->pending.snapshot, member->body, entry.size));
 }
 
-/** A leader's snapshot has seen changes early: it counts once they are agreed on. */
+/**
+ * Appends the entries that were made while the snapshot was written. Writers are not stopped for a snapshot,
+ * and there is no copy-on-write as in the thesis (section 5.1.1). A leader's snapshot may also contain
+ * uncommitted changes, so it is published only when these are committed. Returns true if work remains.
+ */
 static bool complete(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     for (uint64_t first = pending->index; bzs_member_entry(member, pending->index).position < pending->end;) {
@@ -176,6 +190,10 @@ static bool complete(struct bzs_member *member) {
     return false;
 }
 
+/**
+ * Starts a snapshot on request, or when the log has outgrown its limit and the last snapshot (thesis, section
+ * 5.1.2).
+ */
 static void begin_if_due(struct bzs_member *member) {
     uint64_t index = member->fsm.applied, bytes = member->view.log_bytes;
     bool is_due =
@@ -216,7 +234,7 @@ bool bzs_pending_snapshot_advance(struct bzs_member *member) {
     return check_or_discard(member, pending->is_canceled ? ECANCELED : pending->error) && complete(member);
 }
 
-/* ---- From the leader ---- */
+/* ---- InstallSnapshot: fetching the leader's snapshot ---- */
 
 static void request_chunk(struct bzs_member *member, const struct bzs_raft_message *leader) {
     member->pending.requested_ms = member->now_ms;
@@ -267,6 +285,10 @@ void bzs_pending_snapshot_receive_install(struct bzs_member *member, const struc
     }
 }
 
+/**
+ * Installs the fetched snapshot: discards the log, reloads the data, and only then passes InstallSnapshot to
+ * libraft.
+ */
 static void install_snapshot(struct bzs_member *member, const struct bzs_raft_message *leader) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     struct raft_message rpc = {.type = RAFT_INSTALL_SNAPSHOT,
@@ -311,7 +333,7 @@ void bzs_pending_snapshot_send_chunk(struct bzs_member *member, const struct bzs
                                      .offset = fetch->offset,
                                      .body.size =
                                          left < member->setup.chunk_bytes ? left : member->setup.chunk_bytes};
-    postpone(member, CATCH_UP_HEARTBEATS); /* with a new image the other would have to begin again */
+    postpone(member, CATCH_UP_HEARTBEATS); /* A new snapshot would force the follower to start again. */
     if (bzs_member_check(
             member, "reading the image",
             bzs_raft_snapshot_read(&member->snapshot, chunk.offset, member->body, chunk.body.size)))

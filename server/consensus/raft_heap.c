@@ -9,7 +9,7 @@
 
 enum { RESERVE_UNITS = 8192 };
 
-/** The unit before a block has its size. */
+/** The unit before each block holds the size of that block. */
 static union unit {
     size_t size;
     max_align_t alignment;
@@ -55,7 +55,8 @@ static void *heap_realloc(void *data, void *memory, size_t size) {
 }
 
 static void install(void) {
-    static struct raft_heap heap; /* the aligned blocks that it lacks are for libraft's own storage */
+    /* The aligned functions are left out. Only libraft's own storage needs them. */
+    static struct raft_heap heap;
     heap = (struct raft_heap){
         .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};
     raft_heap_set(&heap);

@@ -1,14 +1,15 @@
 /**
  * @file
- * @brief Memory for libraft, which frees twice after an allocation was refused.
+ * @brief An allocator for libraft that never fails, because libraft frees memory twice after a failed
+ * allocation.
  *
- * Its blocks are few and small. What the system refuses comes from a reserve that is used once; when that is
- * spent the process ends, which is safe at any moment.
+ * libraft's allocations are few and small. When malloc() fails, they come from a static reserve that is never
+ * reused. When the reserve is exhausted the process exits, which Raft tolerates at any moment.
  */
 #ifndef BLITZDB_SERVER_RAFT_HEAP_H
 #define BLITZDB_SERVER_RAFT_HEAP_H
 
-/** Makes this the allocator of libraft, whose raft_free() still takes blocks of malloc(). */
+/** Installs the allocator. raft_free() still accepts memory from malloc(). */
 void bzs_raft_heap_install(void);
 
 #endif

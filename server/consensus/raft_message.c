@@ -25,7 +25,7 @@ static uint64_t load(const char *from) {
     return le64toh(number);
 }
 
-/** From the machine's order of bytes to the letter's, or back. */
+/** Copies a number and converts it between host byte order and little endian. */
 static void copy_number(char *to, const char *from) {
     uint64_t number = load(from);
     memcpy(to, &number, sizeof(number));
@@ -41,7 +41,7 @@ char *bzs_raft_message_encode_header(const struct bzs_raft_message *message, cha
     return header;
 }
 
-/** Passes so many bytes, and the address behind them. */
+/** Skips `at` bytes and the address after them. Returns false if there is no valid address. */
 static bool skip_address(struct bzs_slice *rest, size_t at) {
     *rest = bzs_slice_from(*rest, at);
     size_t size = strnlen(rest->data, rest->size) + 1;
@@ -50,7 +50,7 @@ static bool skip_address(struct bzs_slice *rest, size_t at) {
     return is_there;
 }
 
-/* A format and a count; then of each member id, address and role. */
+/* The encoding is a format byte and a count, followed by the id, address and role of each member. */
 bool bzs_configuration_is_valid(struct bzs_slice bytes) {
     uint64_t count = bytes.size > 9 && bytes.size <= BZS_CONFIGURATION_SIZE_MAX ? load(bytes.data + 1) : 0;
     struct bzs_slice rest = bzs_slice_from(bytes, 9);

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief A letter: what one member sends to another. docs/file-formats.md has its bytes.
+ * @brief The Raft messages that members exchange, and their encoding. docs/file-formats.md describes the
+ * bytes.
  */
 #ifndef BLITZDB_SERVER_RAFT_MESSAGE_H
 #define BLITZDB_SERVER_RAFT_MESSAGE_H
@@ -10,42 +11,53 @@
 #include "base/slice.h"
 #include "consensus/raft_status.h"
 
-/** Most that stands before the body. */
+/** The largest size in bytes of the header, which precedes the body. */
 enum { BZS_RAFT_HEADER_SIZE_MAX = 4 + 13 * 8 + BZS_MEMBER_ADDRESS_SIZE };
 
-/** Kinds that a member does not know are ignored, so later versions may add some. */
+/** The kinds of message. A member ignores unknown kinds, so later versions can add some. */
 enum bzs_raft_message_kind {
-    BZS_RAFT_APPEND_ENTRIES = 1,    /**< the entry behind `index`, or none */
-    BZS_RAFT_APPEND_ENTRIES_RESULT, /**< has all up to `index`, or lacks the entry `rejected` */
-    BZS_RAFT_REQUEST_VOTE,          /**< asks for a vote; its journal ends at `index` */
+    /** AppendEntries with the one entry after `index`, or with none as a heartbeat. */
+    BZS_RAFT_APPEND_ENTRIES = 1,
+    /** The follower has all entries up to `index`, or it lacks the entry `rejected`. */
+    BZS_RAFT_APPEND_ENTRIES_RESULT,
+    /** RequestVote, or a pre-vote request. The candidate's log ends at `index`. */
+    BZS_RAFT_REQUEST_VOTE,
     BZS_RAFT_REQUEST_VOTE_RESULT,
-    BZS_RAFT_INSTALL_SNAPSHOT, /**< of the image at `index`; the body is its members */
-    BZS_RAFT_TIMEOUT_NOW,      /**< if its journal ends at `index` */
-    BZS_RAFT_FETCH_CHUNK,      /**< asks for the piece of that image at `offset` */
+    /**
+     * InstallSnapshot for the snapshot at `index`. The body is only its configuration; the follower fetches
+     * the data in chunks.
+     */
+    BZS_RAFT_INSTALL_SNAPSHOT,
+    BZS_RAFT_TIMEOUT_NOW, /**< TimeoutNow: the receiver starts an election if its log ends at `index`. */
+    BZS_RAFT_FETCH_CHUNK, /**< Requests the chunk at `offset` of the snapshot at `index`. */
     BZS_RAFT_SNAPSHOT_CHUNK,
-    BZS_RAFT_TERM,        /**< says only that the group exists, and its term */
-    BZS_RAFT_JOIN,        /**< of an empty member */
-    BZS_RAFT_REMOVED,     /**< the leader does not list the receiver */
-    BZS_RAFT_PEER_STATUS, /**< the member `about` has `position`, and is silent for `silent_ms` */
+    BZS_RAFT_TERM,    /**< Tells only that the group exists, and its current term. */
+    BZS_RAFT_JOIN,    /**< An empty member asks to join. */
+    BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */
+    /** The member `about` has reached `position` and was last heard `silent_ms` ago. */
+    BZS_RAFT_PEER_STATUS,
 };
 
-/** Flags of a letter. */
+/** The flags of a message. */
 enum {
-    BZS_RAFT_PRE_VOTE = 1,   /**< an election that changes no term: Raft's pre-vote */
-    BZS_RAFT_TRANSFER = 2,   /**< one that the leader has asked for */
-    BZS_RAFT_GRANTED = 4,    /**< a vote */
-    BZS_RAFT_READY = 8,      /**< the sender's data are up to date */
-    BZS_RAFT_FORWARDED = 16, /**< a HELLO, by a follower */
-    BZS_RAFT_UPGRADED = 32,  /**< the sender can apply format 7; see upgrade.h */
-    BZS_RAFT_RAISED = 64,    /**< the sender may hold changes in that format */
+    BZS_RAFT_PRE_VOTE = 1,   /**< The request or result belongs to a pre-vote, which changes no term. */
+    BZS_RAFT_TRANSFER = 2,   /**< The election is part of a leadership transfer. */
+    BZS_RAFT_GRANTED = 4,    /**< The vote is granted. */
+    BZS_RAFT_READY = 8,      /**< The sender's data is up to date. */
+    BZS_RAFT_FORWARDED = 16, /**< A follower has forwarded this join request. */
+    BZS_RAFT_UPGRADED = 32,  /**< The sender can apply format 7; see upgrade.h. */
+    BZS_RAFT_RAISED = 64,    /**< The sender may hold changes in format 7. */
 };
 
-/** Fields that a kind does not use are 0. */
+/** A decoded message. Fields that its kind does not use are 0. */
 struct bzs_raft_message {
     uint8_t kind, flags, entry_kind;
     uint64_t group_id, from, to, term;
-    uint64_t timestamp_ms; /**< the sender's clock, from an origin that it draws at each start */
-    /** A stamp of the receiver. RECEIPT: `promise_ms` count from there. APPEND: `commit` is younger. */
+    uint64_t timestamp_ms; /**< The sender's clock, plus a random origin that it chooses at each start. */
+    /**
+     * A timestamp that the receiver sent earlier. In an AppendEntries result, `promise_ms` counts from this
+     * time. In AppendEntries, it proves that `commit_index` was current at this time or later.
+     */
     uint64_t echo_ms;
     uint64_t index, index_term;
     union {
@@ -58,17 +70,23 @@ struct bzs_raft_message {
     union {
         uint64_t checksum, about;
     };
-    const char *address; /**< of the sender */
+    const char *address; /**< The sender's address. */
     struct bzs_slice body;
 };
 
-/** Writes the head right before a body, where there is room for it; returns where it begins. */
+/**
+ * Writes the header directly before `body`, where the caller has left room for it. Returns the start of the
+ * header.
+ */
 char *bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *body);
 
-/** False for what no member sends. The letter borrows from the bytes. */
+/** Decodes a message, which then points into `bytes`. Returns false if the message is malformed. */
 bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *letter_out);
 
-/** Whether libraft may decode these bytes as a list of members: it does not mind their end. */
+/**
+ * Returns true if libraft can safely decode these bytes as a configuration. Its own decoder does not check
+ * where they end.
+ */
 bool bzs_configuration_is_valid(struct bzs_slice bytes);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What a member does with a letter. libraft sees only those of its own group and term.
+ * @brief Handles incoming Raft messages. libraft sees only those of the member's own group and current term.
  */
 #include "consensus/member.h"
 #include "consensus/membership.h"
@@ -8,7 +8,8 @@
 #include "consensus/raft_step.h"
 #include "consensus/upgrade.h"
 
-enum { VOTE_VERSION = 2 }; /* from which on libraft tells trials from elections */
+/* From this version of RequestVote on, libraft tells a pre-vote from an election. */
+enum { VOTE_VERSION = 2 };
 
 static void step(struct bzs_member *member, const struct bzs_raft_message *message, struct raft_message rpc,
                  const struct bzs_raft_entry *entry) {
@@ -31,7 +32,7 @@ static void note_heard(struct bzs_member *member, struct bzs_peer_state *peer_st
 
 /* ---- From the leader ---- */
 
-/** Enough to send clients there; it promises nothing. */
+/** Records who the leader is, so that clients can be redirected. This sends no promise to the leader. */
 static void note_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
     if (member->leader.id != message->from) {
         snprintf(member->leader_address, sizeof(member->leader_address), "%s", message->address);
@@ -42,6 +43,7 @@ static void note_leader(struct bzs_member *member, const struct bzs_raft_message
     member->leader.heard_ms = member->now_ms;
 }
 
+/** Records a message from the leader. An echoed timestamp shows how recent the leader's commit index is. */
 static void note_leader_contact(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct bzs_fsm *fsm = &member->fsm;
     int64_t echo_ms = bzs_member_echoed_ms(member, message);
@@ -54,6 +56,7 @@ static void note_leader_contact(struct bzs_member *member, const struct bzs_raft
     }
 }
 
+/** Handles AppendEntries. libraft does the consistency check (thesis, section 3.5). */
 static void receive_append_entries(struct bzs_member *member, const struct bzs_raft_message *message) {
     const struct bzs_raft_snapshot_metadata *snapshot = &member->snapshot.metadata;
     struct bzs_raft_entry entry = {message->entry_term, message->position, (uint32_t)message->body.size,
@@ -63,13 +66,13 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
         0,      message->term,  message->index, message->index_term, message->commit_index,
         &given, entry.kind != 0};
     note_leader_contact(member, message);
-    if (message->index < snapshot->index) /* libraft would say that it lacks what is in the image */
+    if (message->index < snapshot->index) /* libraft would reject an index that the snapshot covers. */
         append = (struct raft_append_entries){
             0, message->term, snapshot->index, snapshot->term, message->commit_index, NULL, 0};
+    /* A leader makes no configuration change before the previous one is committed. */
     else if (entry.kind == BZS_ENTRY_CONFIGURATION &&
              bzs_member_entry(member, message->index).term == message->index_term)
-        bzs_raft_commit_configuration(member,
-                                      message->index); /* no change is made before the last is agreed on */
+        bzs_raft_commit_configuration(member, message->index);
     step(member, message, (struct raft_message){.type = RAFT_APPEND_ENTRIES, .append_entries = append},
          &entry);
 }
@@ -113,6 +116,10 @@ static void receive_from_leader(struct bzs_member *member, const struct bzs_raft
 
 /* ---- From a follower ---- */
 
+/**
+ * Handles the result of AppendEntries: extends the lease, and lets libraft advance the follower's match index
+ * and the commit index.
+ */
 static void receive_append_entries_result(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct bzs_peer_state *follower = bzs_member_peer(member, message->from);
     struct raft_append_entries_result result = {
@@ -124,7 +131,8 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     if (is_below_match && echo_ms > follower->matched_ms) {
         bzs_member_say(member, true, "%s has lost entries that it had synced: check its disk",
                        message->address);
-        bzs_raft_enter_term(member, message->term + 1); /* within a term libraft never sends them again */
+        /* libraft never resends acknowledged entries within a term. */
+        bzs_raft_enter_term(member, message->term + 1);
         return;
     }
     note_heard(member, follower, message);
@@ -135,22 +143,33 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     if (message->rejected == 0 && message->index > match)
         follower->matched_ms = member->now_ms;
     if (is_below_match)
-        return; /* overtaken by a later one */
+        return; /* A later result has overtaken this one. */
     step(member, message,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
 }
 
 /* ---- Elections ---- */
 
-/** The leader's lease rests on this. One that has just started may have given its word before. */
+/**
+ * Returns true if this member must ignore a RequestVote or pre-vote, because it is the leader or has heard
+ * from one within the election timeout (thesis, section 4.2.3). The leader's lease depends on this rule. A
+ * member that has just started may have given the promise before its restart. A leadership transfer is
+ * exempt, because the old leader has given up its lease.
+ */
 static bool has_promised_not_to_vote(struct bzs_member *member, const struct bzs_raft_message *vote_request) {
     return (vote_request->flags & BZS_RAFT_TRANSFER) == 0 &&
            (bzs_member_is_elected(member) || member->now_ms < member->old_promise_end_ms ||
             member->now_ms - member->leader.heard_ms < member->setup.election_ms);
 }
 
-/** Who is asked has a vote, though the entry that says so may not have come: libraft would refuse it, and the
- * group never have a leader again. */
+/**
+ * Handles RequestVote and pre-vote requests (thesis, sections 3.4 and 9.6). libraft checks that the
+ * candidate's log is up to date (section 3.6.1).
+ *
+ * A member that is asked for its vote is a voter, even if the entry that promotes it has not arrived yet
+ * (section 4.1). libraft would refuse the request, and the group might never have a leader again. So the
+ * member is shown to libraft as a voter during the step.
+ */
 static void receive_request_vote(struct bzs_member *member, const struct bzs_raft_message *message) {
     bool is_pre_vote = (message->flags & BZS_RAFT_PRE_VOTE) != 0;
     struct raft_request_vote vote_request = {VOTE_VERSION,   message->term + is_pre_vote, message->from,
@@ -166,6 +185,7 @@ static void receive_request_vote(struct bzs_member *member, const struct bzs_raf
     itself->role = role;
 }
 
+/** Passes a vote to libraft, which makes this member the leader once a quorum has granted it. */
 static void receive_request_vote_result(struct bzs_member *member, const struct bzs_raft_message *message) {
     bool is_pre_vote = (message->flags & BZS_RAFT_PRE_VOTE) != 0;
     struct raft_request_vote_result vote = {.version = VOTE_VERSION,
@@ -177,7 +197,7 @@ static void receive_request_vote_result(struct bzs_member *member, const struct 
              (struct raft_message){.type = RAFT_REQUEST_VOTE_RESULT, .request_vote_result = vote}, NULL);
 }
 
-/* ---- Sorting ---- */
+/* ---- Dispatch ---- */
 
 static void receive_in_term(struct bzs_member *member, const struct bzs_raft_message *message) {
     if (message->kind == BZS_RAFT_REQUEST_VOTE)
@@ -192,6 +212,7 @@ static void receive_in_term(struct bzs_member *member, const struct bzs_raft_mes
         bzs_pending_snapshot_send_chunk(member, message);
 }
 
+/** Applies the term rules (thesis, section 3.3): a later term is adopted, and an earlier one is rejected. */
 static void receive_in_group(struct bzs_member *member, const struct bzs_raft_message *message) {
     bool is_vote_request = message->kind == BZS_RAFT_REQUEST_VOTE;
     if (bzs_member_is_elected(member) &&

@@ -3,13 +3,21 @@
 #include "consensus/fsm.h"
 
 enum {
-    SILENT_HEARTBEATS =
-        3, /* from when on a follower gets no entries: libraft would repeat them with each beat */
+    /*
+     * A follower that is silent for this many heartbeats gets no entries, because libraft would resend them
+     * with every heartbeat.
+     */
+    SILENT_HEARTBEATS = 3,
     PROMISE_PERCENT =
-        80 /* of the time for which a follower keeps its word; the rest is for clocks that differ */
+        80 /* The part of the election timeout that a follower promises. The rest allows for clock drift. */
 };
 
-/** A letter for each entry: libraft misplaces a change of the members that is not the first of a message. */
+/**
+ * Sends AppendEntries (thesis, section 3.5). Each entry gets its own message, because libraft records the
+ * wrong index for a configuration change that is not the first entry of its message. The follower's timestamp
+ * is echoed only while the lease is valid, because the echo tells the follower that the commit index is
+ * current.
+ */
 static void send_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
     const struct raft_append_entries *append = &rpc->append_entries;
     const struct bzs_peer_state *follower = bzs_member_peer(member, rpc->server_id);
@@ -36,6 +44,7 @@ static void send_append_entries(struct bzs_member *member, const struct raft_mes
     }
 }
 
+/** The result also renews the leader's lease: the follower promises not to vote for `promise_ms`. */
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
@@ -46,6 +55,7 @@ static struct bzs_raft_message make_append_entries_result(const struct bzs_membe
                                      .rejected = result->rejected};
 }
 
+/** InstallSnapshot carries only the metadata; see pending_snapshot.h. */
 static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     memcpy(member->body, metadata->members, metadata->configuration_size);
@@ -59,6 +69,10 @@ static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) 
                                      .body.size = metadata->configuration_size};
 }
 
+/**
+ * Converts any message except AppendEntries: its result, RequestVote and its result, InstallSnapshot or
+ * TimeoutNow.
+ */
 static struct bzs_raft_message make_message(struct bzs_member *member, const struct raft_message *rpc) {
     const struct raft_request_vote *vote_request = &rpc->request_vote;
     const struct raft_request_vote_result *vote = &rpc->request_vote_result;
@@ -85,8 +99,10 @@ static struct bzs_raft_message make_message(struct bzs_member *member, const str
     }
 }
 
-/** An empty member stops asking with the first letter that it gets, so none is sent while it may be unlisted
- * again. */
+/**
+ * An empty member stops asking to join when it gets its first AppendEntries. So none is sent to it while the
+ * configuration change that adds it could still be discarded.
+ */
 static bool is_in_committed_configuration(const struct bzs_member *member, uint64_t id) {
     return bzs_configuration_find(&member->raft.configuration_committed, id) != NULL;
 }

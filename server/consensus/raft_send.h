@@ -1,15 +1,15 @@
 /**
  * @file
- * @brief Makes letters of libraft's messages.
+ * @brief Converts libraft's outgoing messages to our own (raft_message.h) and sends them.
  */
 #ifndef BLITZDB_SERVER_RAFT_SEND_H
 #define BLITZDB_SERVER_RAFT_SEND_H
 
 #include "consensus/member_state.h"
 
-/** Sends one. */
+/** Sends one message that libraft has produced. */
 void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc);
-/** Tells the followers what the leader knows of all members. */
+/** On the leader: sends the position and silence of every member to every follower. */
 void bzs_raft_send_peer_status(struct bzs_member *member);
 
 #endif

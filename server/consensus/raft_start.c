@@ -6,7 +6,7 @@
 #include "consensus/raft_heap.h"
 #include "consensus/raft_step.h"
 
-/** Lists of members are read, each into memory of its own. */
+/** Describes an entry for libraft. Only a configuration entry is read from disk, into its own allocation. */
 static bool load_entry(struct bzs_member *member, uint64_t index, struct raft_entry *entry_out) {
     struct bzs_raft_entry entry = bzs_member_entry(member, index);
     char *bytes = entry.kind == BZS_ENTRY_CONFIGURATION ? raft_malloc(entry.size) : NULL;
@@ -22,20 +22,21 @@ static bool load_entry(struct bzs_member *member, uint64_t index, struct raft_en
 static bool step_start(struct bzs_member *member, struct bzs_hard_state hard_state) {
     uint64_t first = bzs_raft_log_first_index(member->log);
     unsigned count = (unsigned)(bzs_raft_log_last_index(member->log) + 1 - first);
-    struct raft_entry *entries = calloc(count + 1, sizeof(*entries)); /* too many for the reserve */
+    /* This array is too large for the reserve of raft_heap.h. */
+    struct raft_entry *entries = calloc(count + 1, sizeof(*entries));
     if (entries == NULL)
         return bzs_member_check(member, "starting", ENOMEM);
     struct raft_snapshot_metadata snapshot;
     struct raft_event event = {.time = (raft_time)member->now_ms,
                                .type = RAFT_START,
                                .start = {hard_state.term, hard_state.vote, NULL, first, entries, count}};
-    struct raft_update update; /* of nothing that matters: a lone voter's heartbeats are repeated */
+    struct raft_update update; /* The update can be ignored: a lone voter's heartbeats are sent again. */
     for (unsigned i = 0; i < count && load_entry(member, first + i, &entries[i]); i++)
         continue;
     if (member->snapshot.metadata.index > 0 && bzs_raft_describe_snapshot(member, &snapshot))
         event.start.metadata = &snapshot;
     int result = member->has_failed ? 0 : raft_step(&member->raft, &event, &update);
-    if (result != 0) /* and libraft has freed the entries */
+    if (result != 0) /* libraft has already freed the entries. */
         return bzs_member_fail(member, "starting", raft_strerror(result));
     for (unsigned i = 0; i < count; i++)
         raft_free(entries[i].batch);
@@ -54,13 +55,19 @@ bool bzs_raft_start(struct bzs_member *member) {
     member->has_raft = raft_init(raft, NULL, NULL, hard_state.id, member->setup.address) == 0;
     if (!member->has_raft)
         return bzs_member_check(member, "starting", ENOMEM);
-    raft->tracer = NULL; /* or it formats lines that nobody reads */
+    raft->tracer = NULL; /* Otherwise libraft formats trace lines that nobody reads. */
     raft_seed(raft, (unsigned)bzs_member_random(member));
     raft_set_election_timeout(raft, member->setup.election_ms);
     raft_set_heartbeat_timeout(raft, (unsigned)bzs_member_heartbeat_ms(member));
-    /* An offer is repeated when a heartbeat is refused; but if there is a newer image, only after this time.
+    /*
+     * libraft repeats InstallSnapshot when a heartbeat is rejected. If there is a newer snapshot, it does so
+     * only after this timeout.
      */
     raft_set_install_snapshot_timeout(raft, member->setup.election_ms);
+    /*
+     * With pre-vote, a member that rejoins after a partition does not depose the leader (thesis, section
+     * 9.6).
+     */
     raft_set_pre_vote(raft, true);
     return step_start(member, hard_state);
 }
@@ -80,7 +87,7 @@ static int append_lone_configuration(struct bzs_member *member, struct bzs_hard_
     return error;
 }
 
-/* The new id of the group keeps out the members of the one before, whose journals may differ. */
+/* The new group id keeps out the members of the previous group, whose logs may differ. */
 bool bzs_raft_bootstrap(struct bzs_member *member) {
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     hard_state =

@@ -1,15 +1,19 @@
 /**
  * @file
- * @brief What a member may answer, and what it knows of its group. For any thread.
+ * @brief The Raft status that a member shares with other threads: its role, lease, commit progress and peers.
  *
- * A leader changes its data before the others have agreed, so what it reads may never become true. A *reign*
- * is a time in which the data have one history and the member one right to them. A command on data:
+ * A leader changes its data before the change is committed, so a command may read something that is later
+ * discarded. A *role epoch* is a period in which the member keeps its role and nothing is discarded from its
+ * data. It is a local counter, not the Raft term. A command that uses data takes three steps:
  *
- * 1. takes the reign, then runs if the duty allows it, on a follower only if bzs_raft_status_is_fresh() now;
- * 2. takes blitzdb_log_position(), then a new reading of the clock, and asks bzs_raft_status_is_fresh();
- * 3. on a leader is answered when bzs_raft_status_progress() has reached that position.
+ * 1. It reads the role epoch, and runs if the role allows it. On a follower, bzs_raft_status_is_fresh() must
+ *    also be true at that time.
+ * 2. It reads blitzdb_log_position(), then reads the clock again, and calls bzs_raft_status_is_fresh().
+ * 3. On a leader, its reply is held until bzs_raft_status_progress() shows that position as committed.
  *
- * If 2 fails, or the reign ends before 3, the outcome is unknown: the connection ends without an answer.
+ * If step 2 fails, or the role epoch ends before step 3, the outcome is unknown, and the connection is closed
+ * without a reply. Step 2 is the lease check that makes a leader's reads linearizable (thesis, section
+ * 6.4.1).
  */
 #ifndef BLITZDB_SERVER_RAFT_STATUS_H
 #define BLITZDB_SERVER_RAFT_STATUS_H
@@ -25,84 +29,106 @@
 /** The clock of leases. Unlike CLOCK_MONOTONIC, it counts the time for which the machine was suspended. */
 #define BZS_LEASE_CLOCK CLOCK_BOOTTIME
 
-/** An address is "host:port@port": for clients, then for members. */
+/** A member's address is "host:port@port". The first port is for clients, the second for members. */
 enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
 
-/** What a member does with commands on data. */
+/**
+ * The role of a member towards commands that use data. It can lag behind the Raft state: an elected member
+ * has no role until it has applied its whole log.
+ */
 enum bzs_role {
-    BZS_ROLE_NONE,     /**< its data mean nothing */
-    BZS_ROLE_FOLLOWER, /**< they are agreed on, and may be read by who accepts a lag */
+    BZS_ROLE_NONE,     /**< The data must not be read. */
+    BZS_ROLE_FOLLOWER, /**< The data is committed, and clients that accept a lag may read it. */
     BZS_ROLE_LEADER,
-    BZS_ROLE_TRANSFERRING, /**< it leads, and is about to hand over: commands wait */
+    BZS_ROLE_TRANSFERRING, /**< The leader is about to transfer leadership, so commands wait. */
 };
 
-/** A member as the leader sees it; followers are told now and then. */
+/** A member as the leader sees it. The leader periodically sends this to the followers. */
 struct bzs_raft_peer {
     uint64_t id;
-    uint64_t position;  /**< of the database, up to which it has the changes on disk */
-    uint32_t silent_ms; /**< since it was last heard */
-    bool votes;         /**< false while it catches up for the first time */
+    uint64_t position;  /**< The member has all changes up to this database position on disk. */
+    uint32_t silent_ms; /**< The time since the member was last heard. */
+    bool votes;         /**< False while a new member catches up (a learner). */
     char address[BZS_MEMBER_ADDRESS_SIZE];
 };
 
-/** The group as one member sees it. */
+/** The Raft group as one member sees it. */
 struct bzs_group_view {
-    uint64_t id, group_id; /**< the latter is 0 until it belongs to one */
-    uint64_t leader_id;    /**< 0: none that was heard of lately, or it is this one and not ready */
+    uint64_t id, group_id; /**< `group_id` is 0 until the member belongs to a group. */
+    /**
+     * The id of the leader. It is 0 if no leader was heard recently, or if this member is elected but not
+     * ready yet.
+     */
+    uint64_t leader_id;
     uint64_t term;
-    uint64_t applied; /**< position of the last agreed change in the data */
+    uint64_t applied; /**< The database position of the last committed change that is in the data. */
     uint64_t log_bytes, snapshot_bytes;
-    uint64_t snapshots, reloads; /**< since the start */
-    uint64_t snapshot_writes;    /**< the write count of the database when the last Raft snapshot began */
-    int64_t snapshot_unix_ms;    /**< when the last one was written since the start; 0: none */
-    int64_t current_ms;          /**< a follower has all that the leader had acknowledged by then */
+    uint64_t snapshots, reloads; /**< Both are counted since the member started. */
+    uint64_t snapshot_writes;    /**< The database's write count when the last snapshot began. */
+    int64_t snapshot_unix_ms;    /**< When the last snapshot was written, or 0 if none was since the start. */
+    /** A follower has every write that the leader had acknowledged by this time. */
+    int64_t current_ms;
     bool is_loading, is_saving, has_failed_to_save, lacks_space;
     unsigned count;
     struct bzs_raft_peer peers[BZS_MEMBERS_MAX];
 };
 
-/** Written by the member's thread. Times are milliseconds of the environment's monotonic clock, which in a
- * server is ::BZS_LEASE_CLOCK. */
+/**
+ * The shared status. The member's thread writes it, and any thread may read it. Times are milliseconds of the
+ * environment's monotonic clock, which in a server is ::BZS_LEASE_CLOCK.
+ */
 struct bzs_raft_status {
     _Atomic uint64_t role_epoch;
-    _Atomic int role;                 /**< ::bzs_role */
-    _Atomic int64_t fresh_until_ms;   /**< end of a leader's lease, or of the lag that a follower may have */
-    _Atomic(blitzdb *) filled;        /**< the database of a follower, once it has had changes */
-    pthread_mutex_t mutex;            /**< a leaf; guards the rest */
-    uint64_t leader_epoch, committed; /**< the last reign as leader, and how far it came */
-    bool counts_replicas;             /**< somebody was told of too few, and the host hears of the next */
-    bool save_is_requested;           /**< a client wants a Raft snapshot, and the member does not know yet */
+    _Atomic int role; /**< A ::bzs_role. */
+    /** When the leader's lease ends, or the follower's lag reaches its limit. */
+    _Atomic int64_t fresh_until_ms;
+    _Atomic(blitzdb *) filled; /**< A follower's database, once changes have been applied to it. */
+    /** Guards the fields below. No other lock is taken while it is held. */
+    pthread_mutex_t mutex;
+    uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */
+    /** A client waits for more replicas, so their progress notifies the host. */
+    bool counts_replicas;
+    /** A client has requested a snapshot, and the member does not know yet. */
+    bool save_is_requested;
     struct bzs_group_view view;
 };
 
-/** How far the changes of a reign are agreed on. */
+/** How far the changes of one role epoch are committed. */
 struct bzs_commit_progress {
     uint64_t committed;
-    unsigned replicas; /**< other members that have the position that was asked about on disk */
-    bool is_over;      /**< nothing more will be known */
+    unsigned replicas; /**< The number of other members that have the requested position on disk. */
+    bool is_over;      /**< The role epoch has ended, so these numbers will not grow. */
 };
 
-/** Whether what was read in a reign before a moment is fresh enough. */
+/**
+ * Returns true if data that was read in `role_epoch` before `now_ms` may be sent to a client: the epoch still
+ * lasts, and the leader's lease is valid or the follower's lag is within its limit.
+ */
 static inline bool bzs_raft_status_is_fresh(const struct bzs_raft_status *raft_status, uint64_t role_epoch,
                                             int64_t now_ms) {
-    blitzdb *filled =
-        raft_status->filled; /* one that is refused memory empties itself before the reign ends */
+    /* A follower's database that runs out of memory empties itself before the role epoch ends. */
+    blitzdb *filled = raft_status->filled;
     return (filled == NULL || blitzdb_changes_position(filled) != 0) &&
            now_ms < raft_status->fresh_until_ms && role_epoch == raft_status->role_epoch;
 }
 
-/** Begins without a duty. */
+/** Initializes the status with ::BZS_ROLE_NONE. */
 void bzs_raft_status_init(struct bzs_raft_status *raft_status);
-/** Ends it. */
+/** Releases the status. */
 void bzs_raft_status_deinit(struct bzs_raft_status *raft_status);
-/** Tells how far a reign has come. Who does not wait for copies asks about position 0. */
+/**
+ * Returns the commit progress of a role epoch. A caller that does not wait for replicas passes position 0.
+ */
 struct bzs_commit_progress bzs_raft_status_progress(struct bzs_raft_status *raft_status, uint64_t role_epoch,
                                                     uint64_t position);
-/** Shows a Raft snapshot as in progress until the member takes over. Returns false if one already is. */
+/**
+ * Marks a Raft snapshot as in progress until the member receives the request. Returns false if a snapshot is
+ * already in progress.
+ */
 bool bzs_raft_status_request_save(struct bzs_raft_status *raft_status);
-/** Called by the member when it has received that request. */
+/** The member calls this when it has received the request for a snapshot. */
 void bzs_raft_status_accept_save(struct bzs_raft_status *raft_status);
-/** Copies the view. */
+/** Copies the member's view of its group. */
 void bzs_raft_status_view(struct bzs_raft_status *raft_status, struct bzs_group_view *view_out);
 
 #endif

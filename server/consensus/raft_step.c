@@ -1,5 +1,7 @@
 #include "consensus/raft_step.h"
 
+#include <assert.h>
+
 #include "consensus/fsm.h"
 #include "consensus/raft_send.h"
 
@@ -8,7 +10,7 @@ static bool check(struct bzs_member *member, int result) {
 }
 
 struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes) {
-    /* libraft only reads the bytes, and has nothing to free without a batch. */
+    /* libraft only reads the bytes, and it frees nothing because the entry has no batch. */
     union {
         const void *given;
         void *taken;
@@ -18,7 +20,11 @@ struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void
                                .buf = {base.taken, entry.size}};
 }
 
-/** Without `entry` it is a barrier that libraft has made itself. */
+/**
+ * Stores the entry that libraft has accepted, which replaces any conflicting entries (thesis, section 3.5).
+ * The member fails rather than replace a committed entry. If `entry` is NULL, libraft has made a barrier
+ * itself.
+ */
 static void store_entry(struct bzs_member *member, const struct raft_update *update,
                         const struct bzs_raft_entry *entry) {
     const struct raft_entry *accepted = update->entries.batch;
@@ -35,6 +41,7 @@ static void store_entry(struct bzs_member *member, const struct raft_update *upd
     }
 }
 
+/** Persists the current term and the vote (thesis, section 3.8). */
 static void store_hard_state(struct bzs_member *member) {
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     if (hard_state.term != raft_current_term(&member->raft))
@@ -51,7 +58,10 @@ static void on_raft_state_change(struct bzs_member *member) {
     memset(member->peers, 0, sizeof(member->peers));
 }
 
-/** The order counts: the reign ends and the ballot is on disk before anybody gets a vote. */
+/**
+ * Carries out what libraft asks for after an event. The order matters: the role epoch ends and the hard state
+ * is on disk before a vote is sent.
+ */
 static void handle_update(struct bzs_member *member, const struct raft_update *update,
                           const struct bzs_raft_entry *entry) {
     if ((update->flags & (RAFT_UPDATE_STATE)) != 0)
@@ -60,11 +70,18 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
         store_entry(member, update, entry);
     if ((update->flags & ((RAFT_UPDATE_CURRENT_TERM) | (RAFT_UPDATE_VOTED_FOR))) != 0)
         store_hard_state(member);
-    /* A lone voter elects itself in the same term again, so it must not forget what it has sent. */
+    /*
+     * A lone voter elects itself again in the same term after a restart, so it must not lose an entry that it
+     * has sent.
+     */
     if (entry != NULL && bzs_member_is_elected(member) &&
         (bzs_configuration_voters(&member->raft.configuration) == 1 ||
          entry->kind == BZS_ENTRY_CONFIGURATION))
         (void)bzs_member_flush(member);
+    /*
+     * The commit index advances here. On a leader, libraft raises it when a quorum has stored an entry of the
+     * current term (thesis, sections 3.5 and 3.6.2). A follower learns it from AppendEntries.
+     */
     if (raft_commit_index(&member->raft) > member->commit_index && !member->has_failed)
         member->commit_index = raft_commit_index(&member->raft);
     for (unsigned i = 0; i < update->messages.n; i++)
@@ -80,6 +97,7 @@ bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const st
 }
 
 void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, const void *bytes) {
+    assert(entry.size <= BZS_ENTRY_SIZE_MAX);
     entry.term = raft_current_term(&member->raft);
     if (entry.kind != BZS_ENTRY_CHANGES)
         entry.position = bzs_member_entry(member, bzs_raft_log_last_index(member->log)).position;
@@ -95,7 +113,10 @@ void bzs_raft_persist(struct bzs_member *member) {
     bzs_raft_commit_configuration(member, member->commit_index);
 }
 
-/* libraft has no event for it; a candidate without entries, who gets no vote, does the same. */
+/*
+ * libraft has no event for this. A RequestVote from a candidate with an empty log has the same effect, and
+ * that candidate gets no vote.
+ */
 void bzs_raft_enter_term(struct bzs_member *member, uint64_t term) {
     struct raft_message rpc = {.type = RAFT_REQUEST_VOTE,
                                .server_id = member->raft.id,

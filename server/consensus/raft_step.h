@@ -1,29 +1,36 @@
 /**
  * @file
- * @brief The door to libraft: gives it an event, and does what it asks for.
+ * @brief The interface to libraft: passes an event to raft_step() and carries out the resulting update.
  *
- * It decides, and knows only the terms of entries. Its structure is read where it has no function.
+ * libraft runs the elections and advances the commit index. It keeps only the terms of the entries; storage
+ * and transport are ours. Where it has no accessor, we read the fields of `struct raft` directly.
  */
 #ifndef BLITZDB_SERVER_RAFT_STEP_H
 #define BLITZDB_SERVER_RAFT_STEP_H
 
 #include "consensus/member_state.h"
 
-/** Takes one step; `entry` is the one in the event, or NULL. False: the member has failed. */
+/**
+ * Passes one event to libraft. `entry` is the entry in the event, or NULL. Returns false if the member has
+ * failed.
+ */
 bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry);
-/** An entry as libraft has it; borrows the bytes. */
+/** Converts an entry to libraft's type. The result borrows `bytes`. */
 struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes);
-/** Appends an entry of the elected member, and sends it to the others. */
+/** On the elected member: appends an entry to the log and sends AppendEntries to the followers. */
 void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, const void *bytes);
-/** Syncs the journal, and tells libraft. */
+/**
+ * Syncs the log and tells libraft. A follower then acknowledges the entries, and a leader counts itself
+ * towards their quorum.
+ */
 void bzs_raft_persist(struct bzs_member *member);
-/** Goes over to a later term, as a follower of nobody. */
+/** Moves to a later term, as a follower without a known leader. */
 void bzs_raft_enter_term(struct bzs_member *member, uint64_t term);
-/** Tells libraft that a change of the members is agreed on, if it is not behind this entry. */
+/** Tells libraft that the uncommitted configuration is committed, if its entry is at or before `index`. */
 void bzs_raft_commit_configuration(struct bzs_member *member, uint64_t index);
-/** How many vote in the list of members that an entry is; 0: the member has failed. */
+/** Returns the number of voters in the configuration entry at `index`, or 0 if the member has failed. */
 unsigned bzs_raft_voters_at(struct bzs_member *member, uint64_t index);
-/** Describes the image to libraft, which takes the result over. */
+/** Describes the snapshot for libraft, which takes ownership of the result. */
 bool bzs_raft_describe_snapshot(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out);
 
 #endif

@@ -1,17 +1,24 @@
 #include "consensus/status_update.h"
 
-enum { MISSED_HEARTBEATS = 4 }; /* after which no client is sent to the leader any more */
+#include <assert.h>
 
+/* After this many missed heartbeats, clients are no longer redirected to the leader. */
+enum { MISSED_HEARTBEATS = 4 };
+
+/** Returns the time until which a member will not vote for another candidate, or 0 if it is not a voter. */
 static int64_t promise_of(struct bzs_member *member, const struct raft_server *server) {
     if (server->role != RAFT_VOTER)
         return 0;
     return server->id == member->raft.id ? INT64_MAX : bzs_member_peer(member, server->id)->promised_ms;
 }
 
-/** The latest moment until which a majority has promised to elect nobody else. */
+/**
+ * Returns the end of the leader's lease (thesis, section 6.4.1). This is the latest time until which a quorum
+ * (a majority of the voters) has promised not to elect another leader.
+ */
 static int64_t lease_end_ms(struct bzs_member *member) {
     const struct raft_configuration *members = &member->raft.configuration;
-    int64_t promises[BZS_MEMBERS_MAX] = {0}; /* the latest first */
+    int64_t promises[BZS_MEMBERS_MAX] = {0}; /* The array is sorted with the latest first. */
     for (unsigned i = 0; i < members->n; i++) {
         int64_t promise = promise_of(member, &members->servers[i]);
         unsigned at = i;
@@ -46,7 +53,7 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
     peer->silent_ms = silent_ms < UINT32_MAX ? (uint32_t)silent_ms : UINT32_MAX;
 }
 
-/** What has changed. */
+/** These flags tell whether the commit progress or something else has changed. */
 enum { PROGRESS = 1, OTHER = 2 };
 
 static unsigned describe_peers(struct bzs_member *member) {
@@ -70,6 +77,9 @@ static unsigned describe_peers(struct bzs_member *member) {
     return changes;
 }
 
+/**
+ * Returns the id of the leader to which clients are redirected (thesis, section 6.2), or 0 if none is known.
+ */
 static uint64_t leader_of(const struct bzs_member *member) {
     if (bzs_member_leads(member))
         return member->raft.id;
@@ -103,6 +113,7 @@ void bzs_status_update(struct bzs_member *member) {
     int64_t until_ms = fresh_until_ms(member), before_ms = raft_status->fresh_until_ms;
     pthread_mutex_lock(&raft_status->mutex);
     unsigned changes = describe(member);
+    /* The lease is renewed. Commands may be waiting for that if it had expired or was about to. */
     if (until_ms > before_ms && before_ms < member->now_ms + member->setup.election_ms / 2)
         changes |= OTHER;
     if (bzs_member_leads(member) && raft_status->committed != view->applied) {
@@ -115,6 +126,7 @@ void bzs_status_update(struct bzs_member *member) {
         raft_status->role == BZS_ROLE_FOLLOWER && view->applied != 0 ? member->setup.db : NULL;
     raft_status->fresh_until_ms = until_ms;
     raft_status->counts_replicas &= changes == 0;
+    assert(!bzs_member_leads(member) || raft_status->leader_epoch == raft_status->role_epoch);
     pthread_mutex_unlock(&raft_status->mutex);
     if (changes != 0)
         member->setup.host->notify(member->setup.user, changes == PROGRESS);

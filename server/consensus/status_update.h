@@ -1,13 +1,14 @@
 /**
  * @file
- * @brief Brings the standing up to date: agreement, lease and view.
+ * @brief Updates the shared Raft status (raft_status.h): the committed position, the lease and the view of
+ * the group.
  */
 #ifndef BLITZDB_SERVER_STATUS_UPDATE_H
 #define BLITZDB_SERVER_STATUS_UPDATE_H
 
 #include "consensus/member_state.h"
 
-/** Does it, and tells the host of what has changed. */
+/** Updates the status, and notifies the host if something has changed. */
 void bzs_status_update(struct bzs_member *member);
 
 #endif

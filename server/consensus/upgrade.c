@@ -2,7 +2,8 @@
 
 #include <blitzdb/format.h>
 
-enum { SILENT_HEARTBEATS = 5 }; /* after which a member may be down, and may come back as an older version */
+/* After this silence a member may be down, and may come back as an older version. */
+enum { SILENT_HEARTBEATS = 5 };
 
 static bool is_upgraded(const struct bzs_raft_message *message) {
     return (message->flags & BZS_RAFT_UPGRADED) != 0;
@@ -37,7 +38,7 @@ static bool can_apply(struct bzs_member *member, uint64_t id) {
 
 void bzs_upgrade_choose_format(struct bzs_member *member) {
     const struct raft_configuration *members = &member->raft.configuration;
-    /* A member whose removal is not committed may be listed again. */
+    /* A member whose removal is not committed may return to the configuration. */
     bool allows = member->raft.configuration_uncommitted_index == 0 || bzs_raft_log_is_raised(member->log);
     for (unsigned i = 0; i < members->n && allows; i++)
         allows = members->servers[i].id == member->raft.id || can_apply(member, members->servers[i].id);
@@ -61,7 +62,7 @@ bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message 
     if (is_upgraded(join))
         return true;
     if (!bzs_raft_log_is_raised(member->log)) {
-        allow_format(member, false); /* first, so that no write can slip in after the check */
+        allow_format(member, false); /* This comes first, so that no write can slip in after the check. */
         bzs_upgrade_note_writes(member);
     }
     if (!bzs_raft_log_is_raised(member->log))

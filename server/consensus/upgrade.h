@@ -16,7 +16,7 @@
 void bzs_upgrade_choose_format(struct bzs_member *member);
 /** On the leader: raises the group if its database has logged format 7. Call before submitting an entry. */
 void bzs_upgrade_note_writes(struct bzs_member *member);
-/** On the leader: returns true if the sender of a HELLO may be added, and prepares for that. */
+/** On the leader: returns true if the sender of a join request may be added, and prepares for that. */
 bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join);
 /** On the leader: notes the version of a follower. */
 void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);

@@ -10,7 +10,7 @@
 
 enum {
     PATIENCE_TIMEOUTS = 3,
-    ROOM_LOOK_MS = 100,               /* bulletins may leave without any news from the group */
+    ROOM_LOOK_MS = 100,               /* the publish queue can drain without a notification */
     UNCOMMITTED_BYTES_MAX = 16 << 20, /* beside one command a thread */
 };
 
@@ -67,7 +67,7 @@ static const struct bzs_slice *key_of(const struct bzs_call *call) {
     return key;
 }
 
-/** Whether the member has a duty in the worker's reign, and time enough left for a command. */
+/** Returns true if the member has this role in the worker's role epoch, and is fresh for long enough. */
 static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) {
     const struct bzs_raft_status *raft_status = worker->server->raft_status;
     const struct bzs_group_settings *group = &worker->server->config->group;

@@ -3,7 +3,7 @@
  * @brief Whether a member runs a command: the first step of consensus/raft_status.h.
  *
  * What is not on data runs anywhere. The rest runs here, is sent to the leader, or is put off: while there is
- * no leader with a lease, for three election timeouts; while too much is not agreed on, until that is over.
+ * no leader with a lease, for three election timeouts; while too much is uncommitted, until that is over.
  */
 #ifndef BLITZDB_SERVER_ROUTING_H
 #define BLITZDB_SERVER_ROUTING_H

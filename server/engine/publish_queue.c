@@ -1,5 +1,6 @@
 #include "engine/publish_queue.h"
 
+#include <assert.h>
 #include <endian.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,12 +11,15 @@
 #include "group/group.h"
 #include "push/pubsub.h"
 
-/* A note: the kind (1 byte), the size of the channel (4, little-endian), the channel, the payload. */
+/*
+ * The encoding is the kind (1 byte), the size of the channel (4 bytes, little endian), the channel and the
+ * payload.
+ */
 enum { HEAD_SIZE = 5 };
 
 struct publication {
     struct bzs_link link;
-    struct publication *earlier; /* among the unstamped ones of its thread */
+    struct publication *earlier; /* The previous message of the same thread that has no position yet. */
     uint64_t role_epoch, position;
     bool has_position;
     size_t size;
@@ -31,6 +35,7 @@ static struct publication *first_of(const struct bzs_publish_queue *publish_queu
 }
 
 static void drop(struct bzs_publish_queue *publish_queue, struct publication *publication) {
+    assert(publish_queue->size_bytes >= sizeof(*publication) + publication->size);
     bzs_link_remove(&publication->link);
     publish_queue->size_bytes -= sizeof(*publication) + publication->size;
     free(publication);
@@ -112,7 +117,7 @@ static void enqueue(struct bzs_publish_queue *publish_queue, struct publication 
     pthread_mutex_unlock(&publish_queue->mutex);
 }
 
-/** Without memory nobody gets it, as on a server alone. */
+/** If memory runs out, nobody gets the message, as on a standalone server. */
 size_t bzs_publish_queue_post(struct bzs_server *server, enum bzs_publish_kind kind, struct bzs_slice channel,
                               struct bzs_slice payload) {
     if (server->raft_status == NULL)
@@ -127,7 +132,7 @@ size_t bzs_publish_queue_post(struct bzs_server *server, enum bzs_publish_kind k
         return 0;
     if (thread_epoch != 0) {
         enqueue(&server->publish_queue, publication, thread_epoch);
-    } else if (is_event) { /* the database's own thread has removed a key */
+    } else if (is_event) { /* The database's background thread has removed a key. */
         enqueue(&server->publish_queue, publication, role_epoch);
         bzs_publish_queue_assign_position(server);
         server->workers[0]->owner->wake(server->workers[0]);

@@ -94,7 +94,7 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .fail_server = fail_server,
                                               .user = server};
     blitzdb_error *error = &server->loader.error;
-    server->stirs++; /* the workers take the first reign */
+    server->stirs++; /* This makes the workers read the first role epoch. */
     bzs_opener_join(&server->loader);
     if (server->loader.db == NULL)
         return false;

@@ -278,7 +278,7 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
 }
 
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
-    if (server->group != NULL) { /* its journal has everything */
+    if (server->group != NULL) { /* its Raft log has everything */
         bzs_replication_transfer_leadership(server);
         return true;
     }

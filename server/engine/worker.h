@@ -64,8 +64,8 @@ struct bzs_script_buffers {
     struct bzs_reply tally;   /**< see dispatch/accounting.h */
 };
 
-/** The reign (consensus/raft_status.h) that all commands, held replies and waits of a member's worker belong
- * to.
+/**
+ * The role epoch (consensus/raft_status.h) to which all commands, held replies and waits of a worker belong.
  */
 struct bzs_role_epoch {
     uint64_t number;

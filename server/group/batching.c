@@ -22,7 +22,8 @@ bool bzs_batching_lingers(struct bzs_batching *batching, int64_t now_ns) {
     if (now_ns < batching->until_ns && batching->arrived < batching->awaited)
         return true;
     batching->until_ns = 0;
-    batching->awaited = 0; /* first: who has not woken the member is in the proposal */
+    /* This store comes first, so that a client that has not woken the member is part of this proposal. */
+    batching->awaited = 0;
     batching->in_flight = batching->arrived - batching->proposed;
     batching->proposed += batching->in_flight;
     return false;

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief When a leader with many clients proposes.
+ * @brief Proposal batching: decides when a leader with many clients proposes its next entry.
  *
- * Clients that were answered together ask again together. A leader that proposes right behind an agreement
- * keeps them in two halves for good: each waits for two rounds, and all members sync twice as often. So it
- * lingers until as many have come as it has just answered, for a millisecond at most.
+ * Clients that get their replies together send their next commands together. A leader that proposes directly
+ * after each commit splits them into two alternating halves. Each client then waits for two rounds, and all
+ * members sync twice as often. So the leader lingers until as many clients have arrived as it has just
+ * replied to, for at most one millisecond. Ongaro's thesis discusses batching in section 10.2.2.
  */
 #ifndef BLITZDB_SERVER_BATCHING_H
 #define BLITZDB_SERVER_BATCHING_H
@@ -13,25 +14,26 @@
 #include <stdint.h>
 
 enum {
-    BZS_BATCHING_MIN = 16,     /**< fewer clients, answered and waiting, are no crowd */
-    BZS_BATCHING_LINGER_MS = 1 /**< after which it no longer waits */
+    /** With fewer clients than this, answered and waiting together, the leader does not linger. */
+    BZS_BATCHING_MIN = 16,
+    BZS_BATCHING_LINGER_MS = 1 /**< The leader lingers for at most this long. */
 };
 
-/** Clients are counted each time that they begin to wait. Zeroed is initialized. */
+/** The batching state. A client is counted each time it begins to wait. A zeroed struct is ready for use. */
 struct bzs_batching {
     _Atomic uint64_t arrived;
-    _Atomic uint64_t awaited; /**< what `arrived` is to reach */
+    _Atomic uint64_t awaited; /**< The leader lingers until `arrived` reaches this count. */
 
-    /* Of the member's thread */
-    uint64_t proposed;  /**< `arrived` at the last proposal */
-    uint64_t in_flight; /**< the clients in it */
-    int64_t until_ns;   /**< 0: it does not linger */
+    /* Only the member's thread uses these fields. */
+    uint64_t proposed;  /**< The value of `arrived` at the last proposal. */
+    uint64_t in_flight; /**< The number of clients in that proposal. */
+    int64_t until_ns;   /**< When the lingering ends, or 0 if the leader is not lingering. */
 };
 
-/** From any thread: more clients wait. True if the member should look. */
+/** Counts more waiting clients, from any thread. Returns true if the member should be woken. */
 bool bzs_batching_add(struct bzs_batching *batching, unsigned count);
 
-/** Whenever the member could propose; it does if the answer is false. */
+/** Called whenever the member could propose. Returns true if it should wait, and false if it proposes now. */
 bool bzs_batching_lingers(struct bzs_batching *batching, int64_t now_ns);
 
 #endif

@@ -64,7 +64,7 @@ int bzs_dial_resolve(const struct bzs_member_address *address) {
     return ends[0];
 }
 
-/** Returns false and sets errno if the address is not one of this machine, or not of the target's family. */
+/** Returns false and sets errno if the address is not local, or is not of the target's address family. */
 static bool bind_source(int fd, const union bzs_target *target, socklen_t size, const char *address) {
     union bzs_target source = {0};
     source.any.sa_family = target->any.sa_family;
@@ -79,7 +79,10 @@ int bzs_dial(const union bzs_target *target, const char *source, int timeout_ms)
     int fd = socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return -1;
-    /* The system may lend it the port of a member that is down, which must get that back. */
+    /*
+     * The kernel may choose the port of a stopped member as the source port. That member must still be able
+     * to bind it when it restarts.
+     */
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));

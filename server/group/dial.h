@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief From the address of a member to a socket, without waiting.
+ * @brief Resolves the address of a member and connects to it, without blocking.
  */
 #ifndef BLITZDB_SERVER_DIAL_H
 #define BLITZDB_SERVER_DIAL_H
@@ -9,10 +9,10 @@
 
 #include "settings/member_address.h"
 
-/** Most numbers of a name that are tried. */
+/** At most this many IP addresses of a host name are tried. */
 enum { BZS_TARGETS_MAX = 4 };
 
-/** What a host stands for. */
+/** The IP addresses of a host. */
 struct bzs_targets {
     unsigned count;
     union bzs_target {
@@ -22,15 +22,19 @@ struct bzs_targets {
     } each[BZS_TARGETS_MAX];
 };
 
-/** Returns a descriptor from which ::bzs_targets can be read soon, and which may be closed at any time; -1:
- * see errno. A name is looked up in a thread that ends by itself. */
+/**
+ * Starts resolving a host name, in a detached thread. Returns a descriptor from which a ::bzs_targets can be
+ * read when it is done, and which may be closed at any time. Returns -1 and sets errno on failure.
+ */
 int bzs_dial_resolve(const struct bzs_member_address *address);
 
-/** Returns a socket that is connecting, and that fails when what it sends is not confirmed in time; -1: see
- * errno. `source` is the local address to connect from, or NULL. */
+/**
+ * Returns a socket that is connecting, or -1 with errno set. The connection fails if sent data is not
+ * acknowledged within `timeout_ms`. `source` is the local address to connect from, or NULL.
+ */
 int bzs_dial(const union bzs_target *target, const char *source, int timeout_ms);
 
-/** Once it is writable: 0, or why it is not connected. */
+/** Called when the socket is writable. Returns 0 if it is connected, and an errno otherwise. */
 int bzs_dial_result(int fd);
 
 #endif

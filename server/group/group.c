@@ -21,21 +21,21 @@ _Static_assert((int)BZS_ADDRESS_TEXT_SIZE == (int)BZS_MEMBER_ADDRESS_SIZE, "sett
 
 enum { CANCEL_MS = 10 };
 
-/** What writers know of the thread. */
+/** Tells writers whether they have to wake the member's thread. */
 enum wake_state {
-    BUSY,     /**< it will look for changes unasked */
-    ASLEEP,   /**< it has to be woken */
-    NOTIFIED, /**< there are changes since it has looked */
+    BUSY,     /**< The thread will look for new changes by itself. */
+    ASLEEP,   /**< The thread has to be woken. */
+    NOTIFIED, /**< There are changes that the thread has not seen. */
 };
 
-/** An order, on the stack of who waits for it. */
+/** An admin request. It is on the stack of the thread that waits for it. */
 struct request {
     enum bzs_admin_op op;
     char address[BZS_ADDRESS_TEXT_SIZE];
     const char *failure;
 };
 
-/** What other threads have left for the member's. */
+/** The work that other threads have left for the member's thread. */
 struct mailbox {
     struct bzs_send_queue bus_queue;
     const struct request *request;
@@ -43,31 +43,31 @@ struct mailbox {
 };
 
 struct bzs_group_thread {
-    /* Constant; member and links are used by `thread` */
+    /* These fields are constant after the start. Only `thread` and `worker` use the member and the links. */
     struct bzs_group_context context;
     blitzdb *db;
-    blitzdb_env env; /**< the default one, but with the clock of leases */
+    blitzdb_env env; /**< The default environment, but with the lease clock. */
     char dir[PATH_MAX];
     struct bzs_member *member;
     struct bzs_links *links;
     pthread_t thread, worker;
     bool has_thread, has_worker;
 
-    /* Guarded by mutex, a leaf */
+    /* `mutex` guards these fields. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     struct mailbox mailbox;
-    struct request *request; /**< until it is answered */
+    struct request *request; /**< The admin request in progress, or NULL. */
     bool has_work, is_over;
 
-    struct bzs_batching batching; /**< partly atomic, partly of `thread` */
+    struct bzs_batching batching; /**< batching.h says which thread uses which field. */
 
-    /* Atomic */
+    /* These fields are atomic. */
     _Atomic int wake_state;
     _Atomic bool has_mail, stops;
 };
 
-/** Sets a flag that somebody waits for. */
+/** Sets a flag under the mutex, and wakes the threads that wait for it. */
 static void signal_flag(struct bzs_group_thread *group, bool *flag) {
     pthread_mutex_lock(&group->mutex);
     *flag = true;
@@ -75,7 +75,7 @@ static void signal_flag(struct bzs_group_thread *group, bool *flag) {
     pthread_mutex_unlock(&group->mutex);
 }
 
-/* ---- The member's host; during a recovery it has no links and nobody to tell ---- */
+/* ---- The member's host. During `group-recover` it has no links and no `notify` callback. ---- */
 
 static void send_raft_message(void *user, const char *address, const void *bytes, size_t size) {
     const struct bzs_group_thread *group = user;
@@ -123,7 +123,7 @@ static const struct bzs_member_host host = {.send = send_raft_message,
 
 /* ---- The threads ---- */
 
-/** Kinds that a later version has are passed over. */
+/** Dispatches a received message. Kinds that only a later version knows are ignored. */
 static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
     const struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
@@ -143,12 +143,15 @@ static void drain_mailbox(struct bzs_group_thread *group) {
     if (mailbox.wants_snapshot)
         bzs_member_save(group->member);
     if (mailbox.request != NULL) {
-        const struct request request = *mailbox.request; /* which is gone once it is answered */
+        /* The original is gone as soon as the request is complete. */
+        const struct request request = *mailbox.request;
         bzs_member_admin_request(group->member, request.op, request.address);
     }
 }
 
-/** While the member waits for the others, writers need not wake it: their answers do. */
+/**
+ * While the member waits for its followers, writers need not wake it, because the followers' replies will.
+ */
 static bool may_sleep(struct bzs_group_thread *group) {
     return !bzs_member_may_propose(group->member) || atomic_exchange(&group->wake_state, ASLEEP) != NOTIFIED;
 }
@@ -159,7 +162,8 @@ static void *run(void *argument) {
     int due_ms = 0;
     while (due_ms >= 0 && !group->stops) {
         bzs_links_wait(group->links, due_ms > 0 && may_sleep(group) ? due_ms : 0);
-        (void)atomic_exchange(&group->wake_state, BUSY); /* reads, so as to see what the writers did */
+        /* The exchange also reads, which makes the writers' changes visible. */
+        (void)atomic_exchange(&group->wake_state, BUSY);
         bzs_links_serve(group->links, bzs_clock_ms(CLOCK_MONOTONIC));
         if (group->has_mail)
             drain_mailbox(group);
@@ -193,7 +197,7 @@ static void *work(void *argument) {
     return NULL;
 }
 
-/* ---- For other threads ---- */
+/* ---- Calls from other threads ---- */
 
 static void wake_for_mail(struct bzs_group_thread *group) {
     if (!atomic_exchange(&group->has_mail, true))
@@ -226,7 +230,10 @@ void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enu
     wake_for_mail(group);
 }
 
-/** A member that is listed is found without its second port, so any will do. */
+/**
+ * Completes the address of a request. An existing member is found by its client address alone, so any group
+ * port will do for it.
+ */
 static const char *address_request(const struct bzs_group_thread *group, struct request *request,
                                    const char *address) {
     char text[2 * BZS_ADDRESS_TEXT_SIZE];
@@ -256,9 +263,9 @@ const char *bzs_group_admin_request(struct bzs_group_thread *group, enum bzs_adm
     return request.failure;
 }
 
-/* ---- Beginning and end ---- */
+/* ---- Start and stop ---- */
 
-/** True for 0; an errno is written into the error. */
+/** Returns true if `failure` is 0. Otherwise it describes that errno in `error`. */
 static bool succeeds(int failure, const char *needed, blitzdb_error *error) {
     if (failure == 0)
         return true;
@@ -288,7 +295,7 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
     return group;
 }
 
-/** Makes `dir`, in which the member makes its own; 0, or an errno. */
+/** Creates `dir`, in which the member creates its own directory. Returns 0 or an errno. */
 static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
     const char *dir = group->context.config->dir;
     char parent[PATH_MAX];
@@ -299,7 +306,8 @@ static int prepare_dir(struct bzs_group_thread *group, const blitzdb_env *env) {
     if (failure != 0)
         return failure;
     failure = env->sync_dir(env->user, parent);
-    return failure == EIO ? failure : 0; /* Around a directory that others have made, less may be allowed. */
+    /* The server may lack the right to open the parent of a directory that somebody else created. */
+    return failure == EIO ? failure : 0;
 }
 
 static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
@@ -350,7 +358,7 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context
     return NULL;
 }
 
-/** Cancels again and again: the snapshot may not have begun yet. */
+/** Joins the second thread. The snapshot is canceled repeatedly, because it may not have begun yet. */
 static void end_worker(struct bzs_group_thread *group) {
     signal_flag(group, &group->is_over);
     while (blitzdb_snapshot_cancel(group->db) == BLITZDB_OK) {

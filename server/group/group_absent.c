@@ -1,4 +1,8 @@
-/** In the place of group.c, in a program that is no member: it starts no group, so nobody calls the rest. */
+/**
+ * @file
+ * @brief Replaces group.c in programs that are built without libraft. No group can start there, so the other
+ * functions are never called.
+ */
 #include <stdio.h>
 
 #include "group/group.h"

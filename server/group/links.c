@@ -13,11 +13,15 @@
 #include "transport/listener.h"
 
 enum {
-    RECONNECT_MS = 50,          /* between two calls */
-    RESOLVE_INTERVAL_MS = 1000, /* between two questions for a name */
-    TIMEOUT_MIN_MS = 2000, /* for a handshake, and for bytes to be confirmed; a quarter of it to connect */
-    IDLE_MS = 60000,       /* the called side waits twice as long, so it never cuts off a message */
-    WARNING_MS = 5000,     /* between two about callers, or about lost notes */
+    RECONNECT_MS = 50,          /* The pause between two connection attempts. */
+    RESOLVE_INTERVAL_MS = 1000, /* The shortest time between two lookups of a host name. */
+    /*
+     * The least time allowed for a handshake or a TCP acknowledgement. Connecting gets a quarter of the
+     * timeout.
+     */
+    TIMEOUT_MIN_MS = 2000,
+    IDLE_MS = 60000,   /* The accepting side waits twice as long, so it never cuts off a message. */
+    WARNING_MS = 5000, /* The shortest time between two warnings about callers or lost messages. */
     UNAUTHENTICATED_MAX = 32,
     ACCEPTS_MAX = 8,
     EVENTS_MAX = 64,
@@ -30,15 +34,15 @@ struct link {
     struct link *next;
     enum purpose purpose;
     enum stage stage;
-    int64_t due_ms; /**< when the stage is over */
+    int64_t due_ms; /**< When the current stage times out. */
     struct bzs_peer_connection connection;
 
-    /* Of a caller */
+    /* Only outgoing links use these fields. */
     struct bzs_send_queue queue;
     struct bzs_targets targets;
-    unsigned tried; /**< of them, in this call */
+    unsigned tried; /**< The number of targets tried in this attempt. */
     int64_t resolve_ms;
-    const char *last_error; /**< what the log has been told last; only compared */
+    const char *last_error; /**< The error that was logged last. The pointer is only compared. */
 };
 
 struct bzs_links {
@@ -72,7 +76,7 @@ static struct link *add_link(struct bzs_links *links, enum purpose purpose) {
     return link;
 }
 
-/** Of a flood only some are warnings. */
+/** Limits the rate of warnings. The messages in between are logged as verbose. */
 static enum bzs_message_level choose_level(struct bzs_links *links) {
     if (links->now_ms < links->warning_ms)
         return BZS_VERBOSE;
@@ -93,7 +97,9 @@ static void report_error(struct bzs_links *links, struct link *link, const char 
     }
 }
 
-/** The link itself stays until keep_time(): an event may still name it. */
+/**
+ * Closes the connection. The link is freed later by expire_links(), because a pending event may point to it.
+ */
 static void fail(struct bzs_links *links, struct link *link, const char *why) {
     report_error(links, link, why);
     bzs_peer_connection_end(&link->connection);
@@ -118,7 +124,7 @@ static void await(struct bzs_links *links, struct link *link, uint16_t interest)
         fail(links, link, strerror(errno));
 }
 
-/** Sends what there is to send, also the last words if there is a `failure`. */
+/** Sends the pending output. If `failure` is not NULL, the link is closed after that. */
 static void flush_link(struct bzs_links *links, struct link *link, const char *failure) {
     const char *why = bzs_peer_connection_send(&link->connection, &link->queue);
     if (failure != NULL || why != NULL) {
@@ -141,9 +147,9 @@ static void begin_handshake(struct bzs_links *links, struct link *link) {
                bzs_peer_connection_begin(&link->connection, &links->context, link->purpose != INBOUND));
 }
 
-/* ---- Calling ---- */
+/* ---- Outgoing connections ---- */
 
-/** Tries the next target; `failure` is the errno of the one before. */
+/** Connects to the next target. `failure` is the errno of the previous attempt, or 0. */
 static void dial(struct bzs_links *links, struct link *link, int failure) {
     bzs_peer_connection_end(&link->connection);
     while (link->tried < link->targets.count) {
@@ -177,7 +183,7 @@ static void connect_link(struct bzs_links *links, struct link *link) {
     }
 }
 
-/** While a name cannot be resolved, it means what it did. */
+/** Reads the result of a lookup. If the name cannot be resolved, the previous addresses are used. */
 static void finish_resolving(struct bzs_links *links, struct link *link) {
     struct bzs_targets targets;
     if (read(link->connection.stream.fd, &targets, sizeof(targets)) == sizeof(targets) && targets.count > 0)
@@ -228,9 +234,9 @@ void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
         links->has_new_bus_messages = true;
 }
 
-/* ---- Being called ---- */
+/* ---- Incoming connections ---- */
 
-/** The oldest go, so that silent ones cannot keep a member out. */
+/** Closes the oldest unauthenticated connections, so that silent callers cannot lock a member out. */
 static void limit_unauthenticated(struct bzs_links *links) {
     unsigned count = 0;
     for (struct link *link = links->newest; link != NULL; link = link->next)
@@ -239,7 +245,10 @@ static void limit_unauthenticated(struct bzs_links *links) {
             fail(links, link, "too many callers have not said who they are");
 }
 
-/** By its edge: without descriptors the next try comes with the next caller, not at once. */
+/**
+ * The port is edge-triggered. When descriptors run out, accept() is retried with the next caller instead of
+ * in a busy loop.
+ */
 static bool watch_port(const struct bzs_links *links, int operation, struct bzs_socket *socket) {
     return watch(links, operation, socket->fd, (struct epoll_event){EPOLLIN | EPOLLET, {socket}});
 }
@@ -258,12 +267,13 @@ static void accept_links(struct bzs_links *links, struct bzs_socket *socket) {
         begin_handshake(links, link);
         limit_unauthenticated(links);
     }
-    (void)watch_port(links, EPOLL_CTL_MOD, socket); /* which reports the rest again */
+    /* Rearming the port reports the remaining callers again. */
+    (void)watch_port(links, EPOLL_CTL_MOD, socket);
 }
 
 /* ---- All links ---- */
 
-/** Ends a stage whose time is over; false if the link is of no more use. */
+/** Handles the timeout of a link's stage. Returns false if the link should be removed. */
 static bool expire_stage(struct bzs_links *links, struct link *link) {
     if (link->stage == UNUSED || link->connection.is_open)
         return false;
@@ -329,15 +339,16 @@ void bzs_links_wait(struct bzs_links *links, int timeout_ms) {
     if (links->due_ms - links->now_ms < timeout_ms)
         timeout_ms = (int)(links->due_ms - links->now_ms);
     links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, timeout_ms);
-    if (links->event_count < 0) /* The process was stopped: it listens before it misses anybody. */
+    /* The process was suspended. It reads waiting messages before it treats a peer as silent. */
+    if (links->event_count < 0)
         links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, 0);
 }
 
 void bzs_links_wake(const struct bzs_links *links) {
-    eventfd_write(links->wake_fd, 1); /* Each write is an edge, so nobody has to read. */
+    eventfd_write(links->wake_fd, 1); /* Each write is a new edge, so the eventfd is never read. */
 }
 
-/** 0, or an errno. */
+/** Returns 0 or an errno. */
 static int open_descriptors(struct bzs_links *links) {
     links->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     links->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);

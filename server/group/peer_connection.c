@@ -34,7 +34,7 @@ void bzs_peer_connection_end(struct bzs_peer_connection *connection) {
     bzs_input_deinit(&connection->message);
 }
 
-/* ---- Receiving: each step tells how much it has used, which is nothing if more has to come ---- */
+/* ---- Receiving. Each step reports the bytes that it has used, or none if it needs more. ---- */
 
 static const char *receive_hello(struct bzs_peer_connection *connection, const char *bytes, size_t size,
                                  size_t *used_out) {
@@ -58,7 +58,7 @@ static const char *receive_hello(struct bzs_peer_connection *connection, const c
     return wire->is_caller ? put(&connection->output, wire->proof, BZS_PROOF_SIZE) : NULL;
 }
 
-/** A wrong proof is answered by zeros, so that both logs name the cause. */
+/** The reply to a wrong proof is all zeros, so that both servers log the cause. */
 static const char *receive_proof(struct bzs_peer_connection *connection, const char *bytes, size_t size,
                                  size_t *used_out) {
     static const uint8_t zeros[BZS_PROOF_SIZE];

@@ -1,11 +1,12 @@
 #include "group/send_queue.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "consensus/member.h"
 
-/* A member sends again what was lost; nobody repeats a note. */
+/* Raft resends lost messages, but nothing resends a bus message. So the bus queue is much larger. */
 enum { RAFT_WEIGHT_MAX = 16 << 20, BUS_WEIGHT_MAX = 128 << 20, BUS_SIZE_MAX = 1 << 30 };
 
 size_t bzs_send_item_size_max(uint8_t kind) {
@@ -25,7 +26,10 @@ struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, st
     return item;
 }
 
-/** Its memory, but so that one huge note for each member leaves room for those that follow. */
+/**
+ * Returns what an item counts towards the limit. This is its size, capped so that one huge bus message for
+ * each member still leaves room for later messages.
+ */
 static size_t weigh(const struct bzs_send_item *item) {
     size_t most = BUS_WEIGHT_MAX / BZS_MEMBERS_MAX;
     return sizeof(*item) + (item->size < most ? item->size : most);
@@ -46,6 +50,7 @@ bool bzs_send_queue_push(struct bzs_send_queue *queue, struct bzs_send_item *ite
 struct bzs_send_item *bzs_send_queue_pop(struct bzs_send_queue *queue) {
     struct bzs_send_item *item = queue->first;
     if (item != NULL) {
+        assert(queue->weight >= weigh(item));
         queue->first = item->next;
         queue->weight -= weigh(item);
     }

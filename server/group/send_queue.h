@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Messages that wait to be sent, in queues of bounded length. No locks.
+ * @brief Bounded queues of messages that wait to be sent. The caller does any locking.
  */
 #ifndef BLITZDB_SERVER_SEND_QUEUE_H
 #define BLITZDB_SERVER_SEND_QUEUE_H
@@ -9,10 +9,10 @@
 
 #include "base/slice.h"
 
-/** The kind of the member's messages; all others are notes (::bzs_bus_kind). */
+/** The kind of a Raft message. All other kinds are bus messages (::bzs_bus_kind). */
 enum { BZS_SEND_RAFT = 0 };
 
-/** A message and whom it is for, in one block of malloc(). */
+/** A message and its destination, in one block from malloc(). */
 struct bzs_send_item {
     struct bzs_send_item *next;
     const char *address;
@@ -21,25 +21,25 @@ struct bzs_send_item {
     char bytes[];
 };
 
-/** Parcels in their order. Zeroed is initialized. */
+/** A first-in, first-out queue of items. A zeroed queue is empty. */
 struct bzs_send_queue {
     struct bzs_send_item *first, *last;
     size_t weight;
 };
 
-/** The largest message of a kind. */
+/** Returns the size of the largest message of a kind. */
 size_t bzs_send_item_size_max(uint8_t kind);
 
-/** Copies a message; NULL if it is too large or memory ran out. */
+/** Copies a message into a new item. Returns NULL if it is too large or memory runs out. */
 struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, struct bzs_slice message);
 
-/** Takes a parcel over. If the queue is crowded it is freed, and the answer is false. */
+/** Takes ownership of an item and queues it. If the queue is full, it frees the item and returns false. */
 bool bzs_send_queue_push(struct bzs_send_queue *queue, struct bzs_send_item *item);
 
-/** Hands the first one out; NULL: there is none. */
+/** Removes and returns the first item, or returns NULL if the queue is empty. */
 struct bzs_send_item *bzs_send_queue_pop(struct bzs_send_queue *queue);
 
-/** Frees all. */
+/** Frees all items. */
 void bzs_send_queue_clear(struct bzs_send_queue *queue);
 
 #endif

@@ -1,5 +1,6 @@
 #include "group/wire.h"
 
+#include <assert.h>
 #include <sodium.h>
 #include <string.h>
 
@@ -61,6 +62,8 @@ static size_t frame_size(const struct bzs_wire *wire, size_t content_size) {
 bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, struct bzs_input *output) {
     uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {0};
     size_t size = frame->content.size;
+    assert(size <= BZS_FRAME_CONTENT_MAX);
+    assert(frame->kind < HAS_MORE);
     if (!bzs_input_reserve(output, frame_size(wire, size)))
         return false;
     uint8_t *head = (uint8_t *)output->data + output->end;

@@ -1,19 +1,22 @@
 /**
  * @file
- * @brief What travels between two members: a handshake, and then frames from the caller. No input or output.
+ * @brief The wire protocol between two members: a handshake, followed by frames from the caller. It does no
+ * I/O.
  *
  *     caller   hello -->           proof -->           frame, frame, ... -->
  *     called             <-- hello           <-- proof
  *
- * Both proofs and the key of the frames are BLAKE2b, keyed by the hash of the secret, of a byte for the
- * purpose and the two hellos. So a proof is good for one side of one connection, and whoever passes a
- * handshake on can neither read nor write frames. The caller proves first: a stranger gets nothing to try
- * guesses on.
+ * The two proofs and the frame key are BLAKE2b hashes of a purpose byte and both hellos, keyed with the hash
+ * of the secret. So a proof is valid for only one side of one connection, and an attacker who relays a
+ * handshake can neither read nor write frames. The caller sends its proof first, so an unknown caller gets
+ * nothing against which it could test guesses of the secret.
  *
- * A message is cut into frames. Each has 3 bytes of size (little endian), a byte with the kind of message and
- * 0x80 if that goes on, and the content. With a secret the content is encrypted and followed by a tag
- * (ChaCha20-Poly1305 of RFC 8439, with those 4 bytes as additional data and the frame's number as nonce).
- * Weakness: who learns the secret can read what was recorded before.
+ * A message is split into frames. A frame has 3 bytes of size (little endian), one byte with the kind of
+ * message, and the content. The kind has 0x80 added if more frames follow. With a secret, the content is
+ * encrypted and followed by a tag. The cipher is ChaCha20-Poly1305 (RFC 8439), with the 4 header bytes as
+ * additional data and the frame number as the nonce.
+ *
+ * There is no forward secrecy: anyone who learns the secret can decrypt traffic that was recorded earlier.
  */
 #ifndef BLITZDB_SERVER_WIRE_H
 #define BLITZDB_SERVER_WIRE_H
@@ -22,50 +25,55 @@
 #include "base/slice.h"
 #include "settings/config.h"
 
-/** Sizes in bytes. */
+/** These sizes are in bytes. */
 enum { BZS_PROOF_SIZE = 32, BZS_FRAME_CONTENT_MAX = 32 * 1024 };
 
-/** A hello as it travels, in all versions. */
+/** The hello as it is sent. Its layout is the same in all versions. */
 struct bzs_hello {
     char magic[8];
-    uint8_t oldest, newest; /**< versions of what follows; the newest that both know is spoken */
+    uint8_t oldest, newest; /**< The supported protocol versions. The newest common one is used. */
     uint8_t has_secret;
     uint8_t challenge[32];
-    char address[BZS_ADDRESS_TEXT_SIZE]; /**< of who says it, filled with zeros */
+    char address[BZS_ADDRESS_TEXT_SIZE]; /**< The sender's address, padded with zeros. */
 };
 
-/** One side of one connection. */
+/** The protocol state of one side of a connection. */
 struct bzs_wire {
     bool is_caller;
-    struct bzs_hello hello; /**< the own */
+    struct bzs_hello hello; /**< This side's hello. */
     uint8_t proof[BZS_PROOF_SIZE], expected_proof[BZS_PROOF_SIZE], key[BZS_PROOF_SIZE];
-    uint64_t frames; /**< so far */
+    uint64_t frames; /**< The number of frames sent or received so far. */
 };
 
-/** A part of a message. */
+/** One frame of a message. */
 struct bzs_wire_frame {
-    uint8_t kind; /**< below 0x80 */
+    uint8_t kind; /**< The kind of message, which is below 0x80. */
     bool has_more;
     struct bzs_slice content;
 };
 
-/** Makes the hello. */
+/** Initializes the state and creates this side's hello. */
 void bzs_wire_init(struct bzs_wire *wire, const struct bzs_group_settings *settings, bool is_caller);
 
-/** True if a hello may begin so. */
+/** Returns true if these bytes could be the start of a hello. */
 bool bzs_wire_may_be_hello(struct bzs_slice bytes);
 
-/** Takes the other's hello, and makes the proof. Returns NULL, or why the two cannot talk. */
+/**
+ * Checks the peer's hello, and derives the proofs and the key. Returns NULL, or the reason why the two
+ * members cannot communicate.
+ */
 const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret);
 
-/** Checks the other's proof. */
+/** Returns true if the peer's proof is correct. */
 bool bzs_wire_verify_proof(const struct bzs_wire *wire, const void *proof);
 
-/** Appends a frame; false if memory ran out. */
+/** Appends a frame to `output`. Returns false if memory runs out. */
 bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, struct bzs_input *output);
 
-/** Decodes in place the frame that the bytes begin with. Returns its size; 0: it is not whole; -1: it is
- * none. */
+/**
+ * Decodes the first frame of `bytes` in place. Returns its size, 0 if it is incomplete, or -1 if it is
+ * invalid.
+ */
 int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_wire_frame *frame_out);
 
 #endif

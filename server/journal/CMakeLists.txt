@@ -1,4 +1,4 @@
-# The files of a member of a group. A library of its own, without libraft, for blitzdb-check.
+# The files of a Raft member. This is a separate library without libraft, so that blitzdb-check can link it.
 add_library(
     blitzdb_journal STATIC
     fifo.c

@@ -1,5 +1,6 @@
 #include "journal/fifo.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <string.h>
 
@@ -28,6 +29,7 @@ int bzs_fifo_push(const blitzdb_env *env, struct bzs_fifo *fifo, const void *ite
 }
 
 void bzs_fifo_drop(const blitzdb_env *env, struct bzs_fifo *fifo, size_t size) {
+    assert(size <= fifo->size);
     fifo->skipped += size;
     fifo->size -= size;
     if (fifo->skipped <= fifo->size)
@@ -36,5 +38,5 @@ void bzs_fifo_drop(const blitzdb_env *env, struct bzs_fifo *fifo, size_t size) {
     fifo->skipped = 0;
     size_t ample = 2 * fifo->size + SPARE_BYTES;
     if (fifo->capacity > 2 * ample)
-        (void)resize(env, fifo, ample); /* The larger block serves as well. */
+        (void)resize(env, fifo, ample); /* If shrinking fails, the larger block is kept. */
 }

@@ -14,7 +14,9 @@ static int write_error(int failure) {
     return failure == EDQUOT ? ENOSPC : failure;
 }
 
-/** What a failed sync should have saved may be gone, and a second one would succeed all the same. */
+/**
+ * A failed sync must not be retried. The unsynced data may be lost, and a second sync would still succeed.
+ */
 static int sync_error(int failure) {
     return failure == ENOSPC ? EIO : failure;
 }
@@ -82,7 +84,7 @@ uint32_t bzs_file_format(const uint8_t *header) {
 int bzs_file_check_preamble(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
     uint32_t format = bzs_file_format(header);
     if (memcmp(header, magic, MAGIC_SIZE) != 0 ||
-        __builtin_parity(format) == 0) /* every version has an odd number of bits set */
+        __builtin_parity(format) == 0) /* Every format version has an odd number of bits set. */
         return EBADMSG;
     if (format > newest)
         return EPROTONOSUPPORT;

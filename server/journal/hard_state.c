@@ -47,7 +47,9 @@ int bzs_hard_state_open(struct bzs_hard_state_file *state_file, const blitzdb_en
     int failure = env->open(env->user, bzs_file_path(dir, BZS_HARD_STATE_NAME).text, mode, &state_file->file);
     if (failure != 0)
         return failure;
-    /* Two whole copies differ only by a change that nobody was told of: either is right. */
+    /*
+     * Two valid copies differ only by an update that no peer has been told about, so either one is correct.
+     */
     failure = read_copy(state_file, env, 0);
     if (failure == EBADMSG)
         return read_copy(state_file, env, 1);

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The ballot file: what a member has promised, and which segments its journal consists of.
+ * @brief The hard state: the term and vote that Raft must persist (Ongaro's thesis, section 3.8). Its file
+ * also says which segments make up the Raft log.
  *
- * It holds two copies, which are overwritten and synced one after the other. So a change needs no new space,
- * a crash leaves one copy whole, and damage to one never brings back an older vote.
+ * The file holds two copies, which are overwritten and synced one after the other. So an update needs no new
+ * disk space, a crash leaves one copy intact, and damage to one copy never brings back an older vote.
  */
 #ifndef BLITZDB_SERVER_HARD_STATE_H
 #define BLITZDB_SERVER_HARD_STATE_H
@@ -12,36 +13,39 @@
 
 #include <blitzdb/env.h>
 
-/** Its name. */
+/** The name of the file. */
 #define BZS_HARD_STATE_NAME "ballot"
 
-/** Who a member is, and what it has promised. All zero in a new directory. */
+/** The identity of a member, its current term, and whom it voted for. All fields are 0 in a new directory. */
 struct bzs_hard_state {
     uint64_t id, group_id;
     uint64_t term, vote;
 };
 
-/** The file, and what it is to say. */
+/** The open file, and the contents that the next store writes. */
 struct bzs_hard_state_file {
     blitzdb_file *file;
-    unsigned older_copy; /**< is written first */
+    unsigned older_copy; /**< This copy may be stale or damaged, so it is written first. */
     struct bzs_hard_state hard_state;
-    uint64_t salt;  /**< of the checksums of records, so that no stored value passes for one */
-    uint64_t first; /**< index of the first entry */
-    uint64_t begin,
-        limit; /**< place of the oldest segment, and one more than that of the newest; equal: none */
+    uint64_t salt;  /**< Seeds the record checksums, so that no stored value can pass for a record. */
+    uint64_t first; /**< The index of the first entry of the log. */
+    /**
+     * `begin` is the LSN of the oldest segment, and `limit` is the LSN of the newest segment plus 1. They are
+     * equal if there is no segment.
+     */
+    uint64_t begin, limit;
     /** See bzs_raft_log_promise_ms(). It follows each copy as a trailer, which version 0.1.1 does not read.
      */
     uint32_t promise_ms;
-    bool is_raised; /**< see bzs_raft_log_is_raised() */
+    bool is_raised; /**< See bzs_raft_log_is_raised(). */
 };
 
-/** Reads it; ENOENT if there is none. The caller closes `file`, also after a failure. */
+/** Reads the file, or returns ENOENT if there is none. The caller closes `file`, even after a failure. */
 int bzs_hard_state_open(struct bzs_hard_state_file *state_file, const blitzdb_env *env, const char *dir,
                         int mode);
-/** Makes that of a new directory; likewise. */
+/** Creates the file in a new directory. The caller closes `file`, even after a failure. */
 int bzs_hard_state_create(struct bzs_hard_state_file *state_file, const blitzdb_env *env, const char *dir);
-/** Makes the fields durable, all or none. */
+/** Makes all fields durable, atomically. */
 int bzs_hard_state_store(struct bzs_hard_state_file *state_file, const blitzdb_env *env);
 
 #endif

@@ -1,27 +1,27 @@
 /**
  * @file
- * @brief An entry of a journal.
+ * @brief An entry of the Raft log.
  */
 #ifndef BLITZDB_SERVER_RAFT_ENTRY_H
 #define BLITZDB_SERVER_RAFT_ENTRY_H
 
 #include <stdint.h>
 
-/** Largest size of an entry. */
+/** The largest payload of an entry, in bytes. */
 enum { BZS_ENTRY_SIZE_MAX = 1 << 20 };
 
-/** What an entry holds. */
+/** The kinds of entry. */
 enum bzs_raft_entry_kind {
-    BZS_ENTRY_CHANGES = 1,   /**< a frame of changes, or its end */
-    BZS_ENTRY_BARRIER,       /**< nothing */
-    BZS_ENTRY_CONFIGURATION, /**< who is in the group */
-    BZS_ENTRY_PART,          /**< a piece of a frame that goes on */
+    BZS_ENTRY_CHANGES = 1,   /**< A whole frame of database changes, or the last part of one. */
+    BZS_ENTRY_BARRIER,       /**< The no-op entry with which a leader begins its term. */
+    BZS_ENTRY_CONFIGURATION, /**< The members of the group. */
+    BZS_ENTRY_PART,          /**< A part of a frame that continues in a later entry. */
 };
 
-/** What is known of an entry without reading it. */
+/** The description of an entry, which is kept in memory. */
 struct bzs_raft_entry {
     uint64_t term;
-    uint64_t position; /**< of the database behind it */
+    uint64_t position; /**< The database position after this entry. */
     uint32_t size;
     uint32_t kind;
 };

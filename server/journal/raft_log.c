@@ -22,13 +22,14 @@ static size_t segment_count(const struct bzs_raft_log *log) {
     return log->segments.size / sizeof(uint64_t);
 }
 
-/** Where a segment begins, and the one before it ends. */
+/** Returns the LSN at which a segment begins, which is where the previous one ends. */
 static uint64_t segment_lsn(const struct bzs_raft_log *log, size_t number) {
     const uint64_t *lsns = bzs_fifo_at(&log->segments, 0);
     return number < segment_count(log) ? lsns[number] : log->flushed;
 }
 
 static uint8_t *tail_at(const struct bzs_raft_log *log, uint64_t lsn) {
+    assert(log->end - lsn <= log->tail.size);
     return bzs_fifo_at(&log->tail, log->tail.size - (log->end - lsn));
 }
 
@@ -104,7 +105,7 @@ int bzs_raft_log_read(struct bzs_raft_log *log, uint64_t index, void *bytes_out)
 
 int bzs_raft_log_index_record(struct bzs_raft_log *log, const struct bzs_record *record) {
     struct slot slot = {record->entry, log->end};
-    /* If this drops a slot there is room for the new one: a failure changes nothing. */
+    /* If this drops a slot, there is room for the new one. So a failure below changes nothing. */
     log->slots.size = (size_t)(record->index - log->state_file.first) * sizeof slot;
     int failure = bzs_fifo_push(log->env, &log->slots, &slot, sizeof slot);
     if (failure == 0)
@@ -123,7 +124,7 @@ int bzs_raft_log_append(struct bzs_raft_log *log, uint64_t index, struct bzs_raf
         return EINVAL;
     struct bzs_record record = {entry, index, log->flushed};
     size_t size = BZS_RECORD_HEADER_SIZE + (size_t)entry.size;
-    /* With room for one more segment, a flush needs no memory. */
+    /* Room for one more segment is reserved here, so that a flush never allocates. */
     if (bzs_fifo_reserve(log->env, &log->segments, sizeof lsn) != 0 ||
         bzs_fifo_reserve(log->env, &log->tail, size) != 0 || bzs_raft_log_index_record(log, &record) != 0)
         return ENOMEM;
@@ -154,7 +155,10 @@ void bzs_raft_log_compact(struct bzs_raft_log *log, uint64_t index) {
     uint64_t begin = segment_lsn(log, 1);
     while (lsn_of(log, first) < begin)
         first++;
-    /* The ballot is written first, and must name the entry that the other files begin with even then. */
+    /*
+     * The hard state is flushed before the entries. Even if a crash follows, it must name the entry with
+     * which the remaining segments begin.
+     */
     if (log->has_replaced && lsn_of(log, first) >= log->flushed)
         return;
     bzs_fifo_drop(log->env, &log->slots, (size_t)(first - log->state_file.first) * sizeof(struct slot));
@@ -194,8 +198,11 @@ static uint64_t offset_in_newest(const struct bzs_raft_log *log, uint64_t lsn) {
     return lsn - (log->state_file.limit - 1);
 }
 
-/** The sync of a file that has grown costs a second write, of the file system's own. So small flushes go over
- * zeros; for large ones, writing everything twice would cost more. */
+/**
+ * Fills the space after the records with zeros. Syncing a file that has grown costs a second write, for the
+ * file system's metadata, so small flushes overwrite zeros instead. For large flushes, writing everything
+ * twice would cost more than that.
+ */
 static int preallocate(struct bzs_raft_log *log) {
     static uint8_t zeros[PREALLOCATE_BYTES_MAX];
     size_t size = log->segment_bytes / 4 < sizeof zeros ? (size_t)log->segment_bytes / 4 : sizeof zeros;
@@ -207,8 +214,12 @@ static int preallocate(struct bzs_raft_log *log) {
     return failure == ENOSPC ? 0 : failure;
 }
 
-/** The tail only grows until this succeeds: a repetition puts the same bytes over what a failure has left. */
+/**
+ * Writes and syncs the unflushed records. The tail only grows until this succeeds, so a retry writes the same
+ * bytes over whatever a failure has left.
+ */
 static int flush_tail(struct bzs_raft_log *log) {
+    assert(log->newest != NULL);
     int failure = bzs_file_write(log->env, log->newest, tail_at(log, log->flushed),
                                  (size_t)(log->end - log->flushed), offset_in_newest(log, log->flushed));
     if (failure == 0)

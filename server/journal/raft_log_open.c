@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Opens a journal: reads all of it, and changes nothing unless it is sound.
+ * @brief Opens and recovers the Raft log. It reads the whole log, and changes nothing if the log is damaged.
  */
 #include <assert.h>
 #include <errno.h>
@@ -15,11 +15,11 @@ enum { REWRITE_BYTES = 1 << 20 };
 
 struct opening {
     struct bzs_raft_log *log;
-    uint64_t durable_lsn; /**< the stream is known to be durable up to here */
-    char damage[160];     /**< what is wrong, should EBADMSG be the answer */
+    uint64_t durable_lsn; /**< The stream is known to be durable up to this LSN. */
+    char damage[160];     /**< Names what is damaged, in case the result is EBADMSG. */
 };
 
-/** Makes the name of the directory durable. */
+/** Syncs the parent directory, so that the log's own directory is durable. */
 static int sync_parent(const struct bzs_raft_log *log) {
     struct bzs_file_path path = bzs_file_path(log->dir, "");
     size_t size = strlen(path.text);
@@ -49,7 +49,7 @@ static int index_records(struct opening *opening) {
         int failure = bzs_segment_read(log, log->end, &record, &bytes);
         if (failure != 0)
             return failure == ENODATA ? 0 : failure;
-        /* The oldest segment may begin with entries that a later record replaces, and more. */
+        /* The oldest segment may begin with entries that a later record with a lower index replaces. */
         if (log->slots.size == 0 || record.index < log->state_file.first)
             log->state_file.first = record.index;
         if (record.index > bzs_raft_log_last_index(log) + 1)
@@ -60,7 +60,7 @@ static int index_records(struct opening *opening) {
     }
 }
 
-/** Reads the segment that begins where the last one has ended. */
+/** Reads the segment that begins where the previous one ended. */
 static int load_segment(struct opening *opening) {
     struct bzs_raft_log *log = opening->log;
     uint64_t segment = log->end, size = 0;
@@ -96,7 +96,10 @@ static int load_segments(struct opening *opening) {
     }
 }
 
-/** After a failed sync the system shows bytes that it will never write, unless they are written again. */
+/**
+ * Rewrites the records from `lsn` on. After a failed sync, the page cache may show bytes that the kernel will
+ * never write to disk unless they are written again.
+ */
 static int rewrite(struct bzs_raft_log *log, uint64_t lsn) {
     const struct bzs_raft_log_window *window = &log->window;
     int failure = 0;
@@ -110,7 +113,9 @@ static int rewrite(struct bzs_raft_log *log, uint64_t lsn) {
     return failure;
 }
 
-/** A torn tail may hold whole records, which new ones could join up with: it is gone before any is written.
+/**
+ * Prepares the newest segment for appending. A torn tail may contain intact records, which new records could
+ * join up with. So the tail is durably truncated before anything is appended.
  */
 static int resume_newest(struct bzs_raft_log *log, uint64_t durable_lsn) {
     const blitzdb_env *env = log->env;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The segments of a journal: their names, and the records in them.
+ * @brief The segment files of the Raft log: their names, and the encoding of their records.
  */
 #include <errno.h>
 #include <inttypes.h>

@@ -1,55 +1,63 @@
 /**
  * @file
- * @brief An image: a file with the whole database as of one entry, which replaces the journal up to there.
+ * @brief The Raft snapshot: a file with the whole database as of one entry. It replaces the log up to that
+ * entry.
  *
- * Its body is bytes for blitzdb_changes_apply(), which checks them. A directory has one image, and one draft
- * at most. Each is used by one thread at a time. Calls answer 0 or an errno, EBADMSG for damage.
+ * The body is input for blitzdb_changes_apply(), which validates it. A directory has at most one snapshot
+ * (the file `image`) and one pending snapshot (`image.draft`). Each is used by one thread at a time. The
+ * functions return 0 or an errno, which is EBADMSG for a damaged file.
  */
 #ifndef BLITZDB_SERVER_RAFT_SNAPSHOT_H
 #define BLITZDB_SERVER_RAFT_SNAPSHOT_H
 
 #include <blitzdb/blitzdb.h>
 
-/** Room for an encoded list of members. */
+/** The largest size of an encoded configuration. */
 enum { BZS_CONFIGURATION_SIZE_MAX = 3072 };
 
-/** What an image stands for. */
+/** The part of the log that a snapshot replaces (Ongaro's thesis, section 5.1). */
 struct bzs_raft_snapshot_metadata {
-    uint64_t index, term, position; /**< of the last entry in it */
-    uint64_t configuration_index;   /**< of the entry that `members` are from */
+    uint64_t index, term, position; /**< These describe the last included entry. */
+    uint64_t configuration_index;   /**< The index of the configuration entry that `members` holds. */
     uint32_t configuration_size;
     uint8_t members[BZS_CONFIGURATION_SIZE_MAX];
 };
 
-/** An image or a draft; it may be moved by assignment. Zeroed: none. */
+/** A published or pending snapshot. It may be moved by assignment. A zeroed one means that there is none. */
 struct bzs_raft_snapshot {
     const blitzdb_env *env;
-    const char *dir; /**< borrowed */
+    const char *dir; /**< The string is borrowed. */
     blitzdb_file *file;
-    uint64_t size;     /**< of the body */
-    uint32_t checksum; /**< of the body, however it was cut */
+    uint64_t size;     /**< The size of the body. */
+    uint32_t checksum; /**< The CRC-32C of the whole body. */
     struct bzs_raft_snapshot_metadata metadata;
 };
 
-/** Opens the image of a directory, makes its name durable, and removes a draft. Zeroed if there is none. */
+/**
+ * Opens the snapshot of a directory, makes its name durable, and removes a leftover pending snapshot. The
+ * result is zeroed if there is no snapshot.
+ */
 int bzs_raft_snapshot_open(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
-/** The same, but it changes nothing, and compares the body with its checksum. */
+/** Opens the snapshot without changing the directory, and verifies the checksum of its body. */
 int bzs_raft_snapshot_inspect(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
-/** Closes and zeroes it. For one that was replaced this frees its space, which takes long. */
+/** Closes and zeroes a snapshot. Closing a replaced file frees its disk space, which can take a long time. */
 void bzs_raft_snapshot_close(struct bzs_raft_snapshot *snapshot);
 /** Reads a part of the body. */
 int bzs_raft_snapshot_read(const struct bzs_raft_snapshot *snapshot, uint64_t offset, void *bytes_out,
                            size_t size);
 
-/** Begins an empty draft, in place of an older one. */
+/** Creates an empty pending snapshot, and replaces any older one. */
 int bzs_raft_snapshot_begin(struct bzs_raft_snapshot *pending, const blitzdb_env *env, const char *dir);
-/** Adds to its body. Syncs after every few MiB, so that no sync of the journal has much to wait for. */
+/** Appends to the body. It syncs every few MiB, so that a sync of the Raft log never waits for much data. */
 int bzs_raft_snapshot_append(struct bzs_raft_snapshot *pending, const void *bytes, size_t size);
-/** Writes the label that the caller has filled in, and syncs. */
+/** Writes the metadata that the caller has filled in, and syncs the file. */
 int bzs_raft_snapshot_seal(struct bzs_raft_snapshot *pending);
-/** Makes a sealed draft the image of the directory, durably; it stays open. After a failure either may be. */
+/**
+ * Durably makes a sealed pending snapshot the snapshot of the directory. The file stays open. After a failure
+ * the directory may have the old snapshot or the new one.
+ */
 int bzs_raft_snapshot_publish(struct bzs_raft_snapshot *pending);
-/** Removes the name of a draft, which is still to be closed. */
+/** Unlinks a pending snapshot. The caller still has to close it. */
 void bzs_raft_snapshot_discard(struct bzs_raft_snapshot *pending);
 
 #endif

@@ -8,7 +8,7 @@
 #include "scripting/function_store.h"
 #include "session/errand.h"
 
-/** A look at the subscriptions of a session. */
+/** The state of a search through the subscriptions of a session. */
 struct search {
     bool takes_wildcards, has_found;
 };
@@ -38,7 +38,10 @@ static bool listens_to_keys(const struct bzs_session *session) {
     return search.has_found;
 }
 
-/** Has the command of a blocked session admitted anew; false if it has run, or is running. */
+/**
+ * Unblocks a session and has its command dispatched again. Returns false if the command has already run or is
+ * running.
+ */
 static bool retry_blocked_command(struct bzs_session *session) {
     struct bzs_errand *errand = session->errand;
     if (session->wait.kind != BZS_WAIT_KEYS ||
@@ -54,7 +57,10 @@ static bool retry_blocked_command(struct bzs_session *session) {
     return true;
 }
 
-/** Those that need more join the turn: the waiters are not locked under the list of sessions. */
+/**
+ * Invalidates the watches of a session. If it needs more work, it is added to the loop's turn, because the
+ * waiters must not be locked while the list of sessions is locked.
+ */
 static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_session *session) {
     if (session->multi != NULL)
         session->multi->has_lost_watch = session->multi->watch_count > 0;
@@ -121,7 +127,7 @@ void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
         return;
     role_epoch->losses = losses;
     bzs_sessions_of_worker(&loop->worker, review_slots, loop);
-    if (!role_epoch->leads) /* the move has waited for the errands of the leader only */
+    if (!role_epoch->leads) /* A slot migration waits only for the leader's background commands. */
         end_errands(loop);
     for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
         struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;

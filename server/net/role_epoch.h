@@ -1,19 +1,23 @@
 /**
  * @file
- * @brief What becomes of the sessions of a loop when its member's reign (consensus/raft_status.h) has ended.
+ * @brief Handles the sessions of an event loop when the member's role epoch (consensus/raft_status.h) has
+ * ended.
  *
- * Who is blocked asks again, and so is sent to the leader. The connection ends for who has a command under
- * way in another thread, and for who listens to what only a leader tells.
+ * The command of a blocked client is dispatched again, which redirects it to the leader. A connection is
+ * closed if its command is running on another thread, or if it listens to key events or invalidations, which
+ * only a leader sends.
  */
 #ifndef BLITZDB_SERVER_ROLE_EPOCH_H
 #define BLITZDB_SERVER_ROLE_EPOCH_H
 
 #include "net/loop.h"
 
-/** Goes over to the member's present reign. No reply is held any more. */
+/** Moves the loop to the member's current role epoch. The loop must not hold any replies. */
 void bzs_role_epoch_renew(struct bzs_loop *loop);
 
-/** If slots have gone: ends all watches, and sends on who waits for their keys or listens to their channels.
+/**
+ * Reacts to slots that the group has lost. All watches are invalidated, clients that are blocked on keys of
+ * those slots are redirected, and subscribers of their shard channels are disconnected.
  */
 void bzs_role_epoch_follow_slots(struct bzs_loop *loop);
 

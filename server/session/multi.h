@@ -51,7 +51,7 @@ static inline bool bzs_command_may_write(const struct bzs_command *command) {
 struct bzs_multi {
     bool open;                /**< MULTI was called */
     bool spoiled;             /**< a command was refused: EXEC will be, too */
-    bool has_lost_watch;      /**< a reign has ended since WATCH: as if a key had changed */
+    bool has_lost_watch;      /**< a role epoch has ended since WATCH: as if a key had changed */
     unsigned flags;           /**< ::bzs_command_flags of all commands together */
     unsigned traits;          /**< ::bzs_command_traits of them */
     bool may_write;           /**< one of them may */

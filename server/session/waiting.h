@@ -35,7 +35,7 @@ struct bzs_wait {
     bool is_for_claim : 1; /**< see engine/long_scripts.h */
     bool is_for_hash : 1;  /**< a login found no place, see engine/login_limit.h */
     bool is_for_group : 1; /**< see dispatch/routing.h */
-    bool is_for_room : 1;  /**< the same, while too much is not agreed on */
+    bool is_for_room : 1;  /**< the same, while too much is uncommitted */
     bool is_read_only : 1; /**< the postponed command may run during CLIENT PAUSE WRITE */
     uint8_t replicas;      /**< that have to have its writes */
     union {

@@ -1,6 +1,6 @@
 /*
- * The journal of a member against a model: with a power failure before every call that changes a file, with a
- * fault in every call, and through long lives of both. usage: journal_loss [LIVES]
+ * Tests the Raft log against a model: with a power failure before every call that changes a file, with a
+ * fault in every call, and in long random runs of both. usage: journal_loss [LIVES]
  */
 #include <errno.h>
 #include <string.h>
@@ -12,7 +12,7 @@
 
 enum { SEGMENT_BYTES = 2048, INDEX_MAX = 512, STEPS_MAX = 250, ENTRY_MAX = 700, FILES_MAX = 4 };
 
-/** What a journal holds. No two entries ever have the same term, from which all the rest follows. */
+/** The contents of a log. No two entries have the same term, so the term determines the rest of an entry. */
 struct state {
     struct bzs_hard_state hard_state;
     uint64_t first, last, restarts;
@@ -64,7 +64,9 @@ static int read_entries(struct bzs_raft_log *raft_log) {
     return 0;
 }
 
-/** What a journal that was just opened holds: entries of a moment since the flush, and a ballot no older. */
+/**
+ * A newly opened log must hold the entries of some moment since the flush, and a hard state that is no older.
+ */
 static struct state recognize(const struct life *life, const struct bzs_raft_log *raft_log) {
     for (const struct state *root = life->states; root <= &life->states[life->changes]; root++)
         for (const struct state *state = life->states; state <= root && has_root(raft_log, root); state++)

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Hands letters to the members of a simulated group. They may give up, but not crash, hang or leak.
+ * @brief Sends forged Raft messages to the members of a simulated group. They may fail, but not crash, hang
+ * or leak.
  *
- * A letter is three bytes (receiver, sender and the time that passes; size; whether the leader writes or
- * saves), then its difference by XOR from one with the right ids and term. So most inputs get past those
- * checks.
+ * An input message is three bytes (receiver, sender and the time that passes; size; whether the leader writes
+ * or saves), followed by its XOR difference from a message with the right ids and term. So most inputs pass
+ * those checks.
  */
 #include <string.h>
 

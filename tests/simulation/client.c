@@ -13,9 +13,9 @@ static struct client {
     struct actor actor;
     enum step step;
     struct machine *machine;
-    unsigned starts; /**< of the machine */
+    unsigned starts; /**< The machine's start count when the command began. */
     int64_t began;
-    int64_t notice_delay; /**< how late it notices what its member tells */
+    int64_t notice_delay; /**< How late the client notices a notification. */
     bool is_on_leader, has_written;
     uint64_t role_epoch, position;
     struct observation observation;
@@ -24,7 +24,7 @@ static struct client {
 static bool are_stopped;
 static int64_t awaited_since, last_write_began;
 
-/** Mostly one that thinks it leads, rightly or not. */
+/** Usually chooses a machine that believes it is the leader, rightly or not. */
 static struct machine *choose_machine(void) {
     unsigned first = below(machine_count), tries = one_in(4) ? 0 : machine_count;
     for (unsigned i = 0; i < tries; i++) {
@@ -129,7 +129,7 @@ static enum step go_on(struct client *client) {
     }
 }
 
-/** Commands go on where the member is paused: that is worse than a pause of the whole process. */
+/** Commands continue while the member's thread is paused, which is harsher than pausing the whole process. */
 static void act(void *user) {
     struct client *client = user;
     if (client->step == STEP_BEGIN && are_stopped)
@@ -198,10 +198,10 @@ static bool have_caught_up(void) {
 void clients_end(void) {
     clients_await_write();
     are_stopped = true;
-    world_await(are_answered, "all commands and orders have ended");
+    world_await(are_answered, "all commands and admin requests have ended");
     world_await(have_caught_up, "all members have caught up");
     for (unsigned i = 0; i < machine_count; i++)
-        machines[i].wall_offset = 3600000 * MS; /* ahead of every clock so far */
+        machines[i].wall_offset = 3600000 * MS; /* This is later than any clock has been so far. */
     const struct process *leader = &machines_leader()->process;
     history_end(look(leader->db));
     for (unsigned i = 0; i < leader->raft_status.view.count; i++) {

@@ -1,19 +1,23 @@
 /**
  * @file
- * @brief Commands on data, by the steps of consensus/raft_status.h, between which time passes.
+ * @brief Simulated clients. They follow the three steps of consensus/raft_status.h, and time passes between
+ * the steps.
  */
 #ifndef BLITZDB_TESTS_CLIENT_H
 #define BLITZDB_TESTS_CLIENT_H
 
 #include "machine.h"
 
-/** Adds the clients, and begins their history. */
+/** Adds the clients and begins their history. */
 void clients_begin(void);
-/** Wakes those that wait for a machine. Nothing else does. */
+/** Wakes the clients that wait for this machine. Nothing else wakes them. */
 void clients_notify(const struct machine *machine);
-/** Waits for a new write to be acknowledged. */
+/** Waits until a new write is acknowledged. */
 void clients_await_write(void);
-/** Does that, stops them, waits until all members vote and have everything, and compares their data. */
+/**
+ * Waits for a new write, stops the clients, waits until all members vote and are up to date, and compares
+ * their data.
+ */
 void clients_end(void);
 
 #endif

@@ -4,7 +4,10 @@
 
 #include "world.h"
 
-/* A key is one letter: Counter, Text, Register, Expiring, List, Hash. The fleeting ones are in lower case. */
+/*
+ * A key is one letter: C (counter), T (text), R (register), E (with a distant expiry), L (list) or H (hash).
+ * The expiring keys are in lower case.
+ */
 
 enum { VALUE_WORDS_MAX = 100 };
 
@@ -101,7 +104,7 @@ static void check_read(blitzdb_status status) {
         fail("a read: %s", blitzdb_status_text(status));
 }
 
-/** The first key is a list, the second a hash. */
+/** The first key is a list, and the second is a hash. */
 static uint64_t digest_of(blitzdb *db, size_t count, const void *const keys[]) {
     static const size_t sizes[] = {1, 1, 1, 1, 1, 1};
     static const blitzdb_range all = BLITZDB_RANGE_INIT;

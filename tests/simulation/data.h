@@ -1,20 +1,20 @@
 /**
  * @file
- * @brief What clients write and read: lasting keys, and fleeting ones that each machine sees by its own
- * clock.
+ * @brief The data that clients write and read. Lasting keys never expire during a run. Expiring keys do, and
+ * each machine judges that by its own clock.
  */
 #ifndef BLITZDB_TESTS_DATA_H
 #define BLITZDB_TESTS_DATA_H
 
 #include <blitzdb/blitzdb.h>
 
-/** Makes one random change of the lasting keys, after which they are as they never were. */
+/** Makes one random change to the lasting keys, which leads to a state that they never had before. */
 blitzdb_status data_write(blitzdb *db);
-/** Makes one of the fleeting keys, or none. */
+/** Makes at most one random change to the expiring keys. */
 blitzdb_status data_write_expiring(blitzdb *db);
-/** Of the lasting keys, with their values and expiries; 0 if there are none. */
+/** Returns a digest of the lasting keys with their values and expiry times, or 0 if there are none. */
 uint64_t data_digest(blitzdb *db);
-/** The same of the fleeting ones. */
+/** Returns the same digest of the expiring keys. */
 uint64_t data_digest_expiring(blitzdb *db);
 
 #endif

@@ -18,7 +18,7 @@ struct blitzdb_file {
     blitzdb_file *next;
     const char *path;
     struct contents seen, durable;
-    size_t dirty_begin, dirty_end; /**< what the next sync saves */
+    size_t dirty_begin, dirty_end; /**< The range that the next sync makes durable. */
 };
 
 struct disk_name {
@@ -27,7 +27,7 @@ struct disk_name {
     char path[80];
 };
 
-/** A creation has no `from`, a removal no `to`. */
+/** A directory change. A creation has no `from`, and a removal has no `to`. */
 struct disk_move {
     struct disk_name *from, *to;
     blitzdb_file *file;
@@ -234,7 +234,7 @@ void disk_serve(blitzdb_env *env) {
     env->unlock = unlock;
 }
 
-/** Saves the bytes that were changed, some of them wrongly. */
+/** Makes the changed bytes durable, but corrupts some of them. */
 static void damage(blitzdb_file *file) {
     size_t end = least(file->dirty_end, least(file->seen.size, file->durable.size));
     for (size_t i = file->dirty_begin; i < end; i++)

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief One directory whose power can fail. As strict as mem_env.h, but it is damaged in place, and cheaply.
+ * @brief A simulated directory that can lose power. It is as strict as mem_env.h, but applies damage in
+ * place, which is faster.
  *
- * Contents and names become durable apart. Of the changes of names any may survive. What a failed sync should
- * have saved can be read, but no later sync saves it.
+ * File contents and directory entries become durable separately, and any subset of unsynced directory changes
+ * may survive. After a failed sync the data can still be read, but no later sync makes it durable.
  */
 #ifndef BLITZDB_TESTS_DISK_H
 #define BLITZDB_TESTS_DISK_H
@@ -14,25 +15,27 @@
 
 #define DISK_DIRECTORY "/data/group"
 
-/** What a file call does. */
+/** The kinds of file call. */
 enum disk_call { DISK_READS, DISK_GROWS, DISK_CHANGES, DISK_SYNCS };
 
-/** Zeroed but for `before`: empty. */
+/** A disk is empty when everything but `before` is zeroed. */
 struct disk {
-    /** Sees each call first, and may let time pass; answers 0, or the errno with which it fails. */
+    /**
+     * Runs before each file call, and may let time pass. Returns 0, or the errno with which the call fails.
+     */
     int (*before)(struct disk *disk, enum disk_call call, const char *verb, const char *path);
     struct disk_name *names;
     blitzdb_file *files;
-    struct disk_move *moves; /**< changes of names that are not durable */
+    struct disk_move *moves; /**< The directory changes that are not durable yet. */
     size_t move_count;
     int open_count;
 };
 
-/** Fills in the file calls of an environment whose `user` points to a disk. */
+/** Fills in the file functions of an environment whose `user` points to a disk. */
 void disk_serve(blitzdb_env *env);
-/** Keeps, loses, tears or damages what is not durable. No file is open. */
+/** Randomly keeps, loses, tears or damages everything that is not durable. No file may be open. */
 void disk_lose_power(struct disk *disk);
-/** Makes it empty, and frees all. */
+/** Empties the disk and frees its memory. */
 void disk_wipe(struct disk *disk);
 
 #endif

@@ -8,10 +8,10 @@ enum { STATES_MAX = 1 << 14 };
 
 struct state {
     struct observation first;
-    uint64_t last_position; /**< at which it was seen */
+    uint64_t last_position; /**< The highest position at which this state was seen. */
     struct state *parent;
-    struct state *successor; /**< the child on the way to a state that somebody was told */
-    int64_t acknowledged;    /**< when a leader first told it, or one behind it */
+    struct state *successor; /**< The child on the path to a state that a client has seen. */
+    int64_t acknowledged;    /**< When a leader first replied with this state or a later one. */
 };
 
 static struct state states[STATES_MAX];

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Judges the answers that clients get, without a search.
+ * @brief Checks the clients' replies for linearizability, without searching through possible orders.
  *
- * Every command sees the digest of all data, and every write leads to one that never was. So the states form
- * a tree, with a branch for each leader whose writes were undone. A history is linearizable if and only if
- * all answers lie on one path from the root, and none before one that was given when its command began.
+ * Every command sees the digest of all data, and every write produces a new digest. So the states form a
+ * tree, with a side branch for each leader whose writes were discarded. A history is linearizable if and only
+ * if all replies lie on one path from the root, and no reply shows an earlier state than one that had been
+ * replied before its command began.
  */
 #ifndef BLITZDB_TESTS_HISTORY_H
 #define BLITZDB_TESTS_HISTORY_H
@@ -12,18 +13,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** The data at a position of a database. */
+/** The digest of a database at one log position. */
 struct observation {
     uint64_t digest, position;
 };
 
-/** Begins with the empty database, whose digest is 0. */
+/** Begins a history with the empty database, whose digest is 0. */
 void history_begin(void);
-/** Notes a write that has run on the data with a digest. */
+/** Records a write that ran on the state with the digest `before`. */
 void history_write(uint64_t before, struct observation after);
-/** Checks an answer, which must have all that leaders had answered before a moment. */
+/** Checks a reply. It must include everything that a leader had acknowledged before `fresh_as_of`. */
 void history_answer(struct observation observation, int64_t fresh_as_of, bool is_of_leader);
-/** Checks that the last data have all that anybody was told. */
+/** Checks that the final state includes everything that any client has seen. */
 void history_end(struct observation observation);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Lets the other threads in around the calls that a member makes of its database, by the linker's
+ * @brief Lets the other simulated threads run around a member's calls to its database, using the linker's
  * --wrap.
  */
 #include <blitzdb/agreed.h>
@@ -55,13 +55,13 @@ blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size
     return status;
 }
 
-/** A snapshot is between two shards. */
+/** This is called when a snapshot moves from one shard to the next. */
 void __wrap_bzd_pace_step(struct bzd_pace *pace) {
     __real_bzd_pace_step(pace);
     linger(TIMEOUT / 2);
 }
 
-/** Only an image of another member replaces a whole journal. */
+/** Only the installation of another member's snapshot resets the log. */
 void __wrap_bzs_raft_log_reset(struct bzs_raft_log *log, uint64_t index) {
     counts.snapshots_installed++;
     __real_bzs_raft_log_reset(log, index);

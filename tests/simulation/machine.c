@@ -15,13 +15,13 @@ static const char *const addresses[MACHINES_MAX] = {"m0:1@2", "m1:1@2", "m2:1@2"
                                                     "m3:1@2", "m4:1@2", "m5:1@2"};
 
 static void notify(void *user, bool is_progress_only) {
-    static const char *const roles[] = {"has no duty", "follows", "leads", "yields"};
+    static const char *const roles[] = {"has no role", "follows", "leads", "yields"};
     struct machine *machine = user;
     const struct bzs_raft_status *raft_status = &machine->process.raft_status;
     if (!machine_is_up(machine))
         return;
     if (!is_progress_only)
-        trace("m%u %s: reign %" PRIu64 ", term %" PRIu64 ", applied %" PRIu64 ", %u members", machine->number,
+        trace("m%u %s: epoch %" PRIu64 ", term %" PRIu64 ", applied %" PRIu64 ", %u members", machine->number,
               roles[raft_status->role], raft_status->role_epoch, raft_status->view.term,
               raft_status->view.applied, raft_status->view.count);
     clients_notify(machine);
@@ -40,7 +40,7 @@ static void complete_request(void *user, const char *failure) {
     struct machine *machine = user;
     struct process *process = &machine->process;
     if (process->op == BZS_ADMIN_NONE || process->request_address != NULL)
-        fail("m%u answers no order", machine->number);
+        fail("m%u completes a request that nobody made", machine->number);
     trace("m%u answers: %s", machine->number, failure == NULL ? "done" : failure);
     counts.additions += failure == NULL && process->op == BZS_ADMIN_ADD;
     counts.removals += failure == NULL && process->op == BZS_ADMIN_REMOVE;
@@ -167,7 +167,7 @@ static bool would_hold_up(const struct machine *worker) {
     return false;
 }
 
-/** It seldom begins inside a turn or other work, which could not go on before its end. */
+/** Work rarely begins inside a tick or other work, because those could not continue until it has ended. */
 static void work(void *user) {
     struct machine *machine = user;
     if (would_hold_up(machine) && !one_in(64)) {
@@ -246,7 +246,7 @@ void machines_begin(unsigned founders) {
     common.skips_lease = one_in(16);
     common.chunk_bytes = 128u << below(6);
     common.log_bytes = 512u << below(6);
-    trace("%u founders, pieces of %u bytes, journals of %" PRIu64 ", %s leases", founders, common.chunk_bytes,
+    trace("%u founders, chunks of %u bytes, logs of %" PRIu64 ", %s leases", founders, common.chunk_bytes,
           common.log_bytes, common.skips_lease ? "without" : "with");
     machine_count = founders + 1;
     for (unsigned i = 0; i < machine_count; i++)

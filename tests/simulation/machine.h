@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief A machine: disk, clocks and memory with their faults, and a process that hosts a member.
+ * @brief A simulated machine: a disk, clocks and memory with their faults, and a process that hosts a member.
  *
- * A process can end amid a call. The call then runs to its end without reaching disk or network, and the
- * member is closed behind it.
+ * A process can die in the middle of a call. The call then runs to its end without reaching the disk or the
+ * network, and the member is closed afterwards.
  */
 #ifndef BLITZDB_TESTS_MACHINE_H
 #define BLITZDB_TESTS_MACHINE_H
@@ -18,32 +18,33 @@ enum { MACHINES_MAX = 6 };
 /** How a process ends, from mild to severe. */
 enum ending { ENDING_NONE, ENDING_KILL, ENDING_POWER, ENDING_WIPE };
 
-/** Zeroed: none. Those that end in `_in` count down calls. */
+/** The active faults; zero means none. A field that ends in `_in` counts down the calls until its fault. */
 struct faults {
     int64_t paused_until, slow_until, full_until, down_until;
-    int64_t only_read_until;         /**< a write would hold back all answers of a leader that is cut off */
-    int64_t cut_until[MACHINES_MAX]; /**< of what it sends to another */
+    /** Clients only read, because a write would block all replies of a partitioned leader. */
+    int64_t only_read_until;
+    int64_t cut_until[MACHINES_MAX]; /**< Messages to each other machine are dropped until this time. */
     unsigned file_call_ends_in, tick_ends_in, sync_fails_in, memory_fails_in;
     bool gets_forged_messages;
 };
 
-/** What begins anew with each start. */
+/** The state that is reset at each start. */
 struct process {
     blitzdb *db;
     struct bzs_member *member;
     struct bzs_raft_status raft_status;
     enum ending ending;
-    bool may_fail; /**< it was refused something that it cannot do without */
+    bool may_fail; /**< A fault has been injected that the member need not survive. */
     bool has_work;
     long block_count;
-    enum bzs_admin_op op;        /**< until it is answered */
-    const char *request_address; /**< until it is given */
+    enum bzs_admin_op op;        /**< The admin request, until it is complete. */
+    const char *request_address; /**< Its address, until the member has been told. */
     const char *request_failure;
     char last_warning[200];
 };
 
 struct machine {
-    struct disk disk; /**< first: both are the `user` of the environment */
+    struct disk disk; /**< This comes first, because disk and machine share the environment's `user`. */
     unsigned number, starts;
     blitzdb_env env;
     struct bzs_member_setup setup;
@@ -56,39 +57,39 @@ struct machine {
     struct process process;
 };
 
-/** The founders, then one that has no contacts and is not started. */
+/** The founders, followed by one spare machine that has no contacts and is not started. */
 extern struct machine machines[MACHINES_MAX];
 extern unsigned machine_count;
 
-/** Sets up the machines with random settings; the founders start when time passes. */
+/** Sets up the machines with random settings. The founders start when time passes. */
 void machines_begin(unsigned founders);
-/** Ends their processes, and frees all. */
+/** Ends all processes and frees everything. */
 void machines_end(void);
-/** The one that leads in the highest term, or NULL. */
+/** Returns the leader with the highest term, or NULL. */
 struct machine *machines_leader(void);
-/** The one at an address, or NULL. */
+/** Returns the machine at an address, or NULL. */
 struct machine *machine_at(const char *address);
 
-/** Ends the process, if there is one, and has it started after a time. */
+/** Ends the process, if there is one, and restarts it after `down_span`. */
 void machine_stop(struct machine *machine, enum ending ending, int64_t down_span);
-/** Kills it or takes its power, mostly for a short time. */
+/** Kills the process or cuts the power, usually for a short time. */
 void machine_crash(struct machine *machine);
-/** Has an order given in the next turn, unless one is under way. */
+/** Passes an admin request to the member at its next tick, unless one is in progress. */
 void machine_request(struct machine *machine, enum bzs_admin_op op, const char *address);
 
-/** Gives it its environment, with clocks of its own. */
+/** Gives the machine its environment, with its own clocks. */
 void machine_init_env(struct machine *machine);
-/** Reads its monotonic clock. */
+/** Reads the machine's monotonic clock. */
 int64_t machine_clock_ms(struct machine *machine);
-/** Now and then lets the others act, as if the calling thread had lost its processor. */
+/** Occasionally lets the other actors run, as if the calling thread had been preempted. */
 void machine_preempt(void);
 
-/** Whether its process runs. */
+/** Returns true if the machine's process is running. */
 static inline bool machine_is_up(const struct machine *machine) {
     return machine->process.member != NULL && machine->process.ending == ENDING_NONE;
 }
 
-/** Counts down to a fault: true once. */
+/** Counts down to a fault. Returns true once, when the count reaches 0. */
 static inline bool count_down(unsigned *calls) {
     return *calls > 0 && --*calls == 0;
 }

@@ -90,7 +90,7 @@ static int choose_error(struct machine *machine, enum disk_call call) {
     if (call == DISK_GROWS && world.now < machine->faults.full_until) {
         counts.full_disks++;
         machine->process.may_fail |=
-            machine->process.raft_status.view.group_id == 0; /* it starts or founds */
+            machine->process.raft_status.view.group_id == 0; /* It is starting or bootstrapping. */
         return ENOSPC;
     }
     if (call == DISK_SYNCS && count_down(&machine->faults.sync_fails_in)) {

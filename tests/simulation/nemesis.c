@@ -6,7 +6,7 @@
 
 static struct nemesis {
     struct actor actor;
-    uint32_t kinds; /**< a bit for each of the blows */
+    uint32_t kinds; /**< One bit for each enabled entry of `injectors`. */
     int64_t interval;
     bool has_removed, has_added;
     struct machine *wiped;
@@ -24,7 +24,7 @@ static int64_t some_time_ahead(struct machine *machine, const char *what) {
     return until;
 }
 
-/** Parts two sets of machines, each a bit for a number, in one direction or both. */
+/** Partitions two sets of machines, in one direction or both. A set has one bit for each machine. */
 static void cut(struct machine *machine, unsigned side, unsigned other_side) {
     int64_t until = some_time_ahead(machine, "is cut off");
     unsigned ways = one_in(2) ? 3 : 1 + below(2);
@@ -128,7 +128,7 @@ static void add_member(struct machine *machine) {
     machine_request(machine, BZS_ADMIN_ADD, (one_in(8) ? any_machine() : spare)->setup.address);
 }
 
-/** Who is removed runs on. */
+/** A removed member keeps running. */
 static void remove_member(struct machine *machine) {
     if (nemesis.wiped != NULL)
         return;
@@ -136,7 +136,10 @@ static void remove_member(struct machine *machine) {
     machine_request(machine, BZS_ADMIN_REMOVE, any_machine()->setup.address);
 }
 
-/** Once, and only if the others are sure to be a majority: all founders have data, and none is removed. */
+/**
+ * Wipes a disk at most once in a run, and only if the other members are certain to form a quorum: all
+ * founders have data, and none has been removed.
+ */
 static void wipe(struct machine *machine) {
     if (nemesis.wiped != NULL || nemesis.has_removed || machine->number == machine_count - 1)
         return;
@@ -155,7 +158,7 @@ static void (*const injectors[])(struct machine *machine) = {
 
 enum { INJECTORS = sizeof(injectors) / sizeof(*injectors) };
 
-/** A group without a leader is mostly spared, or it would seldom have one. */
+/** A group without a leader is usually spared, because otherwise it would seldom elect one. */
 static void inject_fault(void *user) {
     (void)user;
     struct machine *leader = machines_leader();

@@ -1,13 +1,14 @@
 /**
  * @file
- * @brief The faults and orders of a run. Each run has its own choice of kinds, so that rare ones meet.
+ * @brief The nemesis injects faults and admin requests. Each run enables a random subset of their kinds, so
+ * that rare kinds also occur together.
  */
 #ifndef BLITZDB_TESTS_NEMESIS_H
 #define BLITZDB_TESTS_NEMESIS_H
 
-/** Ends the calm. */
+/** Starts injecting faults. */
 void nemesis_begin(void);
-/** Heals everything, and waits until a member that was wiped is replaced. */
+/** Heals all faults, and waits until a wiped member has been replaced. */
 void nemesis_end(void);
 
 #endif

@@ -59,7 +59,7 @@ void network_deliver(struct machine *machine, int64_t until) {
         machine->inbox = packet->next;
         if (!machine_is_up(machine))
             continue;
-        trace("m%u letter: from m%u, %zu bytes", machine->number, packet->sender, packet->size);
+        trace("m%u message: from m%u, %zu bytes", machine->number, packet->sender, packet->size);
         bzs_member_receive(machine->process.member, packet->bytes, packet->size);
     }
     if (machine->inbox != NULL)

@@ -1,13 +1,14 @@
 /**
  * @file
- * @brief Carries letters between machines, or loses, delays and doubles them.
+ * @brief The simulated network. It carries Raft messages between machines, and may lose, delay or duplicate
+ * them.
  */
 #ifndef BLITZDB_TESTS_NETWORK_H
 #define BLITZDB_TESTS_NETWORK_H
 
 #include "machine.h"
 
-/** A message on its way; an inbox is in the order of arrival. */
+/** A message in flight. An inbox is sorted by arrival time. */
 struct packet {
     struct packet *next;
     int64_t arrival;
@@ -16,11 +17,11 @@ struct packet {
     uint8_t bytes[];
 };
 
-/** Chooses how bad the network of a run is, unless the world is calm. */
+/** Chooses the latency and the fault rates of this run. They apply only while faults are injected. */
 void network_begin(void);
-/** The `send` of a member whose `user` is its machine. */
+/** The `send` callback of a member whose `user` is its machine. */
 void network_send(void *user, const char *address, const void *bytes, size_t size);
-/** Hands a member what arrives until a moment. Without a process it is lost. */
+/** Delivers the messages that arrive up to `until`. They are lost if the process is not running. */
 void network_deliver(struct machine *machine, int64_t until);
 
 #endif

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief What an operator does with a simulated group, and what comes of it. Each with some seeds.
+ * @brief Scripted scenarios of what an operator does with a simulated group. Each one runs with several
+ * seeds.
  */
 #include <stdio.h>
 #include <string.h>
@@ -32,12 +33,15 @@ static struct machine *beside(const struct machine *machine) {
     return &machines[(machine->number + 1) % FOUNDERS];
 }
 
-/** Gives an order, whose answer must come in time and hold a text: "done" if it has not failed. */
+/**
+ * Makes an admin request, which must complete in time. Its result must contain `expected`, which is "done"
+ * for success.
+ */
 static void request(struct machine *machine, enum bzs_admin_op kind, const char *address,
                     const char *expected) {
     machine_request(machine, kind, address);
     for (int64_t end = world.now + 10 * TIMEOUT; machine->process.op != BZS_ADMIN_NONE; world_pass(MS))
-        expect(world.now < end, "an order is answered");
+        expect(world.now < end, "an admin request completes");
     const char *reply = machine->process.request_failure != NULL ? machine->process.request_failure : "done";
     if (strstr(reply, expected) == NULL)
         fail("'%s' in place of '%s'", reply, expected);
@@ -60,7 +64,7 @@ static bool is_listed(const struct machine *machine) {
     return false;
 }
 
-/** Returns when the first founder has listed the second, and the third is away for ten timeouts. */
+/** Returns when the first founder has added the second. The third stays down for ten election timeouts. */
 static void begin_founding_without_the_third(void) {
     while (view_of(&machines[0])->group_id == 0)
         world_pass(MS);
@@ -124,7 +128,7 @@ static void a_member_that_returns_deposes_nobody(void) {
     expect(await_leader() == leader && view_of(leader)->term == term, "the term lasts");
 }
 
-/** The survivor has all that was acknowledged, as the third was away. */
+/** The survivor has every acknowledged write, because the third member was down. */
 static void one_recovers_from_a_lost_majority(void) {
     struct machine *leader = await_leader(), *survivor = beside(leader), *third = beside(survivor);
     machine_stop(third, ENDING_KILL, FOR_GOOD);
@@ -168,7 +172,7 @@ static void restart_with_timeout(struct machine *machine, unsigned election_ms) 
     world_pass(TIMEOUT / 10);
 }
 
-/** The lease of the paused leader is checked after every turn of the others; see invariants.h. */
+/** The lease of the paused leader is checked after every tick of the others; see invariants.h. */
 static void a_promise_outlasts_restarts_with_a_lower_timeout(void) {
     for (unsigned i = 0; i < FOUNDERS; i++)
         machines[i].setup.election_ms = LONG_TIMEOUT_MS;

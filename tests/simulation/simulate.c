@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Runs groups through random faults: simulate [--seed N] [--runs N] [--seconds N] [--trace]
+ * @brief Runs Raft groups through random faults: simulate [--seed N] [--runs N] [--seconds N] [--trace]
  *
- * Runs have consecutive seeds, and end with the first limit or failure. Without a limit there is one.
+ * The runs have consecutive seeds, and stop at the first limit or failure. Without a limit there is one run.
  */
 #include <inttypes.h>
 #include <signal.h>
@@ -30,7 +30,7 @@ static void run(uint64_t seed) {
     machines_begin(one_in(4) ? 5 : 3);
     clients_begin();
     if (!one_in(8))
-        clients_await_write(); /* or the faults meet the founding */
+        clients_await_write(); /* Otherwise the faults hit the bootstrap. */
     nemesis_begin();
     world_pass(15 * TIMEOUT);
     nemesis_end();
@@ -43,7 +43,7 @@ static bool report_count(const char *name, uint64_t count, uint64_t least) {
     return count >= least;
 }
 
-/** False if the runs have seen too little of something to say much about it. */
+/** Prints the counts. Returns false if some event was too rare for the runs to have tested it. */
 static bool report(uint64_t runs) {
     bool is_enough = report_count("runs", runs, 1);
 #define REPORT(name, least) is_enough &= report_count(#name, counts.name, runs / 1000 * (least));

@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief A group in one thread: time, chance, and the actors that stand for the threads of its machines.
+ * @brief The core of the deterministic simulation: simulated time, random numbers, and the actors that model
+ * threads.
  *
- * An actor that takes time calls world_pass(), inside which all others go on. So a client can read amid a
- * turn of its member, and a turn can happen amid the writing of an image. A seed decides everything.
+ * A whole Raft group runs in one real thread. An actor that takes time calls world_pass(), and all other
+ * actors run inside that call. So a client can read in the middle of its member's tick, and a tick can happen
+ * while a snapshot is written. The seed determines the whole run.
  */
 #ifndef BLITZDB_TESTS_WORLD_H
 #define BLITZDB_TESTS_WORLD_H
@@ -13,13 +15,13 @@
 
 #include "rng.h"
 
-/** Times are microseconds. */
+/** All times are in microseconds. */
 #define MS INT64_C(1000)
 #define TIMEOUT (500 * MS)
 #define LAG_MAX (2 * TIMEOUT)
 #define NEVER INT64_MAX
 
-/** What is counted, and how often a thousand runs must see it. */
+/** The counted events, and how often each must occur at least in a thousand runs. */
 #define WORLD_COUNTS(X)                                                                                      \
     X(ticks, 500000)                                                                                         \
     X(messages, 500000)                                                                                      \
@@ -52,14 +54,14 @@
     X(fuzzy_snapshots, 1000)                                                                                 \
     X(writes, 15000) X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000) X(undone_writes, 1000)
 
-/** Sums over all runs. */
+/** The counts, summed over all runs. */
 extern struct counts {
 #define FIELD(name, least) uint64_t name;
     WORLD_COUNTS(FIELD)
 #undef FIELD
 } counts;
 
-/** A thread. */
+/** A simulated thread. */
 struct actor {
     int64_t due;
     bool is_acting;
@@ -67,54 +69,59 @@ struct actor {
     void *user;
 };
 
-/** One run. */
+/** The state of one run. */
 extern struct world {
     uint64_t seed;
     struct rng rng;
     int64_t now;
     bool is_traced;
-    bool is_calm; /**< no faults happen */
+    bool is_calm; /**< No faults are injected. */
     unsigned actor_count;
     struct actor *actors[24];
 } world;
 
-/** Begins a calm run without actors. */
+/** Begins a run without faults and without actors. */
 void world_begin(uint64_t seed);
-/** Adds an actor, which sleeps. */
+/** Adds an actor, which sleeps until it is woken. */
 void world_add(struct actor *actor, void (*act)(void *user), void *user);
-/** Lets all act who are due within a time. It may take longer. */
+/** Advances the time by `span`, and runs the actors that become due. These may make it take longer. */
 void world_pass(int64_t span);
-/** Lets time pass until something holds; the run fails if it does not within a hundred timeouts. */
+/**
+ * Advances the time until a condition holds. The run fails if it does not hold within 30 election timeouts.
+ */
 void world_await(bool (*holds)(void), const char *what);
-/** Prints a line, if the run is traced. */
+/** Prints a line if the run is traced. */
 __attribute__((format(printf, 1, 2))) void trace(const char *format, ...);
-/** Ends the program, and tells the seed. */
+/** Prints the failure with its seed, and exits. */
 __attribute__((format(printf, 1, 2))) _Noreturn void fail(const char *format, ...);
-/** As realloc(), for the simulation itself: it is never refused. */
+/** Allocates memory for the simulation itself, like realloc(). It is exempt from fault injection. */
 void *resize(void *memory, size_t size);
 
-/** Has an actor act at a moment, unless it does so before. */
+/** Schedules an actor for a time, unless it is already scheduled earlier. */
 static inline void wake(struct actor *actor, int64_t moment) {
     if (moment < actor->due)
         actor->due = moment;
 }
 
-/** A random number from 0 to `bound` - 1. At most one in an expression, whose order compilers choose. */
+/**
+ * Returns a random number from 0 to `bound` - 1. Call it at most once in an expression, because compilers
+ * differ in their order of evaluation.
+ */
 static inline uint32_t below(uint64_t bound) {
     return (uint32_t)((rng_next(&world.rng) >> 32) * bound >> 32);
 }
 
-/** True once in so many calls; with 0 never. */
+/** Returns true with a probability of 1 / `calls`, and never if `calls` is 0. */
 static inline bool one_in(unsigned calls) {
     return calls > 0 && below(calls) == 0;
 }
 
-/** A span of which small ones are as likely as large ones, over some orders of magnitude. */
+/** Returns a random duration up to `span`, spread evenly over several orders of magnitude. */
 static inline int64_t up_to(int64_t span) {
     return 1 + below((uint64_t)span >> below(8));
 }
 
-/** Lets up to so much time pass, unless the world is calm. */
+/** Lets a random time of up to `span` pass, but only while faults are injected. */
 static inline void linger(int64_t span) {
     if (!world.is_calm)
         world_pass(up_to(span));

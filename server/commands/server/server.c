@@ -48,7 +48,7 @@ static bool request_raft_snapshot(struct bzs_server *server) {
     return is_accepted;
 }
 
-/** Has an image written, and waits: the member announces no end of it. */
+/** Requests a Raft snapshot and polls for its end, which the member does not announce. */
 static blitzdb_status save_raft_snapshot(struct bzs_server *server) {
     enum { LOOK_MS = 10 };
     struct bzs_group_view view;

@@ -12,14 +12,14 @@ static void propose_for(unsigned clients, unsigned latecomers) {
     cr_assert(bzs_batching_add(&batching, latecomers));
 }
 
-/* Few clients never wait for each other. */
+/* A small number of clients never wait for each other. */
 Test(batching, few_are_proposed_at_once) {
     propose_for(BZS_BATCHING_MIN - 2, 1);
 
     cr_assert_not(bzs_batching_lingers(&batching, NOW_NS));
 }
 
-/* Two halves become one, and only the last client wakes the member. */
+/* Two halves merge into one batch, and only the last client wakes the member. */
 Test(batching, waits_for_those_just_answered) {
     propose_for(20, 30);
 
@@ -31,7 +31,7 @@ Test(batching, waits_for_those_just_answered) {
     cr_assert_eq(batching.in_flight, 50);
 }
 
-/* Those who stay away are waited for once. */
+/* The leader waits only once for clients that do not come back. */
 Test(batching, gives_up) {
     propose_for(50, 0);
 

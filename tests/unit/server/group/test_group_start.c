@@ -1,4 +1,4 @@
-/* A member that cannot start; those that run are in integration/. */
+/* Tests a member that cannot start. Running members are tested in integration/. */
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <raft.h>
@@ -28,7 +28,7 @@ static int lowest_free_descriptor(void) {
     return fd;
 }
 
-/* Whichever allocation or thread is refused, that is said, and descriptors and directory are given back. */
+/* Whichever allocation or thread fails, the error is reported, and descriptors and directory are released. */
 Test(group_start, gives_everything_back) {
     struct tmpdir dir;
     struct bzs_raft_status raft_status;
@@ -60,7 +60,7 @@ Test(group_start, gives_everything_back) {
     tmpdir_remove(&dir);
 }
 
-/* A list that libraft grows keeps its members, whichever of its blocks come from the reserve. */
+/* A configuration that libraft grows keeps its members, whichever of its blocks come from the reserve. */
 Test(group_start, libraft_is_never_refused) {
     static const char *const addresses[] = {"a:1@2", "b:1@2", "c:1@2", "d:1@2"};
     struct raft_configuration members;

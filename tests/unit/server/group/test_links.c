@@ -1,4 +1,6 @@
-/* Two members' links over loopback, in one thread and by a clock that only the test moves. */
+/*
+ * Tests the links of two members over loopback, in one thread and with a clock that only the test advances.
+ */
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <netinet/in.h>
@@ -14,13 +16,13 @@ static struct side {
     struct bzs_config config;
     char address[BZS_ADDRESS_TEXT_SIZE];
     struct sockaddr_in port;
-    int claim_fd; /**< keeps others from the port */
+    int claim_fd; /**< Reserves the port. */
     struct bzs_links *links;
 } caller, called;
 
 static char secret[] = "what members know", other_secret[] = "what others guess", loopback[] = "127.0.0.1";
 static char bytes[6 << 20], said[16384];
-static size_t sizes[64], count; /* of what has arrived */
+static size_t sizes[64], count; /* These describe the received messages. */
 static int64_t now_ms;
 
 static void hear(void *user, enum bzs_message_level level, const char *text) {
@@ -117,14 +119,14 @@ Test(links, carry_every_size) {
     }
 }
 
-/* A name is looked up, and each of its numbers is tried. */
+/* A host name is resolved, and each of its addresses is tried. */
 Test(links, follow_a_name) {
     open_side(&called, "localhost");
     post(BZS_BUS_SLOTS, 1);
     await_messages(1);
 }
 
-/* A letter does not wait behind a large note. */
+/* A Raft message does not wait for a large bus message. */
 Test(links, let_raft_messages_pass_bus_messages) {
     post(BZS_SEND_RAFT, 1);
     await_messages(1);
@@ -136,7 +138,7 @@ Test(links, let_raft_messages_pass_bus_messages) {
     cr_assert(sizes[1] == 2 && sizes[2] == sizeof(bytes));
 }
 
-/* What waits for a link is bounded. */
+/* The send queue of a link is bounded. */
 Test(links, drop_messages_when_the_queue_is_full) {
     for (int i = 0; i < 10; i++)
         post(BZS_SEND_RAFT, BZS_RAFT_MESSAGE_SIZE_MAX);
@@ -147,7 +149,7 @@ Test(links, drop_messages_when_the_queue_is_full) {
     cr_assert_eq(sizes[8], 1);
 }
 
-/* A member that was down is called again 50 ms later. */
+/* A member that was down is connected to again after 50 ms. */
 Test(links, reconnect) {
     bzs_links_close(called.links);
     called.links = NULL;
@@ -163,7 +165,7 @@ Test(links, reconnect) {
     await_line("linked to");
 }
 
-/* An idle link ends without a word: the next message needs a handshake, which fails here. */
+/* An idle link closes silently. The next message needs a new handshake, which fails here. */
 Test(links, end_when_idle) {
     post(BZS_SEND_RAFT, 1);
     await_messages(1);
@@ -178,21 +180,21 @@ Test(links, end_when_idle) {
     cr_assert(count == 1 && strstr(strstr(said, "no link to"), "'group-secret' is another") != NULL);
 }
 
-/* A call that ends up at another member is not taken for good. */
+/* A connection that reaches the wrong member is refused. */
 Test(links, check_who_answers) {
     post(BZS_SEND_RAFT, 1);
     called.config.group.address = caller.address;
     await_line("'group-address' is another");
 }
 
-/* Nobody gets around the secret by having none. */
+/* A caller without a secret is refused by a member that has one. */
 Test(links, insist_on_the_secret) {
     caller.config.group.secret = NULL;
     post(BZS_SEND_RAFT, 1);
     await_line("only one of the two");
 }
 
-/* Whichever allocation is refused, later messages arrive. */
+/* Whichever allocation fails, later messages arrive. */
 Test(links, go_on_without_memory) {
     bool was_refused = true;
     for (int allowed = 0; was_refused; allowed++) {
@@ -257,7 +259,7 @@ static void say(int fd, const void *words, size_t size) {
     }
 }
 
-/* What is no hello of a version in common ends the connection. */
+/* Anything but a hello with a common version closes the connection. */
 Test(links, refuse_bad_hellos) {
     struct bzs_wire wire;
     bzs_wire_init(&wire, &caller.config.group, true);
@@ -268,7 +270,7 @@ Test(links, refuse_bad_hellos) {
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "version");
 }
 
-/* A proof is good for one side of one connection, and a wrong one is not answered by the right one. */
+/* A proof is valid for one side of one connection, and a wrong proof does not get the right one in reply. */
 Test(links, refuse_borrowed_proofs) {
     struct bzs_wire wire;
     char answer[BZS_PROOF_SIZE];
@@ -283,7 +285,7 @@ Test(links, refuse_borrowed_proofs) {
     expect_end(fd, "'group-secret' is another");
 }
 
-/* A frame that is changed behind its size, or repeated, is not handed on. */
+/* A frame that is repeated, or changed after its size field, is not delivered. */
 Test(links, refuse_changed_frames) {
     enum { FRAME_SIZE = 4 + 1 + 16 };
     for (size_t context = 2; context <= FRAME_SIZE; context++) {
@@ -303,7 +305,7 @@ Test(links, refuse_changed_frames) {
     }
 }
 
-/* Frames do not add up to more than a message may have. */
+/* The frames of a message cannot exceed the largest message size. */
 Test(links, refuse_endless_messages) {
     const struct bzs_wire_frame frame = {BZS_SEND_RAFT, true, {bytes, BZS_FRAME_CONTENT_MAX}};
     struct bzs_wire wire;
@@ -319,7 +321,7 @@ Test(links, refuse_endless_messages) {
     bzs_input_deinit(&frames);
 }
 
-/* Silent callers keep no member out, and do not stay. */
+/* Silent callers do not lock a member out, and are disconnected. */
 Test(links, limit_unauthenticated_callers) {
     int fds[40];
     for (size_t i = 0; i < 40; i++)

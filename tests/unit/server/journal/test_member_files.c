@@ -1,4 +1,6 @@
-/* Journal, ballot and image: their bytes, damage and costs. crash/journal_loss.c has the journal's crashes.
+/*
+ * Tests the bytes, damage and costs of the Raft log, the hard state and the snapshot. Crashes of the log are
+ * tested in crash/journal_loss.c.
  */
 #include <criterion/criterion.h>
 #include <string.h>
@@ -66,7 +68,10 @@ static bool store_snapshot(uint64_t index) {
     return is_stored;
 }
 
-/** Three segments of two records, of which the fourth replaces the third, and an image of two entries. */
+/**
+ * Stores three segments of two records each, and a snapshot of two entries. The fourth record replaces the
+ * third.
+ */
 static void store_example(void) {
     cr_assert(reopen(SEGMENT_BYTES));
     bzs_raft_log_set_hard_state(raft_log,
@@ -92,7 +97,7 @@ static void assert_refused(void) {
     cr_assert_eq(mem_env_digest(disk), before);
 }
 
-/* The files are those of tests/golden/member, and read as they were written. */
+/* The files equal those in tests/golden/member, and read back as they were written. */
 Test(member_files, golden) {
     store_example();
     for (int i = 0; i < FILE_COUNT; i++) {
@@ -117,7 +122,7 @@ Test(member_files, golden) {
     bzs_raft_snapshot_close(&snapshot);
 }
 
-/* A flipped bit in any record is refused; only the last flush passes for torn. */
+/* A flipped bit in any record is refused. Only in the last flush does it count as a torn tail. */
 Test(member_files, damaged_record) {
     store_example();
     for (int file = OLDEST; file <= NEWEST; file++)
@@ -131,7 +136,7 @@ Test(member_files, damaged_record) {
     cr_assert_eq(bzs_raft_log_last_index(raft_log), 4);
 }
 
-/* So is a file that is missing, and an older segment that is cut anywhere. */
+/* A missing file is refused, and so is an older segment that is truncated anywhere. */
 Test(member_files, missing_or_short) {
     store_example();
     cr_assert_eq(env->remove(env->user, PATHS[SNAPSHOT]), 0);
@@ -148,7 +153,7 @@ Test(member_files, missing_or_short) {
     }
 }
 
-/* A whole record in a torn tail does not come back when a new one fills the hole before it. */
+/* An intact record in a torn tail does not come back when a new record fills the hole before it. */
 Test(member_files, torn_tail_stays_away) {
     cr_assert(reopen(SEGMENT_BYTES));
     cr_assert_eq(bzs_raft_log_append(raft_log, 1, (struct bzs_raft_entry){.term = 1, .size = 5}, "first"), 0);
@@ -159,7 +164,7 @@ Test(member_files, torn_tail_stays_away) {
     cr_assert_eq(bzs_raft_log_last_index(raft_log), 1);
 }
 
-/* What an open that failed has left is made durable by the next. */
+/* The next open makes durable what a failed open has left. */
 Test(member_files, open_syncs_names) {
     mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_SYNC_DIR, .nth = 2, .error = EIO});
 
@@ -167,7 +172,7 @@ Test(member_files, open_syncs_names) {
     cr_assert_eq(mem_env_pending(disk), 0);
 }
 
-/* Damage that comes while it is open is not handed out. */
+/* A record that is damaged while the log is open is not returned. */
 Test(member_files, damaged_later) {
     char bytes[5];
     store_example();
@@ -178,7 +183,7 @@ Test(member_files, damaged_later) {
     cr_assert_eq(bzs_raft_log_read(raft_log, 2, bytes), 0);
 }
 
-/* One copy of the ballot is mended from the other. */
+/* A damaged copy of the hard state is repaired from the other. */
 Test(member_files, damaged_hard_state) {
     store_example();
     for (size_t i = 0; i < 160; i++) {
@@ -191,7 +196,9 @@ Test(member_files, damaged_hard_state) {
     assert_refused();
 }
 
-/* A directory of 0.1.1 has no promise. One that is recorded survives damage to either copy of the ballot. */
+/*
+ * A directory of 0.1.1 has no promise. A recorded promise survives damage to either copy of the hard state.
+ */
 Test(member_files, promise) {
     store_example();
     cr_assert(reopen(SEGMENT_BYTES));
@@ -206,7 +213,7 @@ Test(member_files, promise) {
     }
 }
 
-/* An audit finds damage in the image, and that it is missing where the journal needs it. */
+/* An audit finds a damaged snapshot, and a missing one that the log needs. */
 Test(member_files, damaged_snapshot) {
     store_example();
     for (size_t offset = 0; offset < 4096 + BODY_SIZE; offset = offset == 70 ? 4095 : offset + 1) {
@@ -224,7 +231,7 @@ Test(member_files, damaged_snapshot) {
     cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
 }
 
-/* A newer format is no damage. */
+/* A newer format is not reported as damage. */
 Test(member_files, newer_format) {
     store_example();
     for (int file = HARD_STATE; file <= SNAPSHOT; file++) {
@@ -234,7 +241,7 @@ Test(member_files, newer_format) {
     }
 }
 
-/* A flush is one write and one sync, of a file that does not grow; what is recent is read from memory. */
+/* A flush is one write and one sync of a file that does not grow. Recent entries are read from memory. */
 Test(member_files, steady_state) {
     char bytes[5];
     struct raw_file before, after;
@@ -253,7 +260,7 @@ Test(member_files, steady_state) {
     cr_assert_eq(after.size, before.size);
 }
 
-/* The largest entries fit small segments; larger ones and gaps are refused. */
+/* The largest entries fit into small segments. Larger entries and gaps are refused. */
 Test(member_files, limits) {
     static uint8_t large[BZS_ENTRY_SIZE_MAX], copy[BZS_ENTRY_SIZE_MAX];
     memset(large, 'x', sizeof large);
@@ -275,7 +282,7 @@ static int write_in_place(void *user, blitzdb_file *file, const void *data, size
     return offset + size > room ? EDQUOT : env->write_at(user, file, data, size, offset);
 }
 
-/* On a full disk a member starts, votes, and makes room. */
+/* On a full disk a member can still start, vote and free space. */
 Test(member_files, full_disk) {
     blitzdb_env full = *env;
     full.write_at = write_in_place;
@@ -304,7 +311,10 @@ static void assert_snapshot_survives(uint64_t oldest_index) {
         }
 }
 
-/* Whichever call fails, and power behind it: a whole image is there, no older than the last that was seen. */
+/*
+ * After any failed call and a power loss, there is an intact snapshot that is no older than the last one
+ * seen.
+ */
 Test(member_files, snapshot_faults) {
     store_example();
     uint64_t seen = 2;
@@ -323,7 +333,7 @@ Test(member_files, snapshot_faults) {
     }
 }
 
-/* A call that fails in an audit is not taken for damage, and nothing is written. */
+/* A call that fails during an audit is not reported as damage, and nothing is written. */
 Test(member_files, audit_faults) {
     store_example();
     uint64_t before = mem_env_digest(disk), nth = 0;

@@ -1,4 +1,4 @@
-/* What a member answers when its standing changes at the worst moment. The test is its group. */
+/* Tests what a member replies when its Raft status changes at the worst moment. The test plays the group. */
 #include <blitzdb/agreed.h>
 
 #include "cluster/cluster.h"
@@ -56,7 +56,7 @@ static void close_leader(void) {
 
 TestSuite(role_epoch, .init = open_leader, .fini = close_leader);
 
-/** The first step of consensus/raft_status.h. */
+/** Takes the first step of consensus/raft_status.h. */
 static void begin(const char *commands) {
     char bytes[256];
     memcpy(bytes, commands, strlen(commands));
@@ -64,7 +64,7 @@ static void begin(const char *commands) {
     bzs_connection_input(client, &loop->batch, bytes, strlen(commands));
 }
 
-/** The others. */
+/** Takes the other two steps. */
 static void end(void) {
     bzs_settle_note_writes(loop, client, 0);
     bzs_settle_note_wait(loop, &client->session);
