@@ -13,7 +13,8 @@ void invariants_check_message(struct machine *sender, const void *bytes, size_t 
         return;
     if (!bzs_raft_message_decode((struct bzs_slice){bytes, size}, &message))
         fail("m%u sends what no member reads", sender->number);
-    if (message.kind != BZS_RAFT_REQUEST_VOTE_RESULT || message.flags != BZS_RAFT_GRANTED)
+    if (message.kind != BZS_RAFT_REQUEST_VOTE_RESULT ||
+        (message.flags & (BZS_RAFT_GRANTED | BZS_RAFT_PRE_VOTE)) != BZS_RAFT_GRANTED)
         return;
     struct bzs_hard_state vote = {.id = message.from, .term = message.term, .vote = message.to};
     if (breaks_vote(sender, vote))
