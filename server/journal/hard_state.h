@@ -34,8 +34,7 @@ struct bzs_hard_state_file {
      * equal if there is no segment.
      */
     uint64_t begin, limit;
-    /** See bzs_raft_log_promise_ms(). It follows each copy as a trailer, which version 0.1.1 does not read.
-     */
+    /** See bzs_raft_log_promise_ms(). It is a trailer after each copy, which version 0.1.1 ignores. */
     uint32_t promise_ms;
     bool is_raised; /**< See bzs_raft_log_is_raised(). */
 };
