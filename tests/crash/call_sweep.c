@@ -99,6 +99,15 @@ static blitzdb_status do_flush_all(struct probe *probe) {
     return blitzdb_flush_all(probe->db);
 }
 
+/** These worlds count no slots, so only the refusal is right. */
+static blitzdb_status do_flush_async(struct probe *probe) {
+    uint64_t keys;
+    if (blitzdb_keyspace_count(probe->db) != BLITZDB_KEYSPACES ||
+        blitzdb_count_slot(probe->db, blitzdb_slot_of("k", 1), &keys) != BLITZDB_UNSUPPORTED)
+        return BLITZDB_INVALID;
+    return blitzdb_flush(probe->db, BLITZDB_FLUSH_ASYNC);
+}
+
 static blitzdb_status do_swap_keyspaces(struct probe *probe) {
     return blitzdb_swap_keyspaces(probe->db, 0, 1);
 }
@@ -458,6 +467,7 @@ static const struct call calls[] = {
     {"persist", do_persist},
     {"flush_keyspace", do_flush_keyspace},
     {"flush_all", do_flush_all},
+    {"flush", do_flush_async},
     {"swap_keyspaces", do_swap_keyspaces},
     {"snapshot", do_snapshot},
     {"snapshot_to", do_snapshot_to},

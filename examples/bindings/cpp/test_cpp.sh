@@ -13,6 +13,7 @@ trap 'rm -rf "$work"' EXIT
 for folder; do
     flags="$flags -I$folder"
 done
+flags="$flags -O0" # The programs run for a moment, so optimising them would take longer than it saves.
 warnings="-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror"
 
 # build PROGRAM SOURCE OPTION...
