@@ -1,0 +1,70 @@
+#!/usr/bin/python3
+"""Measures the longest wait of another client while a large database is flushed, in BlitzDB and in Redis.
+
+    flush_wait.py --server build/release/bin/blitzdb-server --redis build/redis-8.8/bin/redis-server [--keys 10000000]
+
+The other client sends GET, SET and DEL to database 1, from just before FLUSHDB until the memory is free. The column
+"without a flush" is its longest wait during an equally long time afterwards, which shows the noise of the machine.
+"""
+
+import argparse
+import gc
+import select
+import sys
+import time
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration"))
+from expiry_delay import FILL, KEYS_PER_SCRIPT  # noqa: E402
+from redis_process import RedisProcess  # noqa: E402
+from server_process import ServerProcess, stopped_at_end  # noqa: E402
+from wire import client_of, encode  # noqa: E402
+
+
+def longest_wait_ms(client, is_over):
+    longest = 0.0
+    while not is_over():
+        for words in (("GET", "k"), ("SET", "k", "v"), ("DEL", "k")) * 10:
+            began = time.perf_counter()
+            client.ask(*words)
+            longest = max(longest, time.perf_counter() - began)
+    return longest * 1000
+
+
+def measure(name, server, keys, mode):
+    flusher, other = client_of(server), client_of(server)
+    for first in range(0, keys, KEYS_PER_SCRIPT):
+        flusher.ask("EVAL", FILL, 0, first, first + KEYS_PER_SCRIPT - 1, 10)
+    other.ask("SELECT", 1)
+
+    def is_freed():
+        has_replied = bool(select.select([flusher.connection], [], [], 0)[0])
+        return has_replied and int(other.info("memory")["lazyfree_pending_objects"]) == 0
+
+    began = time.perf_counter()
+    flusher.connection.sendall(encode("FLUSHDB", mode))
+    first_ms = longest_wait_ms(other, iter((False, True)).__next__)
+    during_ms = max(first_ms, longest_wait_ms(other, is_freed))
+    took_s = time.perf_counter() - began
+    quiet_ms = longest_wait_ms(other, lambda: time.perf_counter() > began + 2 * took_s)
+    print("| %s | %s | %.1f | %.1f | %.1f |" % (name, mode, during_ms, quiet_ms, took_s), flush=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--redis", required=True)
+    parser.add_argument("--keys", type=int, default=10_000_000)
+    options = parser.parse_args()
+    gc.disable()
+    print("| server | FLUSHDB | longest wait, ms | without a flush, ms | until all is freed, s |\n|---|---|---|---|---|")
+    for mode in ("SYNC", "ASYNC"):
+        with stopped_at_end(ServerProcess(options.server)) as server:
+            measure("BlitzDB", server, options.keys, mode)
+        with stopped_at_end(RedisProcess(program=str(Path(options.redis).resolve()))) as server:
+            measure("Redis", server, options.keys, mode)
+
+
+if __name__ == "__main__":
+    main()
