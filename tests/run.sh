@@ -93,7 +93,7 @@ install_redis_py() {
     micromamba create -y -q -p "$PWD/build/redis-py" -c conda-forge --no-deps redis-py=7.4 </dev/null
 }
 
-# The server of release 0.1.1, for the tests of an upgrade. They are skipped where the history lacks its commit.
+# The server of release 0.1.1, for the tests of an upgrade. They are off where the history lacks its commit.
 build_released_server() (
     folder=build/released-0.1.1
     [ ! -x $folder/bin/blitzdb-server ] && git cat-file -e 'b03ebc2^{commit}' 2>/dev/null || return 0

@@ -140,9 +140,19 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 300 group_leases ${BLITZDB_PYTHON} ${scripts}/group_leases.py ${server}
             --suspend $<TARGET_FILE:suspend_clock>)
-        blitzdb_add_script(
-            integration 600 upgrade ${BLITZDB_PYTHON} ${scripts}/upgrade.py ${server}
-            --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
+        # A source archive or a shallow clone lacks the commit from which tests/run.sh builds the released server.
+        execute_process(
+            COMMAND git cat-file -e b03ebc2^{commit}
+            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+            RESULT_VARIABLE lacks_release
+            OUTPUT_QUIET ERROR_QUIET)
+        if(lacks_release)
+            message(STATUS "BlitzDB: the history lacks release 0.1.1, so the test integration/upgrade is off")
+        else()
+            blitzdb_add_script(
+                integration 600 upgrade ${BLITZDB_PYTHON} ${scripts}/upgrade.py ${server}
+                --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
+        endif()
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
             integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}
