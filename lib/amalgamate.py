@@ -128,6 +128,9 @@ def enumerators_in(declaration: list[str]) -> Iterator[str]:
 
 def declared_name(declaration: list[str]) -> str:
     """What a declaration of one thing declares: the name before its parameters, its value or its end."""
+    first = declaration.index("(") if "(" in declaration else 0
+    if declaration[0] == "typedef" and declaration[first : first + 2] == ["(", "*"]:
+        return declaration[first + 2]
     flat = [text for text in outermost(declaration) if text not in ")}]"]
     for before, text in zip(flat, flat[1:]):
         if text in "(=[;" and before.isidentifier() and before not in NOT_FUNCTIONS:
