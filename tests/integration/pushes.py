@@ -527,8 +527,9 @@ def misses_precede_a_new_key(server):
     listener.ask("PSUBSCRIBE", "__keyevent@0__:*")
     writer.ask("BITOP", "OR", "bits:target", "bits:source", "bits:absent")
     writer.ask("PFMERGE", "bits:union")
-    events = [listener.read()[2].split(b":")[1] for _ in range(4)]
-    expect(events == [b"keymiss", b"new"] * 2, "the order of the events: %r" % events)
+    writer.ask("SET", "bits:compared", "v", "IFNE", "x", "GET")
+    events = [listener.read()[2].split(b":")[1] for _ in range(6)]
+    expect(events == [b"keymiss", b"new"] * 3, "the order of the events: %r" % events)
     writer.ask("CONFIG", "SET", "notify-keyspace-events", "")
     for connection in (listener, writer):
         connection.close()

@@ -18,16 +18,24 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
     const struct bzs_slice *key = &call->argv[1];
     void *old = NULL;
     size_t old_size = 0;
+    blitzdb_txn *txn = NULL;
+    blitzdb *db = call->db;
 
+    /* With IFNE the commit waits, so that the event keymiss comes before the event new. */
+    if (how->condition == BLITZDB_IF_NOT_EQUAL && !bzs_data_begin_collection(call, &txn, &db))
+        return;
     how->old_value_out = &old;
     how->old_size_out = &old_size;
 
-    blitzdb_status status = blitzdb_set_with(call->db, key->data, key->size, value.data, value.size, how);
+    blitzdb_status status = blitzdb_set_with(db, key->data, key->size, value.data, value.size, how);
 
+    if (old == NULL && (status == BLITZDB_OK || status == BLITZDB_CONDITION_FAILED))
+        bzs_call_missed(call, *key);
+    if (txn != NULL)
+        status = bzs_data_end(txn, status);
     if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED) {
         refuse_read(call, status);
     } else if (old == NULL) {
-        bzs_call_missed(call, *key);
         bzs_reply_null(call->reply);
     } else {
         bzs_call_hit(call);
