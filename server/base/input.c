@@ -5,6 +5,8 @@
 
 /* From which size on a block that is mostly done with is exchanged for a small one. */
 enum { SHRINK_MIN = 16 * 1024 };
+/* Room for bytes that were only announced is limited to a multiple of those that have arrived, and in all. */
+enum { AHEAD_FACTOR = 32, AHEAD_MAX = 4 * 1024 * 1024 };
 
 void bzs_input_deinit(struct bzs_input *input) {
     free(input->data);
@@ -48,12 +50,13 @@ bool bzs_input_append(struct bzs_input *input, const char *data, size_t size) {
     return true;
 }
 
-char *bzs_input_room(struct bzs_input *input, size_t size_max, size_t *size_out) {
+char *bzs_input_room(struct bzs_input *input, size_t missing, size_t size_max, size_t *size_out) {
     size_t waiting = bzs_input_size(input);
-    size_t size = waiting < size_max ? waiting : size_max;
-    if (!bzs_input_reserve(input, size))
+    size_t ahead = waiting < AHEAD_MAX / AHEAD_FACTOR ? waiting * AHEAD_FACTOR : AHEAD_MAX;
+    if (bzs_input_free_size(input) < BZS_INPUT_TAIL &&
+        !bzs_input_reserve(input, (missing < ahead ? missing : ahead) + BZS_INPUT_TAIL))
         return NULL;
-    *size_out = input->capacity - input->end < size_max ? input->capacity - input->end : size_max;
+    *size_out = bzs_input_free_size(input) < size_max ? bzs_input_free_size(input) : size_max;
     return input->data + input->end;
 }
 

@@ -2,14 +2,17 @@
  * @file
  * @brief Bytes of one connection that wait: to be a command or a reply, or to be sent.
  *
- * The room grows with what has arrived, never with a length that was announced, and is given back as soon as
- * nothing waits. Bytes can be received straight into it. One thread at a time.
+ * The room grows in proportion to what has arrived, whatever length was announced, and is given back as soon
+ * as nothing waits. Bytes can be received straight into it. One thread at a time.
  */
 #ifndef BLITZDB_SERVER_INPUT_H
 #define BLITZDB_SERVER_INPUT_H
 
 #include <stdbool.h>
 #include <stddef.h>
+
+/** Room that bzs_input_room() leaves after a value, for the rest of its command and the start of the next. */
+#define BZS_INPUT_TAIL ((size_t)32 * 1024)
 
 /** Bytes that wait: `data + begin` to `data + end`. Zeroed is initialized. */
 struct bzs_input {
@@ -26,6 +29,11 @@ static inline size_t bzs_input_size(const struct bzs_input *input) {
     return input->end - input->begin;
 }
 
+/** Bytes that can be added without moving any. */
+static inline size_t bzs_input_free_size(const struct bzs_input *input) {
+    return input->capacity - input->end;
+}
+
 /**
  * Makes room for `extra` bytes behind those that wait; false if memory ran out. Bytes are moved only if at
  * least as many have been consumed or at least as much room is won: a long queue must not be moved for every
@@ -37,10 +45,11 @@ bool bzs_input_reserve(struct bzs_input *input, size_t extra);
 bool bzs_input_append(struct bzs_input *input, const char *data, size_t size);
 
 /**
- * Room behind the bytes that wait, for bzs_input_received(): as much as waits already, but at most
- * `size_max`. NULL if memory ran out. Bytes that wait may move.
+ * Returns room for bzs_input_received(), of at most `size_max` bytes, or NULL if memory ran out. Bytes that
+ * wait may move. The buffer grows for all `missing` bytes of a value at once, because each step copies it,
+ * but by no more than 32 times what has arrived and 4 MiB. A buffer larger than that doubles.
  */
-char *bzs_input_room(struct bzs_input *input, size_t size_max, size_t *size_out);
+char *bzs_input_room(struct bzs_input *input, size_t missing, size_t size_max, size_t *size_out);
 
 /** So many bytes were put into the room. */
 void bzs_input_received(struct bzs_input *input, size_t size);

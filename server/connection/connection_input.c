@@ -153,16 +153,18 @@ static void run_waiting(struct bzs_connection *connection, struct bzs_resp_batch
     session->worker->input_size = 0;
     if (session->errand != NULL && session->errand->wants_input)
         give_input_away(connection, used);
-    else
+    else if (used > 0) /* an unfinished command keeps the room that was made for it */
         bzs_input_consume(input, used);
 }
 
 char *bzs_connection_room(struct bzs_connection *connection, size_t *size_out) {
     size_t waiting = bzs_input_size(&connection->input);
-    bool is_long = bzs_resp_missing(&connection->parser, waiting) >= DIRECT_MIN;
+    size_t missing = bzs_resp_missing(&connection->parser, waiting);
+    bool has_room = missing > 0 && bzs_input_free_size(&connection->input) >= BZS_INPUT_TAIL;
+    bool is_long = missing >= DIRECT_MIN || has_room;
     if (!is_long || waiting + DIRECT_MAX > input_max(&connection->session))
         return NULL;
-    return bzs_input_room(&connection->input, DIRECT_MAX, size_out);
+    return bzs_input_room(&connection->input, missing, DIRECT_MAX, size_out);
 }
 
 void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_batch *batch, char *data,

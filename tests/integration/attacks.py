@@ -210,6 +210,35 @@ def case_unfinished_values(program, options):
     scene.end()
 
 
+def case_room_for_a_value(program, options):
+    """Room for the rest of a long value is reserved once, stays while the value arrives, and is then freed."""
+    scene = Scene(program, options)
+    value = random.randbytes(100_000)
+    request = encode("SET", "k", value)
+    sender, observer = scene.open(1)[0], Client(scene.server)
+    ask(sender, "CLIENT", "SETNAME", "sender", answer=b"+OK\r\n")
+
+    def buffer_sizes():
+        line = next(line for line in observer.ask("CLIENT", "LIST").splitlines() if b" name=sender " in line)
+        fields = dict(field.split(b"=", 1) for field in line.split())
+        return int(fields[b"qbuf"]), int(fields[b"qbuf-free"])
+
+    def capacity_after(begin, end):
+        sender.sendall(request[begin:end])
+        wait_until(lambda: buffer_sizes()[0] == end, "the piece has been read")
+        return sum(buffer_sizes())
+
+    expect(capacity_after(0, 100) < 64 << 10, "an announcement alone reserves little")
+    capacity_after(100, 5000)
+    capacity = capacity_after(5000, 5100)
+    expect(capacity == capacity_after(5100, len(request) - 100) >= len(request), "the room is made once")
+    sender.sendall(request[-100:])
+    expect(receive(sender, 5) == b"+OK\r\n" and observer.ask("GET", "k") == value, "the value is stored")
+    wait_until(lambda: buffer_sizes() == (0, 0), "the buffer is freed")
+    observer.close()
+    scene.end()
+
+
 def case_many_arguments(program, options):
     """A million empty arguments, and most of a million by a client that never sends the rest."""
     scene = Scene(program, options)

@@ -58,6 +58,39 @@ Test(input, room_in_proportion) {
     cr_assert_null(input.data);
 }
 
+/** Receives a value after its first bytes; returns how often the buffer grew. */
+static size_t receive_value(size_t first_size, size_t value_size) {
+    enum { READ_MAX = 256 * 1024 };
+    struct bzs_input input = {0};
+    size_t growths = 0;
+    while (bzs_input_size(&input) < first_size)
+        append(&input, bzs_input_size(&input), 1);
+    for (size_t at = first_size, size; at < value_size; at += size) {
+        size_t capacity = input.capacity;
+        char *room = bzs_input_room(&input, value_size - at, READ_MAX, &size);
+        cr_assert(room != NULL && size >= BZS_INPUT_TAIL && size <= READ_MAX);
+        growths += input.capacity != capacity;
+        cr_assert_leq(input.capacity, 33 * at + BZS_INPUT_TAIL);
+        size = size < value_size - at ? size : value_size - at;
+        for (size_t i = 0; i < size; i++)
+            room[i] = byte_at(at + i);
+        bzs_input_received(&input, size);
+    }
+    size_t wrong = 0;
+    for (size_t i = 0; i < value_size; i++)
+        wrong += input.data[input.begin + i] != byte_at(i);
+    cr_assert_eq(wrong, 0);
+    bzs_input_deinit(&input);
+    return growths;
+}
+
+/* The buffer grows once for a large value, but in steps if little of the value has arrived. */
+Test(input, grows_once_for_a_value) {
+    cr_assert_eq(receive_value(BZS_INPUT_TAIL, 1000000), 1);
+    cr_assert_eq(receive_value(20, 1000000), 2);
+    cr_assert_eq(receive_value(200000, 6000000), 2);
+}
+
 /* A long queue from which little is taken at a time is not moved for each piece that arrives. */
 Test(input, long_queue_stays_in_place) {
     enum { PIECE = 4000, COUNT = 1000, TURNS = 200 };
