@@ -159,19 +159,19 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
 }
 
 /** The block for a page of another size: its own while it grows or little of that is unused, or if there is
- * no smaller one. NULL: no memory. */
-static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
+ * no smaller one. A new block has `room` more bytes. NULL: no memory. */
+static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size, size_t room) {
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     bool fits = HEAD_SIZE + size <= page->block_size;
     if (fits && (size > page->head.size || page->block_size - HEAD_SIZE - size <= page->block_size / 8u))
         return page;
-    struct bzd_page *other = allocate(home, size, ref);
+    struct bzd_page *other = allocate(home, size + room, ref);
     return other == NULL && fits ? page : other;
 }
 
 /** Takes some items out and puts one, or none, in their place; false: no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
-                     const struct bzd_cell *cell) {
+                     const struct bzd_cell *cell, size_t room) {
     const bzd_ref old_ref = *ref;
     const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
     const unsigned flags = old->head.flags, added = cell != NULL;
@@ -186,7 +186,7 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
     if (tags > 0) /* a search by hash has loaded little of it */
         bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(home, ref, size);
+    struct bzd_page *page = block_for(home, ref, size, room);
     if (page == NULL)
         return false;
     if ((flags & BZD_HAS_BLOBS) != 0)
@@ -246,7 +246,7 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
         bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
-    } else if (!exchange(home, ref, index, replaces, &cell)) {
+    } else if (!exchange(home, ref, index, replaces, &cell, replaces ? 0 : item->room)) {
         bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }
@@ -288,5 +288,18 @@ bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigne
 }
 
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {
-    (void)exchange(home, ref, index, count, NULL); /* what is left fits where it is */
+    (void)exchange(home, ref, index, count, NULL, 0); /* what is left fits where it is */
+}
+
+void bzd_page_shrink(struct bzd_home home, bzd_ref *ref) {
+    const bzd_ref old_ref = *ref;
+    const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
+    if (bzd_arena_block_size(HEAD_SIZE + old->head.size) == old->block_size)
+        return;
+    struct bzd_page *page = allocate(home, old->head.size, ref);
+    if (page == NULL)
+        return;
+    write_head(page, old->head.flags, old->head.count, old->head.size);
+    memcpy(page->bytes, old->bytes, old->head.size);
+    bzd_heap_free(home.heap, old_ref, old->block_size);
 }

@@ -13,7 +13,7 @@
 struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< in a hashed tree; its lowest byte is the tag */
-    uint32_t room;       /**< if it is the first of its page: bytes for those that are about to follow */
+    uint32_t room;       /**< bytes for items that are about to follow, if its page needs a new block */
     int64_t deadline_ms; /**< 0: none */
 };
 
@@ -68,5 +68,7 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
 bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
                             size_t old_front_size, struct bzd_slice front);
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);
+/** Moves a page to the smallest block that holds it. Without memory the page stays where it is. */
+void bzd_page_shrink(struct bzd_home home, bzd_ref *ref);
 
 #endif

@@ -24,7 +24,7 @@ struct bzd_decoded {
 
 /** The end of a search for a name. */
 struct bzd_found {
-    uint32_t room; /**< of a type that has `room`, whose `find` sets 0 */
+    uint32_t room; /**< for the items of an insert (see ::bzd_item); a type that uses it sets 0 in `find` */
     bool is_there; /**< expired or not */
     uint32_t hash;
     struct bzd_decoded it;

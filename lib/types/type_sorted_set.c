@@ -97,8 +97,13 @@ static struct bzd_slice follow(const struct bzd_tree *trees, struct bzd_slice le
     return bzd_place_item(&place);
 }
 
-static bool has_name(const struct bzd_place *place, struct bzd_slice name) {
-    return bzd_slice_equal(member_of(bzd_place_item(place)).name, name);
+static inline bool has_name(const struct bzd_place *place, struct bzd_slice name) {
+    const struct bzd_slice item = bzd_place_item(place);
+    /* Most names differ in their last byte, which is also the last byte of the item. */
+    if (name.size > 0 &&
+        ((const uint8_t *)item.data)[item.size - 1] != ((const uint8_t *)name.data)[name.size - 1])
+        return false;
+    return bzd_slice_equal(member_of(item).name, name);
 }
 
 static bool find_in_turn(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
@@ -123,6 +128,7 @@ static bool find_by_lead(const struct bzd_tree *trees, struct bzd_slice name, st
 }
 
 static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
+    out->room = 0;
     out->is_there = trees[LEADS].root != 0 ? find_by_lead(trees, name, out)
                                            : find_in_turn(trees, name, &out->places[MEMBERS]);
     if (out->is_there)
@@ -164,7 +170,8 @@ static blitzdb_status put_lead(struct bzd_tree *trees, struct member member, boo
                                struct bzd_found *found) {
     uint8_t front[NAME_AT] = {0};
     size_t size = HASH_SIZE + put_score(bzd_put_u32(front, found->hash), member.bits);
-    struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = found->hash};
+    struct bzd_item item = {
+        .parts = {{front, is_tied ? NAME_AT : size}}, .hash = found->hash, .room = found->room};
     if (is_tied)
         item.parts[1] = member.name;
     if (found->is_there)
@@ -184,9 +191,9 @@ static bool shares_score(const struct bzd_place *place) {
 }
 
 /** Makes the index. Lack of memory is harmless: searches take longer until the next attempt. */
-static void make_leads(struct bzd_tree *trees) {
+static void make_leads(struct bzd_tree *trees, uint32_t room) {
     struct bzd_place place;
-    struct bzd_found found = {.is_there = false};
+    struct bzd_found found = {.is_there = false, .room = room};
     bzd_place_at_rank(&place, &trees[MEMBERS], 0);
     do {
         struct member member = member_of(bzd_place_item(&place));
@@ -209,6 +216,7 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
         return BLITZDB_OK;
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
+    found.room = 0;
     found.is_there = find_by_lead(trees, other.name, &found);
     return put_lead(trees, other, true, &found);
 }
@@ -220,7 +228,7 @@ static blitzdb_status add(struct bzd_tree *trees, struct member member, struct b
                           uint64_t *rank_out) {
     uint8_t front[1 + 8];
     front[0] = (uint8_t)put_score(front + 1, member.bits);
-    const struct bzd_item item = {.parts = {{front, 1u + front[0]}, member.name}};
+    const struct bzd_item item = {.parts = {{front, 1u + front[0]}, member.name}, .room = found->room};
     struct bzd_place place;
     (void)seek(&place, trees, member);
     *rank_out = bzd_place_rank(&place);
@@ -283,7 +291,7 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
     uint64_t rank;
     blitzdb_status status = add(trees, member, found, &rank);
     if (trees[LEADS].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
-        make_leads(trees);
+        make_leads(trees, found->room);
     return status;
 }
 
