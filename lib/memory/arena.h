@@ -116,6 +116,8 @@ void bzd_arena_deinit(struct bzd_arena *arena);
 
 /** Allocates `size` (1 to 2^31) bytes aligned to 4. BLITZDB_NO_MEMORY changes nothing. */
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/** Allocates a block only if a run of its class has room, and returns whether it did. */
+bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Frees a block; `size` is what was asked for. */
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size);
 /** Frees every block and gives the regions back. */

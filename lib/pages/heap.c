@@ -35,13 +35,23 @@ void bzd_heap_deinit(struct bzd_heap *heap) {
     bzd_mutex_deinit(&heap->mutex);
 }
 
+/** Runs of large blocks are long. Under a memory limit only arena 0 makes new ones, so that few are partly
+ * filled. The runs that other arenas made before the limit was set are filled first. Otherwise every block
+ * freed there would be slack that only a pass over all keys can remove. */
+static blitzdb_status alloc_large_block(struct bzd_heap *heap, size_t size, unsigned *arena_out,
+                                        bzd_ref *ref_out) {
+    for (*arena_out = BZD_HEAP_ARENAS - 1; *arena_out > 0; --*arena_out)
+        if (bzd_arena_alloc_in_run(&heap->arenas[*arena_out], size, ref_out))
+            return BLITZDB_OK;
+    return bzd_arena_alloc(&heap->arenas[0], size, ref_out);
+}
+
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out) {
     bzd_ref ref;
-    /* Runs of large blocks are long. Under a memory limit one arena has them all, so few are partly filled.
-     */
-    if (size > LARGE_BLOCK_MIN && heap->arenas[arena].scarcity != BZD_UNLIMITED)
-        arena = 0;
-    if (bzd_arena_alloc(&heap->arenas[arena], size, &ref) != BLITZDB_OK)
+    blitzdb_status status = size > LARGE_BLOCK_MIN && heap->arenas[arena].scarcity != BZD_UNLIMITED
+                                ? alloc_large_block(heap, size, &arena, &ref)
+                                : bzd_arena_alloc(&heap->arenas[arena], size, &ref);
+    if (status != BLITZDB_OK)
         return NULL;
     *ref_out = ref | (bzd_ref)arena << BZD_HEAP_ARENA_SHIFT;
     struct bzd_head *head = bzd_heap_head(heap, *ref_out);

@@ -1,7 +1,8 @@
 #include "store/compact.h"
 
 /* Work is measured in bytes that could be moved in the same time. */
-enum { COST_SLOT = 32, COST_ENTRY = 256, COST_PAGE = 1024, COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
+enum { COST_BUCKET = 16, COST_SLOT = 32, COST_ENTRY = 256, COST_PAGE = 1024 };
+enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /* A pass looks at every key. Beside writers, who make new slack all the time, a round rests for so many
  * pieces. */
 enum { PIECES_PER_REST = 64 };
@@ -10,7 +11,7 @@ struct piece {
     struct bzd_compaction *at;
     const struct bzd_store *store;
     struct bzd_shard *shard;
-    bool reads_values;     /**< of this shard */
+    bool reads_values;     /**< of this bucket */
     uint32_t entries_seen; /**< of the bucket */
     size_t cost;
 };
@@ -93,6 +94,28 @@ static void visit(void *user, bzd_ref ref) {
         move_entry(piece, ref);
 }
 
+static bool reads_values_of(const struct bzd_compaction *at, uint32_t bucket) {
+    return !at->skips_values && bucket < at->partition->table.bucket_count &&
+           bzd_partition_may_have_anchor(at->partition, bucket);
+}
+
+/** Continues in the current bucket. Entries are read only where a collection or a large string may be, so a
+ * few of those among many small strings make a short pass. */
+static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
+    struct bzd_compaction *at = piece->at;
+    piece->reads_values = reads_values_of(at, at->bucket);
+    piece->entries_seen = 0;
+    piece->cost += COST_BUCKET;
+    if (reads_values_of(at, at->bucket + 1))
+        bzd_table_visit_bucket(table, at->bucket + 1, prefetch_entry, piece);
+    if (piece->reads_values || at->moves_entries)
+        bzd_table_visit_bucket(table, at->bucket, visit, piece);
+    if (at->entries_done >= piece->entries_seen) {
+        at->bucket++;
+        at->entries_done = 0;
+    }
+}
+
 /** Goes on in a shard; returns whether it is through. */
 static bool tidy_shard(struct piece *piece) {
     struct bzd_compaction *at = piece->at;
@@ -102,19 +125,12 @@ static bool tidy_shard(struct piece *piece) {
         at->partition = &shard->first;
     while (at->partition != NULL && piece->cost < BZD_TIDY_BYTES) {
         const struct bzd_partition *partition = at->partition;
-        piece->reads_values = partition->collections > 0 && !at->skips_values;
-        if ((!piece->reads_values && !at->moves_entries) || at->bucket >= partition->table.bucket_count) {
+        bool has_work = at->moves_entries || (partition->collections > 0 && !at->skips_values);
+        if (has_work && at->bucket < partition->table.bucket_count) {
+            tidy_bucket(piece, &partition->table);
+        } else {
             at->partition = bzd_partition_next(partition);
             at->bucket = at->entries_done = 0;
-            continue;
-        }
-        piece->entries_seen = 0;
-        if (piece->reads_values && at->bucket + 1 < partition->table.bucket_count)
-            bzd_table_visit_bucket(&partition->table, at->bucket + 1, prefetch_entry, piece);
-        bzd_table_visit_bucket(&partition->table, at->bucket, visit, piece);
-        if (at->entries_done >= piece->entries_seen) {
-            at->bucket++;
-            at->entries_done = 0;
         }
     }
     bzd_rwlock_write_release(&shard->lock);

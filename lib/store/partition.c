@@ -53,8 +53,18 @@ void bzd_partition_clear(struct bzd_partition *partition) {
         bzd_deadlines_deinit(&partition->deadlines[kind], partition->table.env);
     bzd_table_deinit(&partition->table);
     partition->collections = 0;
+    memset(partition->anchors, 0, sizeof partition->anchors);
     partition->table_rests = false;
     (void)note_table(partition);
+}
+
+void bzd_partition_count_anchor(struct bzd_partition *partition, uint64_t hash, uint64_t sign) {
+    uint8_t *count = &partition->anchors[hash % BZD_ANCHOR_RANGES];
+    partition->collections += sign;
+    if (partition->collections == 0)
+        memset(partition->anchors, 0, sizeof partition->anchors);
+    else if (*count < UINT8_MAX)
+        *count = (uint8_t)(*count + sign);
 }
 
 int64_t bzd_partition_due_ms(const struct bzd_partition *partition) {

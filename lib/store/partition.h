@@ -30,6 +30,9 @@ struct bzd_noted_table {
     uint64_t index_bytes, index_claim; /**< of the indexes of deadlines */
 };
 
+/** Entries with an anchor are counted in this many ranges, by the low bits of their hashes. */
+enum { BZD_ANCHOR_RANGES = 64 };
+
 struct bzd_partition {
     struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
     /* written under the lock, read without */
@@ -50,6 +53,7 @@ struct bzd_partition {
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
     struct bzd_noted_table noted;
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
+    uint8_t anchors[BZD_ANCHOR_RANGES]; /**< A count that reaches UINT8_MAX stays there until all are gone. */
 };
 
 /** Makes an empty partition, which holds no memory. It must not be copied afterwards. */
@@ -71,6 +75,16 @@ static inline uint64_t bzd_counter_get(const _Atomic uint64_t *counter) {
 /** Adds to a counter that only the holder of the write lock changes. */
 static inline void bzd_counter_add(_Atomic uint64_t *counter, uint64_t difference) {
     atomic_store_explicit(counter, bzd_counter_get(counter) + difference, memory_order_relaxed);
+}
+
+/** Counts an entry with an anchor in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
+void bzd_partition_count_anchor(struct bzd_partition *partition, uint64_t hash, uint64_t sign);
+
+/** Returns false if a bucket certainly has no entry with an anchor. It reads no entry. */
+static inline bool bzd_partition_may_have_anchor(const struct bzd_partition *partition, uint32_t bucket) {
+    if (partition->table.bucket_count < BZD_ANCHOR_RANGES)
+        return partition->collections > 0;
+    return partition->anchors[bucket % BZD_ANCHOR_RANGES] > 0;
 }
 
 /** Returns when the upkeep has to visit the partition: at its earliest deadline, at once if an index of

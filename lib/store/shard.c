@@ -164,8 +164,8 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /** Counts an entry of `size` bytes in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
-static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, const uint8_t *block,
-                        size_t size, uint64_t sign) {
+static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
+                        const uint8_t *block, size_t size, uint64_t sign) {
     bzd_counter_add(&partition->keys, sign);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
         bzd_counter_add(&partition->expiring, sign);
@@ -173,7 +173,7 @@ static void count_entry(const struct bzd_shard *shard, struct bzd_partition *par
         bzd_counter_add(&partition->expiry_sum, sign * (expiry - shard->expiry_epoch));
     }
     if (bzd_entry_has_anchor(block)) {
-        partition->collections += sign;
+        bzd_partition_count_anchor(partition, hash, sign);
         if ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)
             bzd_counter_add(&partition->with_deadlines, sign);
     }
@@ -253,19 +253,20 @@ static void count_new_collection(struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /** Counts an entry out that is in no table any more, and frees it. */
-static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition, bzd_ref ref) {
+static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
-    count_entry(shard, partition, block, size, (uint64_t)-1);
+    count_entry(shard, partition, hash, block, size, (uint64_t)-1);
     free_block(shard, ref, block, size);
 }
 
 /** The same for an entry that a large string has replaced: the next such write can reuse its blob. */
-static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, bzd_ref ref) {
+static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
+                                bzd_ref ref) {
     struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
     if (blob != NULL)
         bzd_string_blob_retain(blob);
-    free_entry(shard, partition, ref);
+    free_entry(shard, partition, hash, ref);
     if (blob != NULL)
         bzd_string_blob_recycle(shard->home.heap, blob);
 }
@@ -286,7 +287,7 @@ static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref o
     enum bzd_fate fate = BZD_FATE_FREE;
     const uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     if (before != NULL)
-        count_entry(shard, partition, before, bzd_entry_block_size(before), (uint64_t)-1);
+        count_entry(shard, partition, hash, before, bzd_entry_block_size(before), (uint64_t)-1);
     if (guard != NULL)
         fate = guard->change(guard, shard, old_ref, new_ref, may_exchange);
     bzd_ref stays = fate == BZD_FATE_EXCHANGED ? old_ref : new_ref;
@@ -323,7 +324,8 @@ static bzd_ref make_twin(struct bzd_shard *shard, bzd_ref ref) {
     bzd_entry_decode_general(block, &entry);
     if (bzd_shard_make_entry(shard, &entry, &twin) != BLITZDB_OK)
         return 0;
-    count_entry(shard, partition_of(shard, ref), bzd_arena_at(shard->arena, twin), bzd_entry_size(&entry), 1);
+    count_entry(shard, partition_of(shard, ref), hash_of(shard, ref), bzd_arena_at(shard->arena, twin),
+                bzd_entry_size(&entry), 1);
     if (entry.collection != 0)
         count_new_collection(shard, twin);
     return twin;
@@ -348,7 +350,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     struct bzd_partition *partition = partition_of(shard, new_ref);
     size_t size = bzd_entry_block_size(block);
-    count_entry(shard, partition, block, size, 1);
+    count_entry(shard, partition, hash, block, size, 1);
     if (old_ref == 0 && partition->slot_counts != NULL)
         count_in_slot(partition, block, 1);
     if (!bzd_entry_is_string(block))
@@ -366,9 +368,9 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     }
     bzd_table_replace(&partition->table, hash, old_ref, new_ref);
     if (bzd_entry_has_anchor(block) && bzd_entry_is_string(block))
-        free_replaced_entry(shard, partition, old_ref);
+        free_replaced_entry(shard, partition, hash, old_ref);
     else
-        free_entry(shard, partition, old_ref);
+        free_entry(shard, partition, hash, old_ref);
 }
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
@@ -389,7 +391,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
         return;
     }
     bzd_table_remove(&partition->table, hash, ref);
-    free_entry(shard, partition, ref);
+    free_entry(shard, partition, hash, ref);
 }
 
 double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms) {

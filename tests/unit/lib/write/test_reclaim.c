@@ -168,6 +168,42 @@ Test(reclaim, lowered_limit) {
     expect_intact_strings();
 }
 
+/** Opens a database without a limit, and writes 100,000 small keys and some large ones that expire. */
+static void open_with_few_large_keys(unsigned count) {
+    open_with(NULL, BLITZDB_EVICTION_NONE);
+    cr_assert_eq(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    while (next_key < 100000 && write_string(next_key, 40) == BLITZDB_OK)
+        next_key++;
+    cr_assert_eq(next_key, 100000);
+    for (unsigned i = 0; i < count; i++)
+        cr_assert_eq(write_expiring(next_key++, 10000), BLITZDB_OK);
+}
+
+/* New values take the blocks of evicted ones, even those that were written before the limit was set. */
+Test(reclaim, few_volatile_keys_cause_no_pass) {
+    open_with_few_large_keys(400);
+    cr_assert_eq(blitzdb_set_memory_limit(db, stats_now().memory_bytes, BLITZDB_EVICTION_VOLATILE_LRU),
+                 BLITZDB_OK);
+
+    for (unsigned i = 0; i < 1000; i++) {
+        cr_assert_eq(write_expiring(next_key++, 10000), BLITZDB_OK);
+        cr_assert_eq(db->core->reclaim.pass.shard, 0, "write %u has worked on a pass", i);
+    }
+    cr_assert_gt(stats_now().evicted, 900);
+}
+
+/* Reading every entry would take about 200 pieces. */
+Test(reclaim, a_pass_for_values_reads_few_other_keys) {
+    open_with_few_large_keys(64);
+
+    struct bzd_compaction pass = {.is_passing = true};
+    unsigned pieces = 1;
+    while (!bzd_compact_piece(&pass, &db->core->store))
+        pieces++;
+
+    cr_assert_leq(pieces, 20);
+}
+
 static void write_until_a_pass_runs(void) {
     open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
     write_values(write_string, 1000, 0, LIMIT);
