@@ -148,14 +148,15 @@ static void end_pass(struct bzd_core *core) {
 
 /** Does one piece of the pass, and lets the footprint grow a little for it. What the piece frees lowers the
  * threshold. Otherwise writes could live on that memory while the pass stands still and new slack builds up.
- */
+ * The threshold stays near the limit, because pages given back below it would be needed again at once. */
 static void continue_pass(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t credit = smaller(reclaim->piece_credit, reclaim->credit_left), slack = slack_of(core);
     bool is_complete = bzd_compact_piece(&reclaim->pass, &core->store);
     uint64_t freed = minus(slack, slack_of(core));
     reclaim->credit_left -= credit;
-    reclaim->threshold_bytes = larger(minus(reclaim->threshold_bytes + credit, freed), 1);
+    uint64_t lowest = reclaim->limit_bytes - tolerance_of(reclaim->limit_bytes);
+    reclaim->threshold_bytes = larger(minus(reclaim->threshold_bytes + credit, freed), lowest);
     if (is_complete)
         end_pass(core);
 }
