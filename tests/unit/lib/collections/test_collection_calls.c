@@ -183,3 +183,32 @@ Test(calls, a_sample_is_fair) {
     for (unsigned i = 0; i < 5; i++)
         cr_assert(sums[i] > 700 && sums[i] < 900, "%u", sums[i]);
 }
+
+static uint64_t memory_of(const char *key) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    OK(blitzdb_inspect(db, key, strlen(key), &info));
+    return info.memory_bytes;
+}
+
+/* Pages have spare room while one call fills a new collection. None of it is left afterwards. */
+Test(calls, a_collection_filled_at_once_has_no_spare_room) {
+    enum { COUNT = 700 };
+    static const uint32_t types[] = {BLITZDB_TYPE_HASH, BLITZDB_TYPE_SORTED_SET};
+    static uint64_t names[COUNT];
+    static blitzdb_element elements[COUNT];
+    for (size_t i = 0; i < COUNT; i++) {
+        names[i] = i * 37 % 650; /* Some names repeat, and many scores do. */
+        elements[i] = (blitzdb_element){
+            .data = &names[i], .size = 8, .value = "value", .value_size = 5, .score = (double)(i * 11 % 400)};
+    }
+    for (size_t t = 0; t < sizeof types / sizeof types[0]; t++) {
+        OK(blitzdb_collection_add(db, T("a"), types[t], COUNT, elements, 0, &outcome));
+        for (size_t i = 0; i < COUNT; i++)
+            OK(blitzdb_collection_add(db, T("b"), types[t], 1, &elements[i], 0, NULL));
+
+        cr_assert_eq(outcome.length, 650);
+        cr_assert_leq(memory_of("a"), memory_of("b"));
+        OK(blitzdb_del(db, T("a")));
+        OK(blitzdb_del(db, T("b")));
+    }
+}
