@@ -261,7 +261,7 @@ static blitzdb_status draw_from(const blitzdb *db, uint32_t index, bool thorough
 
 static bool has_keys(const struct bzd_keyspace *keyspace, uint32_t shard_index) {
     const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, shard_index);
-    return partition != NULL && bzd_counter_get(&partition->keys) > 0;
+    return partition != NULL && bzd_partition_total(partition, BZD_TOTAL_KEYS) > 0;
 }
 
 /** Returns one of the shards in which the keyspace has keys, each with the same chance, or the number of
@@ -299,7 +299,7 @@ blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_
         status = draw_from(db, index, false, key_out, key_size_out);
     }
     for (uint32_t i = 0; status == BLITZDB_NOT_FOUND &&
-                         (i = bzd_store_next_with_table(&core->store, db->keyspace, i)) < shard_count;
+                         (i = bzd_store_next_used(&core->store, db->keyspace, i)) < shard_count;
          i++)
         status = draw_from(db, i, true, key_out, key_size_out);
     return status;

@@ -127,7 +127,8 @@ static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_va
 static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
     const struct bzd_store *store = orders->lock.store;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        if (bzd_shard_partition(&store->shards[i], keyspace)->expiring > 0 || store->shards[i].has_deadlines)
+        if (bzd_partition_total(bzd_shard_partition(&store->shards[i], keyspace), BZD_TOTAL_EXPIRING) > 0 ||
+            store->shards[i].has_deadlines)
             return false;
     orders->follower.is_timeless[keyspace] = true;
     return true;

@@ -61,7 +61,7 @@ static uint64_t scan_from(struct scanning *scanning, uint64_t cursor, size_t cou
     uint32_t index = (uint32_t)(cursor & (store->shard_count - 1));
     uint64_t at = cursor >> bzd_store_shard_bits(store);
     for (;;) {
-        uint32_t used = bzd_store_next_with_table(store, scanning->db->keyspace, index);
+        uint32_t used = bzd_store_next_used(store, scanning->db->keyspace, index);
         if (used == store->shard_count)
             return 0;
         at = used == index ? at : 0;

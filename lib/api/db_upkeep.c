@@ -215,7 +215,7 @@ blitzdb_status blitzdb_expiry_stats(blitzdb *db, uint64_t *average_ttl_ms_out, u
     uint64_t expiring = 0, hashes = 0;
     double ttl_sum_ms = 0;
     for (uint32_t i = 0; i < store->shard_count; i++) {
-        expiring += bzd_shard_partition(&store->shards[i], keyspace)->expiring;
+        expiring += bzd_partition_total(bzd_shard_partition(&store->shards[i], keyspace), BZD_TOTAL_EXPIRING);
         hashes += bzd_shard_partition(&store->shards[i], keyspace)->with_deadlines;
         ttl_sum_ms += bzd_shard_ttl_sum_ms(&store->shards[i], keyspace, now_ms);
     }

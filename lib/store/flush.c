@@ -56,7 +56,7 @@ static bool detach_table(struct bzd_store *store, struct bzd_shard *shard, struc
     *detached = (struct bzd_detached){.shard = shard,
                                       .table = partition->table,
                                       .buckets_left = partition->table.bucket_count,
-                                      .counted_bytes = bzd_counter_get(&partition->table_bytes)};
+                                      .counted_bytes = bzd_partition_total(partition, BZD_TOTAL_TABLE_BYTES)};
     bzd_table_init(&partition->table, store->env, shard->arena, &store->hash_key);
     for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
         bzd_deadlines_move(&detached->deadlines[kind], &partition->deadlines[kind]);
@@ -96,26 +96,35 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
     }
 }
 
-/** Empties one keyspace. Without a list it removes the keys one by one. Returns the bytes of the detached
- * entries. */
+/** Returns true if the heap holds so much that even a few keys may take long to free. */
+static bool has_large_values(const struct bzd_store *store) {
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        bytes += bzd_counter_get(&store->heap.arenas[i].used_bytes);
+    return bytes > BYTES_PER_PIECE;
+}
+
+/** Empties one keyspace, and returns the bytes of the entries that it has detached. */
 static uint64_t empty_keyspace(struct bzd_store *store, const struct bzd_keyspace *keyspace,
-                               struct bzd_detached_list *tables) {
+                               bool has_many_keys, struct bzd_detached_list *tables) {
     uint64_t entry_bytes = 0;
     bool has_detached = false;
     for (uint32_t i = 0; i < store->shard_count; i++) {
         struct bzd_shard *shard = &store->shards[i];
         struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);
-        if (partition == NULL || partition->table.bucket_count == 0)
+        if (partition == NULL || !atomic_load_explicit(&partition->is_used, memory_order_relaxed))
             continue;
-        if (tables != NULL && detach_table(store, shard, partition, tables)) {
+        bool is_slow = has_many_keys || (partition->collections > 0 && has_large_values(store));
+        if (is_slow && partition->table.entry_count > 0 && detach_table(store, shard, partition, tables)) {
             has_detached = true;
-            entry_bytes += bzd_counter_get(&partition->entry_bytes);
+            entry_bytes += bzd_partition_total(partition, BZD_TOTAL_ENTRY_BYTES);
             if (shard->watchers != NULL)
                 bzd_watchers_note_flush(shard->watchers);
         } else {
             remove_each(store, shard, partition);
         }
         bzd_partition_clear(partition);
+        atomic_store_explicit(&partition->is_used, false, memory_order_relaxed);
     }
     for (unsigned slot = 0; has_detached && keyspace->slot_counts != NULL && slot < BLITZDB_SLOTS; slot++)
         atomic_store_explicit(&keyspace->slot_counts[slot], 0, memory_order_relaxed);
@@ -134,7 +143,7 @@ void bzd_flush_detach(struct bzd_store *store, unsigned keyspace) {
     for (unsigned i = is_all ? 0 : keyspace; i < end; i++) {
         struct bzd_detached_list tables = {NULL, NULL};
         uint64_t bytes =
-            empty_keyspace(store, bzd_keyspaces_find(&store->keyspaces, i), keys > FEW_KEYS ? &tables : NULL);
+            empty_keyspace(store, bzd_keyspaces_find(&store->keyspaces, i), keys > FEW_KEYS, &tables);
         if (guard != NULL && store->followers.is_guarded[i])
             guard->retire_tables(guard, &tables, bytes);
         bzd_flush_enqueue(store, &tables);

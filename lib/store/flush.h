@@ -6,8 +6,8 @@
  * the keys invisible. Afterwards any thread frees the detached tables and their entries, in short pieces and
  * without the lock of any shard. Their memory counts towards the limit until then.
  *
- * A few keys are simply removed one by one. So are the keys of a table for which the allocator refuses the
- * note that detaches it, so a flush cannot fail.
+ * A few small keys are simply removed one by one. So are the keys of a table for which the allocator refuses
+ * the note that detaches it, so a flush cannot fail.
  */
 #ifndef BZD_FLUSH_H
 #define BZD_FLUSH_H

@@ -36,7 +36,8 @@ static bool note_table(struct bzd_partition *partition) {
                                                 table->overflow_count, table->overflow_free_count,
                                                 index_bytes,           index_claim};
     uint64_t claimed = table->bytes + bzd_table_bytes_ahead(table) + index_claim;
-    atomic_store_explicit(&partition->table_bytes, table->bytes + index_bytes, memory_order_relaxed);
+    bzd_partition_add(partition, BZD_TOTAL_TABLE_BYTES,
+                      table->bytes + index_bytes - bzd_partition_total(partition, BZD_TOTAL_TABLE_BYTES));
     if (claimed != partition->claimed_bytes)
         atomic_fetch_add_explicit(partition->table_claim, claimed - partition->claimed_bytes,
                                   memory_order_relaxed);
@@ -45,10 +46,10 @@ static bool note_table(struct bzd_partition *partition) {
 }
 
 void bzd_partition_clear(struct bzd_partition *partition) {
-    _Atomic uint64_t *const counters[] = {&partition->keys, &partition->entry_bytes, &partition->expiring,
-                                          &partition->expiry_sum, &partition->with_deadlines};
-    for (size_t i = 0; i < sizeof counters / sizeof *counters; i++)
-        atomic_store_explicit(counters[i], 0, memory_order_relaxed);
+    for (enum bzd_total total = 0; total < BZD_TOTAL_TABLE_BYTES; total++)
+        bzd_partition_add(partition, total, 0 - bzd_partition_total(partition, total));
+    atomic_store_explicit(&partition->expiry_sum, 0, memory_order_relaxed);
+    atomic_store_explicit(&partition->with_deadlines, 0, memory_order_relaxed);
     for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
         bzd_deadlines_deinit(&partition->deadlines[kind], partition->table.env);
     bzd_table_deinit(&partition->table);

@@ -7,8 +7,8 @@
  *     keyspace 1  -            partition         These are created with their first key.
  *
  * Each partition has its own table, so a scan or a flush reads only the keys of its own keyspace. A partition
- * lives until the database is closed, which lets any thread read its counters without a lock. The lock of its
- * shard guards everything else.
+ * lives until the database is closed, which lets any thread read its counters without a lock. Outside
+ * keyspace 0, its table is freed with its last key. The lock of its shard guards everything else.
  */
 #ifndef BZD_PARTITION_H
 #define BZD_PARTITION_H
@@ -33,20 +33,28 @@ struct bzd_noted_table {
 /** Entries with an anchor are counted in this many ranges, by the low bits of their hashes. */
 enum { BZD_ANCHOR_RANGES = 64 };
 
+/** The counters that are also added up for each shard, so that statistics need not visit every partition. */
+enum bzd_total {
+    BZD_TOTAL_KEYS,
+    BZD_TOTAL_EXPIRING,
+    BZD_TOTAL_ENTRY_BYTES,
+    BZD_TOTAL_TABLE_BYTES,
+    BZD_TOTALS
+};
+
 struct bzd_partition {
     struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
     /* written under the lock, read without */
-    _Atomic uint64_t keys;
-    _Atomic uint64_t entry_bytes;
-    _Atomic uint64_t expiring;
-    _Atomic uint64_t expiry_sum;     /**< see bzd_shard_ttl_sum_ms() */
-    _Atomic uint64_t with_deadlines; /**< collections that have expiring elements */
-    _Atomic uint64_t table_bytes;
+    _Atomic uint64_t totals[BZD_TOTALS];
+    _Atomic uint64_t expiry_sum;        /**< see bzd_shard_ttl_sum_ms() */
+    _Atomic uint64_t with_deadlines;    /**< collections that have expiring elements */
+    _Atomic bool is_used;               /**< It has been written since its last flush. */
     struct bzd_partition *_Atomic next; /**< in the list of its shard, which keeps its order */
     /* constant */
-    unsigned keyspace;             /**< as stored */
-    _Atomic uint32_t *slot_counts; /**< of the whole keyspace; NULL: slots are not counted */
-    _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
+    _Atomic uint64_t *shard_totals; /**< of all partitions of the shard but the first; NULL in the first */
+    unsigned keyspace;              /**< as stored */
+    _Atomic uint32_t *slot_counts;  /**< of the whole keyspace; NULL: slots are not counted */
+    _Atomic uint64_t *table_claim;  /**< of the store: see bzd_store_claimed_bytes() */
     /* guarded by the lock */
     bool table_rests;       /**< bzd_table_maintain() found nothing to do, the last time */
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
@@ -75,6 +83,17 @@ static inline uint64_t bzd_counter_get(const _Atomic uint64_t *counter) {
 /** Adds to a counter that only the holder of the write lock changes. */
 static inline void bzd_counter_add(_Atomic uint64_t *counter, uint64_t difference) {
     atomic_store_explicit(counter, bzd_counter_get(counter) + difference, memory_order_relaxed);
+}
+
+static inline uint64_t bzd_partition_total(const struct bzd_partition *partition, enum bzd_total total) {
+    return bzd_counter_get(&partition->totals[total]);
+}
+
+static inline void bzd_partition_add(struct bzd_partition *partition, enum bzd_total total,
+                                     uint64_t difference) {
+    bzd_counter_add(&partition->totals[total], difference);
+    if (partition->shard_totals != NULL)
+        bzd_counter_add(&partition->shard_totals[total], difference);
 }
 
 /** Counts an entry with an anchor in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */

@@ -47,6 +47,7 @@ static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_s
     if (partition == NULL)
         return NULL;
     bzd_partition_init(partition, shard->arena, shard->first.table.hash_key, shard->first.table_claim);
+    partition->shard_totals = shard->other_totals;
     atomic_init(&partition->next, bzd_partition_next(&shard->first));
     enrol_partition(shard, partition, keyspace);
     atomic_store_explicit(&shard->first.next, partition, memory_order_release);
@@ -57,7 +58,10 @@ blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, siz
     struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     if (partition == &shard->keyspaces->none)
         partition = create_partition(shard, keyspace);
-    return partition != NULL ? bzd_table_reserve(&partition->table, count) : BLITZDB_NO_MEMORY;
+    if (partition == NULL)
+        return BLITZDB_NO_MEMORY;
+    atomic_store_explicit(&partition->is_used, true, memory_order_relaxed);
+    return bzd_table_reserve(&partition->table, count);
 }
 
 /** Returns the partition of an entry, which exists if the entry is counted or room was reserved for it. */
@@ -166,9 +170,9 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
 /** Counts an entry of `size` bytes in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
 static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                         const uint8_t *block, size_t size, uint64_t sign) {
-    bzd_counter_add(&partition->keys, sign);
+    bzd_partition_add(partition, BZD_TOTAL_KEYS, sign);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
-        bzd_counter_add(&partition->expiring, sign);
+        bzd_partition_add(partition, BZD_TOTAL_EXPIRING, sign);
         uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
         bzd_counter_add(&partition->expiry_sum, sign * (expiry - shard->expiry_epoch));
     }
@@ -177,7 +181,7 @@ static void count_entry(const struct bzd_shard *shard, struct bzd_partition *par
         if ((block[1] & BZD_ENTRY_HAS_DEADLINES) != 0)
             bzd_counter_add(&partition->with_deadlines, sign);
     }
-    bzd_counter_add(&partition->entry_bytes, sign * size);
+    bzd_partition_add(partition, BZD_TOTAL_ENTRY_BYTES, sign * size);
 }
 
 /** Counts a key that comes or goes in its hash slot. Writers in other shards share the counter. */
@@ -398,7 +402,7 @@ double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, in
     double age_ms = (double)now_ms - (double)(shard->expiry_epoch * EXPIRY_UNIT_MS);
     const struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     int64_t sum = (int64_t)bzd_counter_get(&partition->expiry_sum);
-    uint64_t count = bzd_counter_get(&partition->expiring);
+    uint64_t count = bzd_partition_total(partition, BZD_TOTAL_EXPIRING);
     return (double)sum * EXPIRY_UNIT_MS - (double)count * age_ms;
 }
 
@@ -430,7 +434,13 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
 
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
-    if (bzd_partition_rests(partition) || partition == &shard->keyspaces->none)
+    if (keyspace != 0 && partition->table.entry_count == 0) {
+        if (partition->table.bucket_count >
+            0) /* A thousand keyspaces could fill the memory with empty tables. */
+            bzd_partition_clear(partition);
+        return false;
+    }
+    if (bzd_partition_rests(partition))
         return false;
     bool has_more = bzd_partition_maintain(partition);
     bzd_shard_schedule(shard, partition);

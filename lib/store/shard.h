@@ -54,7 +54,8 @@ struct bzd_shard {
     struct bzd_gate gate;   /**< of `lock` */
     uint64_t expiry_epoch;  /**< constant: the time of its creation, in the unit of `expiry_sum` */
     /* written under `lock`, read without */
-    _Atomic int64_t due_ms; /**< the earliest time in `schedule` */
+    _Atomic uint64_t other_totals[BZD_TOTALS]; /**< of all partitions but the first */
+    _Atomic int64_t due_ms;                    /**< the earliest time in `schedule` */
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
     _Atomic uint64_t expired_elements;
@@ -85,6 +86,11 @@ static inline struct bzd_partition *bzd_shard_partition(const struct bzd_shard *
 /** Returns the table of that partition. */
 static inline struct bzd_table *bzd_shard_table(const struct bzd_shard *shard, unsigned keyspace) {
     return &bzd_shard_partition(shard, keyspace)->table;
+}
+
+/** Returns the sum of a counter over all partitions. It needs no lock. */
+static inline uint64_t bzd_shard_total(const struct bzd_shard *shard, enum bzd_total total) {
+    return bzd_partition_total(&shard->first, total) + bzd_counter_get(&shard->other_totals[total]);
 }
 
 /** Makes sure that the next `count` inserts into a keyspace cannot fail, until bzd_shard_maintain() is called

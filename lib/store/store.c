@@ -169,48 +169,44 @@ uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace
         const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);
         if (partition == NULL)
             continue;
-        keys += bzd_counter_get(&partition->keys);
-        expiring += bzd_counter_get(&partition->expiring);
+        keys += bzd_partition_total(partition, BZD_TOTAL_KEYS);
+        expiring += bzd_partition_total(partition, BZD_TOTAL_EXPIRING);
     }
     if (expiring_out != NULL)
         *expiring_out = expiring;
     return keys;
 }
 
-uint32_t bzd_store_next_with_table(const struct bzd_store *store, unsigned selected, uint32_t index) {
+uint32_t bzd_store_next_used(const struct bzd_store *store, unsigned selected, uint32_t index) {
     const struct bzd_keyspace *keyspace =
         bzd_keyspaces_find(&store->keyspaces, bzd_store_keyspace(store, selected));
     for (; keyspace != NULL && index < store->shard_count; index++) {
         const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, index);
-        if (partition != NULL &&
-            (bzd_counter_get(&partition->keys) | bzd_counter_get(&partition->table_bytes)) > 0)
+        if (partition != NULL && atomic_load_explicit(&partition->is_used, memory_order_relaxed))
             return index;
     }
     return store->shard_count;
 }
 
-/** Adds up the counter at an offset in all partitions. */
-static uint64_t add_up(const struct bzd_store *store, size_t offset) {
+static uint64_t add_up(const struct bzd_store *store, enum bzd_total total) {
     uint64_t sum = 0;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        for (const struct bzd_partition *at = &store->shards[i].first; at != NULL;
-             at = bzd_partition_next(at))
-            sum += bzd_counter_get((const void *)((const char *)at + offset));
+        sum += bzd_shard_total(&store->shards[i], total);
     return sum;
 }
 
 uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out) {
     if (expiring_out != NULL)
-        *expiring_out = add_up(store, offsetof(struct bzd_partition, expiring));
-    return add_up(store, offsetof(struct bzd_partition, keys));
+        *expiring_out = add_up(store, BZD_TOTAL_EXPIRING);
+    return add_up(store, BZD_TOTAL_KEYS);
 }
 
 uint64_t bzd_store_table_bytes(const struct bzd_store *store) {
-    return add_up(store, offsetof(struct bzd_partition, table_bytes)) + store->detached.table_bytes;
+    return add_up(store, BZD_TOTAL_TABLE_BYTES) + store->detached.table_bytes;
 }
 
 uint64_t bzd_store_data_bytes(const struct bzd_store *store) {
-    uint64_t bytes = add_up(store, offsetof(struct bzd_partition, entry_bytes));
+    uint64_t bytes = add_up(store, BZD_TOTAL_ENTRY_BYTES);
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         bytes += atomic_load_explicit(&store->heap.arenas[i].used_bytes, memory_order_relaxed);
     uint64_t spare = bzd_heap_spare_bytes(&store->heap);

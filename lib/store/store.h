@@ -155,9 +155,10 @@ void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned s
 
 /** Entries in a stored keyspace; expired ones that were not reclaimed included. No lock. */
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out);
-/** Returns the first shard from `index` on in which a selected keyspace has a table, or the number of
- * shards. It takes no lock. A table stays until a flush, whereas a transaction can empty it for a moment. */
-uint32_t bzd_store_next_with_table(const struct bzd_store *store, unsigned selected, uint32_t index);
+/** Returns the first shard from `index` on in which a selected keyspace was written since its last flush, or
+ * the number of shards. It takes no lock, so it cannot go by the number of keys: a transaction may have
+ * removed a key that it is about to write again. */
+uint32_t bzd_store_next_used(const struct bzd_store *store, unsigned selected, uint32_t index);
 /** Counts the entries of all keyspaces, as bzd_store_count() does for one. */
 uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out);
 /** Returns the bytes of all tables with their indexes of deadlines. It needs no lock. */

@@ -229,24 +229,22 @@ static void search_by_chance(struct looking *looking) {
 
 /* -- The keyspace ------------------------------------------------------------------------------------ */
 
+static enum bzd_total total_of_candidates(const struct policy *policy) {
+    return policy->is_volatile ? BZD_TOTAL_EXPIRING : BZD_TOTAL_KEYS;
+}
+
 static uint64_t candidates_in(const struct bzd_partition *partition, const struct policy *policy) {
-    return bzd_counter_get(policy->is_volatile ? &partition->expiring : &partition->keys);
+    return bzd_partition_total(partition, total_of_candidates(policy));
 }
 
 uint64_t bzd_victim_count_candidates(const struct bzd_shard *shard, uint32_t eviction) {
-    uint64_t count = 0;
-    for (const struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
-        count += candidates_in(at, &policies[eviction]);
-    return count;
+    return bzd_shard_total(shard, total_of_candidates(&policies[eviction]));
 }
 
 size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes) {
-    uint64_t entry_bytes = 0, keys = 0;
-    for (const struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at)) {
-        entry_bytes += bzd_counter_get(&at->entry_bytes);
-        keys += bzd_counter_get(&at->keys);
-    }
-    uint64_t count = bytes / (entry_bytes / (keys + 1) + 1) + 1;
+    uint64_t average =
+        bzd_shard_total(shard, BZD_TOTAL_ENTRY_BYTES) / (bzd_shard_total(shard, BZD_TOTAL_KEYS) + 1) + 1;
+    uint64_t count = bytes / average + 1;
     return count < BZD_VICTIMS_MAX ? (size_t)count : BZD_VICTIMS_MAX;
 }
 
@@ -284,6 +282,6 @@ void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
             break;
     }
     /* If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
-    if (search->count == 0 && looking.weakest != 0)
+    if (search->count == 0 && looking.weakest != 0 && !(search->spares_used && looking.buckets_left == 0))
         search->refs[search->count++] = looking.weakest;
 }

@@ -38,6 +38,8 @@ struct bzd_victims {
     uint32_t eviction; /**< ::blitzdb_eviction, not none */
     uint64_t dice;     /**< state of the random numbers: anything unpredictable */
     size_t wanted;     /**< entries, from 1 to ::BZD_VICTIMS_MAX */
+    bool spares_used; /**< A small table in which every key is in use gives none: another shard may do better.
+                       */
     /* filled by the search */
     bool has_collections; /**< A table that was read has entries that are larger than they look. */
     uint32_t buckets_read;

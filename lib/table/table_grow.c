@@ -50,7 +50,8 @@ blitzdb_status bzd_table_reserve(struct bzd_table *table, size_t count) {
         return BLITZDB_OK;
     if (!had_bucket && !add_bucket(table))
         return BLITZDB_NO_MEMORY;
-    blitzdb_status status = bzd_overflow_reserve(table, count);
+    bool fits_any_bucket = count <= BZD_BUCKET_SLOTS && table->entry_count + count <= BZD_BUCKET_SLOTS;
+    blitzdb_status status = fits_any_bucket ? BLITZDB_OK : bzd_overflow_reserve(table, count);
     if (status != BLITZDB_OK && !had_bucket)
         drop_bucket(table);
     count_bytes(table);
@@ -152,7 +153,7 @@ static bool split_bucket(struct bzd_table *table) {
 
 /** Merges the last bucket into the one it was split from; false: no memory. */
 static bool merge_bucket(struct bzd_table *table) {
-    if (bzd_overflow_reserve(table, MERGE_NODES) != BLITZDB_OK)
+    if (table->entry_count > BZD_BUCKET_SLOTS && bzd_overflow_reserve(table, MERGE_NODES) != BLITZDB_OK)
         return false;
     uint32_t high = table->bucket_count - 1;
     struct targets targets = {.low = bzd_bucket_at(table, high - (UINT32_C(1) << bzd_level_of(high)))};

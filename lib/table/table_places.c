@@ -7,7 +7,7 @@
 enum {
     LINE_SIZE = 64,
     PAGE_SIZE_MIN = 4096,
-    SHELVES_MIN = 8,
+    SHELVES_MIN = 1, /* Most tables of small keyspaces never get a second shelf. */
 };
 
 _Static_assert(64 * BZD_PLACES_LARGE <= BZD_LEND_MAX, "the largest shelf can be lent");

@@ -8,6 +8,8 @@
 enum {
     /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */
     EVICTIONS_MAX = 64,
+    /* So many shards in a row may keep their few keys because all of them are in use. */
+    SPARING_SEARCHES = 2,
     /* A write that fits leaves so much unused, or a sixteenth of the limit if that is less: for small steps
      * of a table, which it does not announce, and for several threads that take them at once. */
     MARGIN_BYTES = 4096,
@@ -99,7 +101,7 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     blitzdb_status status = BLITZDB_OK;
     /* The index is local, or other threads could take the turn of the only shard with candidates. */
     uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
-    for (uint32_t skipped = 0; skipped < core->store.shard_count; index++) {
+    for (uint32_t skipped = 0, searches = 0; skipped < core->store.shard_count; index++) {
         struct bzd_shard *shard = &core->store.shards[index % core->store.shard_count];
         if (bzd_victim_count_candidates(shard, hunt->search.eviction) == 0) {
             skipped++;
@@ -108,6 +110,7 @@ static blitzdb_status evict_some(struct hunt *hunt) {
         if (skipped > 0)
             atomic_store_explicit(&core->evict_shard, index + 1, memory_order_relaxed);
         skipped = 0;
+        hunt->search.spares_used = searches++ < SPARING_SEARCHES && core->store.shard_count > 1;
         status = evict_from(hunt, shard);
         if (status != BLITZDB_OK || hunt->evicted > evicted_before)
             return status;

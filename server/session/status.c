@@ -1,5 +1,7 @@
 #include "session/status.h"
 
+#include "engine/shared.h"
+
 void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     switch (status) {
     case BLITZDB_WRONG_TYPE:
@@ -40,7 +42,12 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
                         blitzdb_status_text(status));
         break;
     default:
-        bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
+        if (status == BLITZDB_INVALID && call->server->cluster != NULL &&
+            call->server->config->databases > BLITZDB_KEYSPACES)
+            bzs_reply_error(call->reply, "ERR databases from 16 on take writes only after every member of "
+                                         "the group has been seen running 0.1.2 or later");
+        else
+            bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
         break;
     }
 }

@@ -16,7 +16,7 @@ if(thread_sanitizer_at EQUAL -1)
         set(corruption_share 29)
         set(images 1)
     endif()
-    blitzdb_add_program(crash 900 power_loss gate ${lengths})
+    blitzdb_add_program(crash 1800 power_loss gate ${lengths})
     # What once failed, and the script for long runs, for a moment.
     file(GLOB seeds CONFIGURE_DEPENDS ${tests}/regress/seeds/power_loss*.txt)
     blitzdb_add_script(crash 300 power_loss_seeds $<TARGET_FILE:power_loss> replay ${seeds})

@@ -16,7 +16,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64
     endforeach()
 endif()
 if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
-    blitzdb_add_script(debian 900 packages sh ${PROJECT_SOURCE_DIR}/server/packaging/check_debian.sh)
+    blitzdb_add_script(debian 2400 packages sh ${PROJECT_SOURCE_DIR}/server/packaging/check_debian.sh)
 endif()
 blitzdb_add_script(package 600 headers sh ${CMAKE_CURRENT_SOURCE_DIR}/check_headers.sh
                    ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})

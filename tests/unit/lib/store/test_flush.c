@@ -160,3 +160,9 @@ Test(flush, leaves_the_trees_of_an_index_to_the_pump) {
 
     expect_freed_later(db->core->store.follower_bytes);
 }
+
+Test(flush, leaves_even_a_few_large_values_to_the_pump) {
+    OK(blitzdb_set_range(db, "large", 5, 4 << 20, "x", 1, NULL));
+
+    expect_freed_later(4 << 20);
+}

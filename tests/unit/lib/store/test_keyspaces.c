@@ -280,3 +280,21 @@ Test(keyspaces, a_refused_allocation_for_the_first_key_changes_nothing) {
     }
     OK(status);
 }
+
+Test(keyspaces, a_table_goes_with_its_last_key) {
+    OK(set_text(in(5), "k", "v"));
+    cr_assert_lt(read_stats().table_bytes, 200);
+
+    OK(del_text(in(5), "k"));
+
+    cr_assert_eq(read_stats().table_bytes, 0);
+}
+
+Test(keyspaces, a_cache_that_moves_through_all_of_them_stays_full) {
+    OK(blitzdb_set_memory_limit(db, 256 << 10, BLITZDB_EVICTION_ALLKEYS_LRU));
+
+    for (unsigned number = 0; number < BLITZDB_KEYSPACES_MAX; number++)
+        fill_keys(in(number), 40, 0);
+
+    cr_assert_gt(read_stats().keys, 1500);
+}
