@@ -38,7 +38,7 @@ def safe(line: str) -> str:
 
 def lines(text: str) -> list[str]:
     """Text as input lines, each sentence on its own."""
-    sentences = re.split(r"(?<=[a-z0-9)`][.?!]) (?=[A-Z`])", roff(text))
+    sentences = re.split(r"(?<=[A-Za-z0-9)`][.?!]) (?=[A-Z`])", roff(text))
     wrapped = [textwrap.wrap(part, 100, break_long_words=False, break_on_hyphens=False) for part in sentences]
     return [safe(line) for part in wrapped for line in part]
 

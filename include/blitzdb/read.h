@@ -193,6 +193,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
  * @retval BLITZDB_NO_MEMORY memory was refused.
  * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Ownership
+ * release `*pinned_out` with blitzdb_unpin().
  * @par Complexity
  * constant.
  * @since 0.1.2

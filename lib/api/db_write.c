@@ -8,6 +8,7 @@
 #include "write/change.h"
 #include "write/evict.h"
 #include "write/journal.h"
+#include "write/reclaim.h"
 #include "write/spot.h"
 #include "write/tentative.h"
 

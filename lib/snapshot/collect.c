@@ -139,7 +139,8 @@ static void add_attachments(struct walk *walk, struct bzd_store *store) {
 
 static void add_partition(struct walk *walk) {
     uint64_t cursor = 0;
-    if (!atomic_load_explicit(&walk->partition->is_used, memory_order_relaxed))
+    if (walk->partition->keyspace != 0 &&
+        !atomic_load_explicit(&walk->partition->is_used, memory_order_relaxed))
         return; /* Whatever it gets from now on is in the log. */
     do {
         cursor = add_buckets(walk, cursor);

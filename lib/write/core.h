@@ -23,8 +23,8 @@
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
+#include "store/compact.h"
 #include "write/lane.h"
-#include "write/reclaim.h"
 
 /** Values of ::blitzdb_durability. */
 enum { BZD_DURABILITIES = BLITZDB_DURABILITY_ALWAYS + 1 };
@@ -67,6 +67,23 @@ struct bzd_waits {
     _Atomic uint64_t queued;        /**< calls that are in the queues of their keys */
     _Atomic uint64_t tickets;       /**< calls that have ever joined queues */
     struct bzd_event last_has_left; /**< blitzdb_close() waits for it */
+};
+
+/** The state of reclaim.h. It is zeroed at first. */
+struct bzd_reclaim {
+    /* changed under `mutex`, and reset by a new limit; writes read them without it */
+    _Atomic uint64_t threshold_bytes; /**< A write helps if it would take the footprint above this. */
+    _Atomic uint64_t overhead_bytes;
+    struct bzd_mutex mutex; /**< It is taken before the lock of any shard. */
+    /* guarded by `mutex` */
+    uint64_t limit_bytes;   /**< the limit that the other fields belong to */
+    uint64_t last_bytes;    /**< the footprint after the last write that helped */
+    uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
+    uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
+    uint64_t credit_left;   /**< what the rest of the pass may add to it */
+    bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
+    unsigned next_arena;    /**< the arena that gives idle pages back next */
+    struct bzd_compaction pass;
 };
 
 struct bzd_core {

@@ -4,6 +4,7 @@
 #include "store/key_events.h"
 #include "store/victim.h"
 #include "write/journal.h"
+#include "write/reclaim.h"
 
 enum {
     /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */

@@ -19,26 +19,7 @@
 #ifndef BZD_RECLAIM_H
 #define BZD_RECLAIM_H
 
-#include "store/compact.h"
-
-struct bzd_core;
-
-/** Zeroed at first. */
-struct bzd_reclaim {
-    /* changed under `mutex`, and reset by a new limit; writes read them without it */
-    _Atomic uint64_t threshold_bytes; /**< A write helps if it would take the footprint above this. */
-    _Atomic uint64_t overhead_bytes;
-    struct bzd_mutex mutex; /**< It is taken before the lock of any shard. */
-    /* guarded by `mutex` */
-    uint64_t limit_bytes;   /**< the limit that the other fields belong to */
-    uint64_t last_bytes;    /**< the footprint after the last write that helped */
-    uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
-    uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
-    uint64_t credit_left;   /**< what the rest of the pass may add to it */
-    bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
-    unsigned next_arena;    /**< the arena that gives idle pages back next */
-    struct bzd_compaction pass;
-};
+#include "write/core.h"
 
 /** Forgets what was measured under the last limit. */
 void bzd_reclaim_reset(struct bzd_reclaim *reclaim);

@@ -440,7 +440,7 @@ static void publish(struct bzd_txn *txn) {
         if (draft->change == BZD_CHANGE_NONE)
             continue;
         if (bzd_txn_events_are_possible(draft))
-            bzd_txn_events_report(txn, draft);
+            bzd_txn_events_report(txn->db, draft, txn->now_ms);
         if (draft->staged != 0)
             bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
         else if (draft->present && draft->now.blob != NULL) /* it was patched in place */

@@ -7,14 +7,15 @@
 #define BZD_TXN_EVENTS_H
 
 #include "store/key_events.h"
-#include "write/txn.h"
+#include "write/draft.h"
 
 /** Returns false for most drafts, which then need no call of bzd_txn_events_report(). */
 static inline bool bzd_txn_events_are_possible(const struct bzd_draft *draft) {
     return draft->had_expired || draft->expired_fields > 0 || bzd_key_events_wanted(draft->shard);
 }
 
-/** Reports the events of a changed draft, just before it is published. */
-void bzd_txn_events_report(struct bzd_txn *txn, const struct bzd_draft *draft);
+/** Reports the events of a changed draft, just before it is published. `now_ms` is the moment of the
+ * transaction, which is known if the draft `had_expired`. */
+void bzd_txn_events_report(const blitzdb *db, const struct bzd_draft *draft, int64_t now_ms);
 
 #endif

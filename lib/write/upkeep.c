@@ -2,6 +2,7 @@
 
 #include "write/expire.h"
 #include "write/journal.h"
+#include "write/reclaim.h"
 #include "write/sweep.h"
 
 enum {

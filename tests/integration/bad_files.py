@@ -139,7 +139,7 @@ def check_contents(opener):
     with open(os.path.join(data, "log-%016x" % (1 << 40)), "w", encoding="ascii") as log:
         log.write("the log of another program\n" * 10)
     opener.refused("foreign log behind", data, "CORRUPT", "log-")
-    for name, offset, known in ((MANIFEST, len("blitzdb manifest "), 1), (LOG, 8, 4), (SNAPSHOT, 8, 4)):
+    for name, offset, known in ((MANIFEST, len("blitzdb manifest "), 1), (LOG, 8, 7), (SNAPSHOT, 8, 7)):
         data = opener.copy()
         write_at(os.path.join(data, name), offset, (b"%d" if name == MANIFEST else b"%c") % (known + 1))
         opener.refused("newer " + name, data, "VERSION", name, "version %d" % (known + 1), "knows %d" % known)

@@ -435,7 +435,7 @@ Test(db_watch, eviction) {
     static const char value[5000];
     cr_assert_eq(set_text(db, "k", "v"), BLITZDB_OK);
     blitzdb_watch *watched = watch(db, "k");
-    cr_assert_eq(blitzdb_set_memory_limit(db, 100000, BLITZDB_EVICTION_ALLKEYS_LRU), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_memory_limit(db, 100000, BLITZDB_EVICTION_ALLKEYS_RANDOM), BLITZDB_OK);
     for (unsigned i = 0; i < 1000 && exists_text(db, "k") == BLITZDB_OK; i++)
         cr_assert_eq(blitzdb_set(db, &i, sizeof i, value, sizeof value), BLITZDB_OK);
     cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
