@@ -348,9 +348,40 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
     return change_followed(shard, hash_of(shard, ref), ref, edited, true);
 }
 
+/** Returns true for a short string without an expiry in keyspace 0, which has no flag set. */
+static inline bool is_plain(const uint8_t *block) {
+    return block[0] == 0;
+}
+
+static inline size_t plain_size(const uint8_t *block) {
+    return (size_t)BZD_ENTRY_SMALL_HEADER + block[1] + block[2];
+}
+
+/** The short way for a plain entry that is new or replaces a plain one, if only its table has to know. */
+static inline bool put_plain(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
+    struct bzd_partition *first = &shard->first;
+    const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
+    const uint8_t *old_block = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : block;
+    if (!is_plain(block) || !is_plain(old_block) || shard->followers != NULL || first->slot_counts != NULL)
+        return false;
+    const size_t size = plain_size(block), old_size = old_ref != 0 ? plain_size(old_block) : 0;
+    bzd_counter_add(&first->totals[BZD_TOTAL_ENTRY_BYTES], (uint64_t)size - old_size);
+    bzd_table_expect_size(&first->table, size);
+    if (old_ref == 0) {
+        bzd_counter_add(&first->totals[BZD_TOTAL_KEYS], 1);
+        bzd_table_insert(&first->table, hash, new_ref);
+    } else {
+        bzd_table_replace(&first->table, hash, old_ref, new_ref);
+        bzd_arena_free(shard->arena, old_ref, old_size);
+    }
+    return true;
+}
+
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
+    if (put_plain(shard, hash, old_ref, new_ref))
+        return;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     struct bzd_partition *partition = partition_of(shard, new_ref);
     size_t size = bzd_entry_block_size(block);
@@ -435,8 +466,8 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     if (keyspace != 0 && partition->table.entry_count == 0) {
-        if (partition->table.bucket_count >
-            0) /* A thousand keyspaces could fill the memory with empty tables. */
+        /* A thousand keyspaces could fill the memory with empty tables. */
+        if (partition->table.bucket_count > 0)
             bzd_partition_clear(partition);
         return false;
     }

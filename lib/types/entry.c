@@ -41,7 +41,15 @@ static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
     return to + bytes.size;
 }
 
+/** Returns true for most entries: short strings without an expiry, whose keyspace fits into the flags. */
+static inline bool has_small_header(const struct bzd_entry *entry) {
+    return entry->expire_at_ms == 0 && entry->collection == 0 && entry->keyspace < BZD_ENTRY_KEYSPACE_MASK &&
+           (entry->key.size | entry->value.size) <= UINT8_MAX;
+}
+
 size_t bzd_entry_size(const struct bzd_entry *entry) {
+    if (has_small_header(entry))
+        return BZD_ENTRY_SMALL_HEADER + entry->key.size + entry->value.size;
     size_t header = 1u + has_anchor(entry) + width_sizes[width_class(entry)];
     if (entry->expire_at_ms != 0)
         header += BZD_ENTRY_EXPIRY_SIZE;
@@ -55,9 +63,8 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     BZD_ASSERT(entry->key.size <= UINT32_MAX);
     BZD_ASSERT(entry->value.size <= UINT32_MAX);
     BZD_ASSERT(entry->expire_at_ms >= 0 && entry->expire_at_ms <= BLITZDB_EXPIRE_MAX_MS);
-    if (entry->expire_at_ms == 0 && entry->collection == 0 && entry->keyspace < BZD_ENTRY_KEYSPACE_MASK &&
-        (entry->key.size | entry->value.size) <= UINT8_MAX) {
-        to[0] = (uint8_t)entry->keyspace; /* most entries are like that */
+    if (has_small_header(entry)) {
+        to[0] = (uint8_t)entry->keyspace;
         to[1] = (uint8_t)entry->key.size;
         to[2] = (uint8_t)entry->value.size;
         put_bytes(put_bytes(to + BZD_ENTRY_SMALL_HEADER, entry->key), entry->value);
