@@ -39,7 +39,7 @@ static inline bool bzd_flush_is_pending(const struct bzd_store *store) {
 
 /** Frees about a hundred detached entries and returns their bytes, or 0 if it has found no work. */
 uint64_t bzd_flush_free_piece(struct bzd_store *store);
-/** Frees detached tables until no other thread has left any to free. */
+/** Frees detached tables until none is pending, also none that another thread has begun. */
 void bzd_flush_free_all(struct bzd_store *store);
 
 #endif
