@@ -142,7 +142,7 @@ static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer)
 }
 
 void bzs_modes_track(const struct bzs_call *call) {
-    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_relaxed);
+    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_acquire);
     if (!is_tracked(call, peer))
         return;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];

@@ -28,7 +28,7 @@ static bool is_over_for_too_long(struct bzs_peer *peer, const struct bzs_output_
 /** True if a client has too much unread. */
 static bool is_over(struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
-    struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_relaxed);
+    struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
     const struct bzs_output_limit *limit =
         peer != NULL ? bzs_peer_output_limit(peer) : &config->output_limits[BZS_OUTPUT_NORMAL];
     enum bzs_output_verdict verdict = bzs_output_judge(limit, bzs_reply_pending(session->reply));
@@ -155,7 +155,7 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
 
 /** True for a client that gets envelopes. */
 static bool has_peer(struct bzs_session *session) {
-    return atomic_load_explicit(&session->peer, memory_order_relaxed) != NULL;
+    return atomic_load_explicit(&session->peer, memory_order_acquire) != NULL;
 }
 
 /* What a long queue needed is given back. */
@@ -223,7 +223,7 @@ void bzs_delivery_finish_too(struct bzs_loop *loop) {
 
 /** True for a client that is above its soft limit for too long. */
 static bool is_still_over(struct bzs_session *session) {
-    const struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_relaxed);
+    const struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
     return peer != NULL && peer->soft_since_ms != 0 && is_over(session);
 }
 

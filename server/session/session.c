@@ -114,7 +114,7 @@ void bzs_session_deinit(struct bzs_session *session) {
 
 void bzs_session_leave(struct bzs_session *session) {
     const unsigned kept = BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH;
-    struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_relaxed);
+    struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
     atomic_store_explicit(&session->modes, (uint8_t)(session->modes & kept), memory_order_relaxed);
     if (peer == NULL)
         return;

@@ -114,7 +114,9 @@ struct bzs_session {
     struct bzs_link all;          /**< in the worker's list of all sessions */
     struct bzs_user *user;        /**< held; changed under the mutex, see rights.h */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
-    _Atomic(struct bzs_peer *) peer; /**< how others reach it, made when first needed; see peer.h */
+    /** How other threads reach the session (peer.h). Another thread may create it, so every load must
+     * acquire. */
+    _Atomic(struct bzs_peer *) peer;
     _Atomic(const struct bzs_command *) command; /**< the last one run, NULL before the first */
     _Atomic int64_t last_ms;                     /**< when the last bytes came or went, on the same clock */
     _Atomic uint32_t input_bytes, input_room;    /**< as of the end of the last turn */

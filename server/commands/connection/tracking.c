@@ -216,7 +216,7 @@ void bzs_run_client_tracking(struct bzs_call *call) {
 }
 
 static unsigned tracking_of(const struct bzs_call *call) {
-    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_relaxed);
+    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_acquire);
     return peer != NULL ? atomic_load(&peer->tracking) : 0;
 }
 
@@ -243,7 +243,7 @@ void bzs_run_client_caching(struct bzs_call *call) {
 }
 
 static int64_t redirect_of(const struct bzs_call *call) {
-    return bzs_peer_redirection_id(atomic_load_explicit(&call->session->peer, memory_order_relaxed));
+    return bzs_peer_redirection_id(atomic_load_explicit(&call->session->peer, memory_order_acquire));
 }
 
 void bzs_run_client_getredir(struct bzs_call *call) {
@@ -285,7 +285,7 @@ static void reply_flags(struct bzs_call *call, unsigned flags) {
 }
 
 void bzs_run_client_trackinginfo(struct bzs_call *call) {
-    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_relaxed);
+    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_acquire);
     size_t prefixes = 0;
     if (peer != NULL)
         bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_PREFIX], count_prefix, &prefixes);
