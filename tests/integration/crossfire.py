@@ -138,7 +138,7 @@ def main():
         ask(connect(server), "PING", answer=b"+PONG\r\n")
     except AssertionError:
         server.signal(signal.SIGTERM)
-        print(server.said()[-8000:])
+        print(server.failure_output())
         raise
     finally:
         server.stop()

@@ -245,7 +245,7 @@ class Group:
         finally:
             for member in self.members:
                 if not is_sound:
-                    print("%s said:\n%s" % (member, member.said()[-6000:]), file=sys.stderr)
+                    print("%s said:\n%s" % (member, member.failure_output()), file=sys.stderr)
                 member.discard()
 
     def end(self):

@@ -135,6 +135,12 @@ class ServerProcess:
         self.listener.join(TIMEOUT_S)
         return self.output
 
+    def failure_output(self):
+        """The first report of a sanitizer in the messages of a server that has ended, or else its last messages."""
+        said = self.said()
+        report = re.search(r"WARNING: ThreadSanitizer|ERROR: \w+Sanitizer|runtime error:", said)
+        return said[report.start():][:8000] if report else said[-8000:]
+
     def refuse(self, *arguments):
         """Starts another server that cannot start; its exit status and what it said."""
         done = subprocess.run(

@@ -205,10 +205,11 @@ def case_signals(program, top):
 
 def case_panels(program, top):
     """Keys lead to every panel, to the help and back; lists are sorted by any column; q gives the terminal back."""
-    with stopped_at_end(ServerProcess(program)) as server, terminal(top, server, width=100, height=30) as screen:
+    with stopped_at_end(ServerProcess(program)) as server, contextlib.ExitStack() as stack:
         client = client_of(server)
         client.ask("CLIENT", "SETNAME", "idler")
-        use(client)
+        use(client)  # This runs first, so that the polls of blitzdb-top do not get into the slow log.
+        screen = stack.enter_context(terminal(top, server, width=100, height=30))
         rows = screen.wait_text("[1 overview]", "operations", "last 0.", "CALLS/S", "SET a\\x1b")
         expect(rows[29].startswith("q quit") and "BlitzDB" in rows[0], "%r" % rows)
         screen.press("2")
