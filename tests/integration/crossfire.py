@@ -23,7 +23,7 @@ from attack_tools import Attackers, storm_once  # noqa: E402
 from collection_stream import CollectionGenerator  # noqa: E402
 from command_stream import Generator  # noqa: E402
 from seed import default_seed  # noqa: E402
-from server_process import ServerProcess, free_port  # noqa: E402
+from server_process import ServerProcess, failure_output, free_port  # noqa: E402
 from wire import ask, connect, encode, expect  # noqa: E402
 
 BATCH = 40  # commands
@@ -138,7 +138,7 @@ def main():
         ask(connect(server), "PING", answer=b"+PONG\r\n")
     except AssertionError:
         server.signal(signal.SIGTERM)
-        print(server.failure_output())
+        print(failure_output(server.said()))
         raise
     finally:
         server.stop()

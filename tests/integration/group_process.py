@@ -21,7 +21,7 @@ import sys
 import tempfile
 import time
 
-from server_process import TIMEOUT_S
+from server_process import TIMEOUT_S, failure_output
 from wire import Client, Failure, encode, expect
 
 LINK_OFFSET = 10000  # from the port for clients to that for members
@@ -245,7 +245,7 @@ class Group:
         finally:
             for member in self.members:
                 if not is_sound:
-                    print("%s said:\n%s" % (member, member.failure_output()), file=sys.stderr)
+                    print("%s said:\n%s" % (member, failure_output(member.said())), file=sys.stderr)
                 member.discard()
 
     def end(self):

@@ -55,6 +55,12 @@ class ServiceManager:
         return told
 
 
+def failure_output(messages):
+    """Returns the first report of a sanitizer in a server's messages, or else the last messages."""
+    report = re.search(r"WARNING: ThreadSanitizer|ERROR: \w+Sanitizer|runtime error:", messages)
+    return messages[report.start():][:8000] if report else messages[-8000:]
+
+
 class ServerProcess:
     """A running server; `folder` holds its data and goes with stop()."""
 
@@ -134,12 +140,6 @@ class ServerProcess:
         """All messages of a server that has ended, since its last start."""
         self.listener.join(TIMEOUT_S)
         return self.output
-
-    def failure_output(self):
-        """The first report of a sanitizer in the messages of a server that has ended, or else its last messages."""
-        said = self.said()
-        report = re.search(r"WARNING: ThreadSanitizer|ERROR: \w+Sanitizer|runtime error:", said)
-        return said[report.start():][:8000] if report else said[-8000:]
 
     def refuse(self, *arguments):
         """Starts another server that cannot start; its exit status and what it said."""
