@@ -10,32 +10,32 @@ include(dependencies.cmake)
 # Everything but main.c is a library, so that tests reach the modules. It takes an open database, and like any
 # customer of BlitzDB it knows the public headers only.
 add_library(blitzdb_server_core STATIC)
-# In layer order: a file needs only what is in its own folder or one that stands before it (see tests/style).
+# These are the layers, lowest first. A file uses only its own layer and lower ones, which tests/style checks.
 set(folders
     base
-    rdb
+    protocol/rdb
     protocol
-    search
     settings
     telemetry
-    tls
+    transport/tls
     transport
-    journal
-    consensus
-    group
-    database
-    push
+    jobs
+    raft/storage
+    raft/consensus
+    raft/group
+    pubsub
     catalog
-    cluster
-    access
-    engine
+    sharding
+    acl
+    blocking
+    session/shared
     session
-    dispatch
+    session/dispatch
     scripting
     commands
-    connection
-    console
     net
+    admin/console
+    admin
     process)
 foreach(folder IN LISTS folders)
     add_subdirectory(${folder})
@@ -59,7 +59,7 @@ if(BLITZDB_INSTALL)
     install(TARGETS blitzdb-server RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 endif()
 
-add_subdirectory(library)
+add_subdirectory(process/library)
 add_subdirectory(tools)
 if(BLITZDB_INSTALL)
     add_subdirectory(packaging)

@@ -3,14 +3,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "access/user_file.h"
+#include "acl/user_file.h"
 #include "base/heap.h"
 #include "base/streams.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
-#include "group/group.h"
 #include "process/pidfile.h"
 #include "process/supervisor.h"
+#include "raft/group/group.h"
 
 /** The optional features, each with + if this build has it and with - if it does not. */
 static const char FEATURES[] = "features:" BZS_FEATURES;

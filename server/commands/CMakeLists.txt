@@ -45,6 +45,9 @@ target_sources(
             streams/stream_group.c
             streams/stream_claim.c
             streams/stream_info.c
+            search/pile.c
+            search/schema.c
+            search/explain.c
             search/asking.c
             search/search.c
             search/cursor.c

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/gate.h"
 #include "commands/command.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
+#include "sharding/gate.h"
 
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out) {
     bool parsed = bzs_parse_integer(call->argv[index], number_out);

@@ -4,8 +4,8 @@
 
 #include "base/floating.h"
 #include "commands/collections/elements.h"
-#include "dispatch/serving.h"
-#include "dispatch/stand_in.h"
+#include "session/dispatch/serving.h"
+#include "session/dispatch/stand_in.h"
 
 /** The reply of a pop while the library shows the elements. */
 struct pop_reply {

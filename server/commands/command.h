@@ -6,7 +6,7 @@
  * memory, and whether the log can be written, the library checks: bzs_reply_status() puts its answer into the
  * words of Redis. Handlers are a few lines; they stand beside their declarations (see catalog/declaration.h),
  * by family, in the folders next to this file, and what those about data share in data.h. How a command gets
- * to its handler stands in dispatch/run.h.
+ * to its handler stands in session/dispatch/run.h.
  */
 #ifndef BLITZDB_SERVER_COMMAND_H
 #define BLITZDB_SERVER_COMMAND_H

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
-#include "engine/worker.h"
 #include "session/changes.h"
+#include "session/shared/worker.h"
 
 static const int64_t field_expire_max_ms = ((int64_t)1 << 46) - 1;
 

@@ -1,13 +1,10 @@
-# Event loops, who may come in, and the port for who watches the server.
-set(http admin_http_absent.c)
-if(has_http)
-    set(http admin_http.c console_http.c http_answer.c http_library.c http_slots.c)
-    target_compile_definitions(blitzdb_server_core PRIVATE BZS_HTTP_LIBRARY="${microhttpd_name}")
-    target_include_directories(blitzdb_server_core SYSTEM PRIVATE ${microhttpd_INCLUDE_DIRS})
-endif()
+# Connections and event loops: they accept clients, receive commands and send replies.
 target_sources(
     blitzdb_server_core
-    PRIVATE network.c
+    PRIVATE ring.c
+            connection.c
+            connection_input.c
+            network.c
             admission.c
             certificate_login.c
             role_epoch.c
@@ -17,6 +14,10 @@ target_sources(
             intake.c
             sweep.c
             loop.c
-            turn.c
-            metrics.c
-            ${http})
+            turn.c)
+
+# With liburing, one system call serves many sockets.
+if(uring_FOUND)
+    target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_URING)
+    target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::uring)
+endif()

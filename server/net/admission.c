@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-#include "engine/shared.h"
 #include "session/address.h"
+#include "session/shared/shared.h"
 
 enum {
     ACCEPTS_MAX = 16,           /* connections taken in one turn */

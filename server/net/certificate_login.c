@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "engine/shared.h"
-#include "engine/worker.h"
 #include "session/rights.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /** The search for an enabled user among the names of a certificate. */
 struct search {

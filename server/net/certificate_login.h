@@ -5,7 +5,7 @@
 #ifndef BLITZDB_SERVER_CERTIFICATE_LOGIN_H
 #define BLITZDB_SERVER_CERTIFICATE_LOGIN_H
 
-#include "connection/connection.h"
+#include "net/connection.h"
 
 /**
  * Runs once, after the handshake and before the first command. If the certificate names no enabled user, the

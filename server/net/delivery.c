@@ -2,11 +2,11 @@
 
 #include <string.h>
 
-#include "dispatch/serving.h"
-#include "engine/shared.h"
-#include "push/output_limit.h"
-#include "push/peer.h"
+#include "pubsub/output_limit.h"
+#include "pubsub/peer.h"
+#include "session/dispatch/serving.h"
 #include "session/errand.h"
+#include "session/shared/shared.h"
 
 static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,

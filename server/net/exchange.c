@@ -3,11 +3,11 @@
 #include <errno.h>
 #include <sys/epoll.h>
 
-#include "engine/shared.h"
 #include "net/admission.h"
 #include "net/delivery.h"
 #include "net/intake.h"
 #include "session/errand.h"
+#include "session/shared/shared.h"
 
 enum {
     SEND_SIZE = 512 * 1024,            /* most that is sent to one client in one turn */

@@ -4,10 +4,10 @@
 
 #include <blitzdb/blitzdb.h>
 
-#include "engine/shared.h"
 #include "net/certificate_login.h"
 #include "net/settle.h"
 #include "session/errand.h"
+#include "session/shared/shared.h"
 
 enum {
     KEYS_MIN = 4,            /* fewer are not worth a look ahead */

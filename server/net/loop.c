@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "dispatch/accounting.h"
-#include "engine/shared.h"
 #include "net/loop.h"
+#include "session/dispatch/accounting.h"
 #include "session/errand.h"
+#include "session/shared/shared.h"
 
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner) {
     struct epoll_event event = {.events = events, .data.ptr = owner};

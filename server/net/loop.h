@@ -18,10 +18,10 @@
 #include <stdint.h>
 
 #include "base/link.h"
-#include "connection/connection.h"
-#include "connection/ring.h"
-#include "engine/worker.h"
+#include "net/connection.h"
+#include "net/ring.h"
 #include "protocol/resp_batch.h"
+#include "session/shared/worker.h"
 
 struct bzs_entrance;
 

@@ -3,9 +3,9 @@
 #include <poll.h>
 #include <stdlib.h>
 
-#include "engine/processors.h"
-#include "engine/server.h"
+#include "jobs/processors.h"
 #include "net/delivery.h"
+#include "session/shared/server.h"
 
 static unsigned wanted_loops(const struct bzs_config *config) {
     unsigned wanted = config->threads > 0 ? (unsigned)config->threads : bzs_processors("");

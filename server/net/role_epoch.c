@@ -1,12 +1,12 @@
 #include "net/role_epoch.h"
 
 #include "catalog/key_search.h"
-#include "cluster/gate.h"
-#include "engine/publish_queue.h"
-#include "engine/shared.h"
-#include "push/peer.h"
+#include "pubsub/peer.h"
 #include "scripting/function_store.h"
 #include "session/errand.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/shared.h"
+#include "sharding/gate.h"
 
 /** The state of a search through the subscriptions of a session. */
 struct search {

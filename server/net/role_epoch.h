@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Handles the sessions of an event loop when the member's role epoch (consensus/raft_status.h) has
- * ended.
+ * @brief Handles the sessions of an event loop when the member's role epoch (raft/consensus/raft_status.h)
+ * has ended.
  *
  * The command of a blocked client is dispatched again, which redirects it to the leader. A connection is
  * closed if its command is running on another thread, or if it listens to key events or invalidations, which

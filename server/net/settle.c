@@ -1,12 +1,12 @@
 #include "net/settle.h"
 
-#include "cluster/gate.h"
-#include "dispatch/modes.h"
-#include "dispatch/routing.h"
-#include "engine/publish_queue.h"
-#include "engine/shared.h"
-#include "group/group.h"
 #include "net/role_epoch.h"
+#include "raft/group/group.h"
+#include "session/dispatch/modes.h"
+#include "session/dispatch/routing.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/shared.h"
+#include "sharding/gate.h"
 
 enum { GATHER_TURNS = 8 }; /* turns without a pause in which writes are gathered for one sync */
 
@@ -34,7 +34,7 @@ static bool is_fresh(const struct bzs_worker *worker) {
                                     bzs_clock_ms(BZS_LEASE_CLOCK));
 }
 
-/** The second step of consensus/raft_status.h. A leader whose lease is late takes it again when that is
+/** The second step of raft/consensus/raft_status.h. A leader whose lease is late takes it again when that is
  * renewed.
  */
 static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) {

@@ -2,7 +2,8 @@
  * @file
  * @brief When answers may leave: the log of a turn is handed to the system before them, and those that
  * promise more are held until the syncer has come that far. Commands that wait for the log wait here, too.
- * On a member the group stands for the syncer, and every answer about data is held (consensus/raft_status.h).
+ * On a member the group stands for the syncer, and every answer about data is held
+ * (raft/consensus/raft_status.h).
  *
  * Only for the loop's own thread.
  */

@@ -1,8 +1,8 @@
 #include "net/sweep.h"
 
-#include "dispatch/serving.h"
-#include "engine/shared.h"
 #include "net/delivery.h"
+#include "session/dispatch/serving.h"
+#include "session/shared/shared.h"
 
 static bool may_be_late(const struct bzs_server *server) {
     return server->config->timeout_s > 0 || server->tls.greeting > 0 || server->unauthenticated > 0;

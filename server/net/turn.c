@@ -6,7 +6,6 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 
-#include "engine/server.h"
 #include "net/admission.h"
 #include "net/delivery.h"
 #include "net/exchange.h"
@@ -14,8 +13,9 @@
 #include "net/loop.h"
 #include "net/settle.h"
 #include "net/sweep.h"
-#include "push/broadcast.h"
-#include "push/tracking.h"
+#include "pubsub/broadcast.h"
+#include "pubsub/tracking.h"
+#include "session/shared/server.h"
 
 enum {
     EVENTS_MAX = 256,              /* ready sockets handled in one turn */

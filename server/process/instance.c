@@ -4,10 +4,10 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "admin/admin_http.h"
 #include "commands/families.h"
-#include "engine/replication.h"
-#include "net/admin_http.h"
 #include "process/config_oddities.h"
+#include "session/shared/replication.h"
 
 /* A database that is loaded within this time lets the first connections wait; they see no -LOADING. So does
  * that of a member, which is open before the member can say that it leads. */

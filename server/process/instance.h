@@ -6,8 +6,8 @@
 #ifndef BLITZDB_SERVER_INSTANCE_H
 #define BLITZDB_SERVER_INSTANCE_H
 
-#include "engine/server.h"
 #include "net/network.h"
+#include "session/shared/server.h"
 
 struct bzs_admin_http;
 

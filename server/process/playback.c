@@ -13,10 +13,10 @@
 #include "catalog/lookup.h"
 #include "commands/families.h"
 #include "commands/streams/stream_id.h"
-#include "dispatch/accounting.h"
-#include "dispatch/run.h"
-#include "engine/server.h"
-#include "engine/worker.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/run.h"
+#include "session/shared/server.h"
+#include "session/shared/worker.h"
 
 /* The first millisecond: 0 would be no time. */
 enum { STILL_MS = 1 };

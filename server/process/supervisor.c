@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "engine/worker.h"
 #include "process/pidfile.h"
 #include "process/service.h"
+#include "session/shared/worker.h"
 
 /* While the database is loaded the service manager hears of it this often, and waits this much longer. */
 enum { LOADING_TOLD_MS = 1000, LOADING_EXTRA_US = 30 * 1000000 };

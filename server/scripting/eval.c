@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "base/words.h"
-#include "engine/shared.h"
 #include "scripting/interpreter.h"
 #include "scripting/invoke.h"
 #include "scripting/sandbox.h"
+#include "session/shared/shared.h"
 
 /** A compiled script is a table of these. */
 enum { FUNCTION = 1, DIGEST, FLAGS };

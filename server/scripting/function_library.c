@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "rdb/libraries.h"
+#include "protocol/rdb/libraries.h"
 #include "scripting/sandbox.h"
 #include "scripting/scripts.h"
 

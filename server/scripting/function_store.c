@@ -1,7 +1,7 @@
 #include "scripting/function_store.h"
 
-#include "dispatch/scope.h"
-#include "engine/shared.h"
+#include "session/dispatch/scope.h"
+#include "session/shared/shared.h"
 
 /** Never 0, which is "not known". */
 static uint64_t packed(struct bzs_function_counts counts) {

@@ -9,7 +9,7 @@
 #ifndef BLITZDB_SERVER_FUNCTION_STORE_H
 #define BLITZDB_SERVER_FUNCTION_STORE_H
 
-#include "rdb/libraries.h"
+#include "protocol/rdb/libraries.h"
 #include "session/call.h"
 
 struct bzs_function_counts {

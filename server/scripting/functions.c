@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "base/decimal.h"
-#include "engine/shared.h"
 #include "scripting/function_library.h"
 #include "scripting/invoke.h"
+#include "session/shared/shared.h"
 
 /** A library that was taken once must not fail later because it came close to the limit. */
 enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };

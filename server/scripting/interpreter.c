@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 enum {
     TICK_WORK = 1000,    /* instructions from one tick to the next */

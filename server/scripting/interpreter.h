@@ -11,9 +11,9 @@
 #ifndef BLITZDB_SERVER_INTERPRETER_H
 #define BLITZDB_SERVER_INTERPRETER_H
 
-#include "dispatch/attempt.h"
 #include "scripting/scripts.h"
 #include "scripting/state.h"
+#include "session/dispatch/attempt.h"
 
 /** Places in the registry; luaL_ref() uses none below 0. */
 enum bzs_lua_place {

@@ -8,10 +8,10 @@
 #include <blitzdb/blitzdb.h>
 
 #include "catalog/declaration.h"
-#include "engine/worker.h"
 #include "protocol/reply.h"
 #include "session/multi.h"
 #include "session/session.h"
+#include "session/shared/worker.h"
 
 /** One command being run; borrowed for the call of its handler. */
 struct bzs_call {

@@ -7,10 +7,10 @@
 #ifndef BLITZDB_SERVER_CHANGES_H
 #define BLITZDB_SERVER_CHANGES_H
 
-#include "engine/events.h"
-#include "engine/shared.h"
 #include "session/call.h"
 #include "session/session.h"
+#include "session/shared/events.h"
+#include "session/shared/shared.h"
 #include "settings/config_events.h"
 
 /** True if somebody wants to know of changes. */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 /** True if it is less work to copy the rest of the input than the arguments. */
 static bool fills_input(const struct bzs_worker *worker, const struct bzs_slice *argv, size_t argc) {

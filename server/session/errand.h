@@ -7,15 +7,15 @@
  *     bzs_errand_create()  ----->  runs it, bzs_errand_send_back()  ------> bzs_errand_answer()
  *
  * It carries all that the command needs and all that it leaves behind, so the session may end at any time:
- * an errand that comes back to nobody is destroyed. How it is run stands in dispatch/stand_in.h.
+ * an errand that comes back to nobody is destroyed. How it is run stands in session/dispatch/stand_in.h.
  */
 #ifndef BLITZDB_SERVER_ERRAND_H
 #define BLITZDB_SERVER_ERRAND_H
 
-#include "engine/side.h"
-#include "engine/waiters.h"
-#include "engine/worker.h"
+#include "blocking/waiters.h"
+#include "jobs/side.h"
 #include "session/multi.h"
+#include "session/shared/worker.h"
 
 /** From this size on, copying or releasing bytes is worth avoiding in the thread of a worker. */
 #define BZS_ERRAND_LARGE_SIZE ((size_t)256 * 1024)
@@ -28,7 +28,7 @@ struct bzs_errand {
     blitzdb *db;
     uint64_t session_id;
     int64_t since_ms;        /**< when it was made, by the monotonic clock */
-    uint64_t ticket;         /**< of a long one, see cluster/gate.h */
+    uint64_t ticket;         /**< of a long one, see sharding/gate.h */
     uint64_t leader_epoch;   /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */
@@ -54,9 +54,9 @@ struct bzs_errand {
     uint64_t log_begin; /**< where the log ended before */
     uint64_t hits, misses;
     uint16_t keyspace;      /**< a transaction may change it */
-    uint8_t login_stage;    /**< of a login, see dispatch/login.h */
+    uint8_t login_stage;    /**< of a login, see session/dispatch/login.h */
     bool wrote;             /**< a script did */
-    struct bzs_reply tally; /**< of the commands of a script, see dispatch/accounting.h */
+    struct bzs_reply tally; /**< of the commands of a script, see session/dispatch/accounting.h */
     int64_t taken_ns;
     struct bzs_job job;
     struct bzs_errand *next; /**< among those that are back */

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "engine/effects.h"
-#include "engine/shared.h"
 #include "session/multi.h"
+#include "session/shared/effects.h"
+#include "session/shared/shared.h"
 
 static void dismiss_one(void *own, struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;

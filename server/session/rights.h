@@ -8,7 +8,7 @@
 #ifndef BLITZDB_SERVER_RIGHTS_H
 #define BLITZDB_SERVER_RIGHTS_H
 
-#include "access/check.h"
+#include "acl/check.h"
 #include "session/call.h"
 
 /** True if the session is logged in and may do everything: all that its commands pay for access control. */

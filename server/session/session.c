@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "access/check.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
-#include "push/peer.h"
-#include "push/tracking.h"
+#include "acl/check.h"
+#include "pubsub/peer.h"
+#include "pubsub/tracking.h"
 #include "session/errand.h"
 #include "session/multi.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /* ---- Its user ---- */
 

@@ -5,7 +5,7 @@
  *
  * Everything that commands change or ask for stands here, so a command needs no socket: a session can be made
  * by whoever has a worker and a writer for the replies (a test, a playback, and each connection, see
- * connection/connection.h). What a command wants done to the connection, if there is one, it says by
+ * net/connection.h). What a command wants done to the connection, if there is one, it says by
  * `close_when_sent` and `close_now`.
  *
  * Ownership and threads: a session belongs to the thread of its worker. Other threads may read the members
@@ -88,7 +88,7 @@ struct bzs_session {
     struct bzs_errand *errand;    /**< the command that another thread runs for it; NULL: none */
     int fd;                       /**< number of the socket, shown by CLIENT LIST; -1: none */
     uint8_t durability;           /**< ::bzs_durability */
-    uint8_t login_stage;          /**< see dispatch/login.h */
+    uint8_t login_stage;          /**< see session/dispatch/login.h */
     bool holds_replies;           /**< writes are answered after their sync */
     bool authenticated;           /**< true from the start if no password is set; see below who sets it */
     bool in_exec;                 /**< the commands of a transaction or script run: none may wait */

@@ -5,12 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "access/user.h"
+#include "acl/user.h"
 #include "catalog/declaration.h"
-#include "engine/worker.h"
-#include "push/peer.h"
+#include "pubsub/peer.h"
 #include "session/address.h"
 #include "session/session.h"
+#include "session/shared/worker.h"
 
 static const char *text_or_empty(const char *text) {
     return text != NULL ? text : "";

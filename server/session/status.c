@@ -1,6 +1,6 @@
 #include "session/status.h"
 
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     switch (status) {

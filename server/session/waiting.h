@@ -13,8 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "consensus/raft_status.h"
 #include "protocol/reply.h"
+#include "raft/consensus/raft_status.h"
 
 /** Which command waits, and so what is answered. */
 enum bzs_wait_kind {
@@ -32,9 +32,9 @@ struct bzs_wait {
     enum bzs_wait_kind kind;
     bool needs_log : 1;    /**< asks the syncer, and a failed sync ends it */
     bool needs_time : 1;   /**< nothing but time ends it, or the end of the server */
-    bool is_for_claim : 1; /**< see engine/long_scripts.h */
-    bool is_for_hash : 1;  /**< a login found no place, see engine/login_limit.h */
-    bool is_for_group : 1; /**< see dispatch/routing.h */
+    bool is_for_claim : 1; /**< see session/shared/long_scripts.h */
+    bool is_for_hash : 1;  /**< a login found no place, see acl/login_limit.h */
+    bool is_for_group : 1; /**< see session/dispatch/routing.h */
     bool is_for_room : 1;  /**< the same, while too much is uncommitted */
     bool is_read_only : 1; /**< the postponed command may run during CLIENT PAUSE WRITE */
     uint8_t replicas;      /**< that have to have its writes */

@@ -114,7 +114,7 @@ struct bzs_tls_settings {
     _Atomic int64_t user_field;        /**< ::bzs_user_field */
     _Atomic int64_t reload_interval_s; /**< 0: the files are not checked for changes */
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
-    bool owns_process; /**< no setting: this is blitzdb-server, see tls/signer.h */
+    bool owns_process; /**< no setting: this is blitzdb-server, see transport/tls/signer.h */
 };
 
 /** Most addresses in `group` or `group-join`. */
@@ -143,7 +143,7 @@ struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
 };
 
-/** A `user` line, which access/user_file.h understands. */
+/** A `user` line, which acl/user_file.h understands. */
 struct bzs_user_line {
     char *said_at; /**< "FILE:LINE" or another source */
     char *text;    /**< name and rules, still quoted */

@@ -14,7 +14,7 @@
 #include <sys/types.h>
 #include <sys/uio.h>
 
-#include "tls/peer_names.h"
+#include "transport/tls/peer_names.h"
 
 struct bzs_tls;
 struct bzs_transport;

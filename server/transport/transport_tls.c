@@ -12,7 +12,7 @@
 
 #include <netinet/in.h>
 
-#include "tls/tls.h"
+#include "transport/tls/tls.h"
 
 enum { ADDRESS_SIZE = INET6_ADDRSTRLEN + sizeof("[]:65535") };
 
@@ -30,7 +30,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 #include <string.h>
 
 #include "base/input.h"
-#include "tls/library.h"
+#include "transport/tls/library.h"
 
 /* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "expect.h"
-#include "journal/raft_log.h"
 #include "mem_env.h"
+#include "raft/storage/raft_log.h"
 #include "rng.h"
 
 enum { SEGMENT_BYTES = 2048, INDEX_MAX = 512, STEPS_MAX = 250, ENTRY_MAX = 700, FILES_MAX = 4 };

@@ -9,9 +9,9 @@
  */
 #include <string.h>
 
-#include "consensus/raft_message.h"
 #include "data.h"
 #include "network.h"
+#include "raft/consensus/raft_message.h"
 
 enum { FOUNDERS = 3, MESSAGES_MAX = 16 };
 

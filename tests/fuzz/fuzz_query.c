@@ -7,7 +7,7 @@
 #include <blitzdb/blitzdb.h>
 
 #ifdef HAS_EXPLAIN
-#include "search/explain.h"
+#include "commands/search/explain.h"
 #endif
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

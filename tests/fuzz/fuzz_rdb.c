@@ -5,7 +5,7 @@
 
 #include <blitzdb/blitzdb.h>
 
-#include "rdb/libraries.h"
+#include "protocol/rdb/libraries.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,8 +1,8 @@
 /* Any rules, one a line, are refused or make a user whose line in a file makes the same user again. */
 #include <stdlib.h>
 
-#include "access/check.h"
-#include "access/user_text.h"
+#include "acl/check.h"
+#include "acl/user_text.h"
 #include "base/line_check.h"
 #include "catalog/catalog.h"
 #include "commands/families.h"

@@ -343,7 +343,7 @@ class Ledger:
 
 
 def lost_leaders(source, target, rounds):
-    """Wherever the kill strikes, the move goes on; tests/unit/server/cluster tries every moment."""
+    """Wherever the kill strikes, the move goes on; tests/unit/server/sharding tries every moment."""
     same(meet(source.leader(), target.followers()[0]), b"OK")
     fill(source.leader(), 1000)
     ledger = Ledger(source.members + target.members)

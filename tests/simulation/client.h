@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Simulated clients. They follow the three steps of consensus/raft_status.h, and time passes between
- * the steps.
+ * @brief Simulated clients. They follow the three steps of raft/consensus/raft_status.h, and time passes
+ * between the steps.
  */
 #ifndef BLITZDB_TESTS_CLIENT_H
 #define BLITZDB_TESTS_CLIENT_H

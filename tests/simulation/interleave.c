@@ -5,8 +5,8 @@
  */
 #include <blitzdb/agreed.h>
 
-#include "journal/raft_log.h"
 #include "machine.h"
+#include "raft/storage/raft_log.h"
 #include "snapshot/pace.h"
 
 #define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name

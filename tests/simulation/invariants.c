@@ -1,6 +1,6 @@
 #include "invariants.h"
 
-#include "consensus/member_state.h"
+#include "raft/consensus/member_state.h"
 
 static bool breaks_vote(const struct machine *machine, struct bzs_hard_state now) {
     struct bzs_hard_state then = machine->last_vote;

@@ -8,9 +8,9 @@
 #ifndef BLITZDB_TESTS_MACHINE_H
 #define BLITZDB_TESTS_MACHINE_H
 
-#include "consensus/member.h"
 #include "disk.h"
-#include "journal/raft_log.h"
+#include "raft/consensus/member.h"
+#include "raft/storage/raft_log.h"
 #include "world.h"
 
 enum { MACHINES_MAX = 6 };

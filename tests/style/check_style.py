@@ -29,7 +29,7 @@ SKIPPED = 77
 STRANGERS = {"log": {"table", "store", "memory"}}
 
 # Folders whose files are one module together: these may need each other in a circle.
-WHOLE_MODULES = {"lib": ("memory", "table"), "server": ("settings", "push")}
+WHOLE_MODULES = {"lib": ("memory", "table"), "server": ("settings", "pubsub")}
 
 STANDARD_HEADERS = set(
     "assert ctype errno float inttypes limits locale math setjmp signal stdalign stdarg stdatomic stdbool stddef "
@@ -59,13 +59,13 @@ FILE_MAX = 600
 # Folders of server/tools/, and what each knows beside itself and server/base/: other ones of them, and single headers.
 TOOL_FOLDERS = {
     "benchmark": ("common",),
-    "check": ("common", "server/journal/audit.h"),
+    "check": ("common", "server/raft/storage/audit.h"),
     "cli": ("common", "check", "transfer", "server/process/embedded.h"),
-    "common": ("server/tls/certificate_files.h",),
+    "common": ("server/transport/tls/certificate_files.h",),
     "crashtest": ("common",),
     "top": ("common",),
-    "transfer": ("common", "check", "server/process/playback.h", "server/rdb/cursor.h", "server/rdb/rdb_file.h",
-                 "server/rdb/libraries.h"),
+    "transfer": ("common", "check", "server/process/playback.h", "server/protocol/rdb/cursor.h",
+                 "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()
 SOURCE_FOLDERS = ("include", "lib", "server", "examples", "tests")
@@ -105,6 +105,16 @@ def folders_of(check, folder="lib"):
     return re.search(r"set\(folders\s+([^)]*)\)", text).group(1).split()
 
 
+def layer_of(folders, path):
+    """The innermost of the folders that holds a file. The path is relative to the folder that lists them."""
+    return next(str(parent) for parent in path.parents if str(parent) in folders)
+
+
+def files_in_layers(check, folder, *suffixes):
+    """The files of all layers. A layer may be a subfolder of another one."""
+    return sorted(set(check.files(*suffixes, folders=[f"{folder}/{name}" for name in folders_of(check, folder)])))
+
+
 def check_layers(check):
     folders = folders_of(check)
     for path in check.files(".c", ".h", folders=("lib",)):
@@ -125,7 +135,7 @@ def check_layers(check):
                 check.report(path, number, f"lib/{folder}/ and lib/{other}/ must not know each other")
     folders = folders_of(check, "server")
     for path, number, other in needs_by_include(check, "server"):
-        if folders.index(other.parts[0]) > folders.index(path.relative_to(check.root / "server").parts[0]):
+        if folders.index(layer_of(folders, other)) > folders.index(layer_of(folders, path.relative_to(check.root / "server"))):
             check.report(path, number, f"includes {other}, which stands above it")
     check_tools(check)
     for folder in ("server", "tests/support"):
@@ -138,7 +148,7 @@ def check_layers(check):
 def needs_by_include(check, folder):
     """(file, line, header it includes), the header as a path below the folder."""
     base = check.root / folder
-    for path in check.files(".c", ".h", folders=[f"{folder}/{name}" for name in folders_of(check, folder)]):
+    for path in files_in_layers(check, folder, ".c", ".h"):
         for number, quoted, name in check.includes(path):
             found = [place / name for place in (base, path.parent) if (place / name).exists()]
             if quoted and found:
@@ -149,7 +159,7 @@ def needs_by_symbol(check, folder, objects):
     """(file, symbol, file that defines it), as paths below the folder. The objects are a list, separated by colons, or
     a static library. Its members have the names of their sources and no more, so these need different ones."""
     base = check.root / folder
-    paths = list(check.files(".c", folders=[f"{folder}/{name}" for name in folders_of(check, folder)]))
+    paths = files_in_layers(check, folder, ".c")
     names = {path.name: path.relative_to(base) for path in paths}
     listing = subprocess.run(["nm", "-A", *objects.split(":")], capture_output=True, text=True, check=True).stdout
     symbols = []
@@ -191,11 +201,11 @@ def check_circles(check, folder, objects):
     by_symbol = list(needs_by_symbol(check, folder, objects))
     for file, symbol, definer in by_symbol:
         needs.setdefault(file.with_suffix(""), set()).add(definer.with_suffix(""))
-        if folders.index(definer.parts[0]) > folders.index(file.parts[0]):
+        if folders.index(layer_of(folders, definer)) > folders.index(layer_of(folders, file)):
             check.report(base / file, 1, f"needs {symbol} of {definer}, which stands above it")
     needs = {file: others - {file} for file, others in needs.items()}
     for circle in circles_in(needs):
-        inside = {file.parts[0] for file in circle}
+        inside = {layer_of(folders, file) for file in circle}
         if len(inside) > 1 or not inside <= set(WHOLE_MODULES.get(folder, ())):
             check.report(base, 1, f"has files in a circle: {', '.join(sorted(map(str, circle)))}")
     if not by_symbol:

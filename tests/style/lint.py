@@ -51,7 +51,7 @@ def main(folder):
             *(TOOLS["mypy"], "--config-file", str(HERE / "mypy.ini")),
             *("--no-error-summary", "--cache-dir", str(build / "mypy")),
         ],
-        [TOOLS["tsc"], "--project", "server/console/page/jsconfig.json"],
+        [TOOLS["tsc"], "--project", "server/admin/console/page/jsconfig.json"],
         [TOOLS["clang-tidy"], "--quiet", "-p", str(build), *compiled(build)],
     )
     # What clang-tidy says beside its findings is how many it does not show.

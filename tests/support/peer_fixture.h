@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "push/hub.h"
-#include "push/peer.h"
+#include "pubsub/hub.h"
+#include "pubsub/peer.h"
 
 enum { PEERS = 5 };
 

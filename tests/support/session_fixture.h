@@ -10,11 +10,11 @@
 #include <string.h>
 
 #include "commands/families.h"
-#include "dispatch/accounting.h"
-#include "dispatch/modes.h"
-#include "dispatch/run.h"
-#include "engine/server.h"
-#include "engine/worker.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/modes.h"
+#include "session/dispatch/run.h"
+#include "session/shared/server.h"
+#include "session/shared/worker.h"
 
 static struct bzs_config config;
 static struct bzs_messages messages;

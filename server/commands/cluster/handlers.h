@@ -5,9 +5,9 @@
 #ifndef BLITZDB_SERVER_CLUSTER_HANDLERS_H
 #define BLITZDB_SERVER_CLUSTER_HANDLERS_H
 
-#include "cluster/cluster.h"
 #include "commands/command.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
+#include "sharding/cluster.h"
 
 /** False for a server alone: the error reply has been written. */
 static inline bool bzs_call_has_cluster(struct bzs_call *call) {

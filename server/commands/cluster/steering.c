@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "commands/cluster/handlers.h"
-#include "engine/replication.h"
+#include "session/shared/replication.h"
 
 /** False: the error reply has been written. */
 static bool may_order(struct bzs_call *call) {

@@ -2,9 +2,9 @@
  * @file
  * @brief CLUSTER: what its subcommands are, and those about keys.
  */
-#include "cluster/key_set.h"
 #include "commands/cluster/handlers.h"
 #include "commands/long.h"
+#include "sharding/key_set.h"
 
 static void refuse(struct bzs_call *call) {
     if (bzs_call_has_cluster(call))

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 static bool has_pairs(unsigned shape) {
     return (shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 && (shape & BZS_WITHOUT_NAMES) == 0;

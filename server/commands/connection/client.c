@@ -4,12 +4,12 @@
  */
 #include "commands/connection/client_handlers.h"
 
-#include "dispatch/modes.h"
-#include "dispatch/monitor.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
-#include "push/peer.h"
+#include "pubsub/peer.h"
+#include "session/dispatch/modes.h"
+#include "session/dispatch/monitor.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 bool bzs_name_is_valid(struct bzs_slice name) {
     for (size_t i = 0; i < name.size; i++)

@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "commands/connection/client_handlers.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
-#include "push/peer.h"
+#include "pubsub/peer.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /** Which clients are meant. What is not given fits everybody. */
 struct filter {

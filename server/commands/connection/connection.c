@@ -3,9 +3,9 @@
  * @brief ECHO, PING, QUIT, RESET and SELECT.
  */
 #include "commands/command.h"
-#include "dispatch/modes.h"
-#include "engine/worker.h"
+#include "session/dispatch/modes.h"
 #include "session/session.h"
+#include "session/shared/worker.h"
 
 /** A subscriber that speaks RESP2 cannot tell replies from pushes, so it is answered with something like one.
  */

@@ -2,10 +2,10 @@
  * @file
  * @brief AUTH and HELLO: how a session logs in and chooses its protocol.
  */
-#include "dispatch/login.h"
+#include "session/dispatch/login.h"
 #include "commands/command.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 static bool default_needs_password(struct bzs_server *server) {
     struct bzs_user *user = bzs_access_find(&server->access, BZS_DEFAULT_USER);

@@ -3,15 +3,15 @@
  * @brief MULTI, EXEC, DISCARD, WATCH and UNWATCH; see multi.h.
  */
 #include "commands/command.h"
-#include "dispatch/accounting.h"
-#include "dispatch/attempt_aside.h"
-#include "dispatch/attempt_runs.h"
-#include "dispatch/run.h"
-#include "dispatch/scope.h"
-#include "dispatch/serving.h"
-#include "dispatch/transaction.h"
-#include "engine/worker.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/attempt_aside.h"
+#include "session/dispatch/attempt_runs.h"
+#include "session/dispatch/run.h"
+#include "session/dispatch/scope.h"
+#include "session/dispatch/serving.h"
+#include "session/dispatch/transaction.h"
 #include "session/rights.h"
+#include "session/shared/worker.h"
 
 static void run_multi(struct bzs_call *call) {
     if (bzs_multi_is_open(call->session->multi)) {

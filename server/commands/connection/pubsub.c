@@ -6,14 +6,14 @@
 #include <string.h>
 
 #include "commands/command.h"
-#include "dispatch/modes.h"
-#include "engine/effects.h"
-#include "engine/publish_queue.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
-#include "push/peer.h"
-#include "push/pubsub.h"
+#include "pubsub/peer.h"
+#include "pubsub/pubsub.h"
+#include "session/dispatch/modes.h"
 #include "session/session.h"
+#include "session/shared/effects.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /** One of the three ways to subscribe. */
 struct way {

@@ -5,12 +5,12 @@
 #include <string.h>
 
 #include "commands/connection/client_handlers.h"
-#include "dispatch/modes.h"
-#include "engine/shared.h"
-#include "push/peer.h"
-#include "push/topics.h"
-#include "push/tracking.h"
+#include "pubsub/peer.h"
+#include "pubsub/topics.h"
+#include "pubsub/tracking.h"
+#include "session/dispatch/modes.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
 
 /** What CLIENT TRACKING ON was given. */
 struct options {

@@ -1,8 +1,8 @@
 #include "base/clock.h"
 #include "commands/command.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /**
  * Reads milliseconds to wait, 0 being forever; false: the error reply is written. The end is rounded up, and

@@ -1,6 +1,6 @@
 #include "commands/keys/encoding.h"
 
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 /** Sizes by which Redis chooses a form for a string; clients and tools know them. */
 enum { INTEGER_SIZE_MAX = 20, EMBEDDED_SIZE_MAX = 44 };

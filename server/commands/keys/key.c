@@ -2,9 +2,9 @@
  * @file
  * @brief DEL, EXISTS, RENAME, COPY and their relatives: commands on keys whatever the value.
  */
-#include "cluster/gate.h"
 #include "commands/data.h"
 #include "session/changes.h"
+#include "sharding/gate.h"
 
 #include <stdlib.h>
 #include <string.h>

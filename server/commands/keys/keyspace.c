@@ -4,9 +4,9 @@
  */
 #include "commands/data.h"
 #include "commands/long.h"
-#include "engine/server.h"
-#include "search/schema.h"
+#include "commands/search/schema.h"
 #include "session/changes.h"
+#include "session/shared/server.h"
 
 #include <limits.h>
 

@@ -5,7 +5,7 @@
 
 #include "commands/data.h"
 #include "commands/keys/encoding.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 /** What is known about the key in argument 2; false: the answer, null or an error, has been written. */
 static bool inspect(struct bzs_call *call, blitzdb_key_info *info_out) {

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/gate.h"
 #include "commands/long.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
+#include "sharding/gate.h"
 
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024

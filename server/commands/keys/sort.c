@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "access/check.h"
-#include "cluster/gate.h"
+#include "acl/check.h"
 #include "commands/collections/elements.h"
 #include "commands/long.h"
+#include "sharding/gate.h"
 
 /** A SORT command and its reply. */
 struct sort {

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "commands/command.h"
-#include "dispatch/attempt.h"
 #include "scripting/functions.h"
+#include "session/dispatch/attempt.h"
 
 struct bzs_function_counts bzs_function_count(const struct bzs_call *call) {
     struct bzs_function_counts counts;

@@ -3,9 +3,9 @@
  * @brief EVAL and SCRIPT.
  */
 #include "commands/command.h"
-#include "dispatch/attempt.h"
-#include "engine/shared.h"
 #include "scripting/scripts.h"
+#include "session/dispatch/attempt.h"
+#include "session/shared/shared.h"
 
 static bool check_key_count(struct bzs_call *call) {
     int64_t count = 0;

@@ -1,12 +1,12 @@
 #include "commands/search/asking.h"
 
-#include "cluster/gate.h"
 #include "commands/data.h"
-#include "dispatch/aside.h"
-#include "dispatch/stand_in.h"
-#include "engine/shared.h"
-#include "search/explain.h"
+#include "commands/search/explain.h"
+#include "session/dispatch/aside.h"
+#include "session/dispatch/stand_in.h"
 #include "session/rights.h"
+#include "session/shared/shared.h"
+#include "sharding/gate.h"
 
 /** What a question may cost in the loop. One that needs more begins again in a side thread. */
 enum {

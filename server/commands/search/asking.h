@@ -9,8 +9,8 @@
 #define BLITZDB_SERVER_ASKING_H
 
 #include "commands/command.h"
-#include "search/pile.h"
-#include "search/schema.h"
+#include "commands/search/pile.h"
+#include "commands/search/schema.h"
 
 static inline blitzdb_bytes bzs_bytes_of_slice(struct bzs_slice slice) {
     return (blitzdb_bytes){slice.data, slice.size};

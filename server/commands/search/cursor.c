@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "commands/long.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 enum { PIECE_ROWS = 1000 };
 

@@ -4,7 +4,7 @@
  */
 #include "base/floating.h"
 #include "commands/search/asking.h"
-#include "dispatch/scope.h"
+#include "session/dispatch/scope.h"
 #include "session/rights.h"
 
 enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };

@@ -4,7 +4,7 @@
  */
 #include <stdlib.h>
 
-#include "access/check.h"
+#include "acl/check.h"
 #include "commands/data.h"
 #include "commands/search/index_report.h"
 

@@ -3,7 +3,7 @@
  * @brief FT.SEARCH, and FT.EXPLAIN, which takes the same arguments.
  */
 #include "commands/search/asking.h"
-#include "search/explain.h"
+#include "commands/search/explain.h"
 
 enum { DEFAULT_LIMIT = 10 };
 

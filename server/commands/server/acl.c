@@ -1,21 +1,21 @@
 /**
  * @file
- * @brief ACL: shows, changes, loads and saves the users; see access/access.h.
+ * @brief ACL: shows, changes, loads and saves the users; see acl/access.h.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 
-#include "access/quoting.h"
-#include "access/user_file.h"
-#include "access/user_text.h"
+#include "acl/quoting.h"
+#include "acl/user_file.h"
+#include "acl/user_text.h"
 #include "catalog/catalog.h"
 #include "commands/command.h"
 #include "commands/long.h"
-#include "dispatch/write_stop.h"
-#include "engine/server.h"
+#include "session/dispatch/write_stop.h"
 #include "session/rights.h"
+#include "session/shared/server.h"
 
 enum { PASSWORD_BITS_MAX = 4096, PASSWORD_BITS_DEFAULT = 256, LOG_ENTRIES_DEFAULT = 10 };
 

@@ -4,13 +4,13 @@
  */
 #include <string.h>
 
-#include "access/user_file.h"
+#include "acl/user_file.h"
 #include "commands/command.h"
 #include "commands/long.h"
-#include "engine/server.h"
-#include "engine/setting_effects.h"
-#include "engine/totals.h"
 #include "session/session.h"
+#include "session/shared/server.h"
+#include "session/shared/setting_effects.h"
+#include "session/shared/totals.h"
 #include "settings/config_change.h"
 
 static bool is_pattern(struct bzs_slice word) {

@@ -8,9 +8,9 @@
 
 #include "commands/command.h"
 #include "commands/server/lightning.h"
-#include "engine/shared.h"
 #include "session/address.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
 
 /** Whether the setting lets this connection use DEBUG. */
 static bool may_debug(const struct bzs_call *call) {

@@ -9,11 +9,11 @@
 #include "commands/scripts/function.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
-#include "engine/replication.h"
-#include "engine/totals.h"
-#include "engine/worker.h"
 #include "scripting/scripts.h"
 #include "session/session.h"
+#include "session/shared/replication.h"
+#include "session/shared/totals.h"
+#include "session/shared/worker.h"
 
 /** What the sections are written from. */
 struct report {

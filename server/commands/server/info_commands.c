@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "catalog/catalog.h"
-#include "dispatch/accounting.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
+#include "session/dispatch/accounting.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 #include "telemetry/telemetry.h"
 
 void bzs_info_put(struct bzs_reply *text, const char *format, ...) {

@@ -5,8 +5,8 @@
 
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
-#include "engine/shared.h"
 #include "scripting/scripts.h"
+#include "session/shared/shared.h"
 
 /** Adds a size twice: in bytes and, as name_human, in a unit for people. */
 static void put_size(struct bzs_reply *text, const char *name, uint64_t size) {

@@ -9,7 +9,7 @@
 
 #include "base/slice.h"
 #include "commands/server/info_commands.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 /** Path of the running program; empty if the system does not tell. */
 static void find_program(char *path_out, size_t size) {

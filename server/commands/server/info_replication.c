@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "commands/server/info_commands.h"
-#include "engine/replication.h"
+#include "session/shared/replication.h"
 
 static void put_followers(const struct bzs_group_view *view, struct bzs_reply *text) {
     bzs_info_put(text, "role:master\r\nconnected_slaves:%u\r\n", view->count);

@@ -7,9 +7,9 @@
 
 #include "catalog/catalog.h"
 #include "commands/command.h"
-#include "dispatch/accounting.h"
-#include "engine/shared.h"
-#include "engine/worker.h"
+#include "session/dispatch/accounting.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 #include "telemetry/telemetry.h"
 
 /** Finds the event with this name; false if there is none. */

@@ -8,8 +8,8 @@
 #include "base/heap.h"
 #include "commands/command.h"
 #include "commands/server/memory_report.h"
-#include "engine/shared.h"
 #include "scripting/scripts.h"
+#include "session/shared/shared.h"
 
 /** MEMORY USAGE key [SAMPLES count]: exact, so there is nothing to sample. */
 static void run_usage(struct bzs_call *call) {

@@ -2,10 +2,10 @@
 
 #include <unistd.h>
 
-#include "engine/shared.h"
-#include "engine/totals.h"
-#include "engine/worker.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/totals.h"
+#include "session/shared/worker.h"
 
 static uint64_t larger(uint64_t left, uint64_t right) {
     return left > right ? left : right;

@@ -2,7 +2,7 @@
  * @file
  * @brief The commands of Redis about replication, in a group and on a server alone.
  */
-#include "engine/replication.h"
+#include "session/shared/replication.h"
 #include "commands/command.h"
 #include "commands/scripts/function.h"
 

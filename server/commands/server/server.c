@@ -2,10 +2,10 @@
 #include <time.h>
 
 #include "commands/command.h"
-#include "engine/replication.h"
-#include "engine/server.h"
-#include "group/group.h"
+#include "raft/group/group.h"
 #include "session/session.h"
+#include "session/shared/replication.h"
+#include "session/shared/server.h"
 
 static void run_time(struct bzs_call *call) {
     struct timespec now;

@@ -3,7 +3,7 @@
  * @brief SLOWLOG: the last commands that took longer than allowed.
  */
 #include "commands/command.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 #include "telemetry/telemetry.h"
 
 enum { SHOWN_BY_DEFAULT = 10 };

@@ -2,17 +2,17 @@
  * @file
  * @brief Streams: reading what is new, alone or in a group, at once or when there is some.
  *
- * One that waits is run again when any of its keys has something for it (dispatch/serving.h), and then reads
- * all of them. What `$` stood for is kept in its places in the queues.
+ * One that waits is run again when any of its keys has something for it (session/dispatch/serving.h), and
+ * then reads all of them. What `$` stood for is kept in its places in the queues.
  */
 #include <stdlib.h>
 
+#include "blocking/news.h"
 #include "commands/blocking.h"
 #include "commands/long.h"
 #include "commands/streams/stream.h"
-#include "dispatch/serving.h"
-#include "dispatch/stand_in.h"
-#include "engine/news.h"
+#include "session/dispatch/serving.h"
+#include "session/dispatch/stand_in.h"
 
 /** What XREAD or XREADGROUP asks for. */
 struct reading {

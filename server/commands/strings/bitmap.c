@@ -5,8 +5,8 @@
 #include "commands/strings/bitmap.h"
 
 #include "commands/strings/lookups.h"
-#include "engine/shared.h"
 #include "session/changes.h"
+#include "session/shared/shared.h"
 
 bool bzs_bitmap_offset(struct bzs_call *call, struct bzs_slice text, unsigned multiple,
                        uint64_t *offset_out) {

@@ -4,7 +4,7 @@
  */
 #include <stdio.h>
 
-#include "access/check.h"
+#include "acl/check.h"
 #include "catalog/lookup.h"
 #include "commands/collections/elements.h"
 #include "commands/long.h"

@@ -3,7 +3,7 @@
  * @brief LCS: the longest common subsequence of two values.
  */
 #include "commands/data.h"
-#include "engine/shared.h"
+#include "session/shared/shared.h"
 
 struct lcs_request {
     bool wants_length;        /**< LEN */

@@ -3,8 +3,8 @@
  * @brief APPEND, STRLEN, GETRANGE and SETRANGE: commands on a part of a value.
  */
 #include "commands/data.h"
-#include "engine/shared.h"
 #include "session/changes.h"
+#include "session/shared/shared.h"
 
 /** View callback that keeps the size of the value, 0 if there is none. */
 static void keep_size(void *user, const blitzdb_view_entry *entry) {

@@ -1,9 +1,9 @@
 /** Functions of `math`. Random numbers are those of lrand48() in POSIX, as in Redis. */
 #include <math.h>
 
-#include "engine/shared.h"
 #include "scripting/interpreter.h"
 #include "scripting/standard/standard.h"
+#include "session/shared/shared.h"
 
 #define IS_SEEDED (UINT64_C(1) << 48)
 

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "access/check.h"
+#include "acl/check.h"
 #include "base/decimal.h"
 #include "base/floating.h"
 #include "catalog/lookup.h"
-#include "engine/shared.h"
 #include "scripting/interpreter.h"
 #include "scripting/standard/standard.h"
 #include "scripting/values.h"
+#include "session/shared/shared.h"
 
 enum { REPL_NONE, REPL_AOF, REPL_REPLICA, REPL_ALL };
 

@@ -1,5 +1,5 @@
 # Looks at a directory and says whether it would open; it knows the library's public headers, and the server's
-# journal/audit.h. The check itself is a library because blitzdb-cli has it, too.
+# raft/storage/audit.h. The check itself is a library because blitzdb-cli has it, too.
 add_library(blitzdb_check_core STATIC check_directory.c)
 target_include_directories(blitzdb_check_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(

@@ -9,8 +9,8 @@
 
 #include <blitzdb/check.h>
 
-#include "journal/audit.h"
 #include "progress_line.h"
+#include "raft/storage/audit.h"
 
 /* What is asked for, and what the callbacks need. */
 struct request {

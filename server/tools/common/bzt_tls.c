@@ -12,7 +12,7 @@
 #include <gnutls/x509.h>
 
 #include "bzt_hidden.h"
-#include "tls/certificate_files.h"
+#include "transport/tls/certificate_files.h"
 
 enum { NAME_ROOM = 256, PHRASE_ROOM = 1024 };
 

@@ -12,7 +12,7 @@
 
 #include "base/decimal.h"
 #include "byte_buffer.h"
-#include "rdb/cursor.h"
+#include "protocol/rdb/cursor.h"
 
 /** The type of an entry that is no key but a library of functions; its value is the code. */
 enum { BZX_TYPE_LIBRARY = 16 };

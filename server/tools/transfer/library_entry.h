@@ -6,7 +6,7 @@
 #define BLITZDB_TRANSFER_LIBRARY_ENTRY_H
 
 #include "entry_source.h"
-#include "rdb/libraries.h"
+#include "protocol/rdb/libraries.h"
 
 /** Borrows the code. */
 static inline struct bzx_entry bzx_library_entry(struct bzs_slice code) {

@@ -8,7 +8,7 @@
 
 #include "entry_source.h"
 #include "file_in.h"
-#include "rdb/rdb_file.h"
+#include "protocol/rdb/rdb_file.h"
 
 /** The RDB at the beginning of a file. The caller sets the first three members and zeroes the rest. */
 struct bzx_rdb_reader {

@@ -1,8 +1,8 @@
 /* The look-up of commands: room for many more than there are, and what is kept for each of them. */
 #include "catalog/lookup.h"
 #include "commands/families.h"
-#include "dispatch/accounting.h"
 #include "server_fixture.h"
+#include "session/dispatch/accounting.h"
 
 /* Lists, hashes, sets, sorted sets, streams and scripts come to some 400, with as many subcommands. */
 enum { MADE_UP = 400 };

@@ -1,12 +1,12 @@
 /* Tests what a member replies when its Raft status changes at the worst moment. The test plays the group. */
 #include <blitzdb/agreed.h>
 
-#include "cluster/cluster.h"
-#include "engine/publish_queue.h"
-#include "engine/replication.h"
 #include "net/settle.h"
 #include "refuse_allocations.h"
 #include "server_fixture.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/replication.h"
+#include "sharding/cluster.h"
 
 static struct bzs_connection *client;
 
@@ -56,7 +56,7 @@ static void close_leader(void) {
 
 TestSuite(role_epoch, .init = open_leader, .fini = close_leader);
 
-/** Takes the first step of consensus/raft_status.h. */
+/** Takes the first step of raft/consensus/raft_status.h. */
 static void begin(const char *commands) {
     char bytes[256];
     memcpy(bytes, commands, strlen(commands));

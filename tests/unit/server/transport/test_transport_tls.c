@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "refuse_allocations.h"
-#include "tls/tls.h"
+#include "transport/tls/tls.h"
 #include "transport/transport.h"
 
 static void put(FILE *file, gnutls_datum_t text) {

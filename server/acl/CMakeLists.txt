@@ -1,0 +1,13 @@
+# Users, and what they may do.
+target_sources(
+    blitzdb_server_core
+    PRIVATE selector.c
+            quoting.c
+            user.c
+            user_text.c
+            check.c
+            users.c
+            user_file.c
+            denials.c
+            login_limit.c
+            access.c)

@@ -1,0 +1,236 @@
+#include "acl/user_file.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "acl/quoting.h"
+#include "acl/user_text.h"
+#include "base/grow.h"
+#include "base/line_reader.h"
+#include "base/words.h"
+#include "settings/config_place.h"
+#include "settings/config_rewrite.h"
+#include "settings/whole_file.h"
+
+/** A reading under way. */
+struct reading {
+    struct bzs_config *config;
+    struct bzs_config_place place;
+    struct bzs_users users;
+    struct bzs_slice *words; /**< of one line: the name and the rules */
+    size_t count, capacity;
+};
+
+static bool refuse(const struct reading *reading, const char *why) {
+    bzs_config_refuse(&reading->place, "%s", why);
+    return false;
+}
+
+static bool add_word(struct reading *reading, struct bzs_slice word) {
+    struct bzs_slice *words = bzs_grow(reading->words, reading->count, &reading->capacity, sizeof(*words));
+    if (words == NULL)
+        return refuse(reading, BZS_RULE_NO_MEMORY);
+    reading->words = words;
+    words[reading->count++] = word;
+    return true;
+}
+
+/** A rule is named by its number: it may be a password that has lost its sign. */
+static bool apply_words(struct reading *reading, struct bzs_user *user) {
+    struct bzs_user_change change = {reading->words + 1, reading->count - 1,
+                                     .opens_channels = reading->config->opens_channels != 0};
+    return bzs_user_apply(user, &change) ||
+           bzs_config_refuse(&reading->place, "rule %zu: %s", change.first + 1,
+                             change.why != NULL ? change.why
+                                                : "Unmatched parenthesis in selector definition");
+}
+
+static struct bzs_slice first_word(const struct reading *reading) {
+    return reading->count > 0 ? reading->words[0] : bzs_slice_of("");
+}
+
+/** Makes a user of the words that were gathered. */
+static bool add_user(struct reading *reading, struct bzs_slice name) {
+    const char *why = bzs_user_check_name(name);
+    if (why != NULL)
+        return refuse(reading, why);
+    if (bzs_users_find(&reading->users, name) != NULL)
+        return bzs_config_refuse(&reading->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
+    struct bzs_user *user = bzs_user_create(name, reading->config->opens_channels != 0);
+    bool is_added = user != NULL && bzs_users_put(&reading->users, user)
+                        ? apply_words(reading, user)
+                        : refuse(reading, BZS_RULE_NO_MEMORY);
+    bzs_user_release(user);
+    reading->count = 0;
+    return is_added;
+}
+
+/** As in Redis, quotes mean nothing in the `aclfile`, except for the words of quoting.h. */
+static bool read_file_line(struct reading *reading, struct bzs_slice line) {
+    struct bzs_slice word;
+    if (!bzs_slice_next_word(&line, &word) || !bzs_slice_is(word, "user"))
+        return refuse(reading, "should start with user keyword followed by the username");
+    while (bzs_slice_next_word(&line, &word))
+        if (!add_word(reading, word))
+            return false;
+    struct bzs_acl_word name;
+    if (!bzs_acl_word_init(&name, first_word(reading)))
+        return refuse(reading, BZS_RULE_NO_MEMORY);
+    bool is_added = add_user(reading, name.text);
+    bzs_acl_word_deinit(&name);
+    return is_added;
+}
+
+static bool read_lines(struct reading *reading, char *text, size_t size) {
+    struct bzs_line_reader reader;
+    struct bzs_line line;
+    bzs_line_reader_init(&reader, BZS_SYNTAX_ACL, text, size);
+    for (enum bzs_line_result result; (result = bzs_line_reader_next(&reader, &line)) != BZS_LINE_END;) {
+        reading->place.line = reader.number;
+        if (result != BZS_LINE_OK)
+            return refuse(reading, reader.reason);
+        if (!bzs_line_is_blank(bzs_line_text(&line), BZS_SYNTAX_ACL) &&
+            !read_file_line(reading, bzs_line_text(&line)))
+            return false;
+    }
+    return true;
+}
+
+static bool read_file(struct reading *reading) {
+    size_t size;
+    char *text = bzs_whole_file_read(reading->config->aclfile, &size);
+    reading->place.source = reading->config->aclfile;
+    if (text == NULL)
+        return refuse(reading, strerror(errno));
+    bool is_read = read_lines(reading, text, size);
+    explicit_bzero(text, size);
+    free(text);
+    return is_read;
+}
+
+/**
+ * Returns true if the quotes in a word of a `user` line are not those of the configuration syntax. ACL LIST
+ * shows such words: `o'hara`, `~it's:*`, and a quoted rule at the end of a selector.
+ */
+static bool is_verbatim(struct bzs_slice word, bool is_name) {
+    char first = word.data[0], last = word.data[word.size - 1];
+    bool has_quote = memchr(word.data, '"', word.size) != NULL || memchr(word.data, '\'', word.size) != NULL;
+    if (!has_quote || last == '"' || last == '\'' || first == '\'')
+        return false;
+    if (first == '"')
+        return !is_name && word.size > 2 && last == ')' && word.data[word.size - 2] == '"';
+    return is_name || (first != '>' && first != '<' && !(first == '(' && word.data[1] == '"'));
+}
+
+static enum bzs_words_result next_config_word(char **cursor, const char *end, bool is_name,
+                                              struct bzs_slice *word_out) {
+    struct bzs_slice rest = {*cursor, (size_t)(end - *cursor)};
+    if (!bzs_slice_next_word(&rest, word_out) || !is_verbatim(*word_out, is_name))
+        return bzs_words_next(cursor, end, word_out);
+    *cursor += rest.data - *cursor;
+    return BZS_WORDS_WORD;
+}
+
+static bool read_config_line(struct reading *reading, const struct bzs_user_line *line) {
+    struct bzs_slice word;
+    enum bzs_words_result result;
+    char *cursor = line->text;
+    reading->place.source = line->said_at;
+    while ((result = next_config_word(&cursor, line->text + line->size, reading->count == 0, &word)) ==
+           BZS_WORDS_WORD)
+        if (!add_word(reading, word))
+            return false;
+    bool is_read = result == BZS_WORDS_END ? add_user(reading, first_word(reading))
+                                           : refuse(reading, "unbalanced quotes");
+    explicit_bzero(line->text, line->size);
+    return is_read;
+}
+
+/** Makes the default user unless a line has, and gives it `requirepass` unless the `aclfile` guards it. */
+static bool complete_default(struct reading *reading) {
+    const struct bzs_config *config = reading->config;
+    bool is_missing = bzs_users_find(&reading->users, BZS_DEFAULT_USER) == NULL;
+    if (is_missing && !read_file_line(reading, bzs_slice_of("user default on nopass ~* &* +@all")))
+        return false;
+    struct bzs_user *user = bzs_users_find(&reading->users, BZS_DEFAULT_USER);
+    if (!config->has_password || (config->aclfile != NULL && !user->needs_no_password))
+        return true;
+    return bzs_user_set_password(user, &config->password) || refuse(reading, BZS_RULE_NO_MEMORY);
+}
+
+bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
+                        struct bzs_config_error *error_out) {
+    struct reading reading = {.config = config, .place.error = error_out};
+    bool is_read = config->aclfile == NULL || read_file(&reading);
+    for (size_t i = 0; is_read && i < config->user_count; i++)
+        is_read = read_config_line(&reading, &config->users[i]);
+    is_read = is_read && complete_default(&reading);
+    if (is_read && access != NULL)
+        bzs_access_exchange(access, &reading.users);
+    bzs_users_deinit(&reading.users);
+    free(reading.words);
+    return is_read;
+}
+
+bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *error_out) {
+    return bzs_user_file_load(NULL, config, error_out);
+}
+
+/* ---- Writing ---- */
+
+/** The lines of all users, zero-terminated, to be freed; NULL: no memory. */
+static char *write_lines(struct bzs_access *access, bool quotes) {
+    struct bzs_users users = {0};
+    struct bzs_reply text = {.failed = !bzs_access_list(access, &users)};
+    for (size_t i = 0; i < users.count; i++)
+        bzs_user_write_line(users.items[i], quotes, &text);
+    char *lines = text.failed ? NULL : strndup(text.data, text.size);
+    bzs_reply_deinit(&text);
+    bzs_users_deinit(&users);
+    return lines;
+}
+
+void bzs_user_file_prepare(struct bzs_access *access) {
+    free(write_lines(access, false));
+}
+
+static bool put_lines(void *lines, FILE *out) {
+    return fputs(lines, out) >= 0;
+}
+
+bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
+                        struct bzs_config_error *error_out) {
+    const struct bzs_config_place place = {.source = config->aclfile, .error = error_out};
+    char *lines = write_lines(access, true);
+    int error = lines != NULL ? bzs_whole_file_replace(config->aclfile, put_lines, lines) : ENOMEM;
+    free(lines);
+    return error == 0 || bzs_config_refuse(&place, "%s", strerror(error));
+}
+
+/** `requirepass` wins over a `user` line at the next start, so it has to go once it tells something else. */
+static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
+    struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
+    pthread_mutex_lock(&config->mutex);
+    if (user->password_count == 1 && bzs_password_is_copy(user->passwords, &config->password)) {
+        bzs_password_copy(&config->password, user->passwords); /* that one is hardened */
+    } else if (config->has_password && writes_users) {
+        config->has_password = false;
+        config->password_was_changed = true;
+    }
+    pthread_mutex_unlock(&config->mutex);
+    bzs_user_release(user);
+}
+
+bool bzs_user_file_rewrite(struct bzs_access *access, struct bzs_config *config,
+                           struct bzs_config_error *error_out) {
+    const struct bzs_config_place place = {.error = error_out};
+    bool writes_users = config->aclfile == NULL &&
+                        (access->was_changed || (config->user_count > 0 && config->password_was_changed));
+    align_requirepass(access, config, writes_users);
+    char *lines = writes_users ? write_lines(access, false) : NULL;
+    if (writes_users && lines == NULL)
+        return bzs_config_refuse(&place, "out of memory");
+    bool is_done = bzs_config_rewrite(config, lines, error_out);
+    free(lines);
+    return is_done;
+}

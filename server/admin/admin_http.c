@@ -1,0 +1,202 @@
+#include "admin/admin_http.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "admin/console_http.h"
+#include "admin/http_slots.h"
+#include "admin/metrics.h"
+#include "base/plain_locale.h"
+#include "session/dispatch/write_stop.h"
+#include "session/shared/replication.h"
+#include "session/shared/server.h"
+
+enum {
+    /* The connections beyond the slots have been shut down, and the library is about to close them. */
+    CONNECTIONS_MAX = BZS_HTTP_SLOTS + 8,
+    SILENCE_S = 10,
+    /* Browsers send the cookies of all ports of a host, and the library keeps two copies of them. */
+    REQUEST_MEMORY = 512 * 1024,
+};
+
+_Static_assert((int)CONNECTIONS_MAX <= BZS_HTTP_DESCRIPTORS, "the server reserves a descriptor for each");
+_Static_assert(BZS_TUNNELS_MAX <= BZS_CONSOLE_DESCRIPTORS, "the server reserves a descriptor for each");
+
+struct bzs_admin_http {
+    struct bzs_network *network;
+    struct bzs_tunnels *tunnels; /* NULL: the console is off */
+    struct MHD_Daemon *daemon;
+    struct bzs_http_slots slots;
+};
+
+static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct bzs_server *server) {
+    struct bzs_reply text;
+    bzs_reply_init(&text);
+    bzs_metrics_write(server, &text);
+    enum MHD_Result result =
+        text.failed ? bzs_http_answer_line(connection, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory\n")
+                    : bzs_http_answer(connection, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
+                                      text.data, text.size);
+    bzs_reply_deinit(&text);
+    return result;
+}
+
+/** Why commands are not served as they should be; NULL: they are. */
+static const char *find_trouble(struct bzs_server *server) {
+    struct bzs_save_status saves;
+    if (atomic_load(&server->stopping))
+        return "stopping\n";
+    if (atomic_load(&server->loading))
+        return "loading the database\n";
+    if (server->raft_status != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->raft_status->fresh_until_ms)
+        return "not up to date with its group\n";
+    if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK ||
+        saves.stats.log_status != BLITZDB_OK)
+        return "the log refuses writes\n";
+    if (bzs_write_stop_is_on(server))
+        return "writes are refused because snapshots fail\n";
+    return NULL;
+}
+
+static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct MHD_Connection *connection,
+                                     const char *url, const char *method) {
+    struct bzs_server *server = http->network->server;
+    if (bzs_http_body_size(connection) > 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
+    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
+    if (strcmp(url, "/metrics") == 0)
+        return answer_metrics(connection, server);
+    if (strcmp(url, "/healthz") == 0)
+        return bzs_http_answer_line(connection, MHD_HTTP_OK, "alive\n");
+    bool asks_for_leader = strcmp(url, "/leaderz") == 0;
+    if (strcmp(url, "/readyz") == 0 || asks_for_leader) {
+        const char *trouble =
+            asks_for_leader && bzs_server_follows(server) ? "not the leader\n" : find_trouble(server);
+        return trouble != NULL ? bzs_http_answer_line(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
+                               : bzs_http_answer_line(connection, MHD_HTTP_OK, "ready\n");
+    }
+    const struct bzs_page_file *file =
+        http->tunnels != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
+    if (file != NULL)
+        return bzs_console_http_get(connection, file);
+    return bzs_http_answer_line(connection, MHD_HTTP_NOT_FOUND,
+                                "there are /metrics, /healthz, /readyz and /leaderz\n");
+}
+
+static enum MHD_Result handle(void *user, struct MHD_Connection *connection, const char *url,
+                              const char *method, const char *version, const char *upload,
+                              size_t *upload_size, void **state) {
+    struct bzs_admin_http *http = user;
+    (void)version;
+    bzs_locale_use_plain();
+    if (http->tunnels == NULL || strcmp(method, MHD_HTTP_METHOD_POST) != 0)
+        return answer_reader(http, connection, url, method);
+    const struct bzs_http_request request = {connection, url, *state == NULL, upload, *upload_size};
+    *state = http;
+    *upload_size = 0;
+    return bzs_console_http_post(http->network, http->tunnels, &request);
+}
+
+/** Room for an address of either kind. */
+union address {
+    struct sockaddr any;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+};
+
+/** Reads a numeric address; false if it is none. */
+static bool read_address(const char *text, uint16_t port, union address *address_out) {
+    *address_out = (union address){.v4 = {.sin_family = AF_INET, .sin_port = htons(port)}};
+    if (inet_pton(AF_INET, text, &address_out->v4.sin_addr) == 1)
+        return true;
+    *address_out = (union address){.v6 = {.sin6_family = AF_INET6, .sin6_port = htons(port)}};
+    return inet_pton(AF_INET6, text, &address_out->v6.sin6_addr) == 1;
+}
+
+static struct bzs_admin_http *create(struct bzs_network *network) {
+    bool has_console = network->server->config->http_console;
+    struct bzs_admin_http *http = calloc(1, sizeof(*http));
+    if (http == NULL)
+        return NULL;
+    http->network = network;
+    http->tunnels = has_console ? bzs_tunnels_create(BZS_CONSOLE_IDLE_MS) : NULL;
+    if (!has_console || http->tunnels != NULL)
+        return http;
+    bzs_say(network->server->messages, BZS_WARNING, "the system refused memory or a thread for the console");
+    free(http);
+    return NULL;
+}
+
+/**
+ * Lets the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of other
+ * connections could take the slot of a health check between its connect() and its send().
+ */
+static void defer_accept(struct MHD_Daemon *daemon) {
+    const union MHD_DaemonInfo *info = bzs_mhd.get_daemon_info(daemon, MHD_DAEMON_INFO_LISTEN_FD);
+    const int seconds = 1;
+    if (info != NULL)
+        (void)setsockopt(info->listen_fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof(seconds));
+}
+
+/** Sets `daemon`, which stays NULL if the port cannot be opened. */
+static void start_daemon(struct bzs_admin_http *http, union address *address, uint16_t port) {
+    /* This selects epoll. With poll() the library would parse every unfinished request again in each round.
+     */
+    unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD |
+                     (address->any.sa_family == AF_INET6 ? (unsigned)MHD_USE_IPv6 : 0);
+    http->daemon = bzs_mhd.start_daemon(
+        flags, port, NULL, NULL, handle, http, MHD_OPTION_SOCK_ADDR, &address->any,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+        (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_MEMORY,
+        MHD_OPTION_NOTIFY_CONNECTION, bzs_http_slots_update, &http->slots, MHD_OPTION_END);
+    if (http->daemon != NULL)
+        defer_accept(http->daemon);
+}
+
+bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out) {
+    struct bzs_server *server = network->server;
+    union address address;
+    uint16_t port = (uint16_t)server->config->http_port;
+    const char *bind = server->config->http_bind != NULL ? server->config->http_bind : "";
+    *http_out = NULL;
+    if (port == 0 && server->config->http_console)
+        bzs_say(server->messages, BZS_WARNING, "http-console has no effect without http-port");
+    if (port == 0)
+        return true;
+    if (!read_address(bind, port, &address)) {
+        bzs_say(server->messages, BZS_WARNING, "http-bind '%s' is no address", bind);
+        return false;
+    }
+    const char *trouble = bzs_http_library_load();
+    if (trouble != NULL) {
+        bzs_say(server->messages, BZS_WARNING, "http-port has no effect without libmicrohttpd: %s", trouble);
+        return true;
+    }
+    struct bzs_admin_http *http = create(network);
+    if (http == NULL)
+        return false;
+    start_daemon(http, &address, port);
+    if (http->daemon == NULL) {
+        bzs_say(server->messages, BZS_WARNING, "%s:%u cannot be listened on for HTTP: %s", bind, port,
+                strerror(errno));
+        bzs_admin_http_stop(http);
+        return false;
+    }
+    bzs_say(server->messages, BZS_NOTICE, "%smetrics and health over HTTP on %s:%u",
+            http->tunnels != NULL ? "console, " : "", bind, port);
+    *http_out = http;
+    return true;
+}
+
+void bzs_admin_http_stop(struct bzs_admin_http *http) {
+    if (http == NULL)
+        return;
+    if (http->daemon != NULL)
+        bzs_mhd.stop_daemon(http->daemon);
+    bzs_tunnels_destroy(http->tunnels);
+    free(http);
+}

@@ -1,0 +1,190 @@
+// A session of the server, reached through the requests of admin/console_http.h.
+
+import { decode, encode } from "./resp.js";
+import { fromArray, toArray } from "./text.js";
+
+/** @typedef {import("./resp.js").Command} Command */
+/** @typedef {{user: string, password: string}} Login */
+
+const BODY_MAX = 32 * 1024;
+const REPLY_MAX = 8e6;
+const PAUSE_MAX_MS = 2000;
+const REQUEST_MAX_MS = 30000;
+
+/** @param {string} action @param {string} token */
+async function post(action, token, bytes = "") {
+    const patience = new AbortController();
+    const timer = setTimeout(() => patience.abort(), REQUEST_MAX_MS);
+    const response = await fetch(`session/${action}`, {
+        method: "POST",
+        headers: { "Console-Token": token },
+        body: toArray(bytes),
+        keepalive: action === "close",
+        signal: patience.signal,
+    }).catch(() => Promise.reject(new Error("the server does not answer")));
+    const answer = fromArray(new Uint8Array(await response.arrayBuffer()));
+    clearTimeout(timer);
+    if (!response.ok) throw new Error(answer.trim());
+    return answer;
+}
+
+/** One connection, from its opening to its end. */
+class Connection {
+    /**
+     * Why it has ended.
+     * @type {Error | null}
+     */
+    end = null;
+    #token;
+    #hear;
+    #outgoing = "";
+    #incoming = "";
+    /** @type {((reply: any) => void)[]} */
+    #waiting = [];
+    #wake = () => {};
+    #leave = () => this.close(new Error("the page was left"));
+
+    /** @param {string} token @param {(reply: any) => void} hear gets what nobody waits for, and the end */
+    constructor(token, hear) {
+        this.#token = token;
+        this.#hear = hear;
+        addEventListener("pagehide", this.#leave);
+        this.#exchange().catch((error) => this.close(error));
+    }
+
+    /** @param {Command} command */
+    send(command) {
+        this.#outgoing += encode(command);
+        this.#wake();
+    }
+
+    /** @param {Command} command */
+    async ask(command) {
+        if (this.end) throw this.end;
+        this.send(command);
+        const reply = await new Promise((resolve) => this.#waiting.push(resolve));
+        if (reply instanceof Error) throw reply;
+        return reply;
+    }
+
+    /** @param {Error} reason */
+    close(reason) {
+        if (this.end) return;
+        this.end = reason;
+        removeEventListener("pagehide", this.#leave);
+        post("close", this.#token).catch(() => {}); // then it expires
+        for (const tell of [...this.#waiting, this.#hear]) tell(reason);
+    }
+
+    /** The server holds no request, so this asks again: the longer it has been quiet, the more seldom. */
+    async #exchange() {
+        let activeAt = performance.now();
+        while (!this.end) {
+            const sent = this.#outgoing.slice(0, BODY_MAX);
+            this.#outgoing = this.#outgoing.slice(BODY_MAX);
+            const received = await post("exchange", this.#token, sent);
+            const wasAwaited = this.#waiting.length > 0;
+            if (sent || received) activeAt = performance.now();
+            if (received && !this.end) this.#take(received);
+            if (sent || this.#outgoing || received.length === BODY_MAX) continue;
+            const isDone = wasAwaited && this.#waiting.length === 0;
+            await this.#pause(isDone ? PAUSE_MAX_MS : 10 + (performance.now() - activeAt) / 2);
+        }
+    }
+
+    /** @param {number} ms @returns {Promise<void>} */
+    #pause(ms) {
+        return new Promise((resolve) => {
+            this.#wake = resolve;
+            setTimeout(resolve, Math.min(ms, PAUSE_MAX_MS));
+        });
+    }
+
+    /** @param {string} bytes */
+    #take(bytes) {
+        this.#incoming += bytes;
+        for (let reply; (reply = decode(this.#incoming)); ) {
+            this.#incoming = this.#incoming.slice(reply[1]);
+            (this.#waiting.shift() ?? this.#hear)(reply[0]);
+        }
+        if (this.#incoming.length > REPLY_MAX) throw new Error("the reply is too large for the console");
+    }
+}
+
+/** Connects and logs in when it is first used, and again after an end. No command is ever sent twice. */
+export class Session {
+    /**
+     * Gets the replies to send(), and why a connection ended.
+     * @type {(reply: any) => void}
+     */
+    hear = () => {};
+    #login;
+    #acceptsLag;
+    /** @type {Promise<Connection> | null} */
+    #connection = null;
+
+    /** @param {Login} login @param {boolean} acceptsLag so that a follower of a group answers from its own data */
+    constructor(login, database = 0, acceptsLag = false) {
+        this.#login = login;
+        this.#acceptsLag = acceptsLag;
+        this.database = database;
+    }
+
+    /** A password that was refused is not tried again: that would count as guessing. */
+    connect() {
+        return (this.#connection ??= this.#open().catch((error) => {
+            if (!error.message.startsWith("WRONGPASS")) this.#connection = null;
+            throw error;
+        }));
+    }
+
+    /** @param {Command} command */
+    async ask(...command) {
+        return (await this.connect()).ask(command);
+    }
+
+    /** @param {Command} command */
+    async send(command) {
+        (await this.connect()).send(command);
+    }
+
+    close() {
+        this.#connection?.then((connection) => connection.close(new Error("stopped")), () => {});
+    }
+
+    async #open() {
+        /** @type {(reply: any) => void} */
+        let hear = () => {};
+        const connection = new Connection(await post("open", ""), (reply) => hear(reply));
+        try {
+            const { user, password } = this.#login;
+            const hello = await connection.ask(["HELLO", 2, "AUTH", user, password, "SETNAME", "console"]);
+            // Who has no right to it can still read the leader.
+            if (this.#acceptsLag && hello.includes("cluster")) await connection.ask(["READONLY"]).catch(() => {});
+            if (this.database !== 0) await connection.ask(["SELECT", this.database]);
+        } catch (error) {
+            connection.close(/** @type {Error} */ (error));
+            throw error;
+        }
+        hear = (reply) => {
+            if (connection.end) this.#connection = null;
+            this.hear(reply);
+        };
+        return connection;
+    }
+}
+
+/**
+ * Returns what gives a panel its one session, which is replaced when another database is wanted.
+ * @param {Login} login @returns {(database: number) => Session}
+ */
+export function sessionFor(login) {
+    let current = new Session(login, 0, true);
+    return (database) => {
+        if (database !== current.database) {
+            current.close();
+            current = new Session(login, database, true);
+        }
+        return current;
+    };
+}

@@ -1,0 +1,304 @@
+#include "jobs/keeper.h"
+
+#include <sched.h>
+
+#include "base/clock.h"
+#include "telemetry/telemetry.h"
+
+/* After a failed snapshot the save points wait this long, so that a full disk is not hammered. */
+enum { RETRY_MS = 5000, TICK_MS = 1000 };
+/* The library announces no end of a snapshot it began by itself, so its end is looked for this often. */
+enum { BUSY_MS = 100 };
+
+/** For intervals: the wall clock may be set back, and nothing would be due until it has caught up. */
+static int64_t now_ms(void) {
+    return bzs_clock_ms(CLOCK_MONOTONIC);
+}
+
+void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_place *place) {
+    *keeper = (struct bzs_keeper){.place = *place, .saved_ms = now_ms()};
+    pthread_condattr_t attributes;
+    pthread_condattr_init(&attributes);
+    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    pthread_cond_init(&keeper->asked, &attributes);
+    pthread_cond_init(&keeper->saved, &attributes);
+    pthread_condattr_destroy(&attributes);
+    pthread_mutex_init(&keeper->mutex, NULL);
+    pthread_mutex_init(&keeper->turn, NULL);
+}
+
+/* Of a processor while others are busy, for those who wait for a snapshot. */
+enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
+
+/** A host has chosen its own. */
+static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percent) {
+    bool is_guest = keeper->place.config->host_db != NULL;
+    return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->place.db, percent);
+}
+
+/** Writes a snapshot, as the only one of this process that the server began. */
+static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_percent) {
+    blitzdb *db = *keeper->place.db;
+    blitzdb_status set = set_share(keeper, share_percent);
+    if (set != BLITZDB_OK)
+        return set;
+    int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    blitzdb_status status = blitzdb_snapshot(db, NULL); /* the library says how it ended */
+    bzs_telemetry_note_event(keeper->place.telemetry, BZS_LATENCY_SNAPSHOT,
+                             bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns);
+    if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED)
+        atomic_store(&keeper->has_failed, status != BLITZDB_OK);
+    set = set_share(keeper, DEFAULT_SHARE); /* its own snapshots give way */
+    return status == BLITZDB_OK ? set : status;
+}
+
+/** Marks a snapshot as running. The mutex is held. */
+static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    keeper->running = kinds;
+    if (blitzdb_stats(*keeper->place.db, &stats) != BLITZDB_OK)
+        return;
+    keeper->snapshots_before = stats.snapshots;
+    keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
+}
+
+/** Writes a snapshot. The caller holds the mutex, which is released meanwhile, and no other one is running.
+ */
+static blitzdb_status save(struct bzs_keeper *keeper, unsigned kinds, unsigned share_percent) {
+    begin_saving(keeper, kinds);
+    pthread_mutex_unlock(&keeper->mutex);
+    blitzdb_status status = write_snapshot(keeper, share_percent);
+    pthread_mutex_lock(&keeper->mutex);
+    bool is_rewrite = (kinds & BZS_SAVE_REWRITE) != 0;
+    if (status == BLITZDB_OK) {
+        keeper->rewrites += is_rewrite;
+        keeper->rewrite_failures = 0;
+    } else if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED) {
+        keeper->rewrite_failures += is_rewrite;
+    }
+    keeper->running = 0;
+    pthread_cond_broadcast(&keeper->saved);
+    pthread_cond_signal(&keeper->asked);
+    return status;
+}
+
+static unsigned kinds_in_progress(const struct bzs_keeper *keeper) {
+    return keeper->requested | keeper->running | keeper->forced;
+}
+
+blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper) {
+    pthread_mutex_lock(&keeper->mutex);
+    blitzdb_status status =
+        kinds_in_progress(keeper) != 0 ? BLITZDB_BUSY : save(keeper, BZS_SAVE_SNAPSHOT, WHOLE_SHARE);
+    pthread_mutex_unlock(&keeper->mutex);
+    return status;
+}
+
+/** Asks for the end of the snapshot that is being written. One that has not begun yet hears nothing of it. */
+static void cancel_running(struct bzs_keeper *keeper) {
+    blitzdb_status status = blitzdb_snapshot_cancel(*keeper->place.db);
+    if (status != BLITZDB_OK)
+        bzs_say(keeper->place.messages, BZS_WARNING, "no snapshot can be canceled: %s",
+                blitzdb_status_text(status));
+}
+
+/** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is
+ * held. */
+static void wait_for_snapshot(struct bzs_keeper *keeper) {
+    struct timespec until;
+    clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_nsec += BUSY_MS * 1000000L;
+    if (until.tv_nsec >= 1000000000L) {
+        until.tv_nsec -= 1000000000L;
+        until.tv_sec++;
+    }
+    (void)pthread_cond_timedwait(&keeper->saved, &keeper->mutex, &until);
+}
+
+blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
+    blitzdb_status status;
+    pthread_mutex_lock(&keeper->turn);
+    pthread_mutex_lock(&keeper->mutex);
+    /* This snapshot takes over the others, so a client that polls sees them in progress until it is done. */
+    keeper->forced = kinds_in_progress(keeper) | BZS_SAVE_SNAPSHOT;
+    keeper->requested = 0;
+    do {
+        status = keeper->running != 0 ? BLITZDB_BUSY : save(keeper, keeper->forced, WHOLE_SHARE);
+        if (status == BLITZDB_BUSY) {
+            cancel_running(keeper);
+            wait_for_snapshot(keeper);
+        }
+    } while (status == BLITZDB_BUSY || status == BLITZDB_CANCELED);
+    keeper->forced = 0;
+    pthread_mutex_unlock(&keeper->mutex);
+    pthread_mutex_unlock(&keeper->turn);
+    return status;
+}
+
+/** Tells whether the library writes a snapshot. */
+static bool is_running(struct bzs_keeper *keeper) {
+    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
+    return blitzdb_stats(*keeper->place.db, &stats) == BLITZDB_OK && stats.snapshot_running;
+}
+
+static bool is_saving(struct bzs_keeper *keeper) {
+    pthread_mutex_lock(&keeper->mutex);
+    bool saving = keeper->running != 0;
+    pthread_mutex_unlock(&keeper->mutex);
+    return saving;
+}
+
+bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper) {
+    pthread_mutex_lock(&keeper->mutex);
+    bool waits = keeper->requested != 0;
+    keeper->requested = 0;
+    pthread_mutex_unlock(&keeper->mutex);
+    bool runs = is_running(keeper);
+    while (!runs && is_saving(keeper)) { /* it is about to begin, or just over */
+        sched_yield();
+        runs = is_running(keeper);
+    }
+    cancel_running(keeper);
+    return runs || waits;
+}
+
+static bool save_point_is_due(const struct bzs_keeper *keeper, const blitzdb_stats_info *stats) {
+    struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
+    size_t count = bzs_config_save_points(keeper->place.config, points);
+    int64_t now = now_ms();
+    if (stats->changes_since_snapshot == 0 || now - keeper->failed_ms < RETRY_MS)
+        return false;
+    for (size_t i = 0; i < count; i++) {
+        const struct bzs_save_point *point = &points[i];
+        if (stats->changes_since_snapshot >= (uint64_t)point->changes &&
+            now - keeper->saved_ms >= point->seconds * 1000)
+            return true;
+    }
+    return false;
+}
+
+static void tick(struct bzs_keeper *keeper) {
+    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
+    if (blitzdb_stats(*keeper->place.db, &stats) != BLITZDB_OK)
+        return;
+    keeper->place.tick(keeper->place.user, &stats);
+    if (stats.snapshots != keeper->snapshots_seen)
+        keeper->saved_ms = now_ms();
+    keeper->snapshots_seen = stats.snapshots;
+    if (keeper->place.config->group.address == NULL && save_point_is_due(keeper, &stats))
+        (void)bzs_keeper_request_snapshot(keeper, BZS_SAVE_SNAPSHOT, false);
+}
+
+static bool may_begin(const struct bzs_keeper *keeper) {
+    return keeper->requested != 0 && keeper->running == 0 && keeper->forced == 0 && !keeper->stopping;
+}
+
+/** Waits for a request, the next tick or the end, whichever comes first. */
+static void wait_a_tick(struct bzs_keeper *keeper) {
+    struct timespec until;
+    clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_sec += TICK_MS / 1000;
+    int timed_out = 0;
+    while (!keeper->stopping && !may_begin(keeper) && timed_out == 0)
+        timed_out = pthread_cond_timedwait(&keeper->asked, &keeper->mutex, &until);
+}
+
+/** Writes the requested snapshot. The mutex is held. */
+static void save_as_requested(struct bzs_keeper *keeper) {
+    unsigned kinds = keeper->requested;
+    keeper->requested = 0;
+    blitzdb_status status = save(keeper, kinds, DEFAULT_SHARE);
+    if (status == BLITZDB_BUSY) /* The library's own snapshot may have begun before the latest writes. */
+        keeper->requested |= kinds;
+    else if (status != BLITZDB_OK)
+        keeper->failed_ms = now_ms();
+}
+
+static void *run(void *argument) {
+    struct bzs_keeper *keeper = argument;
+    pthread_mutex_lock(&keeper->mutex);
+    while (!keeper->stopping) {
+        wait_a_tick(keeper);
+        if (may_begin(keeper) && is_running(keeper))
+            wait_for_snapshot(keeper);
+        else if (may_begin(keeper))
+            save_as_requested(keeper);
+        pthread_mutex_unlock(&keeper->mutex);
+        tick(keeper);
+        pthread_mutex_lock(&keeper->mutex);
+    }
+    pthread_mutex_unlock(&keeper->mutex);
+    return NULL;
+}
+
+bool bzs_keeper_start(struct bzs_keeper *keeper) {
+    keeper->has_thread = pthread_create(&keeper->thread, NULL, run, keeper) == 0;
+    return keeper->has_thread;
+}
+
+void bzs_keeper_stop(struct bzs_keeper *keeper) {
+    if (!keeper->has_thread)
+        return;
+    pthread_mutex_lock(&keeper->mutex);
+    keeper->stopping = true;
+    pthread_cond_signal(&keeper->asked);
+    while (keeper->running != 0) {
+        cancel_running(keeper);
+        wait_for_snapshot(keeper);
+    }
+    pthread_mutex_unlock(&keeper->mutex);
+    pthread_join(keeper->thread, NULL);
+    keeper->has_thread = false;
+}
+
+void bzs_keeper_deinit(struct bzs_keeper *keeper) {
+    bzs_keeper_stop(keeper);
+    pthread_cond_destroy(&keeper->asked);
+    pthread_cond_destroy(&keeper->saved);
+    pthread_mutex_destroy(&keeper->mutex);
+    pthread_mutex_destroy(&keeper->turn);
+}
+
+enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enum bzs_save_kind kind,
+                                                  bool may_schedule) {
+    pthread_mutex_lock(&keeper->mutex);
+    unsigned kinds = kinds_in_progress(keeper);
+    enum bzs_save_verdict verdict = BZS_SAVE_STARTED;
+    if ((kinds & kind) != 0)
+        verdict = BZS_SAVE_SAME_IS_BUSY;
+    else if (kinds != 0 || is_running(keeper))
+        verdict = may_schedule ? BZS_SAVE_SCHEDULED : BZS_SAVE_OTHER_IS_BUSY;
+    if (verdict == BZS_SAVE_STARTED || verdict == BZS_SAVE_SCHEDULED) {
+        keeper->requested |= kind;
+        pthread_cond_signal(&keeper->asked);
+    }
+    pthread_mutex_unlock(&keeper->mutex);
+    return verdict;
+}
+
+/** Adds the state of the keeper to the library's statistics. The mutex is held. */
+static void complete_status(const struct bzs_keeper *keeper, struct bzs_save_status *status) {
+    blitzdb_stats_info *stats = &status->stats;
+    unsigned kinds = kinds_in_progress(keeper);
+    if (keeper->running != 0) {
+        stats->snapshots = keeper->snapshots_before;
+        stats->last_snapshot_ms = keeper->last_snapshot_before_ms;
+    }
+    if (stats->last_snapshot_status == BLITZDB_CANCELED && keeper->has_failed)
+        stats->last_snapshot_status = BLITZDB_IO; /* Canceling does not clear an earlier failure. */
+    status->rewrite_scheduled = (keeper->requested & BZS_SAVE_REWRITE) != 0 &&
+                                (keeper->running != 0 || keeper->forced != 0 || stats->snapshot_running);
+    stats->snapshot_running |= kinds != 0;
+    status->rewrite_in_progress = (kinds & BZS_SAVE_REWRITE) != 0;
+    status->rewrites = keeper->rewrites;
+    status->consecutive_failures = keeper->rewrite_failures;
+}
+
+blitzdb_status bzs_keeper_status(struct bzs_keeper *keeper, blitzdb *db, struct bzs_save_status *status_out) {
+    *status_out = (struct bzs_save_status){.stats = BLITZDB_STATS_INFO_INIT};
+    pthread_mutex_lock(&keeper->mutex);
+    blitzdb_status status = blitzdb_stats(db, &status_out->stats);
+    complete_status(keeper, status_out);
+    pthread_mutex_unlock(&keeper->mutex);
+    return status;
+}

@@ -1,0 +1,93 @@
+#include "jobs/processors.h"
+
+#include <limits.h>
+#include <sched.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { PATH_SIZE = PATH_MAX };
+
+/** Reads the numbers that a file begins with; returns how many of the two there were. */
+static int read_numbers(const char *folder, const char *name, long long numbers_out[2]) {
+    char path[PATH_SIZE + 32];
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return 0;
+    int count = fscanf(file, "%lld %lld", &numbers_out[0], &numbers_out[1]);
+    fclose(file);
+    return count;
+}
+
+/** Processors that one control group grants, rounded up; UINT_MAX: as many as there are. */
+static unsigned granted_by(const char *folder) {
+    long long numbers[2] = {-1, 0}; /* microseconds of work in each period, and the period */
+    long long period[2] = {0, 0};
+    if (read_numbers(folder, "cpu.max", numbers) <
+            2 && /* version 2; it begins with "max" if there is no limit */
+        read_numbers(folder, "cpu.cfs_quota_us", numbers) == 1 &&
+        read_numbers(folder, "cpu.cfs_period_us", period) == 1)
+        numbers[1] = period[0];
+    if (numbers[0] <= 0 || numbers[1] <= 0 || numbers[0] / numbers[1] >= INT_MAX)
+        return UINT_MAX;
+    return (unsigned)((numbers[0] + numbers[1] - 1) / numbers[1]);
+}
+
+/** The least that a group and those around it grant. Within a container the mount may begin at its own group:
+ * then the longer paths lead nowhere. */
+static unsigned granted_up_from(char *folder, size_t mount_size) {
+    unsigned least = granted_by(folder);
+    while (strlen(folder) > mount_size) {
+        *strrchr(folder, '/') = '\0';
+        unsigned granted = granted_by(folder);
+        least = granted < least ? granted : least;
+    }
+    return least;
+}
+
+/** True if "cpu" is in a list such as "cpu,cpuacct". */
+static bool has_cpu(const char *controllers) {
+    for (const char *name = controllers; name != NULL; name = strchr(name, ',')) {
+        name += *name == ',';
+        if (strcspn(name, ",") == 3 && strncmp(name, "cpu", 3) == 0)
+            return true;
+    }
+    return false;
+}
+
+/** Looks at the groups of the process: lines of "NUMBER:CONTROLLERS:PATH", without controllers in version 2.
+ */
+static unsigned granted_by_groups(const char *root) {
+    char line[PATH_SIZE], folder[PATH_SIZE];
+    unsigned least = UINT_MAX;
+    snprintf(line, sizeof(line), "%s/proc/self/cgroup", root);
+    FILE *file = fopen(line, "re");
+    while (file != NULL && fgets(line, sizeof(line), file) != NULL) {
+        char *rest = line;
+        strsep(&rest, ":");
+        const char *controllers = strsep(&rest, ":");
+        const char *group = strsep(&rest, "\n");
+        if (group == NULL || group[0] != '/' || (controllers[0] != '\0' && !has_cpu(controllers)))
+            continue;
+        int mount_size = snprintf(folder, sizeof(folder), "%s/sys/fs/cgroup%s", root,
+                                  controllers[0] != '\0' ? "/cpu" : "");
+        int size = snprintf(folder + mount_size, sizeof(folder) - (size_t)mount_size, "%s", group);
+        if ((size_t)(mount_size + size) < sizeof(folder)) {
+            unsigned granted = granted_up_from(folder, (size_t)mount_size);
+            least = granted < least ? granted : least;
+        }
+    }
+    if (file != NULL)
+        fclose(file);
+    return least;
+}
+
+unsigned bzs_processors(const char *root) {
+    cpu_set_t allowed;
+    bool is_known = sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* else there are more than 1024 */
+    long count = is_known ? CPU_COUNT(&allowed) : sysconf(_SC_NPROCESSORS_ONLN);
+    unsigned granted = granted_by_groups(root);
+    return count < 1 ? 1 : (unsigned long)count < granted ? (unsigned)count : granted;
+}

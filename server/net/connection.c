@@ -1,0 +1,149 @@
+#include "net/connection.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "session/address.h"
+#include "session/multi.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
+
+/* Output that may wait for a sync before the connection has to pause. */
+enum { HELD_OUTPUT_MAX = 1024 * 1024 };
+/* A client that does not read its replies runs no further command from this much on, unless a setting says
+ * how much may wait. One reply may be larger. What it sends meanwhile is read: it may be busy sending all of
+ * a pipeline before it reads the first answer.
+ */
+enum { PENDING_OUTPUT_MAX = 256 * 1024 };
+
+static const struct bzs_held nothing_held = {UINT64_MAX, 0};
+
+/** Allocates a connection with just the room that its addresses need behind it: connections may be many. */
+static struct bzs_connection *allocate(int fd) {
+    char peer[BZS_ADDRESS_SIZE];
+    char local[BZS_ADDRESS_SIZE];
+    bzs_stream_describe(fd, true, peer, sizeof(peer));
+    bzs_stream_describe(fd, false, local, sizeof(local));
+    size_t peer_size = strlen(peer) + 1;
+    size_t local_size = strlen(local) + 1;
+    size_t size = offsetof(struct bzs_connection, addresses) + peer_size + local_size;
+    struct bzs_connection *connection = calloc(1, size > sizeof(*connection) ? size : sizeof(*connection));
+    if (connection == NULL)
+        return NULL;
+    memcpy(connection->addresses, peer, peer_size);
+    memcpy(connection->addresses + peer_size, local, local_size);
+    return connection;
+}
+
+struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct bzs_stream stream) {
+    return bzs_connection_create_as(worker, stream, stream.fd);
+}
+
+struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
+                                                int address_fd) {
+    struct bzs_connection *connection = allocate(address_fd);
+    if (connection == NULL)
+        return NULL;
+    connection->stream = stream;
+    connection->held_first = nothing_held;
+    connection->held_last = nothing_held;
+    bzs_resp_init(&connection->parser);
+    bzs_reply_init(&connection->reply);
+    bzs_link_init(&connection->turn);
+    bzs_link_init(&connection->held);
+    bzs_session_init(&connection->session, worker, &connection->reply, connection->addresses);
+    connection->session.fd = stream.fd;
+    return connection;
+}
+
+void bzs_connection_destroy(struct bzs_connection *connection) {
+    if (connection == NULL)
+        return;
+    bzs_session_deinit(&connection->session);
+    connection->stream.transport->close(&connection->stream);
+    bzs_link_remove(&connection->turn);
+    bzs_link_remove(&connection->held);
+    bzs_resp_deinit(&connection->parser);
+    bzs_reply_deinit(&connection->reply);
+    bzs_input_deinit(&connection->input);
+    free(connection);
+}
+
+size_t bzs_connection_sendable(const struct bzs_connection *connection) {
+    const struct bzs_reply *reply = &connection->reply;
+    uint64_t end = bzs_reply_stream_end(reply);
+    uint64_t limit = connection->held_first.output_begin < end ? connection->held_first.output_begin : end;
+    return (size_t)(limit - reply->discarded - reply->sent);
+}
+
+bool bzs_connection_is_held(const struct bzs_connection *connection) {
+    return connection->held_first.output_begin != UINT64_MAX;
+}
+
+/** Whether the setting client-output-buffer-limit allows more output, up to where it drops the client. */
+static bool may_run_into_limit(const struct bzs_connection *connection, size_t pending) {
+    const struct bzs_output_limit *limit =
+        &connection->session.worker->server->config->output_limits[BZS_OUTPUT_NORMAL];
+    int64_t most = limit->hard > limit->soft ? limit->hard : limit->soft;
+    return (int64_t)pending <= most;
+}
+
+bool bzs_connection_is_paused(const struct bzs_connection *connection) {
+    size_t pending = bzs_reply_pending(&connection->reply);
+    if (bzs_session_is_waiting(&connection->session))
+        return true;
+    if (bzs_connection_is_held(connection))
+        return pending > HELD_OUTPUT_MAX;
+    return pending > PENDING_OUTPUT_MAX && !may_run_into_limit(connection, pending);
+}
+
+void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position) {
+    if (!bzs_connection_is_held(connection)) {
+        connection->held_first = (struct bzs_held){connection->turn_begin, log_position};
+        return;
+    }
+    if (connection->held_last.output_begin == UINT64_MAX)
+        connection->held_last.output_begin = connection->turn_begin;
+    connection->held_last.log_position = log_position;
+}
+
+bool bzs_connection_release(struct bzs_connection *connection, uint64_t durable_position) {
+    while (bzs_connection_is_held(connection) && connection->held_first.log_position <= durable_position) {
+        connection->held_first = connection->held_last;
+        connection->held_last = nothing_held;
+    }
+    return !bzs_connection_is_held(connection);
+}
+
+void bzs_connection_take_back(struct bzs_connection *connection) {
+    bool held = bzs_connection_is_held(connection);
+    bzs_reply_truncate(&connection->reply,
+                       held ? connection->held_first.output_begin : connection->turn_begin);
+    connection->held_first = nothing_held;
+    connection->held_last = nothing_held;
+    bzs_session_give_up(&connection->session);
+    connection->commands_left = false;
+    connection->session.close_when_sent = true;
+}
+
+/** Notes a size that others may want to see. */
+static void show(_Atomic uint32_t *shown, size_t size) {
+    atomic_store_explicit(shown, size < UINT32_MAX ? (uint32_t)size : UINT32_MAX, memory_order_relaxed);
+}
+
+void bzs_connection_publish_output(struct bzs_connection *connection) {
+    show(&connection->session.output_bytes, bzs_reply_pending(&connection->reply));
+    show(&connection->session.output_room, connection->reply.capacity);
+}
+
+void bzs_connection_publish(struct bzs_connection *connection) {
+    struct bzs_session *session = &connection->session;
+    bool queues = bzs_multi_is_open(session->multi);
+    show(&session->input_bytes, bzs_input_size(&connection->input));
+    show(&session->input_room, connection->input.capacity);
+    bzs_connection_publish_output(connection);
+    show(&session->multi_bytes, queues ? session->multi->memory_bytes : 0);
+    show(&session->watch_count, session->multi != NULL ? session->multi->watch_count : 0);
+    atomic_store_explicit(&session->multi_commands, queues ? (int)session->multi->command_count : -1,
+                          memory_order_relaxed);
+}

@@ -1,0 +1,195 @@
+/**
+ * @file
+ * @brief From the bytes of a connection to its commands.
+ */
+#include "net/connection.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/get_run.h"
+#include "session/dispatch/intruder.h"
+#include "session/dispatch/run.h"
+#include "session/errand.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
+
+/* The share of one connection in one turn of its loop, so that a deep pipeline does not starve the others. */
+enum { TURN_COMMANDS_MAX = 2000, TURN_OUTPUT_MAX = 256 * 1024 };
+/* Input of a client that has not logged in: one argument of the size allowed, and its head. */
+enum { STRANGER_INPUT_MAX = 16 * 1024 + 256 };
+
+/* From how many missing bytes on a value is received straight into the connection's input, and how many at
+ * once. */
+enum { DIRECT_MIN = 16 * 1024, DIRECT_MAX = 256 * 1024 };
+
+/** True once the connection has had its share of the turn, or must not put out more at the moment. */
+static bool has_had_its_share(const struct bzs_connection *connection, unsigned commands) {
+    return commands >= TURN_COMMANDS_MAX || bzs_connection_is_paused(connection) ||
+           bzs_reply_stream_end(&connection->reply) - connection->turn_begin > TURN_OUTPUT_MAX;
+}
+
+/**
+ * Runs the plain commands at the beginning of these bytes together; returns how many bytes they took. They
+ * were read under the limits of who has logged in: what stands behind a RESET, which takes the login back, is
+ * read again.
+ */
+static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch *batch, const char *data,
+                        size_t size, unsigned *commands) {
+    struct bzs_session *session = &connection->session;
+    size_t used = 0;
+    batch->count = 0;
+    if (session->authenticated &&
+        connection->parser.missing == 0) /* neither tight limits nor an unfinished command */
+        bzs_resp_batch_read(batch, data, size, (size_t)session->worker->server->config->bulk_size_max);
+    for (size_t i = 0; i < batch->count && !bzs_session_is_over(session) && session->authenticated &&
+                       !has_had_its_share(connection, *commands);) {
+        size_t ran = batch->count > 1 ? bzs_get_run(session, batch, i) : 0;
+        if (ran == 0) {
+            bzs_session_run(session, batch->commands[i].argv, batch->commands[i].argc);
+            ran = 1;
+        }
+        i += ran;
+        used = batch->commands[i - 1].end;
+        *commands += (unsigned)ran;
+    }
+    bzs_account_close(session); /* the batch holds the arguments */
+    return used;
+}
+
+static void answer_malformed(struct bzs_connection *connection) {
+    uint64_t output = bzs_reply_stream_end(&connection->reply);
+    char text[BZS_RESP_ERROR_SIZE];
+    bzs_resp_error_text(&connection->parser, text);
+    bzs_reply_error(&connection->reply, "ERR %s", text);
+    bzs_account_error(&connection->session, output);
+    connection->session.close_when_sent = true;
+}
+
+/** Runs one command of any kind; returns how many bytes it took, 0: it is not complete, or malformed. */
+static size_t run_single(struct bzs_connection *connection, char *data, size_t size, unsigned *commands) {
+    struct bzs_session *session = &connection->session;
+    struct bzs_resp *parser = &connection->parser;
+    struct bzs_resp_limits limits = {(size_t)session->worker->server->config->bulk_size_max,
+                                     session->authenticated};
+    size_t consumed;
+    if (bzs_intruder_is_tls(data, size) && parser->missing == 0) {
+        bzs_intruder_refuse(session, "TLS");
+        return 0;
+    }
+    enum bzs_resp_result result = bzs_resp_next(parser, data, size, &limits, &consumed);
+    if (result == BZS_RESP_MALFORMED) {
+        answer_malformed(connection);
+    } else if (result == BZS_RESP_NO_MEMORY) {
+        session->close_now = true;
+    } else if (result == BZS_RESP_COMMAND && parser->argc > 0) {
+        bzs_session_run(session, parser->argv, parser->argc);
+        bzs_account_close(session); /* the parser holds the arguments */
+        (*commands)++;
+    }
+    return consumed;
+}
+
+/** Runs the commands at the beginning of these bytes; returns how many bytes they took. */
+static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_batch *batch, char *data,
+                           size_t size) {
+    size_t used = 0;
+    unsigned commands = 0;
+    connection->commands_left = false;
+    bzs_account_begin(&connection->session);
+    while (used < size && !bzs_session_is_over(&connection->session)) {
+        if (has_had_its_share(connection, commands)) {
+            connection->commands_left = true;
+            break;
+        }
+        size_t taken = run_batch(connection, batch, data + used, size - used, &commands);
+        if (taken == 0)
+            taken = run_single(connection, data + used, size - used, &commands);
+        if (taken == 0)
+            break;
+        used += taken;
+    }
+    bzs_counter_add(&connection->session.worker->counters.commands, commands);
+    bzs_resp_shrink(&connection->parser);
+    return used;
+}
+
+/** Bytes that may wait to become commands, by the setting client-query-buffer-limit. */
+static size_t input_max(const struct bzs_session *session) {
+    return session->authenticated || bzs_session_awaits_hash(session)
+               ? (size_t)session->worker->server->config->query_buffer_max
+               : STRANGER_INPUT_MAX;
+}
+
+/** A stranger is not worth a warning: there may be many. */
+static void drop_for_input(struct bzs_session *session) {
+    bzs_say(session->worker->server->messages, session->authenticated ? BZS_WARNING : BZS_VERBOSE,
+            "client %llu at %s dropped: its unfinished commands need more than %zu KiB, or memory ran out",
+            (unsigned long long)session->id, session->address, input_max(session) >> 10);
+    session->worker->server->input_limit_disconnections++;
+    session->close_now = true;
+}
+
+/** Keeps what is not yet a command; drops the client if that is too much. */
+static void keep_input(struct bzs_connection *connection, const char *data, size_t size) {
+    size_t limit = input_max(&connection->session);
+    size_t waiting = bzs_input_size(&connection->input);
+    if (waiting > limit || size > limit - waiting || !bzs_input_append(&connection->input, data, size))
+        drop_for_input(&connection->session);
+}
+
+/** Leaves the input to the errand whose arguments stand in it, and goes on with a copy of the rest. */
+static void give_input_away(struct bzs_connection *connection, size_t used) {
+    struct bzs_input given = connection->input;
+    connection->session.errand->input = given.data;
+    connection->session.errand->wants_input = false;
+    connection->input = (struct bzs_input){0};
+    keep_input(connection, given.data + given.begin + used, bzs_input_size(&given) - used);
+}
+
+/** Runs what waits. */
+static void run_waiting(struct bzs_connection *connection, struct bzs_resp_batch *batch) {
+    struct bzs_input *input = &connection->input;
+    struct bzs_session *session = &connection->session;
+    session->worker->input_size = bzs_input_size(input);
+    size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
+    session->worker->input_size = 0;
+    if (session->errand != NULL && session->errand->wants_input)
+        give_input_away(connection, used);
+    else if (used > 0) /* an unfinished command keeps the room that was made for it */
+        bzs_input_consume(input, used);
+}
+
+char *bzs_connection_room(struct bzs_connection *connection, size_t *size_out) {
+    size_t waiting = bzs_input_size(&connection->input);
+    size_t missing = bzs_resp_missing(&connection->parser, waiting);
+    bool has_room = missing > 0 && bzs_input_free_size(&connection->input) >= BZS_INPUT_TAIL;
+    bool is_long = missing >= DIRECT_MIN || has_room;
+    if (!is_long || waiting + DIRECT_MAX > input_max(&connection->session))
+        return NULL;
+    return bzs_input_room(&connection->input, missing, DIRECT_MAX, size_out);
+}
+
+void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_batch *batch, char *data,
+                          size_t size) {
+    struct bzs_session *session = &connection->session;
+    uint64_t errors = connection->reply.errors;
+    if ((session->postponed != NULL || session->errand != NULL) && !bzs_session_is_waiting(session) &&
+        !bzs_session_is_over(session))
+        bzs_session_resume(session);
+    if (bzs_input_size(&connection->input) > 0) {
+        keep_input(connection, data, size);
+        if (!session->close_now)
+            run_waiting(connection, batch);
+    } else {
+        size_t used = run_commands(connection, batch, data, size);
+        if (used < size && !bzs_session_is_over(session))
+            keep_input(connection, data + used, size - used);
+    }
+    if (bzs_session_is_over(session))
+        bzs_input_deinit(&connection->input);
+    if (connection->reply.failed) {
+        bzs_say(session->worker->server->messages, BZS_WARNING,
+                "client %llu at %s dropped: its replies need more than %zu MiB, or memory ran out",
+                (unsigned long long)session->id, session->address, BZS_REPLY_SIZE_MAX >> 20);
+        session->close_now = true;
+    }
+    bzs_counter_add(&session->worker->counters.errors, connection->reply.errors - errors);
+}

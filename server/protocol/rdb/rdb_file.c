@@ -1,0 +1,171 @@
+#include "protocol/rdb/rdb_file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/rdb/libraries.h"
+
+enum mark {
+    ENCODING_MODULE = 7,
+    ENCODING_ARRAY = 28,
+    MARK_SLOT = 244,
+    MARK_MODULE = 247,
+    MARK_IDLE_TIME = 248,
+    MARK_FREQUENCY = 249,
+    MARK_PROPERTY = 250,
+    MARK_KEY_COUNTS = 251,
+    MARK_EXPIRY_MS = 252,
+    MARK_EXPIRY_S = 253,
+    MARK_KEYSPACE = 254,
+    MARK_END = 255,
+};
+
+enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
+
+/*
+ * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; M: what a
+ * module wrote; A: an array.
+ */
+static const struct passed {
+    unsigned kind;
+    const char *shape;
+    const char *name; /* NULL: nobody misses it */
+} passed[] = {
+    {ENCODING_MODULE, "LM", "key of a module"},
+    {ENCODING_ARRAY, "A", "key of type array"},
+    {MARK_MODULE, "LM", "state of a module"},
+    {MARK_SLOT, "LLL", NULL},
+    {MARK_IDLE_TIME, "L", NULL},
+    {MARK_FREQUENCY, "1", NULL},
+    {MARK_PROPERTY, "SS", NULL},
+    {MARK_KEY_COUNTS, "LL", NULL},
+};
+
+/** Passes over an L, an S or a digit. */
+static void pass_simple(struct bzs_rdb_file *file, char shape) {
+    if (shape == 'L')
+        (void)bzs_rdb_take_length(&file->cursor);
+    else if (shape == 'S')
+        (void)bzs_rdb_take_string(&file->cursor, &file->spare_room);
+    else
+        (void)bzs_rdb_take_bytes(&file->cursor, (uint64_t)(shape - '0'));
+}
+
+/** Passes over a length, which it answers, and the one of these shapes that it chooses. */
+static uint64_t pass_tagged(struct bzs_rdb_file *file, const char *shapes) {
+    uint64_t tag = bzs_rdb_take_length(&file->cursor);
+    if (bzs_rdb_require(&file->cursor, tag < strlen(shapes)))
+        pass_simple(file, shapes[tag]);
+    return tag;
+}
+
+static void pass_module(struct bzs_rdb_file *file) {
+    while (pass_tagged(file, "0LL48S") != 0) /* the end, integers, a float, a double, a string */
+        continue;
+}
+
+static void pass_array(struct bzs_rdb_file *file) {
+    uint64_t count = bzs_rdb_take_length(&file->cursor);
+    (void)pass_tagged(file, "0L"); /* where the next element goes */
+    for (; count > 0 && bzs_rdb_is_good(&file->cursor); count--) {
+        pass_simple(file, 'L');
+        (void)pass_tagged(file, "S88S");
+    }
+}
+
+static void pass(struct bzs_rdb_file *file, const char *shape) {
+    for (; *shape != '\0'; shape++)
+        if (*shape == 'M')
+            pass_module(file);
+        else if (*shape == 'A')
+            pass_array(file);
+        else
+            pass_simple(file, *shape);
+}
+
+static void pass_record(struct bzs_rdb_file *file, unsigned kind) {
+    for (size_t i = 0; i < sizeof passed / sizeof passed[0]; i++)
+        if (passed[i].kind == kind) {
+            pass(file, passed[i].shape);
+            file->foreign = passed[i].name;
+            return;
+        }
+    bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
+}
+
+void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
+    *file = (struct bzs_rdb_file){.cursor = bzs_rdb_over(bytes), .begin = bytes.data};
+    struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, HEADER_SIZE);
+    if (header.size < HEADER_SIZE)
+        return;
+    bool is_valkey = memcmp(header.data, "VALKEY", 6) == 0;
+    bzs_rdb_require(&file->cursor, is_valkey || memcmp(header.data, "REDIS0", 6) == 0);
+    for (size_t i = 6; i < HEADER_SIZE; i++)
+        if (bzs_rdb_require(&file->cursor, header.data[i] >= '0' && header.data[i] <= '9'))
+            file->version = 10 * file->version + (unsigned)(header.data[i] - '0');
+    if (is_valkey ? file->version != BLITZDB_RDB_VALKEY_9
+                  : file->version == 0 || file->version > BLITZDB_RDB_REDIS_8_8)
+        bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
+}
+
+static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
+    file->has_key = true;
+    file->key = bzs_rdb_take_string(&file->cursor, &file->key_room);
+    bzs_rdb_require(&file->cursor, file->key.size <= BLITZDB_SIZE_MAX);
+    if (blitzdb_rdb_type(encoding, file->version) == BLITZDB_TYPE_NONE) {
+        pass_record(file, encoding);
+        return;
+    }
+    file->encoding = encoding;
+    file->value_at = file->cursor.at;
+}
+
+static void take_record(struct bzs_rdb_file *file, unsigned kind) {
+    struct bzs_rdb_cursor *cursor = &file->cursor;
+    if (kind == MARK_KEYSPACE) {
+        uint64_t keyspace = bzs_rdb_take_length(cursor);
+        bzs_rdb_require(cursor, keyspace <= INT32_MAX);
+        file->keyspace = (unsigned)keyspace;
+    } else if (kind == MARK_EXPIRY_MS || kind == MARK_EXPIRY_S) {
+        int64_t time_ms = kind == MARK_EXPIRY_MS ? (int64_t)bzs_rdb_take_number(cursor, 8)
+                                                 : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
+        file->expire_at_ms = time_ms > 0 ? time_ms : 1;
+    } else if (kind == BZS_RDB_LIBRARY) {
+        file->library = bzs_rdb_take_string(cursor, &file->spare_room);
+    } else if (kind <= ENCODING_ARRAY) {
+        take_key(file, kind);
+    } else {
+        pass_record(file, kind);
+    }
+}
+
+static void take_checksum(struct bzs_rdb_file *file) {
+    file->crc = blitzdb_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
+    uint64_t told = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
+    if (told != 0 && told != file->crc)
+        bzs_rdb_fail(&file->cursor, BZS_RDB_BAD_CHECKSUM);
+}
+
+bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
+    if (file->value_at == file->cursor.at)
+        bzs_rdb_take_value(&file->cursor, file->encoding, file->version, NULL, NULL);
+    file->foreign = NULL;
+    file->library.data = NULL;
+    file->has_key = false;
+    file->expire_at_ms = 0;
+    while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL &&
+           file->library.data == NULL) {
+        unsigned kind = (unsigned)bzs_rdb_take_number(&file->cursor, 1);
+        if (kind == MARK_END) {
+            take_checksum(file);
+            return false;
+        }
+        take_record(file, kind);
+    }
+    return bzs_rdb_is_good(&file->cursor);
+}
+
+void bzs_rdb_file_end(struct bzs_rdb_file *file) {
+    free(file->key_room.unpacked);
+    free(file->spare_room.unpacked);
+}

@@ -1,0 +1,74 @@
+/**
+ * @file
+ * @brief The interface between a member (member.h) and its host, which is a server or the simulation.
+ */
+#ifndef BLITZDB_SERVER_HOST_H
+#define BLITZDB_SERVER_HOST_H
+
+#include <blitzdb/blitzdb.h>
+
+#include "raft/consensus/raft_status.h"
+
+/** The size in bytes of the largest Raft message. */
+enum { BZS_RAFT_MESSAGE_SIZE_MAX = 2 << 20 };
+
+/** The operations that an operator can request from the leader. */
+enum bzs_admin_op {
+    BZS_ADMIN_NONE,
+    /**
+     * Adds an empty server. The request is complete when the new configuration is committed. The server
+     * becomes a voter later, when it has caught up.
+     */
+    BZS_ADMIN_ADD,
+    BZS_ADMIN_REMOVE, /**< Removes a member other than the leader. */
+    /** Transfers leadership to the member at an address, or to any member if the address is "". */
+    BZS_ADMIN_TRANSFER,
+};
+
+/** The host's callbacks. They run inside calls of the member, and must not call the member. */
+struct bzs_member_host {
+    /**
+     * Sends a message without blocking. It may be lost, delayed, duplicated or reordered, but not changed.
+     */
+    void (*send)(void *user, const char *address, const void *bytes, size_t size);
+    /**
+     * Reports a change of the ::bzs_raft_status. If `is_progress_only` is false, then the role epoch, role,
+     * leader, configuration or lease may have changed, and not only the commit progress.
+     */
+    void (*notify)(void *user, bool is_progress_only);
+    /** Asks the host to call bzs_member_work() once on a second thread. The previous call has ended. */
+    void (*begin_work)(void *user);
+    /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
+    bool (*lingers)(void *user);
+    /** Reports the end of an admin request. `failure` is a constant string, or NULL on success. */
+    void (*complete_request)(void *user, const char *failure);
+    /** Writes a line to the server's log. */
+    void (*say)(void *user, bool is_warning, const char *text);
+};
+
+/** The parameters of a member. Everything that they point to is borrowed. */
+struct bzs_member_setup {
+    const blitzdb_env *env; /**< Every function must be set. */
+    const char *dir;
+    blitzdb *db; /**< Newly opened with ::BLITZDB_OPEN_AGREED. */
+    struct bzs_raft_status *raft_status;
+    const struct bzs_member_host *host;
+    void *user;
+    const char *address;
+    /**
+     * The addresses to which an empty member sends join requests. If its own address is among them, it is a
+     * founder: the founders bootstrap a group once all of them are up and empty. A founder that starts empty
+     * later replaces the member that had its address. Any other member asks the contacts to add it.
+     */
+    const char *contacts[BZS_MEMBERS_MAX];
+    unsigned contact_count;
+    unsigned election_ms;
+    unsigned lag_max_ms;  /**< A follower serves reads only while it lags less than this. */
+    bool skips_lease;     /**< The leader serves reads without a lease. */
+    bool recovers;        /**< Starts a new group of this member alone, and keeps its whole log. */
+    uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
+    /** A snapshot is taken when the log is larger than this and than the last snapshot. */
+    uint64_t log_bytes;
+};
+
+#endif

@@ -1,0 +1,301 @@
+#include "raft/consensus/member.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+
+#include <blitzdb/agreed.h>
+
+#include "raft/consensus/admin_request.h"
+#include "raft/consensus/fsm.h"
+#include "raft/consensus/membership.h"
+#include "raft/consensus/pending_snapshot.h"
+#include "raft/consensus/raft_send.h"
+#include "raft/consensus/raft_start.h"
+#include "raft/consensus/raft_step.h"
+#include "raft/consensus/status_update.h"
+#include "raft/consensus/upgrade.h"
+
+enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, CHUNKS_IN_FLIGHT = 4 };
+
+/* ---- Opening ---- */
+
+/**
+ * Checks that log and snapshot belong together. The log is reset if a crash came after a fetched snapshot was
+ * installed but before the old log was discarded.
+ */
+static bool fit_log_to_snapshot(struct bzs_member *member) {
+    const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
+    if (bzs_raft_log_first_index(member->log) > metadata->index + 1 ||
+        metadata->term > bzs_raft_log_hard_state(member->log).term)
+        return bzs_member_check(member, "image and journal do not belong together", EBADMSG);
+    if (bzs_raft_log_last_index(member->log) < metadata->index ||
+        bzs_member_entry(member, metadata->index).term != metadata->term)
+        bzs_raft_log_reset(member->log, metadata->index + 1);
+    member->fsm = (struct bzs_fsm){.is_loading = member->snapshot.size > 0, .applied = metadata->index};
+    return true;
+}
+
+/**
+ * A member without entries has promised nothing, so it starts as an empty member again. One that has lost its
+ * directory gets a new id, because it may not return under its old one (thesis, section 3.8).
+ */
+static bool assign_id_if_empty(struct bzs_member *member) {
+    uint64_t id = bzs_raft_log_hard_state(member->log).id;
+    if (bzs_raft_log_last_index(member->log) > 0)
+        return true;
+    if (member->setup.recovers)
+        return bzs_member_fail(member, "recovering",
+                               "this member is empty; blitzdb-check DIR shows which has most");
+    bzs_raft_log_set_hard_state(member->log,
+                                (struct bzs_hard_state){.id = id != 0 ? id : bzs_member_random(member)});
+    return !member->has_failed;
+}
+
+static bool has_its_address(struct bzs_member *member) {
+    const struct raft_server *listed = bzs_configuration_find(&member->raft.configuration, member->raft.id);
+    return listed == NULL || strcmp(listed->address, member->setup.address) == 0 ||
+           bzs_member_fail(member,
+                           "the files are those of another group-address; correct 'dir', or start it as",
+                           listed->address);
+}
+
+/**
+ * A follower promises its leader not to vote for one election timeout, and the leader's lease depends on that
+ * (thesis, sections 4.2.3 and 6.4.1). The timeout may have been longer before the restart, so its length is
+ * kept on disk. A longer timeout is recorded here, before the first promise that uses it. A shorter one is
+ * recorded by on_heartbeat() after the old promise has ended, because the member may restart again before
+ * then.
+ */
+static void resume_promise(struct bzs_member *member) {
+    uint32_t promise_ms = bzs_raft_log_promise_ms(member->log);
+    member->old_promise_end_ms = member->now_ms + promise_ms;
+    if (member->setup.election_ms > promise_ms)
+        bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
+}
+
+static bool start(struct bzs_member *member) {
+    const struct bzs_member_setup *setup = &member->setup;
+    bzs_member_read_clock(member);
+    member->opened_ms = member->now_ms;
+    member->origin_ms = bzs_member_random(member);
+    member->leader.heard_ms = member->now_ms;
+    if (!bzs_member_check(member, "opening the image",
+                          bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)) ||
+        !fit_log_to_snapshot(member) || !assign_id_if_empty(member))
+        return false;
+    resume_promise(member);
+    (void)bzs_member_flush(member);
+    return setup->recovers ? bzs_raft_bootstrap(member) : bzs_raft_start(member) && has_its_address(member);
+}
+
+static void refuse(blitzdb_error *error, blitzdb_status status, const char *dir) {
+    if (error == NULL)
+        return;
+    error->status = status;
+    snprintf(error->text, sizeof(error->text), "the member in %s cannot start", dir);
+}
+
+struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb_error *error) {
+    assert(setup->chunk_bytes <= BZS_ENTRY_SIZE_MAX);
+    assert(setup->contact_count <= BZS_MEMBERS_MAX);
+    const blitzdb_env *env = setup->env;
+    uint64_t segment_bytes = SEGMENT_BYTES_MIN + setup->log_bytes / SEGMENTS;
+    struct bzs_member *member =
+        env->alloc(env->user, sizeof(*member) + BZS_RAFT_HEADER_SIZE_MAX + BZS_ENTRY_SIZE_MAX);
+    if (member == NULL) {
+        refuse(error, BLITZDB_NO_MEMORY, setup->dir);
+        return NULL;
+    }
+    *member = (struct bzs_member){.setup = *setup, .body = member->room + BZS_RAFT_HEADER_SIZE_MAX};
+    if (setup->chunk_bytes == 0)
+        member->setup.chunk_bytes = BZS_ENTRY_SIZE_MAX;
+    member->log = bzs_raft_log_open(
+        env, setup->dir, segment_bytes < SEGMENT_BYTES_MAX ? segment_bytes : SEGMENT_BYTES_MAX, error);
+    if (member->log != NULL && start(member)) {
+        bzs_status_update(member);
+        return member;
+    }
+    if (member->log != NULL)
+        refuse(error, BLITZDB_IO, setup->dir);
+    bzs_member_close(member);
+    return NULL;
+}
+
+void bzs_member_close(struct bzs_member *member) {
+    if (member == NULL)
+        return;
+    if (member->has_raft)
+        raft_close(&member->raft, NULL);
+    bzs_raft_snapshot_close(&member->pending.snapshot);
+    bzs_raft_snapshot_close(&member->snapshot);
+    bzs_raft_log_close(member->log);
+    member->setup.env->free(member->setup.env->user, member);
+}
+
+/* ---- A tick ---- */
+
+/**
+ * Lets libraft act on its timers. A leader sends heartbeats and steps down if it has lost contact with its
+ * quorum. Any other voter starts a pre-vote.
+ */
+static void time_out(struct bzs_member *member) {
+    (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_TIMEOUT}, NULL);
+}
+
+/**
+ * Sends a heartbeat to all followers at the same time. libraft stops pipelining entries to a follower that
+ * has not replied between two timeout events.
+ */
+static void send_heartbeats(struct bzs_member *member) {
+    raft_set_heartbeat_timeout(&member->raft, 0);
+    time_out(member);
+    raft_set_heartbeat_timeout(&member->raft, (unsigned)bzs_member_heartbeat_ms(member));
+    if (bzs_member_is_elected(member) && ++member->heartbeats % BZS_ELECTION_HEARTBEATS == 1)
+        bzs_raft_send_peer_status(member);
+}
+
+/**
+ * Runs once per heartbeat interval. A leader whose leadership transfer has timed out moves to the next term
+ * instead of resuming (as it would in the thesis, section 3.10), because it has given up its lease.
+ */
+static void on_heartbeat(struct bzs_member *member) {
+    bzs_raft_log_compact(member->log, member->raft.trail.offset + 1);
+    if (member->now_ms >= member->old_promise_end_ms)
+        bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
+    if (bzs_raft_log_hard_state(member->log).group_id == 0)
+        bzs_membership_join_or_bootstrap(member);
+    else if (member->transfer_ms != 0 &&
+             !bzs_member_is_within(member, member->transfer_ms, BZS_ELECTION_HEARTBEATS))
+        bzs_raft_enter_term(member, raft_current_term(&member->raft) + 1);
+    else if (bzs_member_is_elected(member))
+        send_heartbeats(member);
+}
+
+/**
+ * Returns the time at which the election timeout expires (thesis, section 3.4). A member that is loading its
+ * data leaves the election to the others.
+ */
+static int64_t election_due_ms(struct bzs_member *member) {
+    bool may_campaign =
+        bzs_member_is_healthy(member) && !bzs_member_is_elected(member) && !member->fsm.is_loading;
+    int64_t due_ms = may_campaign ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
+    /* A candidate votes for itself, which an old promise also forbids. */
+    return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
+}
+
+/**
+ * Only one frame of changes is uncommitted at a time. The writes that arrive meanwhile are batched into the
+ * next frame and share its syncs (thesis, section 10.2.2).
+ */
+bool bzs_member_may_propose(const struct bzs_member *member) {
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
+    return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
+           last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1);
+}
+
+/** Appends the database's new changes to the log, which sends them to the followers. */
+static void propose(struct bzs_member *member) {
+    while (bzs_member_may_propose(member)) {
+        size_t size = 0;
+        uint64_t position = 0;
+        blitzdb_status status = blitzdb_agreed_propose(member->setup.db, member->body,
+                                                       member->setup.chunk_bytes, &size, &position);
+        if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
+            (void)bzs_member_fail(member, "proposing changes", blitzdb_status_text(status));
+        if (size == 0)
+            return;
+        bzs_upgrade_note_writes(member);
+        bzs_raft_submit(member,
+                        (struct bzs_raft_entry){0, position, (uint32_t)size,
+                                                position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
+                        member->body);
+        member->fsm.own_last = bzs_raft_log_last_index(member->log);
+        member->fsm.proposed = bzs_member_entry(member, member->fsm.own_last).position;
+    }
+}
+
+static bool lingers(const struct bzs_member *member) {
+    const struct bzs_member_host *host = member->setup.host;
+    return host->lingers != NULL && bzs_member_may_propose(member) && host->lingers(member->setup.user);
+}
+
+/**
+ * Does the work of an elected member. It first appends a no-op entry, the barrier, and accepts writes only
+ * when the whole log is applied. By then its data has everything that any earlier leader acknowledged
+ * (thesis, sections 3.6.2 and 6.4).
+ */
+static void lead(struct bzs_member *member) {
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    bzs_upgrade_choose_format(member);
+    if (member->barrier == 0) {
+        member->barrier = last + 1;
+        bzs_raft_submit(member, (struct bzs_raft_entry){.kind = BZS_ENTRY_BARRIER}, "");
+    } else if (!bzs_member_leads(member) && !member->fsm.is_loading && member->fsm.applied == last &&
+               bzs_membership_is_bootstrapped(member)) {
+        bzs_fsm_lead(member);
+        member->heartbeats = 0;
+        member->next_heartbeat_ms = member->now_ms + 1;
+    }
+    bool is_early = lingers(member);
+    /* Updating the status first lets replies go out while this thread waits for the disk. */
+    bzs_status_update(member);
+    bzs_membership_promote(member);
+    if (!is_early)
+        propose(member);
+    /* The leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
+    bzs_raft_persist(member);
+}
+
+/** Runs the timers, applies entries, proposes and advances the snapshot. Returns true if work remains. */
+static bool do_due_work(struct bzs_member *member, bool is_heartbeat) {
+    if (is_heartbeat)
+        on_heartbeat(member);
+    if (member->now_ms >= election_due_ms(member))
+        time_out(member);
+    bool has_more = bzs_member_is_healthy(member) && bzs_fsm_advance(member);
+    uint64_t commit_index = member->commit_index;
+    if (bzs_member_is_healthy(member) && bzs_member_is_elected(member) && member->transfer_ms == 0)
+        lead(member);
+    return (bzs_member_is_healthy(member) && bzs_pending_snapshot_advance(member)) || has_more ||
+           member->commit_index != commit_index;
+}
+
+int bzs_member_tick(struct bzs_member *member) {
+    bzs_member_read_clock(member);
+    bool is_heartbeat = member->now_ms >= member->next_heartbeat_ms;
+    if (is_heartbeat)
+        member->next_heartbeat_ms = member->now_ms + bzs_member_heartbeat_ms(member);
+    if (is_heartbeat || bzs_member_is_healthy(member))
+        bzs_raft_persist(member);
+    bool has_more = bzs_member_is_healthy(member) && do_due_work(member, is_heartbeat);
+    if (!bzs_member_is_healthy(member))
+        bzs_fsm_step_down(member);
+    bzs_status_update(member);
+    bzs_admin_request_advance(member, is_heartbeat);
+    if (member->has_failed)
+        return -1;
+    int64_t due_ms = election_due_ms(member) < member->next_heartbeat_ms ? election_due_ms(member)
+                                                                         : member->next_heartbeat_ms;
+    if (has_more || due_ms <= member->now_ms)
+        return 0;
+    return member->setup.raft_status->role == BZS_ROLE_TRANSFERRING ? 1 : (int)(due_ms - member->now_ms);
+}
+
+void bzs_member_save(struct bzs_member *member) {
+    member->wants_snapshot = true;
+    bzs_raft_status_accept_save(member->setup.raft_status);
+}
+
+void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address) {
+    bzs_member_read_clock(member);
+    assert(op != BZS_ADMIN_NONE);
+    assert(member->request.op == BZS_ADMIN_NONE);
+    member->request = (struct bzs_admin_request){.op = op, .since_ms = member->now_ms};
+    snprintf(member->request.address, sizeof(member->request.address), "%s", address);
+}
+
+void bzs_member_work(struct bzs_member *member) {
+    bzs_pending_snapshot_work(member);
+}

@@ -1,0 +1,137 @@
+#include "raft/consensus/member_state.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdarg.h>
+
+enum { WARNING_INTERVAL_MS = 10000, TEXT_SIZE = 1024 };
+
+void bzs_member_read_clock(struct bzs_member *member) {
+    const blitzdb_env *env = member->setup.env;
+    member->now_ms = (int64_t)(env->monotonic_ns(env->user) / 1000000);
+}
+
+uint64_t bzs_member_random(struct bzs_member *member) {
+    const blitzdb_env *env = member->setup.env;
+    uint64_t number = 0;
+    (void)bzs_member_check(member, "drawing a number", env->random(env->user, &number, sizeof(number)));
+    return number | 1;
+}
+
+void bzs_member_say(struct bzs_member *member, bool is_warning, const char *format, ...) {
+    char text[TEXT_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    member->setup.host->say(member->setup.user, is_warning, text);
+}
+
+bool bzs_member_may_warn(struct bzs_member *member) {
+    if (member->now_ms < member->next_warning_ms)
+        return false;
+    member->next_warning_ms = member->now_ms + WARNING_INTERVAL_MS;
+    return true;
+}
+
+bool bzs_member_fail(struct bzs_member *member, const char *doing, const char *why) {
+    if (!member->has_failed)
+        bzs_member_say(member, true, "%s: %s", doing, why);
+    member->has_failed = true;
+    return false;
+}
+
+bool bzs_member_check(struct bzs_member *member, const char *doing, int error) {
+    if (error == 0)
+        return true;
+    char why[TEXT_SIZE / 2];
+    snprintf(why, sizeof(why),
+             "a file is damaged. If the others have a leader, remove %s: they fill it again",
+             member->setup.dir);
+    return bzs_member_fail(member, doing, error == EBADMSG ? why : strerror(error));
+}
+
+struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t index) {
+    const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
+    if (index >= bzs_raft_log_first_index(member->log) && index <= bzs_raft_log_last_index(member->log))
+        return bzs_raft_log_entry(member->log, index);
+    return index == metadata->index
+               ? (struct bzs_raft_entry){.term = metadata->term, .position = metadata->position}
+               : (struct bzs_raft_entry){0};
+}
+
+bool bzs_member_read_entry(struct bzs_member *member, uint64_t index, void *bytes_out) {
+    return !member->has_failed &&
+           bzs_member_check(member, "reading the journal", bzs_raft_log_read(member->log, index, bytes_out));
+}
+
+bool bzs_member_flush(struct bzs_member *member) {
+    if (member->has_failed)
+        return false;
+    int error = bzs_raft_log_flush(member->log);
+    bool lacks_space = error == ENOSPC;
+    if (!lacks_space && !bzs_member_check(member, "writing the journal", error))
+        return false;
+    if (lacks_space != member->view.lacks_space)
+        bzs_member_say(member, true,
+                       lacks_space ? "the disk of %s is full: this member rests until there is room"
+                                   : "%s has room again",
+                       member->setup.dir);
+    member->view.lacks_space = lacks_space;
+    return !lacks_space;
+}
+
+struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id) {
+    for (unsigned i = 0; i < members->n; i++)
+        if (members->servers[i].id == id)
+            return &members->servers[i];
+    return NULL;
+}
+
+unsigned bzs_configuration_voters(const struct raft_configuration *members) {
+    unsigned count = 0;
+    for (unsigned i = 0; i < members->n; i++)
+        count += members->servers[i].role == RAFT_VOTER;
+    return count;
+}
+
+struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id) {
+    for (unsigned i = 0; i < BZS_MEMBERS_MAX; i++)
+        if (member->peers[i].id == id)
+            return &member->peers[i];
+    struct bzs_peer_state *unused = member->peers;
+    while (unused->id != 0 && bzs_configuration_find(&member->raft.configuration, unused->id) != NULL)
+        unused++;
+    *unused = (struct bzs_peer_state){.id = id, .heard_ms = member->now_ms};
+    return unused;
+}
+
+uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id) {
+    raft_index index;
+    return raft_match_index(&member->raft, id, &index) == 0 ? index : 0;
+}
+
+int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_raft_message *message) {
+    uint64_t then_ms = message->echo_ms - member->origin_ms;
+    return message->echo_ms != 0 && then_ms <= (uint64_t)member->now_ms ? (int64_t)then_ms : 0;
+}
+
+void bzs_member_forward(struct bzs_member *member, const char *address,
+                        const struct bzs_raft_message *message) {
+    assert(message->body.size <= BZS_ENTRY_SIZE_MAX);
+    const char *header = bzs_raft_message_encode_header(message, member->body);
+    if (bzs_member_is_healthy(member))
+        member->setup.host->send(member->setup.user, address, header,
+                                 (size_t)(member->body - header) + message->body.size);
+}
+
+void bzs_member_send(struct bzs_member *member, const char *address, struct bzs_raft_message message) {
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
+    message.group_id = hard_state.group_id;
+    message.from = hard_state.id;
+    message.flags |= BZS_RAFT_UPGRADED | (bzs_raft_log_is_raised(member->log) ? BZS_RAFT_RAISED : 0);
+    message.term = hard_state.term;
+    message.timestamp_ms = member->origin_ms + (uint64_t)member->now_ms;
+    message.address = member->setup.address;
+    bzs_member_forward(member, address, &message);
+}

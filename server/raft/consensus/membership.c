@@ -1,0 +1,226 @@
+#include "raft/consensus/membership.h"
+
+#include <assert.h>
+#include <errno.h>
+
+#include "raft/consensus/raft_start.h"
+#include "raft/consensus/raft_step.h"
+#include "raft/consensus/upgrade.h"
+
+enum { CAUGHT_UP_ENTRIES = 32, LISTEN_HEARTBEATS = 3 * BZS_ELECTION_HEARTBEATS };
+
+static bool is_same_address(const char *one, const char *other) {
+    return bzs_slice_equals((struct bzs_slice){one, strcspn(one, "@")},
+                            (struct bzs_slice){other, strcspn(other, "@")});
+}
+
+/** Returns the index of an address among the contacts, or `contact_count` if it is not a contact. */
+static unsigned contact_at(const struct bzs_member_setup *setup, const char *address) {
+    unsigned i = 0;
+    while (i < setup->contact_count && !is_same_address(setup->contacts[i], address))
+        i++;
+    return i;
+}
+
+static void report_missing(struct bzs_member *member, const char *address) {
+    if (!bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS) && bzs_member_may_warn(member))
+        bzs_member_say(member, false,
+                       "waiting for %s: a new group needs all its members, an old one a leader", address);
+}
+
+/* ---- On an empty member ---- */
+
+void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
+    const struct bzs_member_setup *setup = &member->setup;
+    unsigned own = contact_at(setup, setup->address);
+    bool bootstraps = own < setup->contact_count && member->inviter[0] == '\0';
+    if (member->inviter[0] != '\0')
+        bzs_member_send(
+            member, member->inviter,
+            (struct bzs_raft_message){.kind = BZS_RAFT_JOIN, .echo_ms = member->inviter_timestamp_ms});
+    for (unsigned i = 0; i < setup->contact_count; i++) {
+        bool is_empty = (member->empty_contacts >> i & 1) != 0;
+        if (i == own)
+            continue;
+        bootstraps = bootstraps && is_empty && strcmp(setup->address, setup->contacts[i]) < 0;
+        bzs_member_send(member, setup->contacts[i],
+                        (struct bzs_raft_message){.kind = BZS_RAFT_JOIN, .to = member->empty_ids[i]});
+        if (!is_empty)
+            report_missing(member, setup->contacts[i]);
+    }
+    /*
+     * A lone founder listens first, because it may have lost the directory of a group that others have
+     * joined.
+     */
+    if (bootstraps &&
+        (setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS)))
+        (void)bzs_raft_bootstrap(member);
+}
+
+bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message) {
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
+    unsigned at = contact_at(&member->setup, message->address);
+    if (message->group_id != 0) {
+        snprintf(member->inviter, sizeof(member->inviter), "%s", message->address);
+        member->inviter_timestamp_ms = message->timestamp_ms;
+    } else if (at < member->setup.contact_count) {
+        member->empty_ids[at] = message->from;
+        member->empty_contacts |= (unsigned)(message->to == hard_state.id) << at;
+    }
+    if (message->group_id == 0 || message->to != hard_state.id || message->kind != BZS_RAFT_APPEND_ENTRIES)
+        return false;
+    hard_state.group_id = message->group_id;
+    bzs_raft_log_set_hard_state(member->log, hard_state);
+    return true;
+}
+
+/* ---- On the leader ---- */
+
+/**
+ * Returns true if any configuration had this many voters. Members may have been removed since then, so every
+ * configuration is checked. Before the first write they are all still in the log.
+ */
+static bool has_had_voters(struct bzs_member *member, unsigned count) {
+    for (uint64_t index = bzs_raft_log_last_index(member->log); index > 0; index--)
+        if (bzs_member_entry(member, index).kind == BZS_ENTRY_CONFIGURATION &&
+            bzs_raft_voters_at(member, index) >= count)
+            return true;
+    return false;
+}
+
+bool bzs_membership_is_bootstrapped(struct bzs_member *member) {
+    const struct bzs_member_setup *setup = &member->setup;
+    if (bzs_member_entry(member, bzs_raft_log_last_index(member->log)).position > 0 ||
+        contact_at(setup, setup->address) == setup->contact_count)
+        return true;
+    bool is_bootstrapped = has_had_voters(member, setup->contact_count);
+    for (unsigned i = 0; i < setup->contact_count && !is_bootstrapped; i++)
+        if (bzs_membership_find(member, setup->contacts[i]) == NULL)
+            report_missing(member, setup->contacts[i]);
+    return is_bootstrapped;
+}
+
+const struct raft_server *bzs_membership_find(const struct bzs_member *member, const char *address) {
+    const struct raft_configuration *members = &member->raft.configuration;
+    for (unsigned i = 0; i < members->n; i++)
+        if (is_same_address(members->servers[i].address, address))
+            return &members->servers[i];
+    return NULL;
+}
+
+/*
+ * Only one change may be uncommitted (thesis, section 4.1). In addition, an entry of the leader's own term
+ * must be committed first. Until then, a change that an earlier leader started could still be committed.
+ */
+bool bzs_membership_may_change(struct bzs_member *member) {
+    return bzs_member_is_healthy(member) && member->barrier != 0 && member->commit_index >= member->barrier &&
+           member->raft.configuration_uncommitted_index == 0;
+}
+
+/**
+ * Appends a configuration entry that adds or replaces the member with this id, or removes it if `changed` has
+ * no address. The other members keep their order, because libraft relies on it.
+ */
+static void change_configuration(struct bzs_member *member, struct raft_server changed) {
+    assert(member->raft.configuration_uncommitted_index == 0);
+    assert(member->commit_index >= member->barrier);
+    const struct raft_configuration *old = &member->raft.configuration;
+    struct raft_server servers[BZS_MEMBERS_MAX];
+    struct raft_configuration members = {servers, 0};
+    struct raft_buffer bytes;
+    for (unsigned i = 0; i < old->n; i++)
+        if (old->servers[i].id != changed.id || changed.address != NULL)
+            servers[members.n++] = old->servers[i].id == changed.id ? changed : old->servers[i];
+    if (bzs_configuration_find(old, changed.id) == NULL)
+        servers[members.n++] = changed;
+    if (!bzs_member_check(member, "changing the members",
+                          raft_configuration_encode(&members, &bytes) == 0 ? 0 : ENOMEM))
+        return;
+    bzs_raft_submit(member,
+                    (struct bzs_raft_entry){.kind = BZS_ENTRY_CONFIGURATION, .size = (uint32_t)bytes.len},
+                    bytes.base);
+    raft_free(bytes.base);
+}
+
+static bool is_responsive(struct bzs_member *member, uint64_t id) {
+    return id == member->raft.id || bzs_member_peer(member, id)->promised_ms > member->now_ms;
+}
+
+bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
+    const struct raft_configuration *members = &member->raft.configuration;
+    assert(id != member->raft.id);
+    int surplus = 0;
+    for (unsigned i = 0; i < members->n; i++)
+        if (members->servers[i].id != id && members->servers[i].role == RAFT_VOTER)
+            surplus += is_responsive(member, members->servers[i].id) ? 1 : -1;
+    if (surplus <= 0)
+        return false;
+    bzs_member_say(member, false, "removing %s", bzs_configuration_find(members, id)->address);
+    change_configuration(member, (struct raft_server){.id = id});
+    return true;
+}
+
+/**
+ * Removes the member whose address an empty server now uses. A join request proves that the member is gone
+ * only if it was sent after the member was last heard. Otherwise the sender gets a new timestamp to echo.
+ */
+static void remove_predecessor(struct bzs_member *member, uint64_t id, const struct bzs_raft_message *join) {
+    if (id == member->raft.id)
+        return;
+    if (bzs_member_echoed_ms(member, join) > bzs_member_peer(member, id)->heard_ms)
+        (void)bzs_membership_remove(member, id);
+    else
+        bzs_member_send(member, join->address, (struct bzs_raft_message){.kind = BZS_RAFT_TERM});
+}
+
+static void admit(struct bzs_member *member, const struct bzs_raft_message *join) {
+    const struct raft_server *former = bzs_membership_find(member, join->address);
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+    if (former != NULL) {
+        remove_predecessor(member, former->id, join);
+    } else if (member->raft.configuration.n < BZS_MEMBERS_MAX && bzs_upgrade_admit(member, join)) {
+        snprintf(address, sizeof(address), "%s", join->address);
+        bzs_member_say(member, false, "adding %s", address);
+        change_configuration(member, (struct raft_server){join->from, address, RAFT_STANDBY});
+    }
+}
+
+void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raft_message *join) {
+    struct bzs_raft_message forwarded = {.kind = BZS_RAFT_JOIN,
+                                         .flags = BZS_RAFT_FORWARDED | (join->flags & BZS_RAFT_UPGRADED),
+                                         .from = join->from,
+                                         .address = join->address};
+    if (bzs_configuration_find(&member->raft.configuration, join->from) != NULL)
+        return;
+    if (bzs_membership_may_change(member))
+        admit(member, join);
+    else if (member->leader.id != 0 && (join->flags & BZS_RAFT_FORWARDED) == 0)
+        bzs_member_forward(member, member->leader_address, &forwarded);
+}
+
+static bool has_caught_up(struct bzs_member *member, uint64_t id) {
+    uint64_t match = bzs_member_match_index(member, id);
+    return is_responsive(member, id) && bzs_member_peer(member, id)->is_ready &&
+           match >= member->raft.configuration_committed_index &&
+           match + CAUGHT_UP_ENTRIES >= member->commit_index;
+}
+
+/**
+ * The founders are promoted first. Another member does not know which founders the group is waiting for, and
+ * it might be elected.
+ */
+static bool may_promote(struct bzs_member *member, const char *address) {
+    return contact_at(&member->setup, address) < member->setup.contact_count ||
+           bzs_membership_is_bootstrapped(member);
+}
+
+void bzs_membership_promote(struct bzs_member *member) {
+    for (unsigned i = 0; i < member->raft.configuration.n && bzs_membership_may_change(member); i++) {
+        struct raft_server server = member->raft.configuration.servers[i];
+        if (server.role == RAFT_VOTER || !has_caught_up(member, server.id) ||
+            !may_promote(member, server.address))
+            continue;
+        bzs_member_say(member, false, "%s has caught up, and votes", server.address);
+        change_configuration(member, (struct raft_server){server.id, server.address, RAFT_VOTER});
+    }
+}

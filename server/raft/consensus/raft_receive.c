@@ -1,0 +1,258 @@
+/**
+ * @file
+ * @brief Handles incoming Raft messages. libraft sees only those of the member's own group and current term.
+ */
+#include "raft/consensus/member.h"
+#include "raft/consensus/membership.h"
+#include "raft/consensus/pending_snapshot.h"
+#include "raft/consensus/raft_step.h"
+#include "raft/consensus/upgrade.h"
+
+/* From this version of RequestVote on, libraft tells a pre-vote from an election. */
+enum { VOTE_VERSION = 2 };
+
+static void step(struct bzs_member *member, const struct bzs_raft_message *message, struct raft_message rpc,
+                 const struct bzs_raft_entry *entry) {
+    rpc.server_id = message->from;
+    rpc.server_address = message->address;
+    (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_RECEIVE, .receive = {&rpc}}, entry);
+}
+
+static void reply(struct bzs_member *member, const struct bzs_raft_message *message,
+                  enum bzs_raft_message_kind kind) {
+    bzs_member_send(member, message->address,
+                    (struct bzs_raft_message){.kind = (uint8_t)kind, .to = message->from});
+}
+
+static void note_heard(struct bzs_member *member, struct bzs_peer_state *peer_state,
+                       const struct bzs_raft_message *message) {
+    peer_state->heard_ms = member->now_ms;
+    peer_state->timestamp_ms = message->timestamp_ms;
+}
+
+/* ---- From the leader ---- */
+
+/** Records who the leader is, so that clients can be redirected. This sends no promise to the leader. */
+static void note_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if (member->leader.id != message->from) {
+        snprintf(member->leader_address, sizeof(member->leader_address), "%s", message->address);
+        bzs_member_say(member, false, "%s leads, in term %llu", message->address,
+                       (unsigned long long)message->term);
+    }
+    member->leader.id = message->from;
+    member->leader.heard_ms = member->now_ms;
+}
+
+/** Records a message from the leader. An echoed timestamp shows how recent the leader's commit index is. */
+static void note_leader_contact(struct bzs_member *member, const struct bzs_raft_message *message) {
+    struct bzs_fsm *fsm = &member->fsm;
+    int64_t echo_ms = bzs_member_echoed_ms(member, message);
+    note_leader(member, message);
+    note_heard(member, &member->leader, message);
+    member->leader.is_ready |= echo_ms != 0;
+    if (fsm->current_ms == fsm->next_current_ms && echo_ms > fsm->current_ms) {
+        fsm->next_current_ms = echo_ms;
+        fsm->next_commit_index = message->commit_index;
+    }
+}
+
+/** Handles AppendEntries. libraft does the consistency check (thesis, section 3.5). */
+static void receive_append_entries(struct bzs_member *member, const struct bzs_raft_message *message) {
+    const struct bzs_raft_snapshot_metadata *snapshot = &member->snapshot.metadata;
+    struct bzs_raft_entry entry = {message->entry_term, message->position, (uint32_t)message->body.size,
+                                   message->entry_kind};
+    struct raft_entry given = bzs_raft_convert_entry(entry, message->body.data);
+    struct raft_append_entries append = {
+        0,      message->term,  message->index, message->index_term, message->commit_index,
+        &given, entry.kind != 0};
+    note_leader_contact(member, message);
+    if (message->index < snapshot->index) /* libraft would reject an index that the snapshot covers. */
+        append = (struct raft_append_entries){
+            0, message->term, snapshot->index, snapshot->term, message->commit_index, NULL, 0};
+    /* A leader makes no configuration change before the previous one is committed. */
+    else if (entry.kind == BZS_ENTRY_CONFIGURATION &&
+             bzs_member_entry(member, message->index).term == message->index_term)
+        bzs_raft_commit_configuration(member, message->index);
+    step(member, message, (struct raft_message){.type = RAFT_APPEND_ENTRIES, .append_entries = append},
+         &entry);
+}
+
+static void receive_peer_status(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if (bzs_configuration_find(&member->raft.configuration, message->about) == NULL)
+        return;
+    struct bzs_peer_state *other = bzs_member_peer(member, message->about);
+    other->position = message->position;
+    other->silent_ms = (uint32_t)message->silent_ms;
+}
+
+static void receive_removal(struct bzs_member *member, const struct bzs_raft_message *message) {
+    note_leader(member, message);
+    member->leader.has_removed = true;
+    if (bzs_member_may_warn(member))
+        bzs_member_say(
+            member, true,
+            "this member was removed from its group: stop it; it can join again with an empty dir");
+}
+
+static void receive_from_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
+    struct raft_timeout_now timeout_now = {0, message->term, message->index, message->index_term};
+    bzs_upgrade_hear_leader(member, message);
+    if (!bzs_member_is_healthy(member))
+        return;
+    if (message->kind == BZS_RAFT_APPEND_ENTRIES)
+        receive_append_entries(member, message);
+    else if (message->kind == BZS_RAFT_PEER_STATUS)
+        receive_peer_status(member, message);
+    else if (message->kind == BZS_RAFT_TIMEOUT_NOW)
+        step(member, message, (struct raft_message){.type = RAFT_TIMEOUT_NOW, .timeout_now = timeout_now},
+             NULL);
+    else if (message->kind == BZS_RAFT_INSTALL_SNAPSHOT)
+        bzs_pending_snapshot_receive_install(member, message);
+    else if (message->kind == BZS_RAFT_SNAPSHOT_CHUNK)
+        bzs_pending_snapshot_receive_chunk(member, message);
+    else if (message->kind == BZS_RAFT_REMOVED)
+        receive_removal(member, message);
+}
+
+/* ---- From a follower ---- */
+
+/**
+ * Handles the result of AppendEntries: extends the lease, and lets libraft advance the follower's match index
+ * and the commit index.
+ */
+static void receive_append_entries_result(struct bzs_member *member, const struct bzs_raft_message *message) {
+    struct bzs_peer_state *follower = bzs_member_peer(member, message->from);
+    struct raft_append_entries_result result = {
+        .term = message->term, .rejected = message->rejected, .last_log_index = message->index};
+    uint64_t match = bzs_member_match_index(member, message->from);
+    int64_t echo_ms = bzs_member_echoed_ms(member, message),
+            promised_ms = echo_ms + (uint32_t)message->promise_ms;
+    bool is_below_match = message->rejected != 0 && message->index < match;
+    if (is_below_match && echo_ms > follower->matched_ms) {
+        bzs_member_say(member, true, "%s has lost entries that it had synced: check its disk",
+                       message->address);
+        /* libraft never resends acknowledged entries within a term. */
+        bzs_raft_enter_term(member, message->term + 1);
+        return;
+    }
+    note_heard(member, follower, message);
+    bzs_upgrade_hear_follower(member, message);
+    follower->is_ready = (message->flags & BZS_RAFT_READY) != 0;
+    if (echo_ms != 0 && promised_ms > follower->promised_ms)
+        follower->promised_ms = promised_ms;
+    if (message->rejected == 0 && message->index > match)
+        follower->matched_ms = member->now_ms;
+    if (is_below_match)
+        return; /* A later result has overtaken this one. */
+    step(member, message,
+         (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
+}
+
+/* ---- Elections ---- */
+
+/**
+ * Returns true if this member must ignore a RequestVote or pre-vote, because it is the leader or has heard
+ * from one within the election timeout (thesis, section 4.2.3). The leader's lease depends on this rule. A
+ * member that has just started may have given the promise before its restart. A leadership transfer is
+ * exempt, because the old leader has given up its lease.
+ */
+static bool has_promised_not_to_vote(struct bzs_member *member, const struct bzs_raft_message *vote_request) {
+    return (vote_request->flags & BZS_RAFT_TRANSFER) == 0 &&
+           (bzs_member_is_elected(member) || member->now_ms < member->old_promise_end_ms ||
+            member->now_ms - member->leader.heard_ms < member->setup.election_ms);
+}
+
+/**
+ * Handles RequestVote and pre-vote requests (thesis, sections 3.4 and 9.6). libraft checks that the
+ * candidate's log is up to date (section 3.6.1).
+ *
+ * A member that is asked for its vote is a voter, even if the entry that promotes it has not arrived yet
+ * (section 4.1). libraft would refuse the request, and the group might never have a leader again. So the
+ * member is shown to libraft as a voter during the step.
+ */
+static void receive_request_vote(struct bzs_member *member, const struct bzs_raft_message *message) {
+    bool is_pre_vote = (message->flags & BZS_RAFT_PRE_VOTE) != 0;
+    struct raft_request_vote vote_request = {VOTE_VERSION,   message->term + is_pre_vote, message->from,
+                                             message->index, message->index_term,         true,
+                                             is_pre_vote};
+    struct raft_server *itself = bzs_configuration_find(&member->raft.configuration, member->raft.id);
+    if (itself == NULL)
+        return;
+    int role = itself->role;
+    itself->role = RAFT_VOTER;
+    step(member, message, (struct raft_message){.type = RAFT_REQUEST_VOTE, .request_vote = vote_request},
+         NULL);
+    itself->role = role;
+}
+
+/** Passes a vote to libraft, which makes this member the leader once a quorum has granted it. */
+static void receive_request_vote_result(struct bzs_member *member, const struct bzs_raft_message *message) {
+    bool is_pre_vote = (message->flags & BZS_RAFT_PRE_VOTE) != 0;
+    struct raft_request_vote_result vote = {.version = VOTE_VERSION,
+                                            .term = message->term,
+                                            .vote_granted = (message->flags & BZS_RAFT_GRANTED) != 0,
+                                            .pre_vote = is_pre_vote};
+    if (raft_state(&member->raft) == RAFT_CANDIDATE)
+        step(member, message,
+             (struct raft_message){.type = RAFT_REQUEST_VOTE_RESULT, .request_vote_result = vote}, NULL);
+}
+
+/* ---- Dispatch ---- */
+
+static void receive_in_term(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if (message->kind == BZS_RAFT_REQUEST_VOTE)
+        receive_request_vote(member, message);
+    else if (message->kind == BZS_RAFT_REQUEST_VOTE_RESULT)
+        receive_request_vote_result(member, message);
+    else if (!bzs_member_is_elected(member))
+        receive_from_leader(member, message);
+    else if (message->kind == BZS_RAFT_APPEND_ENTRIES_RESULT)
+        receive_append_entries_result(member, message);
+    else if (message->kind == BZS_RAFT_FETCH_CHUNK)
+        bzs_pending_snapshot_send_chunk(member, message);
+}
+
+/** Applies the term rules (thesis, section 3.3): a later term is adopted, and an earlier one is rejected. */
+static void receive_in_group(struct bzs_member *member, const struct bzs_raft_message *message) {
+    bool is_vote_request = message->kind == BZS_RAFT_REQUEST_VOTE;
+    if (bzs_member_is_elected(member) &&
+        bzs_configuration_find(&member->raft.configuration, message->from) == NULL) {
+        if (is_vote_request && bzs_membership_may_change(member))
+            reply(member, message, BZS_RAFT_REMOVED);
+        return;
+    }
+    if (is_vote_request && has_promised_not_to_vote(member, message))
+        return;
+    if (message->term > raft_current_term(&member->raft))
+        bzs_raft_enter_term(member, message->term);
+    if (message->term < raft_current_term(&member->raft))
+        reply(member, message, BZS_RAFT_TERM);
+    else if (bzs_member_is_healthy(member))
+        receive_in_term(member, message);
+}
+
+void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t size) {
+    struct bzs_raft_message message;
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
+    if (member->has_failed || !bzs_raft_message_decode((struct bzs_slice){bytes, size}, &message) ||
+        message.from == hard_state.id)
+        return;
+    bzs_member_read_clock(member);
+    if (member->view.lacks_space) {
+        if (message.kind == BZS_RAFT_APPEND_ENTRIES && message.group_id == hard_state.group_id &&
+            message.term >= hard_state.term)
+            note_leader(member, &message);
+    } else if (hard_state.group_id == 0) {
+        if (bzs_membership_receive_as_empty(member, &message))
+            receive_in_group(member, &message);
+    } else if (message.kind == BZS_RAFT_JOIN) {
+        bzs_membership_receive_join(member, &message);
+    } else if (message.group_id != hard_state.group_id) {
+        if (bzs_member_may_warn(member))
+            bzs_member_say(member, true,
+                           "%s belongs to another group; only a server with an empty dir can join one",
+                           message.address);
+    } else if (message.to == hard_state.id) {
+        receive_in_group(member, &message);
+    }
+}

@@ -1,0 +1,15 @@
+/**
+ * @file
+ * @brief Converts libraft's outgoing messages to our own (raft_message.h) and sends them.
+ */
+#ifndef BLITZDB_SERVER_RAFT_SEND_H
+#define BLITZDB_SERVER_RAFT_SEND_H
+
+#include "raft/consensus/member_state.h"
+
+/** Sends one message that libraft has produced. */
+void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc);
+/** On the leader: sends the position and silence of every member to every follower. */
+void bzs_raft_send_peer_status(struct bzs_member *member);
+
+#endif

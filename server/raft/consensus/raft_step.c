@@ -1,0 +1,166 @@
+#include "raft/consensus/raft_step.h"
+
+#include <assert.h>
+
+#include "raft/consensus/fsm.h"
+#include "raft/consensus/raft_send.h"
+
+static bool check(struct bzs_member *member, int result) {
+    return result == 0 || bzs_member_fail(member, "agreeing with the others", raft_strerror(result));
+}
+
+struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes) {
+    /* libraft only reads the bytes, and it frees nothing because the entry has no batch. */
+    union {
+        const void *given;
+        void *taken;
+    } base = {bytes};
+    return (struct raft_entry){.term = entry.term,
+                               .type = entry.kind == BZS_ENTRY_CONFIGURATION ? RAFT_CHANGE : RAFT_COMMAND,
+                               .buf = {base.taken, entry.size}};
+}
+
+/**
+ * Stores the entry that libraft has accepted, which replaces any conflicting entries (thesis, section 3.5).
+ * The member fails rather than replace a committed entry. If `entry` is NULL, libraft has made a barrier
+ * itself.
+ */
+static void store_entry(struct bzs_member *member, const struct raft_update *update,
+                        const struct bzs_raft_entry *entry) {
+    const struct raft_entry *accepted = update->entries.batch;
+    uint64_t index = update->entries.index;
+    struct bzs_raft_entry barrier = {accepted->term, bzs_member_entry(member, index - 1).position, 0,
+                                     BZS_ENTRY_BARRIER};
+    if (check(member, index > member->commit_index ? 0 : RAFT_CORRUPT))
+        (void)bzs_member_check(
+            member, "adding to the journal",
+            bzs_raft_log_append(member->log, index, entry != NULL ? *entry : barrier, accepted->buf.base));
+    if (entry == NULL) {
+        member->barrier = index;
+        raft_free(accepted->batch);
+    }
+}
+
+/** Persists the current term and the vote (thesis, section 3.8). */
+static void store_hard_state(struct bzs_member *member) {
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
+    if (hard_state.term != raft_current_term(&member->raft))
+        member->leader = (struct bzs_peer_state){.heard_ms = member->leader.heard_ms};
+    hard_state.term = raft_current_term(&member->raft);
+    hard_state.vote = raft_voted_for(&member->raft);
+    bzs_raft_log_set_hard_state(member->log, hard_state);
+    (void)bzs_member_flush(member);
+}
+
+static void on_raft_state_change(struct bzs_member *member) {
+    bzs_fsm_step_down(member);
+    member->transfer_ms = 0;
+    memset(member->peers, 0, sizeof(member->peers));
+}
+
+/**
+ * Carries out what libraft asks for after an event. The order matters: the role epoch ends and the hard state
+ * is on disk before a vote is sent.
+ */
+static void handle_update(struct bzs_member *member, const struct raft_update *update,
+                          const struct bzs_raft_entry *entry) {
+    if ((update->flags & (RAFT_UPDATE_STATE)) != 0)
+        on_raft_state_change(member);
+    if ((update->flags & (RAFT_UPDATE_ENTRIES)) != 0)
+        store_entry(member, update, entry);
+    if ((update->flags & ((RAFT_UPDATE_CURRENT_TERM) | (RAFT_UPDATE_VOTED_FOR))) != 0)
+        store_hard_state(member);
+    /*
+     * A lone voter elects itself again in the same term after a restart, so it must not lose an entry that it
+     * has sent.
+     */
+    if (entry != NULL && bzs_member_is_elected(member) &&
+        (bzs_configuration_voters(&member->raft.configuration) == 1 ||
+         entry->kind == BZS_ENTRY_CONFIGURATION))
+        (void)bzs_member_flush(member);
+    /*
+     * The commit index advances here. On a leader, libraft raises it when a quorum has stored an entry of the
+     * current term (thesis, sections 3.5 and 3.6.2). A follower learns it from AppendEntries.
+     */
+    if (raft_commit_index(&member->raft) > member->commit_index && !member->has_failed)
+        member->commit_index = raft_commit_index(&member->raft);
+    for (unsigned i = 0; i < update->messages.n; i++)
+        bzs_raft_send(member, &update->messages.batch[i]);
+}
+
+bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry) {
+    struct raft_update update;
+    event->time = (raft_time)member->now_ms;
+    if (!member->has_failed && check(member, raft_step(&member->raft, event, &update)))
+        handle_update(member, &update, entry);
+    return !member->has_failed;
+}
+
+void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, const void *bytes) {
+    assert(entry.size <= BZS_ENTRY_SIZE_MAX);
+    entry.term = raft_current_term(&member->raft);
+    if (entry.kind != BZS_ENTRY_CHANGES)
+        entry.position = bzs_member_entry(member, bzs_raft_log_last_index(member->log)).position;
+    struct raft_entry submitted = bzs_raft_convert_entry(entry, bytes);
+    (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_SUBMIT, .submit = {&submitted, 1}}, &entry);
+}
+
+void bzs_raft_persist(struct bzs_member *member) {
+    struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES,
+                               .persisted_entries.index = bzs_raft_log_last_index(member->log)};
+    if (bzs_member_flush(member) && event.persisted_entries.index > member->raft.last_stored)
+        (void)bzs_raft_step(member, &event, NULL);
+    bzs_raft_commit_configuration(member, member->commit_index);
+}
+
+/*
+ * libraft has no event for this. A RequestVote from a candidate with an empty log has the same effect, and
+ * that candidate gets no vote.
+ */
+void bzs_raft_enter_term(struct bzs_member *member, uint64_t term) {
+    struct raft_message rpc = {.type = RAFT_REQUEST_VOTE,
+                               .server_id = member->raft.id,
+                               .server_address = "",
+                               .request_vote = {.term = term, .disrupt_leader = true}};
+    (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_RECEIVE, .receive = {&rpc}}, NULL);
+}
+
+static bool decode_configuration(struct bzs_member *member, struct raft_buffer bytes,
+                                 struct raft_configuration *members_out) {
+    bool is_valid = bzs_configuration_is_valid((struct bzs_slice){bytes.base, bytes.len});
+    return !member->has_failed &&
+           check(member, is_valid ? raft_configuration_decode(&bytes, members_out) : RAFT_MALFORMED);
+}
+
+static bool read_configuration(struct bzs_member *member, uint64_t index,
+                               struct raft_configuration *members_out) {
+    return bzs_member_read_entry(member, index, member->body) &&
+           decode_configuration(
+               member, (struct raft_buffer){member->body, bzs_member_entry(member, index).size}, members_out);
+}
+
+void bzs_raft_commit_configuration(struct bzs_member *member, uint64_t index) {
+    uint64_t uncommitted = member->raft.configuration_uncommitted_index;
+    struct raft_event event = {.type = RAFT_CONFIGURATION, .configuration.index = uncommitted};
+    if (uncommitted != 0 && uncommitted <= index &&
+        read_configuration(member, uncommitted, &event.configuration.conf))
+        (void)bzs_raft_step(member, &event, NULL);
+}
+
+unsigned bzs_raft_voters_at(struct bzs_member *member, uint64_t index) {
+    struct raft_configuration members;
+    if (!read_configuration(member, index, &members))
+        return 0;
+    unsigned count = bzs_configuration_voters(&members);
+    raft_configuration_close(&members);
+    return count;
+}
+
+bool bzs_raft_describe_snapshot(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out) {
+    struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
+    *metadata_out = (struct raft_snapshot_metadata){.index = metadata->index,
+                                                    .term = metadata->term,
+                                                    .configuration_index = metadata->configuration_index};
+    return decode_configuration(member, (struct raft_buffer){metadata->members, metadata->configuration_size},
+                                &metadata_out->configuration);
+}

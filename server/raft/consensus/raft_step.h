@@ -1,0 +1,36 @@
+/**
+ * @file
+ * @brief The interface to libraft: passes an event to raft_step() and carries out the resulting update.
+ *
+ * libraft runs the elections and advances the commit index. It keeps only the terms of the entries; storage
+ * and transport are ours. Where it has no accessor, we read the fields of `struct raft` directly.
+ */
+#ifndef BLITZDB_SERVER_RAFT_STEP_H
+#define BLITZDB_SERVER_RAFT_STEP_H
+
+#include "raft/consensus/member_state.h"
+
+/**
+ * Passes one event to libraft. `entry` is the entry in the event, or NULL. Returns false if the member has
+ * failed.
+ */
+bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry);
+/** Converts an entry to libraft's type. The result borrows `bytes`. */
+struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes);
+/** On the elected member: appends an entry to the log and sends AppendEntries to the followers. */
+void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, const void *bytes);
+/**
+ * Syncs the log and tells libraft. A follower then acknowledges the entries, and a leader counts itself
+ * towards their quorum.
+ */
+void bzs_raft_persist(struct bzs_member *member);
+/** Moves to a later term, as a follower without a known leader. */
+void bzs_raft_enter_term(struct bzs_member *member, uint64_t term);
+/** Tells libraft that the uncommitted configuration is committed, if its entry is at or before `index`. */
+void bzs_raft_commit_configuration(struct bzs_member *member, uint64_t index);
+/** Returns the number of voters in the configuration entry at `index`, or 0 if the member has failed. */
+unsigned bzs_raft_voters_at(struct bzs_member *member, uint64_t index);
+/** Describes the snapshot for libraft, which takes ownership of the result. */
+bool bzs_raft_describe_snapshot(struct bzs_member *member, struct raft_snapshot_metadata *metadata_out);
+
+#endif

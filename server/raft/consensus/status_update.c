@@ -1,0 +1,133 @@
+#include "raft/consensus/status_update.h"
+
+#include <assert.h>
+
+/* After this many missed heartbeats, clients are no longer redirected to the leader. */
+enum { MISSED_HEARTBEATS = 4 };
+
+/** Returns the time until which a member will not vote for another candidate, or 0 if it is not a voter. */
+static int64_t promise_of(struct bzs_member *member, const struct raft_server *server) {
+    if (server->role != RAFT_VOTER)
+        return 0;
+    return server->id == member->raft.id ? INT64_MAX : bzs_member_peer(member, server->id)->promised_ms;
+}
+
+/**
+ * Returns the end of the leader's lease (thesis, section 6.4.1). This is the latest time until which a quorum
+ * (a majority of the voters) has promised not to elect another leader.
+ */
+static int64_t lease_end_ms(struct bzs_member *member) {
+    const struct raft_configuration *members = &member->raft.configuration;
+    int64_t promises[BZS_MEMBERS_MAX] = {0}; /* The array is sorted with the latest first. */
+    for (unsigned i = 0; i < members->n; i++) {
+        int64_t promise = promise_of(member, &members->servers[i]);
+        unsigned at = i;
+        for (; at > 0 && promises[at - 1] < promise; at--)
+            promises[at] = promises[at - 1];
+        promises[at] = promise;
+    }
+    return promises[bzs_configuration_voters(members) / 2];
+}
+
+static int64_t fresh_until_ms(struct bzs_member *member) {
+    if (bzs_member_leads(member))
+        return member->setup.skips_lease ? INT64_MAX : lease_end_ms(member);
+    return member->setup.raft_status->role == BZS_ROLE_FOLLOWER
+               ? member->fsm.current_ms + member->setup.lag_max_ms
+               : 0;
+}
+
+static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *peer) {
+    const struct bzs_peer_state *peer_state = bzs_member_peer(member, peer->id);
+    int64_t silent_ms = peer_state->silent_ms;
+    peer->position = peer_state->position;
+    if (peer->id == member->raft.id) {
+        peer->position = bzs_member_entry(member, member->raft.last_stored).position;
+        silent_ms = 0;
+    } else if (bzs_member_is_elected(member)) {
+        peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
+        silent_ms = member->now_ms - peer_state->heard_ms;
+    } else if (peer->id == member->leader.id || member->view.leader_id == 0) {
+        silent_ms = member->now_ms - member->leader.heard_ms;
+    }
+    peer->silent_ms = silent_ms < UINT32_MAX ? (uint32_t)silent_ms : UINT32_MAX;
+}
+
+/** These flags tell whether the commit progress or something else has changed. */
+enum { PROGRESS = 1, OTHER = 2 };
+
+static unsigned describe_peers(struct bzs_member *member) {
+    const struct raft_configuration *members = &member->raft.configuration;
+    unsigned changes = member->view.count != members->n ? OTHER : 0;
+    member->view.count = members->n;
+    for (unsigned i = 0; i < members->n; i++) {
+        const struct raft_server *server = &members->servers[i];
+        struct bzs_raft_peer *peer = &member->view.peers[i];
+        if (peer->id != server->id || peer->votes != (server->role == RAFT_VOTER)) {
+            *peer = (struct bzs_raft_peer){.id = server->id, .votes = server->role == RAFT_VOTER};
+            snprintf(peer->address, sizeof(peer->address), "%s", server->address);
+            changes |= OTHER;
+        }
+        uint64_t before = peer->position;
+        describe_progress(member, peer);
+        if (peer->position != before && peer->id != member->raft.id &&
+            member->setup.raft_status->counts_replicas)
+            changes |= PROGRESS;
+    }
+    return changes;
+}
+
+/**
+ * Returns the id of the leader to which clients are redirected (thesis, section 6.2), or 0 if none is known.
+ */
+static uint64_t leader_of(const struct bzs_member *member) {
+    if (bzs_member_leads(member))
+        return member->raft.id;
+    bool is_listed = bzs_configuration_find(&member->raft.configuration, member->leader.id) != NULL;
+    int heartbeats = member->leader.has_removed ? 3 * BZS_ELECTION_HEARTBEATS : MISSED_HEARTBEATS;
+    return is_listed && bzs_member_is_within(member, member->leader.heard_ms, heartbeats) ? member->leader.id
+                                                                                          : 0;
+}
+
+static unsigned describe(struct bzs_member *member) {
+    struct bzs_group_view *view = &member->view;
+    struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
+    enum bzs_pending_snapshot_stage stage = member->pending.stage;
+    uint64_t leader_before = view->leader_id;
+    view->id = hard_state.id;
+    view->group_id = hard_state.group_id;
+    view->term = hard_state.term;
+    view->leader_id = leader_of(member);
+    view->applied = bzs_member_entry(member, member->fsm.applied).position;
+    view->snapshot_bytes = member->snapshot.size;
+    view->current_ms = member->fsm.current_ms;
+    view->is_loading = member->fsm.is_loading || stage == BZS_PENDING_FETCHING;
+    view->is_saving =
+        member->wants_snapshot || stage == BZS_PENDING_WRITING || stage == BZS_PENDING_COMPLETING;
+    return describe_peers(member) | (view->leader_id != leader_before ? OTHER : 0);
+}
+
+void bzs_status_update(struct bzs_member *member) {
+    struct bzs_raft_status *raft_status = member->setup.raft_status;
+    const struct bzs_group_view *view = &member->view;
+    int64_t until_ms = fresh_until_ms(member), before_ms = raft_status->fresh_until_ms;
+    pthread_mutex_lock(&raft_status->mutex);
+    unsigned changes = describe(member);
+    /* The lease is renewed. Commands may be waiting for that if it had expired or was about to. */
+    if (until_ms > before_ms && before_ms < member->now_ms + member->setup.election_ms / 2)
+        changes |= OTHER;
+    if (bzs_member_leads(member) && raft_status->committed != view->applied) {
+        raft_status->committed = view->applied;
+        changes |= PROGRESS;
+    }
+    memcpy(&raft_status->view, view,
+           offsetof(struct bzs_group_view, peers) + view->count * sizeof(view->peers[0]));
+    raft_status->filled =
+        raft_status->role == BZS_ROLE_FOLLOWER && view->applied != 0 ? member->setup.db : NULL;
+    raft_status->fresh_until_ms = until_ms;
+    raft_status->counts_replicas &= changes == 0;
+    assert(!bzs_member_leads(member) || raft_status->leader_epoch == raft_status->role_epoch);
+    pthread_mutex_unlock(&raft_status->mutex);
+    if (changes != 0)
+        member->setup.host->notify(member->setup.user, changes == PROGRESS);
+}

@@ -1,0 +1,83 @@
+#include "raft/consensus/upgrade.h"
+
+#include <blitzdb/format.h>
+
+/* After this silence a member may be down, and may come back as an older version. */
+enum { SILENT_HEARTBEATS = 5 };
+
+static bool is_upgraded(const struct bzs_raft_message *message) {
+    return (message->flags & BZS_RAFT_UPGRADED) != 0;
+}
+
+static void raise_directory(struct bzs_member *member) {
+    if (bzs_raft_log_is_raised(member->log))
+        return;
+    bzs_raft_log_raise(member->log);
+    if (bzs_member_flush(member))
+        bzs_member_say(member, false,
+                       "the group now logs partial writes: its members need version 0.1.2 or later");
+}
+
+static void allow_format(struct bzs_member *member, bool allows) {
+    if (member->allows_partial_writes == allows)
+        return;
+    blitzdb_status status = blitzdb_format_limit(member->setup.db, allows ? BLITZDB_FORMAT_PARTIAL_WRITES
+                                                                          : BLITZDB_FORMAT_WHOLE_VALUES);
+    if (status != BLITZDB_OK)
+        (void)bzs_member_fail(member, "choosing the format of the log", blitzdb_status_text(status));
+    member->allows_partial_writes = allows;
+}
+
+static bool can_apply(struct bzs_member *member, uint64_t id) {
+    const struct bzs_peer_state *follower = bzs_member_peer(member, id);
+    if (bzs_raft_log_is_raised(member->log))
+        return follower->version != BZS_PEER_OLD;
+    return follower->version == BZS_PEER_UPGRADED &&
+           bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
+}
+
+void bzs_upgrade_choose_format(struct bzs_member *member) {
+    const struct raft_configuration *members = &member->raft.configuration;
+    /* A member whose removal is not committed may return to the configuration. */
+    bool allows = member->raft.configuration_uncommitted_index == 0 || bzs_raft_log_is_raised(member->log);
+    for (unsigned i = 0; i < members->n && allows; i++)
+        allows = members->servers[i].id == member->raft.id || can_apply(member, members->servers[i].id);
+    allow_format(member, allows);
+}
+
+void bzs_upgrade_note_writes(struct bzs_member *member) {
+    if (blitzdb_format_used(member->setup.db) >= BLITZDB_FORMAT_PARTIAL_WRITES)
+        raise_directory(member);
+}
+
+static void warn_of_version(struct bzs_member *member, const char *address) {
+    if (bzs_member_may_warn(member))
+        bzs_member_say(
+            member, true,
+            "%s runs a version that cannot apply the log of this group: upgrade it to 0.1.2 or later",
+            address);
+}
+
+bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join) {
+    if (is_upgraded(join))
+        return true;
+    if (!bzs_raft_log_is_raised(member->log)) {
+        allow_format(member, false); /* This comes first, so that no write can slip in after the check. */
+        bzs_upgrade_note_writes(member);
+    }
+    if (!bzs_raft_log_is_raised(member->log))
+        return true;
+    warn_of_version(member, join->address);
+    return false;
+}
+
+void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message) {
+    bzs_member_peer(member, message->from)->version = is_upgraded(message) ? BZS_PEER_UPGRADED : BZS_PEER_OLD;
+    if (!is_upgraded(message) && bzs_raft_log_is_raised(member->log))
+        warn_of_version(member, message->address);
+}
+
+void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if ((message->flags & BZS_RAFT_RAISED) != 0)
+        raise_directory(member);
+}

@@ -1,0 +1,26 @@
+/**
+ * @file
+ * @brief Rolling upgrades: decides when the leader may log format 7, which version 0.1.1 cannot apply.
+ *
+ * Every message says whether its sender can apply format 7. The leader allows the format only while all
+ * listed members have said so in its term and still reply. With the first record that needs the format, the
+ * group is *raised* for good: each member marks its directory before it stores such a record, so that 0.1.1
+ * refuses the directory. A raised group no longer waits for members that are down, and adds no 0.1.1 member.
+ */
+#ifndef BLITZDB_SERVER_UPGRADE_H
+#define BLITZDB_SERVER_UPGRADE_H
+
+#include "raft/consensus/member_state.h"
+
+/** On the leader: allows or forbids format 7 according to what the members have said. */
+void bzs_upgrade_choose_format(struct bzs_member *member);
+/** On the leader: raises the group if its database has logged format 7. Call before submitting an entry. */
+void bzs_upgrade_note_writes(struct bzs_member *member);
+/** On the leader: returns true if the sender of a join request may be added, and prepares for that. */
+bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join);
+/** On the leader: notes the version of a follower. */
+void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);
+/** On a follower: marks its directory if the leader says that the group is raised. */
+void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_raft_message *message);
+
+#endif

@@ -1,0 +1,75 @@
+/**
+ * @file
+ * @brief Runs the server's member of a Raft group (raft/consensus/member.h) on its own thread, with its
+ * network links.
+ *
+ * Between start and stop, any thread may call these functions. The times in the Raft status are those of
+ * ::BZS_LEASE_CLOCK.
+ */
+#ifndef BLITZDB_SERVER_GROUP_H
+#define BLITZDB_SERVER_GROUP_H
+
+#include "base/slice.h"
+#include "raft/consensus/member.h"
+
+struct bzs_config;
+struct bzs_messages;
+struct bzs_tls;
+
+/** The kinds of bus message. Servers exchange these outside Raft, for pub/sub and for the slot map. */
+enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS };
+
+/**
+ * What the group's thread needs; all of it is borrowed. The callbacks run on that thread and must not block.
+ */
+struct bzs_group_context {
+    struct bzs_config *config;
+    struct bzs_messages *messages;
+    struct bzs_tls *tls;
+    struct bzs_raft_status *raft_status;
+    void (*notify)(void *user, bool is_progress_only); /**< See ::bzs_member_host. */
+    void (*receive_bus)(void *user, const char *from, enum bzs_bus_kind kind, struct bzs_slice message);
+    void (*fail_server)(void *user); /**< The member has failed, so the server must stop. */
+    void *user;
+};
+
+struct bzs_group_thread;
+
+/** Opens the member's files and port, and starts its threads. Returns NULL and fills `error` on failure. */
+struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context, blitzdb *db,
+                                         blitzdb_error *error);
+/** Stops the threads and frees everything. NULL is allowed. */
+void bzs_group_stop(struct bzs_group_thread *group);
+
+/**
+ * Performs `group-recover` on the directory of a stopped member. Returns false and fills `error` on failure.
+ */
+bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages, blitzdb_error *error);
+
+/** Returns this member's address. */
+const char *bzs_group_address(const struct bzs_group_thread *group);
+
+/**
+ * Asks the member to propose everything written so far. `clients` is the number of additional clients that
+ * wait for the commit. This makes a system call only if the member's thread is asleep.
+ */
+void bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
+
+/** Asks the member to write a Raft snapshot soon. */
+void bzs_group_save(struct bzs_group_thread *group);
+
+/**
+ * Runs an admin request and waits for it. Returns NULL on success, or the reason for the failure. `address`
+ * is in the form that an operator types.
+ */
+const char *bzs_group_admin_request(struct bzs_group_thread *group, enum bzs_admin_op op,
+                                    const char *address);
+
+/**
+ * Sends a bus message of up to 1 GiB to a member of this or another group. Bus messages keep their order.
+ * They are lost if the link breaks or its queue is full.
+ */
+void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enum bzs_bus_kind kind,
+                        struct bzs_slice message);
+
+#endif

@@ -1,0 +1,148 @@
+#include "session/dispatch/get_run.h"
+
+#include <string.h>
+
+#include <blitzdb/blitzdb.h>
+
+#include "catalog/lookup.h"
+#include "session/changes.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/modes.h"
+#include "session/multi.h"
+#include "session/rights.h"
+#include "session/session.h"
+#include "session/shared/worker.h"
+#include "sharding/gate.h"
+
+/* A run ends when its answers take more than this: the share of a client in a turn is looked at between runs.
+ */
+enum { RUN_OUTPUT_MAX = 64 * 1024 };
+
+/** A run being answered. */
+struct run {
+    struct bzs_call call; /**< of its first command */
+    const struct bzs_batch_command *commands;
+    size_t count;        /**< GETs in a row */
+    size_t answered;     /**< of these */
+    uint64_t hits;       /**< of these */
+    uint64_t output_max; /**< where the stream of answers should end */
+    bool is_over;        /**< the next one needs a closer look, or there is output enough */
+};
+
+/** View callback: the next answer. */
+static void answer(void *user, const blitzdb_view_entry *entry) {
+    struct run *run = user;
+    struct bzs_reply *reply = run->call.reply;
+    run->is_over |= entry->value_size >= BZS_LARGE_SIZE || bzs_reply_stream_end(reply) > run->output_max;
+    if (run->is_over)
+        return;
+    if (entry->value != NULL) {
+        bzs_reply_bulk(reply, entry->value, entry->value_size);
+        run->hits++;
+    } else if (entry->type != BLITZDB_TYPE_NONE) {
+        run->is_over = true;
+        return;
+    } else {
+        bzs_reply_null(reply);
+        bzs_call_missed(&run->call, run->commands[entry->index].argv[1]);
+    }
+    run->answered++;
+}
+
+/** Commands in a row that are written as the first one: the same name, and as many arguments as GET has. */
+static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
+    enum { NAME_SIZE = 3, ARGC = 2 };
+    const struct bzs_batch_command *first = &batch->commands[from];
+    size_t end = from;
+    while (end < batch->count && batch->commands[end].argc == ARGC &&
+           batch->commands[end].argv[0].size == NAME_SIZE &&
+           memcmp(batch->commands[end].argv[0].data, first->argv[0].data, NAME_SIZE) == 0)
+        end++;
+    return end - from;
+}
+
+/** A leader that has all slots admits reads with the command before them: they are settled together. */
+static bool is_admitted_along(const struct bzs_call *call) {
+    const struct bzs_role_epoch *role_epoch = &call->session->worker->role_epoch;
+    return role_epoch->leads && role_epoch->saw_data && call->session->modes == 0 &&
+           call->server->hub.watching == BZS_WATCHING_GROUP && !bzs_gate_is_split(call->server->cluster);
+}
+
+/** Whether these commands are GETs, and nothing but their answer is asked for. */
+static bool is_plain(struct bzs_call *call) {
+    const struct bzs_session *session = call->session;
+    call->command = bzs_command_find(call->argv[0]);
+    return call->command != NULL && (call->command->traits & BZS_GETS) != 0 &&
+           (!bzs_modes_matter(call) || is_admitted_along(call)) && session->multi == NULL &&
+           !session->worker->loading && bzs_timing_batch_accepts(&session->worker->account->batch, call);
+}
+
+/** How many of the first GETs the user may run; the next one is refused by itself. */
+static size_t count_permitted(const struct run *run) {
+    const struct bzs_user *user = run->call.session->user;
+    size_t count = 0;
+    while (count < run->count && !user->is_outdated &&
+           bzs_check_call(user, run->call.command, run->commands[count].argv, run->call.argc).denied ==
+               BZS_DENIED_NOTHING)
+        count++;
+    return count;
+}
+
+/** A guess by sizes alone: the second argument, or what follows the digest of a script and a number. */
+static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
+    enum { DIGEST_SIZE = 40 };
+    const struct bzs_slice *argv = command->argv;
+    return argv[1].size == DIGEST_SIZE && command->argc > 3 && argv[0].size == strlen("evalsha") ? argv[3]
+                                                                                                 : argv[1];
+}
+
+/** What usually are the keys of some commands; returns how many there are. */
+static size_t collect_keys(const struct bzs_resp_batch *batch, size_t begin, size_t end,
+                           const void *keys_out[], size_t sizes_out[]) {
+    size_t count = 0;
+    for (size_t i = begin; i < end; i++) {
+        if (batch->commands[i].argc > 1) {
+            keys_out[count] = likely_key(&batch->commands[i]).data;
+            sizes_out[count++] = likely_key(&batch->commands[i]).size;
+        }
+    }
+    return count;
+}
+
+/** Accounts for the commands that were answered. */
+static void account(const struct run *run) {
+    struct bzs_session *session = run->call.session;
+    if (run->answered == 0)
+        return;
+    bzs_counter_add(&session->worker->counters.hits, run->hits);
+    atomic_store_explicit(&session->command, run->call.command, memory_order_relaxed);
+    bzs_timing_batch_add(&session->worker->account->batch, &run->call, run->answered);
+}
+
+size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from) {
+    struct run run = {.call = {.server = session->worker->server,
+                               .session = session,
+                               .db = session->db,
+                               .argc = batch->commands[from].argc,
+                               .argv = batch->commands[from].argv,
+                               .reply = session->reply},
+                      .commands = &batch->commands[from],
+                      .count = count_alike(batch, from),
+                      .output_max = bzs_reply_stream_end(session->reply) + RUN_OUTPUT_MAX};
+    if (from > 0 && run.count < 2)
+        return 0;
+    if (run.count > 0 && !is_plain(&run.call))
+        run.count = 0;
+    if (!bzs_rights_are_all(session))
+        run.count = count_permitted(&run);
+    const void *keys[BZS_BATCH_COMMANDS_MAX];
+    size_t sizes[BZS_BATCH_COMMANDS_MAX];
+    size_t end = from == 0 ? batch->count : from + run.count;
+    size_t ahead = collect_keys(batch, from, end, keys, sizes) - run.count;
+    if (run.count + ahead == 0)
+        return 0;
+    if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK)
+        return 0; /* by itself the command is told why */
+    account(&run);
+    return run.answered;
+}

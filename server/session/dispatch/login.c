@@ -1,0 +1,131 @@
+#include "session/dispatch/login.h"
+
+#include "session/address.h"
+#include "session/dispatch/stand_in.h"
+#include "session/rights.h"
+#include "session/shared/shared.h"
+
+/** Who may do everything has nothing to guess. */
+static bool is_suspect(const struct bzs_session *session) {
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(session->address, key);
+    return !bzs_rights_are_all(session) &&
+           !bzs_login_limit_allows(&session->worker->server->login_limit, key, session->worker->tick_ms);
+}
+
+/** Returns true if a login from a throttled address may succeed at once. Any other login counts as a guess.
+ */
+static bool takes_fast_path(struct bzs_call *call, const struct bzs_user *user, struct bzs_slice name,
+                            struct bzs_slice password) {
+    struct bzs_login_limit *limit = &call->server->login_limit;
+    int64_t tick_ms = call->session->worker->tick_ms;
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(call->session->address, key);
+    if (user != NULL && bzs_user_admits(user, password, false) == BZS_MATCH_YES)
+        return bzs_login_limit_has_fast_path(limit, key, tick_ms);
+    bzs_login_limit_note_guess(limit, key, name, password, tick_ms);
+    return false;
+}
+
+static void delay(struct bzs_call *call, bool is_for_hash) {
+    struct bzs_session *session = call->session;
+    size_t size;
+    if (session->in_exec) {
+        bzs_reply_error(call->reply, "ERR too many wrong passwords: log in outside of a transaction");
+        return;
+    }
+    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
+    if (session->postponed == NULL) {
+        session->close_now = true;
+        return;
+    }
+    session->login_stage = BZS_LOGIN_DELAYED;
+    int64_t delay_ms = is_for_hash ? BZS_LOGIN_RETRY_MS : BZS_LOGIN_DELAY_MS;
+    session->wait = (struct bzs_wait){.kind = BZS_WAIT_LOGIN,
+                                      .needs_time = true,
+                                      .is_for_hash = is_for_hash,
+                                      .until_ms = session->worker->tick_ms + delay_ms};
+}
+
+/** Counts a failure, and says once that somebody guesses. */
+static void fail(struct bzs_call *call, struct bzs_slice name) {
+    const struct bzs_session *session = call->session;
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    bzs_address_key(session->address, key);
+    if (bzs_login_limit_failed(&call->server->login_limit, key, session->worker->tick_ms))
+        bzs_say(call->server->messages, BZS_WARNING,
+                "%s gave a wrong password too often: failed logins from its address are now delayed by one "
+                "second",
+                session->address);
+    bzs_rights_note_login(session, name);
+    bzs_reply_error(call->reply, "WRONGPASS invalid username-password pair or user is disabled.");
+}
+
+static void unseal(struct bzs_job *job) {
+    struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
+    const struct bzs_slice *password = errand->user;
+    bool is_awaited = errand->session != NULL && !errand->worker->server->hasher.stopping;
+    bool is_right = is_awaited && bzs_user_admits(errand->caller, *password, true) == BZS_MATCH_YES;
+    errand->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
+    errand->login_place->is_taken = false;
+    bzs_errand_send_back(errand);
+}
+
+static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                      struct bzs_login_place *place) {
+    struct bzs_errand *errand = bzs_stand_in_prepare(call);
+    if (errand == NULL)
+        return false;
+    bzs_user_release(errand->caller);
+    errand->caller = bzs_user_hold(user);
+    errand->user = &errand->queued->argv[password_at];
+    errand->login_place = place;
+    errand->job.run = unseal;
+    return bzs_stand_in_hand_over(errand, &call->server->hasher, 0);
+}
+
+/** Lets the session wait for the slow hashes; false: they have to be made here. */
+static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
+    unsigned char key[BZS_LOGIN_KEY_SIZE];
+    if (!bzs_stand_in_is_possible(call))
+        return false;
+    bzs_address_key(call->session->address, key);
+    struct bzs_login_place *place = bzs_login_limit_take_place(&call->server->login_limit, key);
+    if (place == NULL) {
+        delay(call, true);
+    } else if (!hand_over(call, user, password_at, place)) {
+        place->is_taken = false;
+        return false;
+    }
+    return true;
+}
+
+/** After the wait the user is asked again, who may have changed meanwhile. Unknown: the session waits. */
+static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                            enum bzs_login_stage stage) {
+    if (user == NULL || stage == BZS_LOGIN_REFUTED)
+        return BZS_MATCH_NO;
+    enum bzs_match match = bzs_user_admits(user, call->argv[password_at], false);
+    if (match != BZS_MATCH_UNKNOWN || (stage != BZS_LOGIN_UNSEALED && go_aside(call, user, password_at)))
+        return match;
+    return bzs_user_admits(user, call->argv[password_at], true) == BZS_MATCH_YES ? BZS_MATCH_YES
+                                                                                 : BZS_MATCH_NO;
+}
+
+bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
+    enum bzs_login_stage stage = call->session->login_stage;
+    struct bzs_user *user = bzs_access_find(&call->server->access, name);
+    enum bzs_match match = BZS_MATCH_UNKNOWN;
+    if (stage != BZS_LOGIN_NEW || !is_suspect(call->session))
+        match = judge(call, user, password_at, stage);
+    else if (takes_fast_path(call, user, name, call->argv[password_at]))
+        match = BZS_MATCH_YES;
+    else
+        delay(call, false);
+    if (match == BZS_MATCH_YES)
+        bzs_session_set_user(call->session, bzs_user_hold(user));
+    else if (match == BZS_MATCH_NO)
+        fail(call, name);
+    bzs_user_release(user);
+    return match == BZS_MATCH_YES;
+}

@@ -1,0 +1,255 @@
+#include "session/dispatch/modes.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "catalog/key_search.h"
+#include "pubsub/tracking.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/monitor.h"
+#include "session/dispatch/routing.h"
+#include "session/dispatch/scope.h"
+#include "session/dispatch/transaction.h"
+#include "session/errand.h"
+#include "session/shared/long_scripts.h"
+#include "session/shared/worker.h"
+
+/* ---- May it run? ---- */
+
+static bool refuses_mode(struct bzs_call *call) {
+    unsigned modes = call->session->modes;
+    bool is_subscriber = (modes & BZS_MODE_SUBSCRIBED) != 0 && call->reply->protocol < 3;
+    if (is_subscriber && (call->command->traits & BZS_FOR_SUBSCRIBERS) == 0) {
+        bzs_transaction_refuse(
+            call,
+            "ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET "
+            "are allowed in this context",
+            call->command->name);
+        return true;
+    }
+    if ((modes & BZS_MODE_MONITOR) != 0 &&
+        ((call->command->flags & (BZS_READONLY | BZS_WRITE)) != 0 ||
+         (call->command->traits & (BZS_PUBLISHES | BZS_RUNS_SCRIPT)) != 0)) {
+        bzs_reply_error(call->reply, "ERR Replica can't interact with the keyspace");
+        return true;
+    }
+    return false;
+}
+
+/** Returns true if the command may write or publish, so that CLIENT PAUSE WRITE postpones it. */
+static bool has_effects(const struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    if (command->declares_no_writes != NULL && command->declares_no_writes(call))
+        return false;
+    return bzs_command_may_write(command) || (command->traits & BZS_PUBLISHES) != 0;
+}
+
+/** Returns true if the command has no effects. EXEC is judged by the commands of its transaction. */
+static bool is_read_only(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    if ((call->command->traits & BZS_RUNS_QUEUE) == 0 || multi == NULL)
+        return !has_effects(call);
+    struct bzs_call queued = *call;
+    for (size_t i = 0; i < multi->command_count; i++) {
+        queued.command = multi->commands[i]->command;
+        queued.argc = multi->commands[i]->argc;
+        queued.argv = multi->commands[i]->argv;
+        if (has_effects(&queued))
+            return false;
+    }
+    return true;
+}
+
+/** When the pause ends that concerns the command; 0: none does. */
+static int64_t paused_until(const struct bzs_session *session, bool reads_only) {
+    const struct bzs_server *server = session->worker->server;
+    int64_t tick_ms = session->worker->tick_ms;
+    int64_t until_ms = atomic_load(&server->hub.pause_until_ms);
+    bool concerned = atomic_load(&server->hub.pause_all) || !reads_only;
+    return concerned && until_ms > tick_ms ? until_ms : 0;
+}
+
+/** Puts the command off if the server pauses. Who finds that the time is up takes the pause back, so that
+ * commands need not look at it any more. */
+static bool postpones(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    struct bzs_hub *hub = &call->server->hub;
+    if ((atomic_load(&hub->watching) & BZS_WATCHING_PAUSE) == 0 || (session->modes & BZS_MODE_MONITOR) != 0)
+        return false;
+    if (atomic_load(&hub->pause_until_ms) <= session->worker->tick_ms)
+        bzs_hub_end_old_pause(hub, session->worker->tick_ms);
+    bool reads_only = is_read_only(call);
+    int64_t until_ms = paused_until(session, reads_only);
+    if (until_ms == 0)
+        return false;
+    bzs_session_put_off(session, call, until_ms);
+    session->wait.is_read_only = reads_only;
+    return true;
+}
+
+static struct bzs_obstacle obstacle_of(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    bool writes = bzs_command_may_write(call->command) && !bzs_multi_is_open(multi);
+    struct bzs_scope scope;
+    if (bzs_multi_is_open(multi) && (call->command->traits & BZS_RUNS_QUEUE) != 0) {
+        bzs_scope_of_queue(&scope, multi, call->session->keyspace, call->server->config->databases);
+        writes = multi->may_write;
+    } else {
+        bzs_scope_of_call(&scope, call);
+    }
+    struct bzs_intent intent = {NULL, writes && (scope.whole || scope.count > 0), scope.keys, scope.count};
+    struct bzs_obstacle obstacle = bzs_long_scripts_obstacle(call->server, &intent);
+    bzs_scope_deinit(&scope);
+    return obstacle;
+}
+
+/** Puts the command off, or refuses it, if a long script claims its keys. */
+static bool yields_to_claim(struct bzs_call *call) {
+    if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
+        (call->command->flags & BZS_ALLOW_BUSY) != 0)
+        return false;
+    uint64_t releases = call->server->long_scripts.releases; /* first: no release goes unnoticed */
+    struct bzs_obstacle obstacle = obstacle_of(call);
+    if (obstacle.busy == NULL)
+        return false;
+    if (obstacle.until_ms <= call->session->worker->tick_ms) {
+        bzs_transaction_refuse(call, "%s", obstacle.busy);
+        return true;
+    }
+    bzs_session_put_off(call->session, call, obstacle.until_ms);
+    call->session->wait.is_for_claim = true;
+    call->session->wait.releases = releases;
+    return true;
+}
+
+bool bzs_modes_admit(struct bzs_call *call) {
+    return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call) &&
+           (call->server->raft_status == NULL || bzs_routing_admit(call));
+}
+
+/* ---- Running it ---- */
+
+/** True if the keys of this command have to be remembered for the client. */
+static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer) {
+    unsigned flags = peer != NULL ? atomic_load_explicit(&peer->tracking, memory_order_relaxed) : 0;
+    bool is_marked = (call->session->modes & BZS_MODE_CACHING) != 0;
+    if ((flags & BZS_TRACKING_ON) == 0 || (flags & BZS_TRACKING_BCAST) != 0 ||
+        (call->command->flags & BZS_READONLY) == 0)
+        return false;
+    if ((flags & BZS_TRACKING_OPTIN) != 0)
+        return is_marked;
+    return (flags & BZS_TRACKING_OPTOUT) == 0 || !is_marked;
+}
+
+void bzs_modes_track(const struct bzs_call *call) {
+    struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_acquire);
+    if (!is_tracked(call, peer))
+        return;
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
+    for (size_t i = 0; i < count; i++)
+        for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step)
+            bzs_tracking_remember(&call->server->hub, peer, call->argv[key]);
+}
+
+void bzs_modes_handle(struct bzs_call *call, bzs_handler handler) {
+    bzs_modes_track(call);
+    handler(call);
+    bzs_modes_track(call);
+    if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_MONITORS) != 0)
+        bzs_monitor_show(call);
+}
+
+/** Confirmations of subscriptions are pushes, which are never muted; +QUEUED and errors are none. */
+static bool is_push(const struct bzs_call *call, uint64_t output_begin) {
+    const struct bzs_reply *reply = call->reply;
+    bool pushes = call->command != NULL && (call->command->traits & BZS_PUSHES) != 0;
+    if (!pushes || bzs_reply_stream_end(reply) == output_begin)
+        return false;
+    char first = reply->data[output_begin - reply->discarded];
+    return first != '+' && first != '-';
+}
+
+/** CLIENT CACHING counts for the next command that is none of CLIENT's, refused or not, and for all of a
+ * transaction. */
+static void forget_caching(const struct bzs_call *call) {
+    bool is_client = call->command != NULL && (call->command->traits & BZS_KEEPS_CACHING) != 0;
+    bool is_queueing = bzs_multi_is_open(call->session->multi);
+    bool is_postponed = call->session->wait.kind == BZS_WAIT_PAUSE;
+    if (!is_client && !is_queueing && !is_postponed)
+        bzs_session_set_mode(call->session, BZS_MODE_CACHING, false);
+}
+
+/** Lets CLIENT REPLY have its effect. */
+static void mute(struct bzs_call *call, uint64_t output_begin) {
+    struct bzs_session *session = call->session;
+    unsigned modes = session->modes;
+    if (bzs_session_is_waiting(session)) /* it is answered later */
+        return;
+    if ((modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0 && !is_push(call, output_begin))
+        bzs_reply_truncate(call->reply, output_begin);
+    if ((modes & BZS_MODE_REPLY_SKIP_NEXT) != 0)
+        modes = (modes & ~(unsigned)BZS_MODE_REPLY_SKIP_NEXT) | BZS_MODE_REPLY_SKIP;
+    else
+        modes &= ~(unsigned)BZS_MODE_REPLY_SKIP;
+    atomic_store_explicit(&session->modes, (uint8_t)modes, memory_order_relaxed);
+}
+
+void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin) {
+    if ((call->session->modes & BZS_MODE_CACHING) != 0)
+        forget_caching(call);
+    mute(call, output_begin);
+}
+
+bool bzs_modes_is_unblocked(const struct bzs_session *session) {
+    if (session->wait.is_for_group)
+        return bzs_routing_has_news(session);
+    if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
+        return session->wait.releases != session->worker->server->long_scripts.releases;
+    return atomic_load(&session->blocked) > BZS_BLOCKED ||
+           (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->wait.is_read_only) == 0);
+}
+
+static void answer_wait(const struct bzs_wait *wait, const struct bzs_wait_state *state,
+                        enum bzs_session_blocked blocked, struct bzs_reply *reply) {
+    if (blocked == BZS_UNBLOCK_ERROR)
+        bzs_reply_error(reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
+    else
+        bzs_wait_answer(wait, state, reply);
+}
+
+/** Who was served at the last moment waits on, for what is on its way. */
+static void end_wait_for_keys(struct bzs_session *session, const struct bzs_wait_state *state) {
+    struct bzs_server *server = session->worker->server;
+    struct bzs_errand *errand = session->errand;
+    if (bzs_waiters_withdraw(&server->waiters, &errand->waiter)) {
+        answer_wait(&session->wait, state, bzs_session_unblock(session), &errand->reply);
+        errand->log_begin = bzs_server_log_position(server);
+        bzs_errand_send_back(errand);
+        session->close_when_sent |= state->stopping; /* without an answer: its time is not up */
+    }
+    session->wait = BZS_WAIT_FOR_ERRAND;
+}
+
+bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state) {
+    if (session->wait.kind == BZS_WAIT_KEYS) {
+        end_wait_for_keys(session, state);
+        return false;
+    }
+    struct bzs_wait wait = session->wait;
+    uint64_t output_begin = bzs_reply_stream_end(session->reply);
+    enum bzs_session_blocked blocked = bzs_session_end_wait(session);
+    if (session->postponed != NULL && (!state->stopping || wait.is_for_group))
+        return false;
+    if (session->postponed != NULL) { /* nobody ended the pause: the command never runs */
+        bzs_queued_destroy(session->postponed);
+        session->postponed = NULL;
+        session->close_when_sent = true;
+        return true;
+    }
+    answer_wait(&wait, state, blocked, session->reply);
+    if ((session->modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0)
+        bzs_reply_truncate(session->reply, output_begin);
+    bzs_session_set_mode(session, BZS_MODE_REPLY_SKIP, false);
+    return true;
+}

@@ -1,0 +1,46 @@
+/**
+ * @file
+ * @brief What stands between a command and its handler in sessions that are not plain ones: subscribers,
+ *        monitors, pauses, muted replies, tracked reads, and all sessions of a member (routing.h).
+ *
+ * A plain session on a server where nobody watches passes with one branch: bzs_modes_matter() looks at
+ * the client's own modes and at what the server watches, and only then is anything of this module run.
+ */
+#ifndef BLITZDB_SERVER_MODES_H
+#define BLITZDB_SERVER_MODES_H
+
+#include "session/call.h"
+#include "session/session.h"
+#include "session/shared/shared.h"
+
+/** True if a step of this module may have something to do. */
+static inline bool bzs_modes_matter(const struct bzs_call *call) {
+    unsigned watching = atomic_load_explicit(&call->server->hub.watching, memory_order_relaxed);
+    unsigned modes = atomic_load_explicit(&call->session->modes, memory_order_relaxed);
+    return __builtin_expect((watching | modes) != 0, 0);
+}
+
+/**
+ * The steps after the password's: false if the command must not run now. It was answered then, or, if the
+ * server pauses, put off: the client waits and runs it later.
+ */
+bool bzs_modes_admit(struct bzs_call *call);
+
+/** Remembers what a tracked client reads: before the command, and behind it, as a write between forgets. */
+void bzs_modes_track(const struct bzs_call *call);
+
+/** Runs a handler, shows the command to monitors and remembers what a tracked client reads. */
+void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
+
+/** Ends a command of the client, also a refused one, but none inside EXEC: CLIENT CACHING and CLIENT REPLY
+ * SKIP take their course, and what was put out since this point of the stream is taken back if CLIENT REPLY
+ * says so. */
+void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin);
+
+/** True if CLIENT UNBLOCK has ended the client's wait, or there is no pause any more that it waits for. */
+bool bzs_modes_is_unblocked(const struct bzs_session *session);
+
+/** Ends a wait that is over and answers; false: that is left to bzs_session_resume(). */
+bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state);
+
+#endif

@@ -1,0 +1,248 @@
+#include "session/dispatch/routing.h"
+
+#include <stdio.h>
+
+#include "catalog/key_search.h"
+#include "pubsub/peer.h"
+#include "session/multi.h"
+#include "session/shared/replication.h"
+#include "sharding/gate.h"
+
+enum {
+    PATIENCE_TIMEOUTS = 3,
+    ROOM_LOOK_MS = 100,               /* the publish queue can drain without a notification */
+    UNCOMMITTED_BYTES_MAX = 16 << 20, /* beside one command a thread */
+};
+
+/** What a command asks of a member; each includes those before it. */
+enum need { NOTHING, FRESH_DATA, LEADER, ROOM };
+
+/** Changes that a follower applies wake nobody. */
+static bool may_block(const struct bzs_call *call) {
+    for (size_t i = 1; (call->command->flags & BZS_BLOCKING) != 0 && i < call->argc; i++)
+        if (bzs_slice_is(call->argv[i], "block"))
+            return true;
+    return false;
+}
+
+/** Nor do they invalidate what clients have cached. */
+static bool is_tracked(const struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    return peer != NULL && (peer->tracking & BZS_TRACKING_ON) != 0;
+}
+
+/** The queue that the call would run, or NULL. */
+static const struct bzs_multi *queue_of(const struct bzs_call *call) {
+    const struct bzs_multi *multi = call->session->multi;
+    bool runs = (call->command->traits & BZS_RUNS_QUEUE) != 0 && bzs_multi_is_open(multi) && !multi->spoiled;
+    return runs ? multi : NULL;
+}
+
+static enum need need_of(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    unsigned flags = queue != NULL ? queue->flags : call->command->flags;
+    unsigned traits = queue != NULL ? queue->traits : call->command->traits;
+    if (queue != NULL ? queue->may_write : bzs_command_may_write(call->command))
+        return ROOM;
+    if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->role_epoch.leads)
+        return ROOM;
+    if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* it watches them */
+        return LEADER;
+    bool watches = queue != NULL && queue->watch_count > 0;
+    return (flags & BZS_READONLY) != 0 || (traits & BZS_SEES_DATA) != 0 || watches ? FRESH_DATA : NOTHING;
+}
+
+static const struct bzs_slice *first_key(const struct bzs_command *command, const struct bzs_slice *argv,
+                                         size_t argc) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    return bzs_keys_find(command, argv, argc, ranges) > 0 ? &argv[ranges[0].first] : NULL;
+}
+
+/** NULL: it has none. */
+static const struct bzs_slice *key_of(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    const struct bzs_slice *key = first_key(call->command, call->argv, call->argc);
+    for (size_t i = 0; key == NULL && queue != NULL && i < queue->command_count; i++)
+        key = first_key(queue->commands[i]->command, queue->commands[i]->argv, queue->commands[i]->argc);
+    return key;
+}
+
+/** Returns true if the member has this role in the worker's role epoch, and is fresh for long enough. */
+static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) {
+    const struct bzs_raft_status *raft_status = worker->server->raft_status;
+    const struct bzs_group_settings *group = &worker->server->config->group;
+    int64_t margin_ms =
+        (group->election_ms < group->lag_max_ms ? group->election_ms : group->lag_max_ms) / 10;
+    int64_t now_ms = worker->tick_ms + worker->lease_offset_ms;
+    return raft_status->role == (int)role &&
+           bzs_raft_status_is_fresh(raft_status, worker->role_epoch.number, now_ms + margin_ms);
+}
+
+static bool has_room(const struct bzs_worker *worker) {
+    const struct bzs_server *server = worker->server;
+    return blitzdb_log_position(server->db) + server->publish_queue.size_bytes <
+           worker->role_epoch.committed + UNCOMMITTED_BYTES_MAX;
+}
+
+static bool find_other_leader(const struct bzs_worker *worker, struct bzs_member_address *address_out) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(worker->server->raft_status, &view);
+    return !worker->role_epoch.leads && view.leader_id != view.id &&
+           bzs_replication_leader(&view, address_out);
+}
+
+bool bzs_routing_has_leader(const struct bzs_worker *worker) {
+    struct bzs_member_address leader;
+    return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, &leader);
+}
+
+bool bzs_routing_has_news(const struct bzs_session *session) {
+    return session->wait.stirs != session->worker->role_epoch.stirs_seen ||
+           (session->wait.is_for_room && has_room(session->worker));
+}
+
+/** Cluster clients expect the error itself from EXEC, not EXECABORT. */
+static void refuse(struct bzs_call *call, const char *error) {
+    bzs_reply_error(call->reply, "%s", error);
+    if ((call->command->traits & BZS_RUNS_QUEUE) != 0) {
+        bzs_multi_destroy(call->session->multi);
+        call->session->multi = NULL;
+    }
+}
+
+static void put_off(struct bzs_call *call, int64_t until_ms) {
+    struct bzs_session *session = call->session;
+    if (call->server->stopping) {
+        refuse(call, "CLUSTERDOWN This member is stopping");
+        return;
+    }
+    bzs_session_put_off(session, call, until_ms);
+    session->wait.is_for_group = true;
+    session->wait.stirs = session->worker->role_epoch.stirs_seen;
+}
+
+/** The patience is the worker's, or each command of a pipeline would wait anew. */
+static void await_leader(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    if (worker->role_epoch.down_since_ms == 0 ||
+        worker->role_epoch.number != call->server->raft_status->role_epoch)
+        worker->role_epoch.down_since_ms = worker->tick_ms;
+    int64_t until_ms =
+        worker->role_epoch.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
+    if (worker->tick_ms < until_ms)
+        put_off(call, until_ms);
+    else
+        refuse(call, "CLUSTERDOWN The cluster is down");
+}
+
+/** Without a key it is ASK: after MOVED, redis-py looks for the key to choose the server. */
+static void redirect(struct bzs_call *call, const struct bzs_slice *key,
+                     const struct bzs_member_address *address) {
+    char error[BZS_ADDRESS_TEXT_SIZE + 32];
+    snprintf(error, sizeof(error), "%s %d %s:%d", key != NULL ? "MOVED" : "ASK",
+             key != NULL ? bzs_slot_of(*key) : 0, address->host, address->port);
+    refuse(call, error);
+}
+
+/** Scripts and questions to an index read keys that they do not declare. */
+static bool reads_unnamed_keys(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    return ((queue != NULL ? queue->traits : call->command->traits) & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0;
+}
+
+static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) {
+    const struct bzs_session *session = call->session;
+    const struct bzs_slice *key = key_of(call);
+    struct bzs_member_address leader;
+    if (need == FRESH_DATA && follows &&
+        ((key == NULL && !reads_unnamed_keys(call)) ||
+         (session->accepts_lag && !may_block(call) && !is_tracked(session))))
+        return true;
+    if (!find_other_leader(session->worker, &leader))
+        await_leader(call);
+    else if (key != NULL || (call->command->traits & BZS_ON_INDEX) != 0 ||
+             (need == FRESH_DATA && reads_unnamed_keys(call)))
+        redirect(call, key, &leader);
+    else if (need == FRESH_DATA)
+        refuse(call, "LOADING This member is catching up with its leader");
+    else
+        refuse(call, "READONLY You can't write against a read only replica.");
+    return false;
+}
+
+static bool admit_as_leader(struct bzs_call *call, enum need need) {
+    if (need != ROOM || has_room(call->session->worker))
+        return true;
+    put_off(call, call->session->worker->tick_ms + ROOM_LOOK_MS);
+    call->session->wait.is_for_room = true;
+    return false;
+}
+
+static struct bzs_passage passage_of(const struct bzs_call *call, char *error) {
+    return (struct bzs_passage){call->command,           call->argv,  call->argc,
+                                call->session->keyspace, BZS_NO_SLOT, error};
+}
+
+/** Whether the worker has dealt with all slots that have gone (net/role_epoch.h). For a follower that takes a
+ * look at the data, so once in a batch is enough. */
+static bool knows_losses(struct bzs_worker *worker) {
+    if ((!worker->role_epoch.leads && worker->role_epoch.saw_data) ||
+        bzs_gate_losses(worker->server->cluster) == worker->role_epoch.losses)
+        return true;
+    bzs_replication_wake_workers(worker->server);
+    return false;
+}
+
+static bool passes_gate(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    const struct bzs_multi *queue = queue_of(call);
+    char error[BZS_GATE_ERROR_SIZE];
+    struct bzs_passage passage = passage_of(call, error);
+    enum bzs_gate_verdict verdict = call->session->is_on_data && !knows_losses(worker)
+                                        ? BZS_GATE_WAIT
+                                        : bzs_gate_admit(call->server->cluster, &passage);
+    for (size_t i = 0; verdict == BZS_GATE_OPEN && queue != NULL && i < queue->command_count; i++) {
+        passage.command = queue->commands[i]->command;
+        passage.argv = queue->commands[i]->argv;
+        passage.argc = queue->commands[i]->argc;
+        verdict = bzs_gate_admit(call->server->cluster, &passage);
+    }
+    if (verdict == BZS_GATE_REFUSED)
+        refuse(call, error);
+    else if (verdict == BZS_GATE_WAIT)
+        put_off(call, worker->tick_ms + call->server->config->group.election_ms);
+    return verdict == BZS_GATE_OPEN;
+}
+
+/** A script may have written already, so it must get no error that makes a client send it again. */
+bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script) {
+    char error[BZS_GATE_ERROR_SIZE];
+    struct bzs_passage passage = passage_of(call, error);
+    if (!bzs_gate_is_split(call->server->cluster) || bzs_gate_admit_part(call->server->cluster, &passage))
+        return true;
+    if (!is_of_script)
+        bzs_reply_error(call->reply, "%s", error);
+    else if (strncmp(error, "CROSSSLOT", strlen("CROSSSLOT")) == 0)
+        bzs_reply_error(
+            call->reply,
+            "ERR Command '%s' in script attempted to access keys that don't hash to the same slot",
+            call->command->name);
+    else
+        bzs_reply_error(call->reply, "ERR Script attempted to access a non local key in a cluster node");
+    return false;
+}
+
+bool bzs_routing_admit(struct bzs_call *call) {
+    struct bzs_worker *worker = call->session->worker;
+    enum need need = need_of(call);
+    call->session->is_on_data = need != NOTHING;
+    bool leads = has_fresh_role(worker, BZS_ROLE_LEADER);
+    bool follows = !leads && has_fresh_role(worker, BZS_ROLE_FOLLOWER);
+    if ((leads || follows) && !passes_gate(call))
+        return false;
+    if (need == NOTHING)
+        return true;
+    bool runs = leads ? admit_as_leader(call, need) : admit_as_other(call, need, follows);
+    worker->role_epoch.saw_data |= runs;
+    return runs;
+}

@@ -1,0 +1,232 @@
+#include "session/dispatch/run.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "catalog/lookup.h"
+#include "session/dispatch/accounting.h"
+#include "session/dispatch/aside.h"
+#include "session/dispatch/intruder.h"
+#include "session/dispatch/login.h"
+#include "session/dispatch/modes.h"
+#include "session/dispatch/serving.h"
+#include "session/dispatch/transaction.h"
+#include "session/dispatch/write_stop.h"
+#include "session/errand.h"
+#include "session/rights.h"
+#include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
+
+/** A browser that was tricked into talking to this port sends one of these; Redis closes at once, too. */
+static bool is_http(struct bzs_slice name) {
+    return bzs_slice_is(name, "post") || bzs_slice_is(name, "host:");
+}
+
+static int at_most(size_t size, size_t limit) {
+    return (int)(size < limit ? size : limit);
+}
+
+static void reply_unknown_command(struct bzs_call *call) {
+    enum { SHOWN_MAX = 128 };
+    char shown[SHOWN_MAX + 8] = "";
+    size_t used = 0;
+    for (size_t i = 1; i < call->argc && used < SHOWN_MAX; i++) {
+        struct bzs_slice argument = call->argv[i];
+        snprintf(shown + used, sizeof(shown) - used, "'%.*s' ", at_most(argument.size, SHOWN_MAX - used),
+                 argument.data);
+        used += strlen(shown + used);
+    }
+    bzs_reply_error(call->reply, "ERR unknown command '%.*s', with args beginning with: %s",
+                    at_most(call->argv[0].size, SHOWN_MAX), call->argv[0].data, shown);
+}
+
+static void reply_unknown_subcommand(struct bzs_call *call, const struct bzs_command *parent) {
+    char name[BZS_NAME_SHOWN_SIZE];
+    bzs_command_capitals(parent, name);
+    bzs_reply_error(call->reply, "ERR unknown subcommand '%.*s'. Try %s HELP.", bzs_shown_size(call->argv[1]),
+                    call->argv[1].data, name);
+}
+
+/** Finds what to run; NULL if there is no such thing, which has been answered then. */
+static const struct bzs_command *look_up(struct bzs_call *call) {
+    const struct bzs_command *command = bzs_command_find(call->argv[0]);
+    if (command == NULL) {
+        if (is_http(call->argv[0]))
+            bzs_intruder_refuse(call->session, "HTTP");
+        else
+            reply_unknown_command(call);
+        return NULL;
+    }
+    if (command->subcommands == NULL || call->argc == 1)
+        return command;
+    const struct bzs_command *child = bzs_command_find_child(command, call->argv[1]);
+    if (child == NULL)
+        reply_unknown_subcommand(call, command);
+    return child;
+}
+
+/** Not inlined: its buffer would cost every command a guard of the stack. */
+__attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    char error[BZS_DENIAL_SIZE];
+    bzs_session_renew_user(session);
+    if (!session->authenticated && (call->command->flags & BZS_NOAUTH) == 0) {
+        bzs_transaction_refuse(call, "NOAUTH Authentication required.");
+        return false;
+    }
+    atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
+    if (!bzs_rights_deny(session, call, BZS_FROM_CLIENT, error))
+        return true;
+    bzs_transaction_refuse(call, "%s", error);
+    return false;
+}
+
+/** Checks what has to be right before a command may run; false if the error has been answered. */
+static bool may_run(struct bzs_call *call) {
+    call->command = look_up(call);
+    if (call->command == NULL)
+        return false;
+    if (!bzs_command_fits_arity(call->command, call->argc)) {
+        bzs_transaction_refuse(call, "ERR wrong number of arguments for '%s' command", call->command->name);
+        return false;
+    }
+    if (!bzs_rights_are_all(call->session) && !is_permitted(call))
+        return false;
+    if (bzs_write_stop_refuses(call))
+        return false;
+    if (call->session->worker->loading && (call->command->flags & BZS_LOADING) == 0) {
+        bzs_reply_error(call->reply, "LOADING BlitzDB is loading the dataset in memory");
+        return false;
+    }
+    return !bzs_modes_matter(call) || bzs_modes_admit(call);
+}
+
+/** Runs the handler and accounts for it; see accounting.h for what is timed how. */
+static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t output) {
+    struct bzs_session *session = call->session;
+    struct bzs_timing_batch *batch = &session->worker->account->batch;
+    bool is_quick = bzs_timing_batch_accepts(batch, call);
+    if (!is_quick)
+        bzs_account_close(session);
+    atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
+    if (bzs_modes_matter(call))
+        bzs_modes_handle(call, bzs_aside_or_here);
+    else
+        bzs_aside_or_here(call);
+    if (session->errand != NULL) /* conclude_errand() does the rest */
+        return;
+    bzs_session_note_write(session, (call->command->flags & BZS_WRITE) != 0);
+    if (!session->in_exec)
+        bzs_serving_follow(call->server, call->command, call->argv, call->argc);
+    if (call->reply->errors != errors)
+        bzs_account_failed(call, output);
+    bzs_timing_batch_add(batch, call, 1);
+    if (!is_quick || bzs_reply_stream_end(call->reply) - output >= BZS_LARGE_SIZE)
+        bzs_account_close(session);
+}
+
+void bzs_command_execute(struct bzs_call *call) {
+    bzs_account_close(call->session);
+    execute(call, call->reply->errors, bzs_reply_stream_end(call->reply));
+    bzs_account_close(call->session);
+}
+
+static void run(struct bzs_call *call) {
+    uint64_t errors = call->reply->errors;
+    uint64_t output = bzs_reply_stream_end(call->reply);
+    bool may = may_run(call);
+    if (may && !bzs_transaction_takes(call)) {
+        execute(call, errors, output);
+    } else if (call->reply->errors != errors) {
+        bzs_transaction_spoil(call->session);
+        bzs_account_rejected(call, output);
+    }
+    if (bzs_modes_matter(call))
+        bzs_modes_conclude(call, output);
+    if (call->command != NULL)
+        bzs_command_wipe(call->command, call->argv, call->argc);
+}
+
+void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, size_t argc) {
+    struct bzs_call call = {.server = session->worker->server,
+                            .session = session,
+                            .db = session->db,
+                            .argc = argc,
+                            .argv = argv,
+                            .reply = session->reply};
+    run(&call);
+}
+
+static void account_for_errand(const struct bzs_call *call, const struct bzs_errand *errand) {
+    struct bzs_worker *worker = call->session->worker;
+    bzs_counter_add(&worker->counters.hits, errand->hits);
+    bzs_counter_add(&worker->counters.misses, errand->misses);
+    bzs_account_begin(call->session);
+    bzs_account_book_tally(call->session, &errand->tally);
+    worker->account->batch.begin_ns -= errand->taken_ns;
+    bzs_timing_batch_add(&worker->account->batch, call, 1);
+    bzs_account_close(call->session);
+}
+
+static struct bzs_call call_of(struct bzs_session *session, const struct bzs_queued *queued) {
+    return (struct bzs_call){.server = session->worker->server,
+                             .session = session,
+                             .command = queued->command,
+                             .argc = queued->argc,
+                             .argv = queued->argv,
+                             .reply = session->reply};
+}
+
+static void continue_login(struct bzs_call *call, uint8_t stage) {
+    call->session->login_stage = stage;
+    call->command->handler(call);
+    if (call->session->postponed == NULL)
+        call->session->login_stage = BZS_LOGIN_NEW;
+}
+
+/** Unlike other commands that were put off, it has been admitted, shown and counted. */
+static void conclude_delayed_login(struct bzs_session *session, const struct bzs_queued *queued) {
+    struct bzs_call call = call_of(session, queued);
+    uint64_t output = bzs_reply_stream_end(session->reply);
+    continue_login(&call, BZS_LOGIN_DELAYED);
+    bzs_account_failed(&call, output);
+    bzs_modes_conclude(&call, output);
+}
+
+/** Ends the command of an errand as if it had just run here. */
+static void conclude_errand(struct bzs_session *session) {
+    struct bzs_errand *errand = session->errand;
+    struct bzs_reply behind = errand->behind;
+    uint64_t output = bzs_reply_stream_end(session->reply);
+    struct bzs_call call = call_of(session, errand->queued);
+    session->errand = NULL;
+    session->worker->role_epoch.saw_data |= session->is_on_data;
+    bzs_reply_init(&errand->behind);
+    bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
+    bzs_session_select(session, errand->keyspace);
+    bzs_modes_track(&call);
+    account_for_errand(&call, errand);
+    if (errand->login_stage != BZS_LOGIN_NEW)
+        continue_login(&call, errand->login_stage);
+    bzs_errand_answer(errand, session->reply);
+    bzs_account_failed(&call, output);
+    bzs_modes_conclude(&call, output);
+    bzs_reply_take(session->reply, &behind);
+}
+
+void bzs_session_resume(struct bzs_session *session) {
+    struct bzs_queued *postponed = session->postponed;
+    if (session->errand != NULL)
+        conclude_errand(session);
+    if (postponed == NULL)
+        return;
+    session->postponed = NULL;
+    bzs_account_begin(session); /* the pause is nobody's time */
+    if (session->login_stage == BZS_LOGIN_DELAYED)
+        conclude_delayed_login(session, postponed);
+    else
+        bzs_session_run(session, postponed->argv, postponed->argc);
+    bzs_account_close(session);
+    bzs_queued_destroy(postponed);
+}

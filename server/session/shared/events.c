@@ -1,0 +1,106 @@
+#include "session/shared/events.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "pubsub/tracking.h"
+#include "session/shared/effects.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/shared.h"
+#include "settings/config_events.h"
+#include "sharding/gate.h"
+
+/** Publishes `payload` on the channel `HEAD:TOPIC`. A topic too long for memory is not told. */
+static void tell_on(struct bzs_server *server, const char *head, struct bzs_slice topic,
+                    struct bzs_slice payload) {
+    char inline_name[256];
+    char *name = inline_name;
+    size_t head_size = strlen(head);
+    if (head_size + topic.size > sizeof(inline_name))
+        name = malloc(head_size + topic.size);
+    if (name == NULL)
+        return;
+    memcpy(name, head, head_size);
+    if (topic.size > 0)
+        memcpy(name + head_size, topic.data, topic.size);
+    bzs_publish_queue_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head_size + topic.size},
+                           payload);
+    if (name != inline_name)
+        free(name);
+}
+
+static void tell(struct bzs_server *server, const struct bzs_event *event) {
+    char head[64];
+    int64_t wanted = atomic_load_explicit(&server->config->notify_events, memory_order_relaxed);
+    struct bzs_slice name = {event->name, strlen(event->name)};
+    if ((wanted & event->kind) == 0)
+        return;
+    if ((wanted & BZS_EVENTS_KEYSPACE) != 0) {
+        snprintf(head, sizeof(head), "__keyspace@%u__:", event->keyspace);
+        tell_on(server, head, event->key, name);
+    }
+    if ((wanted & BZS_EVENTS_KEYEVENT) != 0) {
+        snprintf(head, sizeof(head), "__keyevent@%u__:", event->keyspace);
+        tell_on(server, head, name, event->key);
+    }
+}
+
+static bool tracks(struct bzs_server *server) {
+    return (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) & BZS_WATCHING_TRACKING) != 0;
+}
+
+static void tell_kept(struct bzs_server *server, const struct bzs_effect *effect) {
+    tell(server, &(struct bzs_event){(unsigned)effect->numbers[0], effect->numbers[1], effect->parts[0].data,
+                                     effect->parts[1]});
+}
+
+void bzs_events_tell(struct bzs_server *server, const struct bzs_event *event) {
+    if ((atomic_load_explicit(&server->config->notify_events, memory_order_relaxed) & event->kind) == 0)
+        return;
+    const struct bzs_slice parts[] = {{event->name, strlen(event->name) + 1}, event->key};
+    bzs_effects_cause(
+        server, &(struct bzs_effect){tell_kept, {event->keyspace, event->kind}, parts, .part_count = 2});
+}
+
+static void invalidate(struct bzs_server *server, const struct bzs_effect *effect) {
+    if (effect->part_count == 0)
+        bzs_tracking_invalidate_all(&server->hub);
+    else
+        bzs_tracking_invalidate(&server->hub, effect->parts[0], (uint64_t)effect->numbers[0]);
+}
+
+void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct bzs_event *event) {
+    if (tracks(server))
+        bzs_effects_cause(server,
+                          &(struct bzs_effect){invalidate, {(int64_t)writer}, &event->key, .part_count = 1});
+    bzs_events_tell(server, event);
+}
+
+void bzs_events_flushed(struct bzs_server *server) {
+    /* The table keeps the keys of clients that have gone, even if no client tracks any more. */
+    if (tracks(server) || atomic_load(&server->hub.cached_keys.topic_count) > 0)
+        bzs_effects_cause(server, &(struct bzs_effect){.happen = invalidate});
+}
+
+void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_t key_size, unsigned event) {
+    static const struct bzs_event events[] = {
+        [BLITZDB_KEY_CREATED] = {.kind = BZS_EVENTS_NEW, .name = "new"},
+        [BLITZDB_KEY_EXPIRED] = {.kind = BZS_EVENTS_EXPIRED, .name = "expired"},
+        [BLITZDB_KEY_EVICTED] = {.kind = BZS_EVENTS_EVICTED, .name = "evicted"},
+        [BLITZDB_KEY_FIELDS_EXPIRED] = {.kind = BZS_EVENTS_HASH, .name = "hexpired"},
+        [BLITZDB_KEY_EMPTIED] = {.kind = BZS_EVENTS_GENERIC, .name = "del"},
+    };
+    struct bzs_server *server = user;
+    if (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) == 0)
+        return;
+    struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
+    if (event == BLITZDB_KEY_EVICTED)
+        bzs_gate_note(server->cluster, told.key);
+    if (bzs_gate_hides(server->cluster, told.key))
+        return;
+    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
+        bzs_events_tell(server, &told);
+    else
+        bzs_events_changed(server, 0, &told);
+}

@@ -1,0 +1,169 @@
+#include "session/shared/replication.h"
+
+#include <stdio.h>
+
+#include "raft/group/group.h"
+#include "session/shared/events.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/worker.h"
+#include "sharding/cluster.h"
+
+void bzs_replication_wake_workers(struct bzs_server *server) {
+    server->stirs++;
+    bzs_workers_wake(server);
+}
+
+static void notify(void *user, bool is_progress_only) {
+    struct bzs_server *server = user;
+    server->advances++;
+    bzs_cluster_tell(server->cluster, is_progress_only);
+    if (is_progress_only)
+        bzs_workers_wake_holders(server);
+    else
+        bzs_replication_wake_workers(server);
+}
+
+static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, struct bzs_slice message) {
+    struct bzs_server *server = user;
+    (void)from;
+    if (kind == BZS_BUS_PUBLISH)
+        bzs_publish_queue_receive(server, message);
+    else if (kind == BZS_BUS_SLOTS)
+        bzs_cluster_take_note(server->cluster, message);
+}
+
+static void fail_server(void *user) {
+    struct bzs_server *server = user;
+    server->group_status = BLITZDB_IO;
+    server->stopping = true;
+    bzs_workers_wake(server);
+}
+
+static void on_slots_changed(void *user, bool has_lost_slots) {
+    if (has_lost_slots)
+        bzs_events_flushed(user);
+    bzs_replication_wake_workers(user);
+}
+
+static bool call_roll(void *user, bool begins) {
+    struct bzs_server *server = user;
+    unsigned calls = 0;
+    for (unsigned i = 0; i < server->worker_count; i++) {
+        if (begins)
+            bzs_worker_call(server->workers[i], BZS_CALL_ROLL);
+        calls |= server->workers[i]->calls;
+    }
+    return (calls & BZS_CALL_ROLL) == 0;
+}
+
+static void renew_functions(void *user) {
+    struct bzs_server *server = user;
+    server->functions_version++;
+    server->functions_counted = 0;
+}
+
+static bool start_threads(struct bzs_server *server, const struct bzs_group_context *context,
+                          blitzdb_error *error) {
+    server->cluster = bzs_cluster_create(&(struct bzs_cluster_place){.config = server->config,
+                                                                     .messages = server->messages,
+                                                                     .raft_status = server->raft_status,
+                                                                     .db = server->loader.db,
+                                                                     .stir = on_slots_changed,
+                                                                     .call_roll = call_roll,
+                                                                     .renew_functions = renew_functions,
+                                                                     .user = server});
+    if (server->cluster != NULL) {
+        server->group = bzs_group_start(context, server->loader.db, error);
+        if (server->group == NULL)
+            return false;
+        if (bzs_cluster_start(server->cluster, server->group))
+            return true;
+    }
+    error->status = BLITZDB_NO_MEMORY;
+    snprintf(error->text, sizeof(error->text), "%s", blitzdb_status_text(error->status));
+    return false;
+}
+
+bool bzs_replication_start(struct bzs_server *server) {
+    const struct bzs_group_context context = {.config = server->config,
+                                              .messages = server->messages,
+                                              .tls = &server->tls,
+                                              .raft_status = server->raft_status,
+                                              .notify = notify,
+                                              .receive_bus = receive_bus,
+                                              .fail_server = fail_server,
+                                              .user = server};
+    blitzdb_error *error = &server->loader.error;
+    server->stirs++; /* This makes the workers read the first role epoch. */
+    bzs_opener_join(&server->loader);
+    if (server->loader.db == NULL)
+        return false;
+    if (start_threads(server, &context, error))
+        return true;
+    bzs_say(server->messages, BZS_WARNING, "it cannot be a member of its group: %s", error->text);
+    server->group_status = error->status;
+    return false;
+}
+
+void bzs_replication_transfer_leadership(struct bzs_server *server) {
+    if (!bzs_server_leads(server))
+        return;
+    const char *failure = bzs_group_admin_request(server->group, BZS_ADMIN_TRANSFER, "");
+    if (failure != NULL)
+        bzs_say(server->messages, BZS_NOTICE, "stopping without a successor: %s", failure);
+}
+
+void bzs_replication_stop(struct bzs_server *server) {
+    bzs_group_stop(server->group);
+    server->group = NULL;
+}
+
+void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out) {
+    unsigned count = 0;
+    *view_out = (struct bzs_group_view){0};
+    if (server->raft_status != NULL)
+        bzs_raft_status_view(server->raft_status, view_out);
+    for (unsigned i = 0; i < view_out->count; i++)
+        if (view_out->peers[i].id != view_out->id &&
+            view_out->peers[i].silent_ms < server->config->group.election_ms)
+            view_out->peers[count++] = view_out->peers[i];
+    view_out->count = count;
+}
+
+bool bzs_replication_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out) {
+    for (unsigned i = 0; i < view->count; i++)
+        if (view->peers[i].id == view->leader_id)
+            return bzs_member_address_parse(view->peers[i].address, address_out);
+    return false;
+}
+
+/** A member persists its data in the Raft log and in Raft snapshots, which the library does not know. */
+static void describe_member(struct bzs_raft_status *raft_status, blitzdb_stats_info *stats) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(raft_status, &view);
+    stats->snapshots = view.snapshots;
+    stats->snapshot_running = view.is_saving;
+    stats->changes_since_snapshot =
+        stats->writes > view.snapshot_writes ? stats->writes - view.snapshot_writes : 0;
+    stats->last_snapshot_ms = view.snapshot_unix_ms;
+    stats->last_snapshot_bytes = view.snapshot_bytes;
+    stats->last_snapshot_status = view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
+    stats->log_enabled = 1;
+    stats->log_bytes = view.log_bytes;
+    stats->log_status = view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_OK;
+}
+
+blitzdb_status bzs_replication_stats(struct bzs_server *server, blitzdb *db,
+                                     struct bzs_save_status *status_out) {
+    blitzdb_stats_info *stats = &status_out->stats;
+    blitzdb_status status = bzs_keeper_status(&server->keeper, db, status_out);
+    if (server->raft_status != NULL)
+        describe_member(server->raft_status, stats);
+    if (stats->log_enabled) { /* Every snapshot replaces the log, which is the purpose of a rewrite. */
+        status_out->rewrite_in_progress = stats->snapshot_running;
+        status_out->rewrites = stats->snapshots;
+        if (status_out->consecutive_failures == 0)
+            status_out->consecutive_failures = bzs_last_save_failed(stats);
+    }
+    return status;
+}

@@ -1,0 +1,42 @@
+/**
+ * @file
+ * @brief Connects the server to its Raft group: starts and stops the group's thread, and passes its
+ * notifications to the workers.
+ *
+ * session/dispatch/routing.h decides which commands a member may run, and net/settle.h decides when their
+ * replies are sent.
+ */
+#ifndef BLITZDB_SERVER_REPLICATION_H
+#define BLITZDB_SERVER_REPLICATION_H
+
+#include "session/shared/shared.h"
+
+/**
+ * Waits for the database to open and starts the group, before any worker runs. On failure it logs the reason
+ * and returns false.
+ */
+bool bzs_replication_start(struct bzs_server *server);
+
+/** If this member is the leader, transfers leadership and waits for the result. */
+void bzs_replication_transfer_leadership(struct bzs_server *server);
+
+/** Stops the group's threads, if there are any. The workers must have stopped. */
+void bzs_replication_stop(struct bzs_server *server);
+
+/** Makes every worker check the Raft status and retry its postponed commands. Any thread may call it. */
+void bzs_replication_wake_workers(struct bzs_server *server);
+
+/**
+ * Returns the view of the group without this member and without silent members. It is empty on a standalone
+ * server.
+ */
+void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out);
+
+/** Gets the leader's address. Returns false if there is no leader. */
+bool bzs_replication_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out);
+
+/** Works like bzs_keeper_status(), but on a member it reports the Raft snapshots and the Raft log. */
+blitzdb_status bzs_replication_stats(struct bzs_server *server, blitzdb *db,
+                                     struct bzs_save_status *status_out);
+
+#endif

@@ -1,0 +1,353 @@
+#include "session/shared/server.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "acl/user_file.h"
+#include "base/clock.h"
+#include "session/shared/events.h"
+#include "session/shared/long_scripts.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/replication.h"
+#include "session/shared/totals.h"
+#include "session/shared/worker.h"
+#include "settings/compact_limits.h"
+#include "settings/config_guest.h"
+#include "sharding/cluster.h"
+#include "telemetry/telemetry.h"
+
+/* Descriptors the server itself needs beside those of its clients: log, listeners, epoll sets, standard
+ * streams. */
+enum { OWN_DESCRIPTORS = 32 };
+
+static void make_run_id(char run_id[41]) {
+    unsigned char bytes[20] = {0};
+    ssize_t size = getrandom(bytes, sizeof(bytes), 0);
+    (void)size; /* a run id of zeros is worth more than no server */
+    for (size_t i = 0; i < sizeof(bytes); i++)
+        snprintf(run_id + 2 * i, 3, "%02x", bytes[i]);
+}
+
+/** Returns the number of descriptors that clients must leave to the server. */
+static unsigned reserved_descriptors(const struct bzs_config *config, unsigned worker_count) {
+    unsigned http = BZS_HTTP_DESCRIPTORS + (config->http_console ? BZS_CONSOLE_DESCRIPTORS : 0);
+    return OWN_DESCRIPTORS + 3 * worker_count + (config->http_port != 0 ? http : 0);
+}
+
+unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {
+    rlim_t own = reserved_descriptors(server->config, worker_count);
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
+        return wanted;
+    if (server->is_guest) {
+        limit.rlim_cur /= 2;
+    } else if (limit.rlim_cur < wanted + own) {
+        limit.rlim_cur = limit.rlim_max < wanted + own ? limit.rlim_max : wanted + own;
+        setrlimit(RLIMIT_NOFILE, &limit);
+        getrlimit(RLIMIT_NOFILE, &limit);
+    }
+    if (limit.rlim_cur >= wanted + own)
+        return wanted;
+    return limit.rlim_cur > own ? (unsigned)(limit.rlim_cur - own) : 1;
+}
+
+void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) {
+    unsigned wanted = (unsigned)server->config->clients_max;
+    unsigned allowed = bzs_server_allow_clients(server, wanted, worker_count);
+    server->clients_max = allowed;
+    if (allowed == wanted)
+        return;
+    if (server->is_guest)
+        bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u, for half the limit of open files",
+                allowed);
+    else
+        bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u",
+                allowed, allowed + reserved_descriptors(server->config, worker_count));
+    server->config->clients_max = allowed;
+}
+
+static void begin_telemetry(struct bzs_server *server) {
+    const struct bzs_telemetry_settings settings = {.slow_us = server->config->slowlog_us,
+                                                    .slow_max = server->config->slowlog_max,
+                                                    .latency_ms = server->config->latency_threshold_ms,
+                                                    .keeps_histograms =
+                                                        server->config->latency_tracking != 0};
+    bzs_telemetry_init(server->telemetry);
+    bzs_telemetry_configure(server->telemetry, &settings);
+}
+
+/** The switch waits for all shards, so CONFIG SET, which may run inside EXEC, leaves it to the keeper. */
+static void follow_ordered_databases(struct bzs_server *server) {
+    int64_t wanted = server->config->ordered_databases;
+    for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
+        int64_t bit = INT64_C(1) << i;
+        blitzdb *db = NULL;
+        if (((wanted ^ server->ordered) & bit) != 0 && blitzdb_keyspace(server->db, i, &db) == BLITZDB_OK &&
+            blitzdb_order_set(db, (wanted & bit) != 0 ? BLITZDB_ORDER_BACKGROUND : BLITZDB_ORDER_OFF) ==
+                BLITZDB_OK)
+            server->ordered ^= bit;
+    }
+}
+
+static void tick(void *user, const blitzdb_stats_info *stats) {
+    struct bzs_server *server = user;
+    bzs_rates_sample(server, stats);
+    follow_ordered_databases(server);
+    bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
+    if (!server->is_guest && server->config->tls.reload_interval_s == 0)
+        return;
+    pthread_mutex_lock(&server->change_mutex);
+    bzs_tls_reload_if_changed(&server->tls, &server->config->tls);
+    if (server->is_guest)
+        bzs_config_guest_follow(server->config);
+    pthread_mutex_unlock(&server->change_mutex);
+}
+
+static void call_for_keys(void *user) {
+    struct bzs_server *server = user;
+    bzs_worker_call(server->workers[0], BZS_CALL_KEYS);
+}
+
+static void begin_parts(struct bzs_server *server) {
+    const struct bzs_keeper_place place = {.config = server->config,
+                                           .messages = server->messages,
+                                           .telemetry = server->telemetry,
+                                           .db = &server->db,
+                                           .tick = tick,
+                                           .user = server};
+    pthread_mutex_init(&server->change_mutex, NULL);
+    bzs_login_limit_init(&server->login_limit);
+    bzs_bookmarks_init(&server->bookmarks, bzs_hash(&server->hash_key, "", 0));
+    bzs_tls_init(&server->tls, server->messages);
+    bzs_side_init(&server->side);
+    bzs_side_init(&server->hasher);
+    bzs_long_scripts_init(&server->long_scripts);
+    bzs_waiters_init(&server->waiters);
+    bzs_lookout_init(&server->waiters.lookout, server->config->host_db, call_for_keys, server);
+    begin_telemetry(server);
+    bzs_rates_init(&server->rates);
+    bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
+    bzs_keeper_init(&server->keeper, &place);
+    bzs_publish_queue_init(&server->publish_queue);
+    bzs_cursors_init(&server->cursors);
+    bzs_hub_init(&server->hub, server->config);
+    bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
+}
+
+static void fill_in(struct bzs_server *server) {
+    server->started_ms = bzs_clock_ms(CLOCK_REALTIME);
+    server->started_tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    server->logs_writes = server->config->dir != NULL && server->config->appendonly;
+    server->is_read_only =
+        server->config->is_read_only || (server->config->open_flags & BLITZDB_OPEN_DETACHED) != 0;
+    server->is_guest = server->config->host_db != NULL;
+    server->clients_max = (unsigned)server->config->clients_max;
+    server->loading = true;
+    make_run_id(server->run_id);
+    bzs_hash_key_init(&server->hash_key);
+}
+
+static blitzdb_status close_database(blitzdb *db) {
+    return db != NULL ? blitzdb_close(db) : BLITZDB_OK;
+}
+
+static bool prepare_raft_status(struct bzs_server *server) {
+    server->raft_status = malloc(sizeof(*server->raft_status));
+    if (server->raft_status != NULL)
+        bzs_raft_status_init(server->raft_status);
+    return server->raft_status != NULL;
+}
+
+/** Gets what needs memory and descriptors. */
+static bool prepare(struct bzs_server *server) {
+    blitzdb *placeholder = NULL;
+    bool ready = bzs_opener_init(&server->loader, server->config, server->messages);
+    ready &= bzs_access_init(&server->access, !server->is_guest);
+    ready &= server->config->group.address == NULL || prepare_raft_status(server);
+    server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
+            bzs_opener_placeholder(&placeholder) == BLITZDB_OK;
+    server->placeholder = placeholder;
+    server->db = placeholder;
+    return ready;
+}
+
+struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messages *messages) {
+    struct bzs_server *server = aligned_alloc(_Alignof(struct bzs_server), sizeof(*server));
+    struct bzs_telemetry *telemetry = calloc(1, sizeof(*telemetry));
+    if (server == NULL || telemetry == NULL) {
+        free(server);
+        free(telemetry);
+        return NULL;
+    }
+    memset(server, 0, sizeof(*server));
+    server->telemetry = telemetry;
+    server->config = config;
+    server->messages = messages;
+    fill_in(server);
+    begin_parts(server);
+    struct bzs_config_error error = {.text = "the system refused memory or descriptors"};
+    if (prepare(server) && bzs_user_file_load(&server->access, config, &error))
+        return server;
+    bzs_say(messages, BZS_WARNING, "%s", error.text);
+    (void)bzs_server_destroy(server);
+    return NULL;
+}
+
+bool bzs_server_give_up(struct bzs_server *server) {
+    bzs_say(server->messages, BZS_WARNING, "the system refused a thread");
+    bzs_server_stop(server);
+    return false;
+}
+
+void bzs_server_note_adoption(struct bzs_server *server) {
+    if (atomic_fetch_sub(&server->workers_loading, 1) > 1)
+        return;
+    (void)close_database(atomic_exchange(&server->placeholder, NULL));
+    server->loading = false;
+    eventfd_write(server->ready_fd, 1);
+}
+
+void bzs_server_announce(struct bzs_server *server) {
+    atomic_fetch_add(&server->settings_epoch, 1);
+    bzs_workers_wake(server);
+}
+
+static bool limits_memory(const struct bzs_config *config) {
+    return !bzs_config_guest_leaves(config, "maxmemory") ||
+           !bzs_config_guest_leaves(config, "maxmemory-policy");
+}
+
+static bool watches_keys(const struct bzs_config *config) {
+    return !bzs_config_guest_leaves(config, "notify-keyspace-events");
+}
+
+blitzdb_status bzs_server_attach(struct bzs_server *server) {
+    struct bzs_config *config = server->config;
+    bzs_opener_join(&server->loader);
+    blitzdb_status status = server->loader.status;
+    blitzdb *db = server->loader.db;
+    if (status == BLITZDB_OK && server->db == db)
+        return BLITZDB_OK;
+    pthread_mutex_lock(&server->change_mutex); /* the limit may have been changed meanwhile */
+    if (status == BLITZDB_OK && limits_memory(config))
+        status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
+    if (status == BLITZDB_OK)
+        status = bzs_compact_limits_apply(config, db);
+    if (status == BLITZDB_OK && watches_keys(config))
+        status = blitzdb_watch_keys(db, bzs_events_of_library, server);
+    if (status == BLITZDB_OK)
+        server->db = db;
+    pthread_mutex_unlock(&server->change_mutex);
+    if (status != BLITZDB_OK) {
+        bzs_server_stop(server);
+        return status;
+    }
+    follow_ordered_databases(server);
+    bool syncs = server->logs_writes && server->group == NULL;
+    bool started = bzs_keeper_start(&server->keeper) &&
+                   (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_holders, server));
+    if (!started) {
+        bzs_server_give_up(server);
+        return BLITZDB_NO_MEMORY;
+    }
+    bzs_server_announce(server);
+    return BLITZDB_OK;
+}
+
+void bzs_server_stop(struct bzs_server *server) {
+    atomic_store(&server->stopping, true);
+    bzs_workers_wake(server);
+}
+
+static bool has_unsaved_changes(const struct bzs_server *server) {
+    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
+    return blitzdb_stats(server->db, &stats) != BLITZDB_OK || stats.changes_since_snapshot > 0;
+}
+
+bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
+    struct bzs_config *config = server->config;
+    struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
+    return config->dir != NULL && !config->appendonly && bzs_config_save_points(config, points) > 0;
+}
+
+bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
+    if (server->group != NULL) { /* its Raft log has everything */
+        bzs_replication_transfer_leadership(server);
+        return true;
+    }
+    struct bzs_config *config = server->config;
+    bool has_save_points = bzs_server_relies_on_snapshots(server);
+    bool saves = config->dir != NULL && !server->loading &&
+                 (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
+    if (saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK)
+        return false;
+    /* With a log nothing can be missing; without one the commands until the end of the workers are. */
+    atomic_store(&server->saves_at_end, saves && !config->appendonly);
+    return true;
+}
+
+bool bzs_server_save_rest(struct bzs_server *server) {
+    bzs_side_stop(&server->long_scripts.side);
+    bzs_side_stop(&server->side);
+    bzs_keeper_stop(&server->keeper);
+    bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
+    return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
+}
+
+void bzs_server_end_threads(struct bzs_server *server) {
+    bzs_cluster_stop(server->cluster); /* first: side threads may wait for it */
+    bzs_side_stop(&server->hasher);
+    bzs_side_stop(&server->long_scripts.side);
+    bzs_side_stop(&server->side);
+    bzs_replication_stop(server);
+    bzs_opener_deinit(&server->loader);
+    if (server->loader.db != NULL && watches_keys(server->config) &&
+        blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
+        bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
+    bzs_syncer_stop(&server->syncer);
+    bzs_keeper_stop(&server->keeper);
+}
+
+blitzdb_status bzs_server_destroy(struct bzs_server *server) {
+    bzs_server_end_threads(server);
+    if (server->scripts != NULL)
+        server->destroy_scripts(server->scripts);
+    bzs_syncer_deinit(&server->syncer);
+    bzs_keeper_deinit(&server->keeper);
+    bzs_side_deinit(&server->side);
+    bzs_side_deinit(&server->hasher);
+    bzs_access_deinit(&server->access);
+    bzs_long_scripts_deinit(&server->long_scripts);
+    bzs_waiters_deinit(&server->waiters);
+    bzs_lookout_deinit(&server->waiters.lookout);
+    bzs_cluster_destroy(server->cluster);
+    bzs_publish_queue_deinit(&server->publish_queue);
+    bzs_cursors_deinit(&server->cursors);
+    if (server->raft_status != NULL)
+        bzs_raft_status_deinit(server->raft_status);
+    free(server->raft_status);
+    bzs_hub_deinit(&server->hub);
+    bzs_bookmarks_deinit(&server->bookmarks);
+    bzs_tls_deinit(&server->tls);
+    if (server->stopped_fd >= 0)
+        close(server->stopped_fd);
+    if (server->ready_fd >= 0)
+        close(server->ready_fd);
+    pthread_mutex_destroy(&server->change_mutex);
+    bzs_login_limit_deinit(&server->login_limit);
+    (void)close_database(server->placeholder);
+    blitzdb_status status = server->is_guest ? BLITZDB_OK : close_database(server->loader.db);
+    if (status != BLITZDB_OK)
+        bzs_say(server->messages, BZS_WARNING, "the last sync failed: %s", blitzdb_status_text(status));
+    bzs_telemetry_deinit(server->telemetry);
+    free(server->telemetry);
+    free(server);
+    return status;
+}

@@ -1,0 +1,140 @@
+#include "session/shared/totals.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "session/shared/replication.h"
+#include "session/shared/worker.h"
+#include "telemetry/telemetry.h"
+
+struct bzs_totals bzs_totals_since_start(const struct bzs_server *server) {
+    struct bzs_totals totals = {0};
+    for (unsigned i = 0; i < server->worker_count; i++) {
+        const struct bzs_counters *counters = &server->workers[i]->counters;
+        totals.commands += atomic_load_explicit(&counters->commands, memory_order_relaxed);
+        totals.hits += atomic_load_explicit(&counters->hits, memory_order_relaxed);
+        totals.misses += atomic_load_explicit(&counters->misses, memory_order_relaxed);
+        totals.errors += atomic_load_explicit(&counters->errors, memory_order_relaxed);
+        totals.input_bytes += atomic_load_explicit(&counters->input_bytes, memory_order_relaxed);
+        totals.output_bytes += atomic_load_explicit(&counters->output_bytes, memory_order_relaxed);
+        totals.reads += atomic_load_explicit(&counters->reads, memory_order_relaxed);
+        totals.writes += atomic_load_explicit(&counters->writes, memory_order_relaxed);
+        totals.turns += atomic_load_explicit(&counters->turns, memory_order_relaxed);
+        totals.turn_ns += atomic_load_explicit(&counters->turn_ns, memory_order_relaxed);
+        totals.command_ns += atomic_load_explicit(&counters->command_ns, memory_order_relaxed);
+    }
+    return totals;
+}
+
+/** What was counted since a baseline, which another thread may just have made newer than the count. */
+static uint64_t since(uint64_t count, uint64_t baseline) {
+    return count > baseline ? count - baseline : 0;
+}
+
+struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
+    struct bzs_totals totals = bzs_totals_since_start(server);
+    const struct bzs_baseline *baseline = &server->baseline;
+    totals.commands = since(totals.commands, baseline->commands);
+    totals.hits = since(totals.hits, baseline->hits);
+    totals.misses = since(totals.misses, baseline->misses);
+    totals.errors = since(totals.errors, baseline->errors);
+    totals.input_bytes = since(totals.input_bytes, baseline->input_bytes);
+    totals.output_bytes = since(totals.output_bytes, baseline->output_bytes);
+    totals.reads = since(totals.reads, baseline->reads);
+    totals.writes = since(totals.writes, baseline->writes);
+    totals.turns = since(totals.turns, baseline->turns);
+    totals.turn_ns = since(totals.turn_ns, baseline->turn_ns);
+    totals.command_ns = since(totals.command_ns, baseline->command_ns);
+    return totals;
+}
+
+static void reset_database_counters(struct bzs_server *server) {
+    struct bzs_baseline *baseline = &server->baseline;
+    struct bzs_save_status saves;
+    if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK)
+        return;
+    baseline->expired = saves.stats.expired;
+    baseline->evicted = saves.stats.evicted;
+    baseline->expired_fields = saves.stats.expired_fields;
+    baseline->lazy_freed = saves.stats.lazy_free_finished;
+    baseline->saves = saves.stats.snapshots;
+    baseline->rewrites = saves.rewrites;
+}
+
+void bzs_totals_reset(struct bzs_server *server) {
+    struct bzs_totals totals = bzs_totals_since_start(server);
+    struct bzs_baseline *baseline = &server->baseline;
+    for (size_t i = 0; i < BZS_DENIED_KINDS; i++)
+        server->access.denials.totals[i] = 0;
+    baseline->commands = totals.commands;
+    baseline->hits = totals.hits;
+    baseline->misses = totals.misses;
+    baseline->errors = totals.errors;
+    baseline->input_bytes = totals.input_bytes;
+    baseline->output_bytes = totals.output_bytes;
+    baseline->reads = totals.reads;
+    baseline->writes = totals.writes;
+    baseline->turns = totals.turns;
+    baseline->turn_ns = totals.turn_ns;
+    baseline->command_ns = totals.command_ns;
+    reset_database_counters(server);
+    bzs_telemetry_reset(server->telemetry);
+    server->connections_total = 0;
+    server->connections_rejected = 0;
+    server->input_limit_disconnections = 0;
+    server->output_limit_disconnections = 0;
+    server->tls.handshakes = 0;
+    server->tls.resumed = 0;
+    server->tls.failures = 0;
+    server->tls.reload_failures = 0;
+}
+
+/** Memory of the process that is in RAM, 0 if the system does not tell. */
+static uint64_t resident_memory(void) {
+    unsigned long pages = 0;
+    FILE *file = fopen("/proc/self/statm", "re");
+    if (file != NULL) {
+        if (fscanf(file, "%*u %lu", &pages) != 1)
+            pages = 0;
+        fclose(file);
+    }
+    return pages * (uint64_t)sysconf(_SC_PAGESIZE);
+}
+
+void bzs_rates_init(struct bzs_rates *rates) {
+    rates->sampled_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    atomic_store(&rates->resident_bytes, resident_memory());
+}
+
+void bzs_rates_note_memory(struct bzs_rates *rates, uint64_t memory_bytes) {
+    uint64_t peak = atomic_load(&rates->memory_peak);
+    while (memory_bytes > peak && !atomic_compare_exchange_weak(&rates->memory_peak, &peak, memory_bytes)) {
+    }
+}
+
+static uint64_t rate(uint64_t before, uint64_t now, int64_t elapsed_ms) {
+    return (now - before) * 1000 / (uint64_t)elapsed_ms;
+}
+
+void bzs_rates_sample(void *user, const blitzdb_stats_info *stats) {
+    struct bzs_server *server = user;
+    struct bzs_rates *rates = &server->rates;
+    int64_t now = bzs_clock_ms(CLOCK_MONOTONIC);
+    int64_t elapsed = now - rates->sampled_ms;
+    const struct bzs_totals before = rates->sampled;
+    struct bzs_totals totals = bzs_totals_since_start(server);
+    if (elapsed > 0) {
+        atomic_store(&rates->commands_per_second, rate(before.commands, totals.commands, elapsed));
+        atomic_store(&rates->input_bytes_per_second, rate(before.input_bytes, totals.input_bytes, elapsed));
+        atomic_store(&rates->output_bytes_per_second,
+                     rate(before.output_bytes, totals.output_bytes, elapsed));
+        uint64_t turns = totals.turns - before.turns;
+        atomic_store(&rates->turns_per_second, rate(before.turns, totals.turns, elapsed));
+        atomic_store(&rates->mean_turn_ns, turns > 0 ? (totals.turn_ns - before.turn_ns) / turns : 0);
+    }
+    rates->sampled_ms = now;
+    rates->sampled = totals;
+    bzs_rates_note_memory(rates, stats->memory_bytes);
+    atomic_store(&rates->resident_bytes, resident_memory());
+}

@@ -1,0 +1,60 @@
+#include "sharding/key_set.h"
+
+#include <stdlib.h>
+
+#include "sharding/slot.h"
+
+enum { STEP_KEYS = 256 };
+
+static bool has(const struct bzs_key_set *set, struct bzs_slice key, uint64_t hash) {
+    for (struct bzs_node *node = bzs_map_first(&set->map, hash); node != NULL; node = bzs_map_next(node)) {
+        const struct bzs_key_name *name = BZS_NODE_OWNER(node, struct bzs_key_name, node);
+        if (bzs_slice_equals(key, (struct bzs_slice){name->data, name->size}))
+            return true;
+    }
+    return false;
+}
+
+void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key) {
+    uint64_t hash = bzs_hash(set->secret, key.data, key.size);
+    if (has(set, key, hash))
+        return;
+    struct bzs_key_name *name = malloc(sizeof(*name) + key.size);
+    if (name == NULL || !bzs_map_add(&set->map, &name->node, hash)) {
+        set->is_incomplete = true;
+        free(name);
+        return;
+    }
+    memcpy(name->data, key.data, key.size);
+    name->size = key.size;
+    name->next = set->first;
+    set->first = name;
+}
+
+void bzs_key_set_clear(struct bzs_key_set *set) {
+    while (set->first != NULL) {
+        struct bzs_key_name *name = set->first;
+        set->first = name->next;
+        free(name);
+    }
+    bzs_map_deinit(&set->map);
+    *set = (struct bzs_key_set){.secret = set->secret};
+}
+
+struct gathering {
+    struct bzs_key_set *set;
+    const struct bzs_slot_walk *walk;
+};
+
+static void see(void *user, const blitzdb_scan_entry *entry) {
+    const struct gathering *gathering = user;
+    struct bzs_slice key = {entry->key, entry->key_size};
+    if (gathering->walk->wants(gathering->walk->user, bzs_slot_of(key)))
+        bzs_key_set_add(gathering->set, key);
+}
+
+blitzdb_status bzs_key_set_gather(struct bzs_key_set *set, struct bzs_slot_walk *walk) {
+    blitzdb_status status =
+        blitzdb_scan(walk->db, &walk->cursor, NULL, 0, STEP_KEYS, see, &(struct gathering){set, walk});
+    return set->is_incomplete ? BLITZDB_NO_MEMORY : status;
+}

@@ -1,0 +1,176 @@
+#include "transport/tls/context.h"
+
+#include <stdlib.h>
+
+#include "transport/tls/ciphers.h"
+#include "transport/tls/credentials.h"
+#include "transport/tls/fingerprint.h"
+#include "transport/tls/resumption.h"
+#include "transport/tls/trust.h"
+
+struct bzs_tls_context {
+    _Atomic size_t holders;
+    struct bzs_credentials credentials;
+    struct bzs_trust trust;
+    gnutls_priority_t priorities[BZS_TLS_VERSIONS];
+    gnutls_certificate_request_t request; /**< of a client's certificate */
+    struct bzs_resumption *resumption;    /**< NULL: every handshake is a full one */
+    enum bzs_user_field user_field;
+    uint64_t fingerprint;
+};
+
+static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_settings *settings,
+                         enum bzs_tls_version version, const struct bzs_config_place *place) {
+    char text[BZS_TLS_PRIORITY_SIZE];
+    gnutls_priority_t priority;
+    const char *mistake = bzs_tls_priority(settings, context->credentials.has_rsa_key, version, text);
+    if (mistake != NULL)
+        return bzs_config_refuse(place, "%s", mistake);
+    int code = bzs_gnutls.priority_init(&priority, text, NULL);
+    if (code < 0)
+        return bzs_config_refuse(place, "GnuTLS refuses the protocols and ciphers: %s",
+                                 bzs_gnutls.strerror(code));
+    context->priorities[version] = priority;
+    return true;
+}
+
+/** There is one, whatever the peer wishes for. */
+static int show_identity(gnutls_session_t session, const gnutls_datum_t *authorities, int authority_count,
+                         const gnutls_pk_algorithm_t *kinds, int kind_count, gnutls_pcert_st **chain_out,
+                         unsigned *chain_count_out, gnutls_privkey_t *signer_out) {
+    (void)authorities;
+    (void)authority_count;
+    (void)kinds;
+    (void)kind_count;
+    const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
+    *chain_out = peer->context->credentials.chain;
+    *chain_count_out = peer->context->credentials.chain_count;
+    *signer_out = peer->context->credentials.signer;
+    return 0;
+}
+
+static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settings *settings,
+                    const struct bzs_config_place *place) {
+    const char *trouble = bzs_gnutls_load();
+    if (trouble != NULL)
+        return bzs_config_refuse(place, "TLS needs GnuTLS (libgnutls30): %s", trouble);
+    context->request = settings->auth_clients == BZS_AUTH_CLIENTS_NO         ? GNUTLS_CERT_IGNORE
+                       : settings->auth_clients == BZS_AUTH_CLIENTS_OPTIONAL ? GNUTLS_CERT_REQUEST
+                                                                             : GNUTLS_CERT_REQUIRE;
+    context->user_field = (enum bzs_user_field)settings->user_field;
+    /* This comes first, so that a file that changes while it is being read is read again later. */
+    context->fingerprint = bzs_tls_fingerprint(settings);
+    if (settings->caches_sessions && settings->cache_timeout_s > 0) {
+        context->resumption = bzs_resumption_create(settings);
+        if (context->resumption == NULL)
+            return bzs_config_refuse(place, "out of memory");
+    }
+    if (!bzs_credentials_read(&context->credentials, settings, place))
+        return false;
+    bzs_gnutls.certificate_set_retrieve_function2(context->credentials.all, show_identity);
+    return set_priority(context, settings, BZS_TLS_1_2, place) &&
+           set_priority(context, settings, BZS_TLS_1_3, place);
+}
+
+struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,
+                                               struct bzs_config_error *error_out) {
+    const struct bzs_config_place place = {.error = error_out};
+    struct bzs_tls_context *context = calloc(1, sizeof(*context));
+    if (context == NULL) {
+        bzs_config_refuse(&place, "out of memory");
+        return NULL;
+    }
+    context->holders = 1;
+    bzs_trust_init(&context->trust);
+    if (fill_in(context, settings, &place))
+        return context;
+    bzs_tls_context_release(context);
+    return NULL;
+}
+
+void bzs_tls_context_release(struct bzs_tls_context *context) {
+    if (context == NULL || atomic_fetch_sub(&context->holders, 1) > 1)
+        return;
+    for (size_t i = 0; i < BZS_TLS_VERSIONS; i++)
+        if (context->priorities[i] != NULL)
+            bzs_gnutls.priority_deinit(context->priorities[i]);
+    bzs_resumption_destroy(context->resumption);
+    bzs_credentials_deinit(&context->credentials);
+    bzs_trust_deinit(&context->trust);
+    free(context);
+}
+
+struct bzs_tls_context *bzs_tls_context_acquire(struct bzs_tls_context *context) {
+    atomic_fetch_add(&context->holders, 1);
+    return context;
+}
+
+int64_t bzs_tls_context_expires_s(const struct bzs_tls_context *context) {
+    return context->credentials.expires_s;
+}
+
+uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
+    return context->fingerprint;
+}
+
+/** GnuTLS has one list of ciphers for all versions, the settings have two. */
+static int follow_version(gnutls_session_t session) {
+    const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
+    if (bzs_gnutls.protocol_get_version(session) == GNUTLS_TLS1_3)
+        return 0;
+    return bzs_gnutls.priority_set(session, peer->context->priorities[BZS_TLS_1_2]);
+}
+
+static int verify(gnutls_session_t session) {
+    struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
+    unsigned count = 0;
+    if (peer->is_member || peer->context->request == GNUTLS_CERT_REQUIRE ||
+        bzs_gnutls.certificate_get_peers(session, &count) != NULL)
+        peer->doubt = bzs_trust_doubt(&peer->context->trust, session, peer->is_called);
+    return peer->doubt != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
+}
+
+/** By itself GnuTLS writes the keys to the file that the variable SSLKEYLOGFILE names. */
+static int keep_secret(gnutls_session_t session, const char *label, const gnutls_datum_t *secret) {
+    (void)session;
+    (void)label;
+    (void)secret;
+    return 0;
+}
+
+static int follow_context(gnutls_session_t session, const struct bzs_tls_peer *peer) {
+    const struct bzs_tls_context *context = peer->context;
+    bzs_gnutls.session_set_keylog_function(session, keep_secret);
+    bzs_gnutls.session_set_verify_function(session, verify);
+    bzs_gnutls.handshake_set_post_client_hello_function(session, follow_version);
+    bzs_gnutls.handshake_set_timeout(session, 0); /* the loop watches the time */
+    if (!peer->is_called)
+        bzs_gnutls.certificate_server_set_request(session,
+                                                  peer->is_member ? GNUTLS_CERT_REQUIRE : context->request);
+    bzs_gnutls.certificate_send_x509_rdn_sequence(session, 1); /* 1: strangers are not told the authorities */
+    int code = bzs_gnutls.priority_set(session, context->priorities[BZS_TLS_1_3]);
+    if (code >= 0)
+        code = bzs_gnutls.credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials.all);
+    return code >= 0 && context->resumption != NULL && !peer->is_member
+               ? bzs_resumption_offer(context->resumption, session)
+               : code;
+}
+
+int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *context) {
+    peer->context = context;
+    peer->user_field = context->user_field;
+    gnutls_session_t session;
+    unsigned side = peer->is_called ? GNUTLS_CLIENT : GNUTLS_SERVER;
+    int code = bzs_gnutls.init(&session, side | GNUTLS_NONBLOCK);
+    if (code < 0)
+        return code;
+    peer->session = session;
+    bzs_gnutls.session_set_ptr(session, peer);
+    return follow_context(session, peer);
+}
+
+void bzs_tls_peer_end(struct bzs_tls_peer *peer) {
+    if (peer->session != NULL)
+        bzs_gnutls.deinit(peer->session);
+    bzs_tls_context_release(peer->context);
+}

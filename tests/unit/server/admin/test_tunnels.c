@@ -1,0 +1,82 @@
+/* How tunnels end, and what is left when the system refuses something. */
+#include <criterion/criterion.h>
+#include <errno.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "admin/console/tunnels.h"
+#include "refuse_allocations.h"
+
+enum { HOUR_MS = 3600 * 1000 };
+
+static char token[BZS_TUNNEL_TOKEN_SIZE];
+static char room[4096];
+static bool refuses_threads;
+
+__typeof__(pthread_create) __real_pthread_create, __wrap_pthread_create;
+
+int __wrap_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *user) {
+    return refuses_threads ? EAGAIN : __real_pthread_create(thread, attributes, run, user);
+}
+
+static bool has_ended(int fd, int wait_ms) {
+    struct pollfd end = {.fd = fd};
+    return poll(&end, 1, wait_ms) == 1;
+}
+
+/* The session of a page that is gone ends without any further request. */
+Test(tunnels, idle_one_ends) {
+    struct bzs_tunnels *tunnels = bzs_tunnels_create(1);
+    int far_fd = bzs_tunnels_open(tunnels, token);
+
+    cr_assert(has_ended(far_fd, HOUR_MS));
+
+    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), -1);
+    close(far_fd);
+    bzs_tunnels_destroy(tunnels);
+}
+
+/* A session that does not read neither holds up the sender nor gets a stream with a gap. */
+Test(tunnels, full_one_ends_behind_its_last_words) {
+    struct bzs_tunnels *tunnels = bzs_tunnels_create(HOUR_MS);
+    int far_fd = bzs_tunnels_open(tunnels, token);
+    cr_assert_eq(write(far_fd, "bye", 3), 3);
+
+    while (!has_ended(far_fd, 0))
+        bzs_tunnels_send(tunnels, token, room, sizeof(room));
+
+    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), 3);
+    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), -1);
+    close(far_fd);
+    bzs_tunnels_destroy(tunnels);
+}
+
+/* Nothing is left of a creation that fails. */
+Test(tunnels, without_memory_or_thread) {
+    allocations_left = 0;
+    const struct bzs_tunnels *without_memory = bzs_tunnels_create(HOUR_MS);
+    allocations_left = -1;
+    refuses_threads = true;
+
+    cr_assert_null(without_memory);
+    cr_assert_null(bzs_tunnels_create(HOUR_MS));
+}
+
+/* Both calls that need descriptors say so. */
+Test(tunnels, without_descriptors) {
+    struct bzs_tunnels *tunnels = bzs_tunnels_create(HOUR_MS);
+    struct rlimit usual;
+    cr_assert_eq(getrlimit(RLIMIT_NOFILE, &usual), 0);
+
+    setrlimit(RLIMIT_NOFILE, &(struct rlimit){1, usual.rlim_max});
+    const struct bzs_tunnels *others = bzs_tunnels_create(HOUR_MS);
+    int far_fd = bzs_tunnels_open(tunnels, token);
+    setrlimit(RLIMIT_NOFILE, &usual);
+
+    cr_assert_null(others);
+    cr_assert_eq(far_fd, -1);
+    bzs_tunnels_destroy(tunnels);
+}

@@ -1,0 +1,86 @@
+/** Attempts without memory; the script is written in C. All else is in integration/attempts.py. */
+#include <semaphore.h>
+
+#include "catalog/lookup.h"
+#include "refuse_allocations.h"
+#include "session/dispatch/attempt.h"
+#include "session/errand.h"
+#include "session_fixture.h"
+
+static sem_t is_back;
+
+static void wake(struct bzs_worker *woken) {
+    (void)woken;
+    sem_post(&is_back);
+}
+
+static bool has_gone(const struct bzs_session *session) {
+    (void)session;
+    return false;
+}
+
+/** Names many keys, publishes, takes long, and answers as its INCR does. */
+static void run_script(struct bzs_call *call) {
+    static const struct bzs_slice publish[] = {{"publish", 7}, {"a", 1}, {"b", 1}};
+    static const struct bzs_slice incr[] = {{"incr", 4}, {"n", 1}};
+    struct bzs_slice exists[20], answer;
+    for (size_t i = 0; i < 20; i++)
+        exists[i] = (struct bzs_slice){"exists", 6};
+    struct bzs_attempt *attempt = bzs_attempt_begin(call, 0);
+    if (attempt != NULL && bzs_attempt_call(attempt, exists, 20, &answer) == BZS_GO_ON &&
+        bzs_attempt_call(attempt, publish, 3, &answer) == BZS_GO_ON &&
+        bzs_attempt_call(attempt, incr, 2, &answer) == BZS_GO_ON &&
+        bzs_attempt_step_aside(attempt) == BZS_GO_ON)
+        bzs_reply_raw(call->reply, answer.data, answer.size);
+}
+
+/** Runs a command to its end with so many allocations; true if some were left. */
+static bool run_with(struct talk *talk, const char *name, int allocations) {
+    struct bzs_slice argv = {name, strlen(name)};
+    allocations_left = allocations;
+    bzs_session_run(&talk->session, &argv, 1);
+    if (talk->session.errand != NULL) {
+        sem_wait(&is_back);
+        (void)bzs_errand_collect(&worker);
+        (void)bzs_session_end_wait(&talk->session);
+        bzs_session_resume(&talk->session);
+    }
+    bool suffices = allocations_left > 0;
+    allocations_left = -1;
+    return suffices;
+}
+
+static bool check_with(int allocations, bool is_queued) {
+    static const struct bzs_worker_owner owner = {.wake = wake, .has_gone = has_gone};
+    struct talk talk;
+    open_worker();
+    worker.owner = &owner;
+    begin_talk(&talk);
+    ask(&talk, "SET n 4");
+    if (is_queued) {
+        ask(&talk, "MULTI");
+        ask(&talk, "SLOW");
+    }
+
+    bool suffices = run_with(&talk, is_queued ? "EXEC" : "SLOW", allocations);
+
+    const char *answers = ask(&talk, "GET n");
+    bool is_done = strstr(answers, ":5\r\n$1\r\n5") != NULL;
+    bool is_refused = strstr(answers, "OOM") != NULL && strstr(answers, "$1\r\n4") != NULL;
+    cr_assert(is_done || (!suffices && (is_refused || talk.reply.failed)), "%d: %s", allocations, answers);
+    end_talk(&talk);
+    close_worker();
+    return suffices;
+}
+
+/* Wherever memory runs out, a script happens once, or not at all and says so, or its client is dropped. */
+Test(attempt, happens_once_or_is_refused_without_memory) {
+    static const struct bzs_command family[] = {
+        {.name = "slow", .handler = run_script, .arity = 1, .traits = BZS_RUNS_SCRIPT}, {.name = NULL}};
+    bzs_families_declare();
+    cr_assert(bzs_command_add_family(family));
+    sem_init(&is_back, 0, 0);
+    for (int is_queued = 0; is_queued < 2; is_queued++)
+        for (int allocations = 0; !check_with(allocations, is_queued); allocations++)
+            continue;
+}

@@ -1,0 +1,58 @@
+/* How one worker reaches another: it is woken once, at the end of the turn, by whoever has called it. */
+#include <criterion/criterion.h>
+#include <stdlib.h>
+
+#include "session/shared/server.h"
+#include "session/shared/worker.h"
+
+enum { WORKERS = 70 }; /* more than one word of the calls to come has bits */
+
+static struct bzs_server *server;
+static struct bzs_worker workers[WORKERS];
+static unsigned woken[WORKERS];
+
+static void count(struct bzs_worker *worker) {
+    woken[worker->index]++;
+}
+
+static const struct bzs_worker_owner owner = {.wake = count};
+
+static void open_workers(void) {
+    server = aligned_alloc(_Alignof(struct bzs_server), sizeof(*server));
+    cr_assert_not_null(server);
+    server->worker_count = 0;
+    for (unsigned i = 0; i < WORKERS; i++)
+        bzs_worker_init(&workers[i], server, NULL, &owner);
+}
+
+static void close_workers(void) {
+    bzs_worker_enter(NULL);
+    for (unsigned i = 0; i < WORKERS; i++)
+        bzs_worker_deinit(&workers[i]);
+    free(server);
+}
+
+TestSuite(worker, .init = open_workers, .fini = close_workers);
+
+/* A thread that is no worker's wakes at once. */
+Test(worker, is_woken_by_strangers) {
+    bzs_worker_call(&workers[3], BZS_CALL_KILL);
+    cr_assert_eq(woken[3], 1);
+    cr_assert_eq(workers[3].calls, BZS_CALL_KILL);
+}
+
+/* A worker wakes the others when its turn ends, and never itself. */
+Test(worker, is_woken_at_the_end_of_a_turn) {
+    bzs_worker_enter(&workers[1]);
+    bzs_worker_call(&workers[1], BZS_CALL_WAITS);
+    bzs_worker_call(&workers[68], BZS_CALL_MAIL);
+    bzs_worker_call(&workers[68], BZS_CALL_WAITS);
+    cr_assert_eq(woken[68], 0);
+
+    bzs_worker_wake_others(&workers[1]);
+    bzs_worker_wake_others(&workers[1]);
+    cr_assert_eq(woken[68], 1);
+    cr_assert_eq(woken[1], 0);
+    cr_assert_eq(workers[68].calls, BZS_CALL_MAIL | BZS_CALL_WAITS);
+    cr_assert_eq(workers[1].calls, BZS_CALL_WAITS);
+}
