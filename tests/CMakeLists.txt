@@ -59,9 +59,11 @@ function(blitzdb_add_test label seconds name)
     endif()
 endfunction()
 
-# blitzdb_add_program(<label> <seconds> <name> [argument...]) builds <name>.c, which has its own main(), and runs it.
-function(blitzdb_add_program label seconds name)
-    add_executable(${name} ${name}.c)
+# blitzdb_add_program(<label> <seconds> [<folder>/]<name> [argument...]) builds <name>.c, which has its own main(), and
+# runs it.
+function(blitzdb_add_program label seconds path)
+    get_filename_component(name ${path} NAME)
+    add_executable(${name} ${path}.c)
     target_link_libraries(${name} PRIVATE blitzdb_test_support blitzdb_warnings Threads::Threads)
     blitzdb_add_test(${label} ${seconds} ${name} ${name} ${ARGN})
 endfunction()

@@ -5,7 +5,7 @@
 # server's package is installed, and systemd becomes the first process of namespaces of its own. All it starts is the
 # service and debian/tests/server, whose status is that of this script. Run by hand, as root: systemd makes folders in
 # the machine's control groups, which are removed again.
-# tests/integration/systemd_unit.sh tries the unit without packages, with kills and a bad configuration.
+# tests/integration/configuration/systemd_unit.sh tries the unit without packages, with kills and a bad configuration.
 set -eu
 
 # A device folder with what the unit's PrivateDevices= looks for, and nothing of the machine.

@@ -27,7 +27,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(ROOT / "tests/integration"))
+sys.path.insert(0, str(ROOT / "tests/integration/support"))
 from group_process import Group  # noqa: E402
 from redis_process import RedisProcess  # noqa: E402
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end  # noqa: E402

@@ -25,7 +25,7 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).parent.parent / "integration"))
+sys.path.append(str(Path(__file__).parent.parent / "integration/support"))
 from group_process import LINK_OFFSET, Group, Member, until  # noqa: E402
 from wire import expect  # noqa: E402
 

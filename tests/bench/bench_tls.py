@@ -21,7 +21,7 @@ from pathlib import Path
 
 os.environ["OPENSSL_CONF"] = str(Path(__file__).with_name("x25519.cnf"))  # before OpenSSL is loaded
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).parent.parent / "integration"))
+sys.path.append(str(Path(__file__).parent.parent / "integration/support"))
 from certificates import CURVE, RSA, Certificates  # noqa: E402
 from server_process import free_port  # noqa: E402
 

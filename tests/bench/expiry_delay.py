@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
 from redis_process import RedisProcess  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from wire import client_of  # noqa: E402

@@ -18,7 +18,7 @@ import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
 from group_process import Group, Member, ask_all, until  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from wire import client_of, expect  # noqa: E402

@@ -1,14 +1,17 @@
 # The integration tests run the library in a host process, and the server and the tools as users run them.
-blitzdb_add_program(integration 300 env_fork)
-blitzdb_add_program(integration 300 embedding)
-target_sources(embedding PRIVATE embedding_calls.c)
+# Each subject has a folder, and support/ has what they share.
+set(run ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/run.py)
+
+blitzdb_add_program(integration 300 embedding/env_fork)
+blitzdb_add_program(integration 300 embedding/embedding)
+target_sources(embedding PRIVATE embedding/embedding_calls.c)
 # Flushing holds the locks of all 128 shards, and ThreadSanitizer's search for deadlocks follows 64 at most.
 set_tests_properties(integration/embedding PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
-blitzdb_add_program(integration 300 embedding_threads)
-target_sources(embedding_threads PRIVATE embedding_calls.c)
+blitzdb_add_program(integration 300 embedding/embedding_threads)
+target_sources(embedding_threads PRIVATE embedding/embedding_calls.c)
 set_tests_properties(integration/embedding_threads PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
-blitzdb_add_program(integration 300 embedding_host $<TARGET_FILE:blitzdb>)
-target_sources(embedding_host PRIVATE embedding_calls.c)
+blitzdb_add_program(integration 300 embedding/embedding_host $<TARGET_FILE:blitzdb>)
+target_sources(embedding_host PRIVATE embedding/embedding_calls.c)
 target_link_libraries(embedding_host PRIVATE ${CMAKE_DL_LIBS})
 add_dependencies(embedding_host blitzdb)
 set_tests_properties(integration/embedding_host PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
@@ -24,7 +27,7 @@ endforeach()
 
 # A program that serves its database.
 if(TARGET blitzdb::serve AND hiredis_FOUND)
-    blitzdb_add_program(integration 300 serving_host)
+    blitzdb_add_program(integration 300 embedding/serving_host)
     target_compile_definitions(serving_host PRIVATE HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
     set_property(TARGET serving_host PROPERTY LINK_LIBRARIES ${serving_libraries})
 endif()
@@ -32,13 +35,12 @@ endif()
 # A program and the server, whose system calls fail. The leak detector traces its own process, and a process has one
 # tracer at most.
 if(TARGET blitzdb-server AND BLITZDB_PYTHON AND NOT CMAKE_CROSSCOMPILING AND thread_sanitizer_at EQUAL -1)
-    add_executable(faults_program faults_program.c)
+    add_executable(faults_program persistence/faults_program.c)
     target_link_libraries(faults_program PRIVATE blitzdb_static blitzdb_warnings Threads::Threads)
     set(faulty --program $<TARGET_FILE:faults_program> --server $<TARGET_FILE:blitzdb-server>)
-    set(scripts ${CMAKE_CURRENT_SOURCE_DIR})
-    blitzdb_add_script(integration 600 faults_strace ${BLITZDB_PYTHON} ${scripts}/faults_strace.py ${faulty})
-    blitzdb_add_script(integration 600 faults_disk ${BLITZDB_PYTHON} ${scripts}/faults_disk.py ${faulty})
-    blitzdb_add_script(integration 300 bad_files ${BLITZDB_PYTHON} ${scripts}/bad_files.py ${faulty})
+    blitzdb_add_script(integration 600 faults_strace ${run} persistence/faults_strace.py ${faulty})
+    blitzdb_add_script(integration 600 faults_disk ${run} persistence/faults_disk.py ${faulty})
+    blitzdb_add_script(integration 300 bad_files ${run} persistence/bad_files.py ${faulty})
     set_tests_properties(
         integration/faults_strace integration/faults_disk PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_leaks=0)
 endif()
@@ -46,9 +48,8 @@ endif()
 # The server through its sockets, with the programs of others where they are installed. A client's test ends with
 # the exit status of the server, so that a sanitizer's report there fails it.
 if(TARGET blitzdb-server AND BLITZDB_PYTHON)
-    set(scripts ${CMAKE_CURRENT_SOURCE_DIR})
     set(server --server $<TARGET_FILE:blitzdb-server>)
-    set(client ${BLITZDB_PYTHON} ${scripts}/clients.py)
+    set(client ${run} clients/clients.py)
 
     # ThreadSanitizer sees everything that has more than one connection, and less of what takes long. What the C
     # library gives back to the system is no matter where a sanitizer keeps memory of its own.
@@ -66,21 +67,21 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     endif()
 
     blitzdb_add_script(integration 600 redis-benchmark ${client} redis-benchmark ${server})
-    blitzdb_add_script(integration 600 http ${BLITZDB_PYTHON} ${scripts}/monitoring.py http ${server})
+    blitzdb_add_script(integration 600 http ${run} monitoring/monitoring.py http ${server})
     if(TARGET blitzdb::serve AND sanitizer_at EQUAL -1 AND NOT CMAKE_CROSSCOMPILING) # Python loads the library
         blitzdb_add_script(
-            integration 300 serving_doors ${BLITZDB_PYTHON} ${scripts}/serving_doors.py $<TARGET_FILE:blitzdb> users indexes
+            integration 300 serving_doors ${run} embedding/serving_doors.py $<TARGET_FILE:blitzdb> users indexes
             $<$<BOOL:${BLITZDB_MICROHTTPD}>:http> $<$<BOOL:${BLITZDB_HAS_TLS}>:tls> $<$<BOOL:${BLITZDB_HAS_LUA}>:scripts>)
     endif()
-    foreach(run requests stranger)
-        blitzdb_add_script(integration 600 console_${run} ${BLITZDB_PYTHON} ${scripts}/console_http.py ${run} ${server})
+    foreach(part requests stranger)
+        blitzdb_add_script(integration 600 console_${part} ${run} monitoring/console_http.py ${part} ${server})
     endforeach()
     if(sanitizer_at EQUAL -1 AND CMAKE_BUILD_TYPE STREQUAL "Debug")
-        blitzdb_add_script(integration 600 console_browser ${BLITZDB_PYTHON} ${scripts}/console_browser.py ${server}
+        blitzdb_add_script(integration 600 console_browser ${run} monitoring/console_browser.py ${server}
                            --group $<BOOL:${BLITZDB_HAS_GROUP}>)
     endif()
     blitzdb_add_script(
-        integration 600 benchmark_tool ${BLITZDB_PYTHON} ${scripts}/benchmark_tool.py ${server}
+        integration 600 benchmark_tool ${run} tools/benchmark_tool.py ${server}
         --benchmark $<TARGET_FILE:blitzdb-benchmark>)
     # With --dir the program has the server's threads in it.
     if(TARGET blitzdb-cli)
@@ -93,52 +94,52 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             if(BLITZDB_HAS_TLS)
                 list(APPEND tool_cases tls)
             endif()
-            blitzdb_add_script(integration 300 group_tools ${BLITZDB_PYTHON} ${scripts}/group_tools.py ${server} ${tool_cases})
+            blitzdb_add_script(integration 300 group_tools ${run} replication/group_tools.py ${server} ${tool_cases})
         endif()
-        blitzdb_add_script(integration 300 aggregates ${BLITZDB_PYTHON} ${scripts}/aggregates.py ${cli})
-        blitzdb_add_script(integration 300 cli_tool ${BLITZDB_PYTHON} ${scripts}/cli_tool.py ${cli})
-        blitzdb_add_script(integration 300 cli_ends ${BLITZDB_PYTHON} ${scripts}/cli_ends.py ${cli})
+        blitzdb_add_script(integration 300 aggregates ${run} commands/aggregates.py ${cli})
+        blitzdb_add_script(integration 300 cli_tool ${run} tools/cli_tool.py ${cli})
+        blitzdb_add_script(integration 300 cli_ends ${run} tools/cli_ends.py ${cli})
         blitzdb_add_script(
-            integration 300 text_files ${BLITZDB_PYTHON} ${scripts}/text_files.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
+            integration 300 text_files ${run} configuration/text_files.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
     endif()
     # These modules are loaded into the server before the C library. With the first a test decides when a sync ends, and
     # how. With the second it simulates a suspend of the machine.
     foreach(name IN ITEMS sync_gate suspend_clock)
-        add_library(${name} MODULE ${name}.c)
+        add_library(${name} MODULE support/${name}.c)
         target_compile_options(${name} PRIVATE -fno-sanitize=all)
         target_link_options(${name} PRIVATE -fno-sanitize=all)
         target_link_libraries(${name} PRIVATE blitzdb_warnings)
     endforeach()
     set(gate --gate $<TARGET_FILE:sync_gate>)
     blitzdb_add_script(
-        integration 900 end_to_end ${BLITZDB_PYTHON} ${scripts}/end_to_end.py ${server} ${gate} ${cases})
-    blitzdb_add_script(integration 600 introspection ${BLITZDB_PYTHON} ${scripts}/introspection.py ${server})
+        integration 900 end_to_end ${run} end_to_end/end_to_end.py ${server} ${gate} ${cases})
+    blitzdb_add_script(integration 600 introspection ${run} differential/introspection.py ${server})
     blitzdb_add_script(
-        integration 600 stream_cases ${BLITZDB_PYTHON} ${scripts}/stream_cases.py ${server}
+        integration 600 stream_cases ${run} commands/stream_cases.py ${server}
         --scripts $<BOOL:${BLITZDB_SCRIPTS}>)
     blitzdb_add_script(
-        integration 300 partial_writes ${BLITZDB_PYTHON} ${scripts}/partial_writes.py ${server}
+        integration 300 partial_writes ${run} commands/partial_writes.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
-    blitzdb_add_script(integration 600 pushes ${BLITZDB_PYTHON} ${scripts}/pushes.py ${server})
-    blitzdb_add_script(integration 600 ordered_scan ${BLITZDB_PYTHON} ${scripts}/ordered_scan.py ${server})
+    blitzdb_add_script(integration 600 pushes ${run} commands/pushes.py ${server})
+    blitzdb_add_script(integration 600 ordered_scan ${run} commands/ordered_scan.py ${server})
     blitzdb_add_script(
-        integration 600 search ${BLITZDB_PYTHON} ${scripts}/search.py ${server}
+        integration 600 search ${run} commands/search.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
     blitzdb_add_script(
-        integration 600 save_status ${BLITZDB_PYTHON} ${scripts}/save_status.py ${server} ${gate}
+        integration 600 save_status ${run} persistence/save_status.py ${server} ${gate}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
-    blitzdb_add_script(integration 600 info_values ${BLITZDB_PYTHON} ${scripts}/info_fields.py ${server})
+    blitzdb_add_script(integration 600 info_values ${run} monitoring/info_fields.py ${server})
     blitzdb_add_script(
-        integration 600 info_names ${BLITZDB_PYTHON} ${scripts}/info_fields.py ${server}
+        integration 600 info_names ${run} monitoring/info_fields.py ${server}
         --redis ${PROJECT_SOURCE_DIR}/build/redis-7.4/bin/redis-server)
-    blitzdb_add_script(integration 600 errands ${BLITZDB_PYTHON} ${scripts}/errands.py ${server} ${gate})
+    blitzdb_add_script(integration 600 errands ${run} commands/errands.py ${server} ${gate})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(
-            integration 600 group ${BLITZDB_PYTHON} ${scripts}/group.py ${server}
+            integration 600 group ${run} replication/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
-        blitzdb_add_script(integration 300 databases ${BLITZDB_PYTHON} ${scripts}/databases.py ${server})
+        blitzdb_add_script(integration 300 databases ${run} commands/databases.py ${server})
         blitzdb_add_script(
-            integration 300 group_leases ${BLITZDB_PYTHON} ${scripts}/group_leases.py ${server}
+            integration 300 group_leases ${run} replication/group_leases.py ${server}
             --suspend $<TARGET_FILE:suspend_clock>)
         # A source archive or a shallow clone lacks the commit from which tests/run.sh builds the released server.
         execute_process(
@@ -150,79 +151,79 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             message(STATUS "BlitzDB: the history lacks release 0.1.1, so the test integration/upgrade is off")
         else()
             blitzdb_add_script(
-                integration 600 upgrade ${BLITZDB_PYTHON} ${scripts}/upgrade.py ${server}
+                integration 600 upgrade ${run} replication/upgrade.py ${server}
                 --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
         endif()
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
-            integration 900 failover ${BLITZDB_PYTHON} ${scripts}/failover.py ${server}
+            integration 900 failover ${run} replication/failover.py ${server}
             --modules ${PROJECT_BINARY_DIR}/tests/clients --redis-py ${PROJECT_SOURCE_DIR}/build/redis-py
             --failovers $<IF:$<EQUAL:${sanitizer_at},-1>,20,5>)
     endif()
     if(BLITZDB_HAS_LUA)
-        blitzdb_add_script(integration 600 attempts ${BLITZDB_PYTHON} ${scripts}/attempts.py ${server} ${gate})
+        blitzdb_add_script(integration 600 attempts ${run} scripting/attempts.py ${server} ${gate})
     endif()
     blitzdb_add_script(
-        integration 600 hashes_and_sets ${BLITZDB_PYTHON} ${scripts}/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
+        integration 600 hashes_and_sets ${run} commands/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
     blitzdb_add_script(
-        integration 900 differential ${BLITZDB_PYTHON} ${scripts}/differential.py ${server} --commands ${commands})
+        integration 900 differential ${run} differential/differential.py ${server} --commands ${commands})
     if(BLITZDB_HAS_LUA)
-        set(scripting ${BLITZDB_PYTHON} ${scripts}/scripts.py $<TARGET_FILE:blitzdb-server>)
+        set(scripting ${run} scripting/scripts.py $<TARGET_FILE:blitzdb-server>)
         blitzdb_add_script(integration 600 scripts ${scripting})
         blitzdb_add_script(integration 600 scripts_8 ${scripting} ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
-        blitzdb_add_script(integration 600 script_guards ${BLITZDB_PYTHON} ${scripts}/script_guards.py ${server})
+        blitzdb_add_script(integration 600 script_guards ${run} scripting/script_guards.py ${server})
         blitzdb_add_script(
-            integration 600 script_differential ${BLITZDB_PYTHON} ${scripts}/script_differential.py ${server}
+            integration 600 script_differential ${run} scripting/script_differential.py ${server}
             --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server --count 1000)
         blitzdb_add_script(
-            integration 120 script_pause ${BLITZDB_PYTHON} ${scripts}/script_pause.py ${server}
+            integration 120 script_pause ${run} scripting/script_pause.py ${server}
             --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64") # Redis converts large numbers differently on other processors
             blitzdb_add_script(
-                integration 120 script_numbers ${BLITZDB_PYTHON} ${scripts}/script_numbers.py ${server}
+                integration 120 script_numbers ${run} scripting/script_numbers.py ${server}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         endif()
-        blitzdb_add_script(integration 600 access_property ${BLITZDB_PYTHON} ${scripts}/access_property.py ${server})
+        blitzdb_add_script(integration 600 access_property ${run} security/access_property.py ${server})
         blitzdb_add_script(
-            integration 600 access_differential ${BLITZDB_PYTHON} ${scripts}/access_differential.py ${server}
+            integration 600 access_differential ${run} security/access_differential.py ${server}
             --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
     endif()
-    blitzdb_add_script(integration 600 access_cases ${BLITZDB_PYTHON} ${scripts}/access_cases.py ${server})
-    blitzdb_add_script(integration 600 access_round_trip ${BLITZDB_PYTHON} ${scripts}/access_round_trip.py ${server})
-    blitzdb_add_script(integration 300 startup_cases ${BLITZDB_PYTHON} ${scripts}/startup_cases.py ${server})
+    blitzdb_add_script(integration 600 access_cases ${run} security/access_cases.py ${server})
+    blitzdb_add_script(integration 600 access_round_trip ${run} security/access_round_trip.py ${server})
+    blitzdb_add_script(integration 300 startup_cases ${run} configuration/startup_cases.py ${server})
     if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
         blitzdb_add_script(
-            integration 600 functions ${BLITZDB_PYTHON} ${scripts}/functions.py $<TARGET_FILE:blitzdb-server>
+            integration 600 functions ${run} scripting/functions.py $<TARGET_FILE:blitzdb-server>
             $<TARGET_FILE:blitzdb-cli> redis-server)
     endif()
-    blitzdb_add_script(integration 600 bad_inputs ${BLITZDB_PYTHON} ${scripts}/bad_inputs.py ${server})
-    blitzdb_add_script(integration 600 ignored_settings ${BLITZDB_PYTHON} ${scripts}/ignored_settings.py ${server}
+    blitzdb_add_script(integration 600 bad_inputs ${run} differential/bad_inputs.py ${server})
+    blitzdb_add_script(integration 600 ignored_settings ${run} configuration/ignored_settings.py ${server}
                        --groups=$<BOOL:${BLITZDB_HAS_GROUP}>)
     if(BLITZDB_HAS_GROUP)
-        blitzdb_add_script(integration 600 sharding ${BLITZDB_PYTHON} ${scripts}/sharding.py $<TARGET_FILE:blitzdb-server>)
+        blitzdb_add_script(integration 600 sharding ${run} replication/sharding.py $<TARGET_FILE:blitzdb-server>)
         if(sanitizer_at EQUAL -1)
-            blitzdb_add_script(integration 600 sharding_partitions ${BLITZDB_PYTHON} ${scripts}/sharding_partitions.py
+            blitzdb_add_script(integration 600 sharding_partitions ${run} replication/sharding_partitions.py
                                $<TARGET_FILE:blitzdb-server> --tls=$<BOOL:${BLITZDB_HAS_TLS}>)
         endif()
-        blitzdb_add_script(integration 300 group_links ${BLITZDB_PYTHON} ${scripts}/group_links.py $<TARGET_FILE:blitzdb-server>
+        blitzdb_add_script(integration 300 group_links ${run} replication/group_links.py $<TARGET_FILE:blitzdb-server>
                            $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
     endif()
-    blitzdb_add_script(integration 600 attacks ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory})
+    blitzdb_add_script(integration 600 attacks ${run} security/attacks.py ${server} ${memory})
     if(BLITZDB_HAS_TLS)
-        blitzdb_add_script(integration 600 tls ${BLITZDB_PYTHON} ${scripts}/tls.py ${server})
+        blitzdb_add_script(integration 600 tls ${run} security/tls.py ${server})
         if(TARGET blitzdb-cli)
-            blitzdb_add_script(integration 600 key_files ${BLITZDB_PYTHON} ${scripts}/key_files.py ${server}
+            blitzdb_add_script(integration 600 key_files ${run} security/key_files.py ${server}
                                --libcrypto=$<BOOL:${BLITZDB_HAS_LIBCRYPTO}>)
         endif()
         blitzdb_add_script(
-            integration 600 attacks_tls ${BLITZDB_PYTHON} ${scripts}/attacks.py ${server} ${memory} --tls slowloris
+            integration 600 attacks_tls ${run} security/attacks.py ${server} ${memory} --tls slowloris
             unfinished_values never_reading reset_in_a_reply unread_farewell terminated_under_attack)
     endif()
     blitzdb_add_script(
-        integration 600 crossfire ${BLITZDB_PYTHON} ${scripts}/crossfire.py ${server} --batches ${batches})
+        integration 600 crossfire ${run} load/crossfire.py ${server} --batches ${batches})
     # Two seconds of the soak test show leaked descriptors. Memory and latency need a run of an hour.
     blitzdb_add_script(
-        integration 600 soak_descriptors ${BLITZDB_PYTHON} ${scripts}/soak.py ${server} --seconds 2 --interval 1
+        integration 600 soak_descriptors ${run} load/soak.py ${server} --seconds 2 --interval 1
         --descriptors-only)
 
     # systemd_unit.sh is not here: it is run by hand, because it needs root and a systemd of its own.
@@ -232,14 +233,14 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         # What Redis 7.0 lacks is compared with the Redis 8 that tests/run.sh installs.
         set(newer ${server} --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         blitzdb_add_script(
-            integration 900 differential_8 ${BLITZDB_PYTHON} ${scripts}/differential.py ${newer} --commands 30000)
-        blitzdb_add_script(integration 600 introspection_8 ${BLITZDB_PYTHON} ${scripts}/introspection.py ${newer})
+            integration 900 differential_8 ${run} differential/differential.py ${newer} --commands 30000)
+        blitzdb_add_script(integration 600 introspection_8 ${run} differential/introspection.py ${newer})
         blitzdb_add_script(
-            integration 600 encodings ${BLITZDB_PYTHON} ${scripts}/encodings_and_order.py ${newer}
+            integration 600 encodings ${run} differential/encodings_and_order.py ${newer}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
-        blitzdb_add_script(integration 600 newer_strings ${BLITZDB_PYTHON} ${scripts}/newer_strings.py ${newer})
+        blitzdb_add_script(integration 600 newer_strings ${run} differential/newer_strings.py ${newer})
         if(BLITZDB_HAS_LUA)
-            set(page ${BLITZDB_PYTHON} ${scripts}/compatibility.py)
+            set(page ${run} differential/compatibility.py)
             blitzdb_add_script(integration 600 compatibility ${page} ${server})
             blitzdb_add_script(integration 600 compatibility_8 ${page} ${newer})
         endif()
@@ -261,11 +262,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             add_executable(benchmark_without_tls ${tools}/benchmark/benchmark.c ${tools}/common/bzt_tls_none.c)
             target_link_libraries(benchmark_without_tls PRIVATE blitzdb_benchmark_core blitzdb_warnings)
             blitzdb_add_script(
-                integration 600 tools_tls ${BLITZDB_PYTHON} ${scripts}/tools_tls.py ${server}
+                integration 600 tools_tls ${run} tools/tools_tls.py ${server}
                 --without-tls $<TARGET_FILE:benchmark_without_tls>)
         endif()
         if(hiredis_FOUND)
-            add_executable(client_hiredis client_hiredis.c)
+            add_executable(client_hiredis clients/client_hiredis.c)
             target_link_libraries(client_hiredis PRIVATE PkgConfig::hiredis blitzdb_warnings)
             set(program --program $<TARGET_FILE:client_hiredis>)
             blitzdb_add_script(integration 600 hiredis ${client} hiredis ${server} ${program})
@@ -280,26 +281,26 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
         endif()
         if(TARGET blitzdb-cli)
-            blitzdb_add_script(integration 300 cli_terminal ${BLITZDB_PYTHON} ${scripts}/cli_terminal.py ${cli})
-            blitzdb_add_script(integration 600 transfer ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli})
+            blitzdb_add_script(integration 300 cli_terminal ${run} tools/cli_terminal.py ${cli})
+            blitzdb_add_script(integration 600 transfer ${run} tools/transfer.py ${cli})
             blitzdb_add_script(
-                integration 600 transfer_8 ${BLITZDB_PYTHON} ${scripts}/transfer.py ${cli}
+                integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
         endif()
         blitzdb_add_script(
-            integration 600 check_tool ${BLITZDB_PYTHON} ${scripts}/check_tool.py ${server}
+            integration 600 check_tool ${run} tools/check_tool.py ${server}
             --check $<TARGET_FILE:blitzdb-check>)
         if(TARGET blitzdb-top)
             blitzdb_add_script(
-                integration 600 top_tool ${BLITZDB_PYTHON} ${scripts}/top_tool.py ${server}
+                integration 600 top_tool ${run} tools/top_tool.py ${server}
                 --top $<TARGET_FILE:blitzdb-top>)
         endif()
         set(pages)
         if(TARGET manual_pages)
             set(pages --library-pages ${PROJECT_BINARY_DIR}/docs/man3)
         endif()
-        blitzdb_add_script(integration 300 manuals ${BLITZDB_PYTHON} ${scripts}/manuals.py ${server} ${pages})
-        blitzdb_add_script(integration 600 promtool ${BLITZDB_PYTHON} ${scripts}/monitoring.py promtool ${server})
-        blitzdb_add_script(integration 600 redis_exporter ${BLITZDB_PYTHON} ${scripts}/monitoring.py exporter ${server})
+        blitzdb_add_script(integration 300 manuals ${run} configuration/manuals.py ${server} ${pages})
+        blitzdb_add_script(integration 600 promtool ${run} monitoring/monitoring.py promtool ${server})
+        blitzdb_add_script(integration 600 redis_exporter ${run} monitoring/monitoring.py exporter ${server})
     endif()
 endif()

@@ -46,7 +46,7 @@ for program in package/consumer/musl stress/lock_stress; do
 done
 
 # The server finds what it kept, after a stop.
-PYTHONPATH=$source/tests/integration python3 - "$scratch/build/bin/blitzdb-server" <<'END'
+PYTHONPATH=$source/tests/integration/support python3 - "$scratch/build/bin/blitzdb-server" <<'END'
 import socket
 import sys
 

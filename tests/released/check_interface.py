@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
 from server_process import ServerProcess  # noqa: E402
 from wire import client_of  # noqa: E402
 

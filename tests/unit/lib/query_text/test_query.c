@@ -1,4 +1,4 @@
-/* Query texts through the library. tests/integration/search.py covers the language itself. */
+/* Query texts through the library. tests/integration/commands/search.py covers the language itself. */
 #include <stdlib.h>
 
 #include "db_fixture.h"

@@ -1,4 +1,4 @@
-/** Attempts without memory; the script is written in C. All else is in integration/attempts.py. */
+/** Attempts without memory; the script is written in C. All else is in integration/scripting/attempts.py. */
 #include <semaphore.h>
 
 #include "catalog/lookup.h"

@@ -1,4 +1,4 @@
-/* The settings of a member; what depends on its directory is in integration/group_links.py. */
+/* The settings of a member; what depends on its directory is in integration/replication/group_links.py. */
 #include <criterion/criterion.h>
 #include <string.h>
 

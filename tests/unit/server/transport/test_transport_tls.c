@@ -1,5 +1,5 @@
 /* TLS while memory runs out, and alerts that Python cannot send; what clients see otherwise is in
- * integration/tls.py. */
+ * integration/security/tls.py. */
 #include <criterion/criterion.h>
 #include <gnutls/x509.h>
 #include <string.h>

@@ -129,7 +129,7 @@ def refuses(options, line, fix, base=""):
 
 
 def case_classification(options):
-    table = Path(__file__).parents[2].joinpath("server", "settings", "config_inert.c").read_text()
+    table = Path(__file__).parents[3].joinpath("server", "settings", "config_inert.c").read_text()
     defaults = dict(re.findall(r'\{"([\w-]+)", "(.*)", BZS_INERT', table))
     harmless = " ".join(HARMLESS.values()).split()
     names = harmless + [line.split()[0] for line in (*REFUSED, *REFUSED_ON_MEMBER)]

@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.normpath(os.path.join(os.path.abspath(__file__), "../../../.."))
 NO_SETTINGS = {"include", "rename-command", "user"}  # directives of the file
 
 

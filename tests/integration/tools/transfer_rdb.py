@@ -19,7 +19,7 @@ from redis_process import RedisProcess, redis_version  # noqa: E402
 from transfer_data import Pipeline, contents, digest, has_field_expiry, same  # noqa: E402
 from wire import client_of, encode, expect  # noqa: E402
 
-SAMPLES = Path(__file__).resolve().parent.parent / "fuzz/corpus/rdb_file"
+SAMPLES = Path(__file__).resolve().parents[2] / "fuzz/corpus/rdb_file"
 LATER = 4000000000000
 NUMBERS = [0, 12, 13, 127, 128, -1, -4096, 4096, -32769, 1 << 23, -(1 << 31), 1 << 31, -(1 << 63), "007", "-0", ""]
 LONG = "long" * 20  # too long for the packed encodings

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the installed unit under a real systemd, by hand: sh tests/integration/systemd_unit.sh SERVER UNITS
+# Runs the installed unit under a real systemd, by hand: sh tests/integration/configuration/systemd_unit.sh SERVER UNITS
 #
 # SERVER is build/dev/bin/blitzdb-server, UNITS the folder of units of an installation with DESTDIR. A second systemd is
 # process 1 of namespaces of its own and knows no units but ours; what it changes in /etc, /run and /var is in memory and gone
@@ -26,7 +26,7 @@ if [ "${1:-}" = --inside ]; then
         mount -t tmpfs tmpfs $path || exit 1
     done
     mount -t cgroup2 cgroup2 /sys/fs/cgroup || exit 1
-    systemd-sysusers "$(dirname "$0")/../../server/packaging/systemd/blitzdb.sysusers" || exit 1
+    systemd-sysusers "$(dirname "$0")/../../../server/packaging/systemd/blitzdb.sysusers" || exit 1
     mkdir -p /etc/blitzdb /run/lock "$room/units"
     printf 'port %s\nbind 127.0.0.1\ndir /var/lib/blitzdb\nunixsocket /run/blitzdb/socket\n' "$port" >/etc/blitzdb/blitzdb.conf
     printf 'port %s\nbind 127.0.0.1\ndir /var/lib/blitzdb/second\nunixsocket /run/blitzdb/second/socket\n' "$port" \

@@ -14,7 +14,7 @@ from redis_process import RedisProcess, need_redis  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from wire import client_of  # noqa: E402
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/compatibility.md").read_text()
+PAGE = (Path(__file__).resolve().parents[3] / "docs/compatibility.md").read_text()
 
 
 def cells(heading, column):

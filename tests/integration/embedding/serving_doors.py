@@ -17,7 +17,7 @@ from attack_tools import wait_until
 from certificates import Certificates, openssl
 from server_process import free_port
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples/bindings/python"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples/bindings/python"))
 
 import blitzdb  # noqa: E402
 

@@ -258,7 +258,7 @@ def check_failures(tool, server):
 
 def check_manual(tool):
     """The manual page has every option of --help and no other."""
-    root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+    root = os.path.normpath(os.path.join(os.path.abspath(__file__), "../../../.."))
     with open(os.path.join(root, "server", "packaging", "man", "blitzdb-benchmark.1"), encoding="utf-8") as file:
         items = re.findall(r"^\.It (.*Fl .*)$", file.read(), re.M)
     described = {name for item in items for name in re.findall(r"Fl -([a-z-]+)", item)}

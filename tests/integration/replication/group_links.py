@@ -89,7 +89,7 @@ def directories(program):
 
         member.wipe()
         expect_exit(recovery, 1, "the 'dir' of a member")
-        shutil.copytree(pathlib.Path(__file__).parents[1] / "golden/v1/snapshot_and_log", member.data)
+        shutil.copytree(pathlib.Path(__file__).parents[2] / "golden/v1/snapshot_and_log", member.data)
         expect_exit(member.command(), 1, "an empty directory")
 
 

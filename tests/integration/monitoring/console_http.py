@@ -17,7 +17,7 @@ from monitoring import SKIPPED
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end
 from wire import Client, Failure, encode, expect
 
-PAGE = Path(__file__).resolve().parents[2] / "server/admin/console/page"
+PAGE = Path(__file__).resolve().parents[3] / "server/admin/console/page"
 BODY_MAX = 32 * 1024
 CONNECTIONS_MAX = 40
 SESSIONS_MAX = 64
