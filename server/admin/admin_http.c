@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "admin/console_http.h"
-#include "admin/http_slots.h"
+#include "admin/http_connections.h"
 #include "admin/metrics.h"
 #include "base/plain_locale.h"
 #include "session/dispatch/write_stop.h"
@@ -15,21 +15,21 @@
 #include "session/shared/server.h"
 
 enum {
-    /* The connections beyond the slots have been shut down, and the library is about to close them. */
-    CONNECTIONS_MAX = BZS_HTTP_SLOTS + 8,
+    /* The connections beyond the connections have been shut down, and the library is about to close them. */
+    CONNECTIONS_MAX = BZS_HTTP_CONNECTIONS_MAX + 8,
     SILENCE_S = 10,
     /* Browsers send the cookies of all ports of a host, and the library keeps two copies of them. */
     REQUEST_MEMORY = 512 * 1024,
 };
 
 _Static_assert((int)CONNECTIONS_MAX <= BZS_HTTP_DESCRIPTORS, "the server reserves a descriptor for each");
-_Static_assert(BZS_TUNNELS_MAX <= BZS_CONSOLE_DESCRIPTORS, "the server reserves a descriptor for each");
+_Static_assert(BZS_RELAYS_MAX <= BZS_CONSOLE_DESCRIPTORS, "the server reserves a descriptor for each");
 
 struct bzs_admin_http {
     struct bzs_network *network;
-    struct bzs_tunnels *tunnels; /* NULL: the console is off */
+    struct bzs_relays *relays; /* NULL: the console is off */
     struct MHD_Daemon *daemon;
-    struct bzs_http_slots slots;
+    struct bzs_http_connections connections;
 };
 
 static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct bzs_server *server) {
@@ -37,9 +37,9 @@ static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct 
     bzs_reply_init(&text);
     bzs_metrics_write(server, &text);
     enum MHD_Result result =
-        text.failed ? bzs_http_answer_line(connection, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory\n")
-                    : bzs_http_answer(connection, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
-                                      text.data, text.size);
+        text.failed ? bzs_http_respond_text(connection, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory\n")
+                    : bzs_http_respond(connection, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
+                                       text.data, text.size);
     bzs_reply_deinit(&text);
     return result;
 }
@@ -65,26 +65,26 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
                                      const char *url, const char *method) {
     struct bzs_server *server = http->network->server;
     if (bzs_http_body_size(connection) > 0)
-        return bzs_http_answer_line(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
     if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
-        return bzs_http_answer_line(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
     if (strcmp(url, "/metrics") == 0)
         return answer_metrics(connection, server);
     if (strcmp(url, "/healthz") == 0)
-        return bzs_http_answer_line(connection, MHD_HTTP_OK, "alive\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_OK, "alive\n");
     bool asks_for_leader = strcmp(url, "/leaderz") == 0;
     if (strcmp(url, "/readyz") == 0 || asks_for_leader) {
         const char *trouble =
             asks_for_leader && bzs_server_follows(server) ? "not the leader\n" : find_trouble(server);
-        return trouble != NULL ? bzs_http_answer_line(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
-                               : bzs_http_answer_line(connection, MHD_HTTP_OK, "ready\n");
+        return trouble != NULL ? bzs_http_respond_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
+                               : bzs_http_respond_text(connection, MHD_HTTP_OK, "ready\n");
     }
     const struct bzs_page_file *file =
-        http->tunnels != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
+        http->relays != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
     if (file != NULL)
         return bzs_console_http_get(connection, file);
-    return bzs_http_answer_line(connection, MHD_HTTP_NOT_FOUND,
-                                "there are /metrics, /healthz, /readyz and /leaderz\n");
+    return bzs_http_respond_text(connection, MHD_HTTP_NOT_FOUND,
+                                 "there are /metrics, /healthz, /readyz and /leaderz\n");
 }
 
 static enum MHD_Result handle(void *user, struct MHD_Connection *connection, const char *url,
@@ -93,12 +93,12 @@ static enum MHD_Result handle(void *user, struct MHD_Connection *connection, con
     struct bzs_admin_http *http = user;
     (void)version;
     bzs_locale_use_plain();
-    if (http->tunnels == NULL || strcmp(method, MHD_HTTP_METHOD_POST) != 0)
+    if (http->relays == NULL || strcmp(method, MHD_HTTP_METHOD_POST) != 0)
         return answer_reader(http, connection, url, method);
     const struct bzs_http_request request = {connection, url, *state == NULL, upload, *upload_size};
     *state = http;
     *upload_size = 0;
-    return bzs_console_http_post(http->network, http->tunnels, &request);
+    return bzs_console_http_post(http->network, http->relays, &request);
 }
 
 /** Room for an address of either kind. */
@@ -123,8 +123,8 @@ static struct bzs_admin_http *create(struct bzs_network *network) {
     if (http == NULL)
         return NULL;
     http->network = network;
-    http->tunnels = has_console ? bzs_tunnels_create(BZS_CONSOLE_IDLE_MS) : NULL;
-    if (!has_console || http->tunnels != NULL)
+    http->relays = has_console ? bzs_relays_create(BZS_CONSOLE_IDLE_MS) : NULL;
+    if (!has_console || http->relays != NULL)
         return http;
     bzs_say(network->server->messages, BZS_WARNING, "the system refused memory or a thread for the console");
     free(http);
@@ -152,7 +152,7 @@ static void start_daemon(struct bzs_admin_http *http, union address *address, ui
         flags, port, NULL, NULL, handle, http, MHD_OPTION_SOCK_ADDR, &address->any,
         MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
         (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_MEMORY,
-        MHD_OPTION_NOTIFY_CONNECTION, bzs_http_slots_update, &http->slots, MHD_OPTION_END);
+        MHD_OPTION_NOTIFY_CONNECTION, bzs_http_connections_update, &http->connections, MHD_OPTION_END);
     if (http->daemon != NULL)
         defer_accept(http->daemon);
 }
@@ -187,7 +187,7 @@ bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **h
         return false;
     }
     bzs_say(server->messages, BZS_NOTICE, "%smetrics and health over HTTP on %s:%u",
-            http->tunnels != NULL ? "console, " : "", bind, port);
+            http->relays != NULL ? "console, " : "", bind, port);
     *http_out = http;
     return true;
 }
@@ -197,6 +197,6 @@ void bzs_admin_http_stop(struct bzs_admin_http *http) {
         return;
     if (http->daemon != NULL)
         bzs_mhd.stop_daemon(http->daemon);
-    bzs_tunnels_destroy(http->tunnels);
+    bzs_relays_destroy(http->relays);
     free(http);
 }

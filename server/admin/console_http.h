@@ -13,8 +13,8 @@
 #define BLITZDB_SERVER_CONSOLE_HTTP_H
 
 #include "admin/console/page_files.h"
-#include "admin/console/tunnels.h"
-#include "admin/http_answer.h"
+#include "admin/console/relays.h"
+#include "admin/http_response.h"
 #include "net/network.h"
 
 /** How long a session outlives its page. Browsers run the timers of a hidden page once a minute. */
@@ -24,7 +24,7 @@
 enum MHD_Result bzs_console_http_get(struct MHD_Connection *connection, const struct bzs_page_file *file);
 
 /** Takes the next step of a POST. */
-enum MHD_Result bzs_console_http_post(struct bzs_network *network, struct bzs_tunnels *tunnels,
+enum MHD_Result bzs_console_http_post(struct bzs_network *network, struct bzs_relays *relays,
                                       const struct bzs_http_request *request);
 
 #endif

@@ -8,13 +8,13 @@ target_sources(
             admission.c
             certificate_login.c
             role_epoch.c
-            settle.c
+            durability.c
             delivery.c
-            exchange.c
-            intake.c
+            send.c
+            receive.c
             sweep.c
             loop.c
-            turn.c)
+            iteration.c)
 
 # With liburing, one system call serves many sockets.
 if(uring_FOUND)

@@ -8,13 +8,14 @@
 #include "session/shared/shared.h"
 
 enum {
-    ACCEPTS_MAX = 16,           /* connections taken in one turn */
-    LISTEN_AGAIN_MS = 100,      /* rest after running out of descriptors */
-    EXHAUSTION_SAID_MS = 10000, /* how often the log is told about that */
+    ACCEPTS_MAX = 16,                   /* connections taken in one turn */
+    LISTEN_AGAIN_MS = 100,              /* rest after running out of descriptors */
+    EXHAUSTION_LOG_INTERVAL_MS = 10000, /* how often the log is told about that */
 };
 
 static const char too_many[] = "-ERR max number of clients reached\r\n";
-static const char too_many_strangers[] = "-ERR max number of clients that have not logged in reached\r\n";
+static const char too_many_unauthenticated[] =
+    "-ERR max number of clients that have not logged in reached\r\n";
 static const char protected_mode[] =
     "-DENIED The server is running in protected mode: no password is set, so connections are only accepted "
     "from the loopback interface. To connect from other hosts set 'requirepass', or, if the network is "
@@ -23,7 +24,7 @@ static const char protected_mode[] =
 /* ---- Listening ---- */
 
 bool bzs_admission_begin(struct bzs_loop *loop) {
-    struct bzs_listener *listener = &loop->entrance->listener;
+    struct bzs_listener *listener = &loop->acceptor->listener;
     loop->listen_again_ms = 0;
     for (size_t i = 0; i < listener->count; i++) {
         struct bzs_socket *socket = &listener->sockets[i];
@@ -34,7 +35,7 @@ bool bzs_admission_begin(struct bzs_loop *loop) {
 }
 
 void bzs_admission_end(struct bzs_loop *loop) {
-    struct bzs_listener *listener = &loop->entrance->listener;
+    struct bzs_listener *listener = &loop->acceptor->listener;
     loop->listen_again_ms = 0;
     for (size_t i = 0; i < listener->count; i++)
         epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, listener->sockets[i].fd, NULL);
@@ -43,15 +44,16 @@ void bzs_admission_end(struct bzs_loop *loop) {
 /** The log is told now and then, not each time. */
 static void rest(struct bzs_loop *loop) {
     int64_t tick_ms = loop->worker.tick_ms;
-    if (loop->exhaustion_said_ms == 0 || tick_ms - loop->exhaustion_said_ms > EXHAUSTION_SAID_MS) {
+    if (loop->exhaustion_logged_ms == 0 ||
+        tick_ms - loop->exhaustion_logged_ms > EXHAUSTION_LOG_INTERVAL_MS) {
         bzs_say(loop->worker.server->messages, BZS_WARNING, "no descriptor left for a new connection");
-        loop->exhaustion_said_ms = tick_ms;
+        loop->exhaustion_logged_ms = tick_ms;
     }
     bzs_admission_end(loop);
     loop->listen_again_ms = tick_ms + LISTEN_AGAIN_MS;
 }
 
-void bzs_admission_end_rest(struct bzs_loop *loop) {
+void bzs_admission_retry(struct bzs_loop *loop) {
     int64_t tick_ms = loop->worker.tick_ms;
     if (loop->listen_again_ms != 0 && tick_ms >= loop->listen_again_ms && !bzs_admission_begin(loop))
         loop->listen_again_ms = tick_ms + LISTEN_AGAIN_MS;
@@ -81,16 +83,16 @@ static bool is_local(int fd) {
 
 /** Half of the places, so that those who know the password always find one; with few places that means
  * nothing. */
-static unsigned strangers_max(const struct bzs_server *server) {
+static unsigned unauthenticated_max(const struct bzs_server *server) {
     enum { FEW = 16 };
     return server->clients_max / 2 > FEW ? server->clients_max / 2 : FEW;
 }
 
-static struct bzs_loop *least_busy_loop(const struct bzs_entrance *entrance) {
-    struct bzs_loop *best = &entrance->loops[0];
-    for (unsigned i = 1; i < entrance->loop_count; i++)
-        if (atomic_load(&entrance->loops[i].worker.session_count) < atomic_load(&best->worker.session_count))
-            best = &entrance->loops[i];
+static struct bzs_loop *least_busy_loop(const struct bzs_acceptor *acceptor) {
+    struct bzs_loop *best = &acceptor->loops[0];
+    for (unsigned i = 1; i < acceptor->loop_count; i++)
+        if (atomic_load(&acceptor->loops[i].worker.session_count) < atomic_load(&best->worker.session_count))
+            best = &acceptor->loops[i];
     return best;
 }
 
@@ -101,8 +103,8 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, protected_mode);
         return;
     }
-    if (stream->is_greeting && server->tls.greeting > strangers_max(server)) {
-        refuse(server, stream, too_many_strangers);
+    if (stream->is_greeting && server->tls.greeting > unauthenticated_max(server)) {
+        refuse(server, stream, too_many_unauthenticated);
         return;
     }
     /* Counted first and given back on refusal: two threads cannot both take the last place. */
@@ -111,13 +113,13 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, too_many);
         return;
     }
-    if (!server->access.is_open && server->unauthenticated >= strangers_max(server)) {
+    if (!server->access.is_open && server->unauthenticated >= unauthenticated_max(server)) {
         atomic_fetch_sub(&server->client_count, 1);
-        refuse(server, stream, too_many_strangers);
+        refuse(server, stream, too_many_unauthenticated);
         return;
     }
     atomic_fetch_add(&server->connections_total, 1);
-    if (!bzs_loop_add(least_busy_loop(loop->entrance), *stream, address_fd))
+    if (!bzs_loop_add(least_busy_loop(loop->acceptor), *stream, address_fd))
         atomic_fetch_sub(&server->client_count, 1);
 }
 

@@ -12,7 +12,7 @@
 #include "transport/listener.h"
 
 /** Where connections come in, and which loops they may go to. */
-struct bzs_entrance {
+struct bzs_acceptor {
     /* Constant while the threads run */
     struct bzs_listener listener;
     struct bzs_loop *loops; /**< loop_count of them */
@@ -30,7 +30,7 @@ bool bzs_admission_begin(struct bzs_loop *loop);
 void bzs_admission_end(struct bzs_loop *loop);
 
 /** Listens again if the rest is over. */
-void bzs_admission_end_rest(struct bzs_loop *loop);
+void bzs_admission_retry(struct bzs_loop *loop);
 
 /** Takes those who wait at a socket that is listened to. */
 void bzs_admission_accept(struct bzs_loop *loop, const struct bzs_socket *socket);

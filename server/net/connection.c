@@ -49,7 +49,7 @@ struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struc
     connection->held_last = nothing_held;
     bzs_resp_init(&connection->parser);
     bzs_reply_init(&connection->reply);
-    bzs_link_init(&connection->turn);
+    bzs_link_init(&connection->active);
     bzs_link_init(&connection->held);
     bzs_session_init(&connection->session, worker, &connection->reply, connection->addresses);
     connection->session.fd = stream.fd;
@@ -61,7 +61,7 @@ void bzs_connection_destroy(struct bzs_connection *connection) {
         return;
     bzs_session_deinit(&connection->session);
     connection->stream.transport->close(&connection->stream);
-    bzs_link_remove(&connection->turn);
+    bzs_link_remove(&connection->active);
     bzs_link_remove(&connection->held);
     bzs_resp_deinit(&connection->parser);
     bzs_reply_deinit(&connection->reply);
@@ -99,11 +99,11 @@ bool bzs_connection_is_paused(const struct bzs_connection *connection) {
 
 void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position) {
     if (!bzs_connection_is_held(connection)) {
-        connection->held_first = (struct bzs_held){connection->turn_begin, log_position};
+        connection->held_first = (struct bzs_held){connection->iteration_begin, log_position};
         return;
     }
     if (connection->held_last.output_begin == UINT64_MAX)
-        connection->held_last.output_begin = connection->turn_begin;
+        connection->held_last.output_begin = connection->iteration_begin;
     connection->held_last.log_position = log_position;
 }
 
@@ -115,10 +115,10 @@ bool bzs_connection_release(struct bzs_connection *connection, uint64_t durable_
     return !bzs_connection_is_held(connection);
 }
 
-void bzs_connection_take_back(struct bzs_connection *connection) {
+void bzs_connection_discard_replies(struct bzs_connection *connection) {
     bool held = bzs_connection_is_held(connection);
     bzs_reply_truncate(&connection->reply,
-                       held ? connection->held_first.output_begin : connection->turn_begin);
+                       held ? connection->held_first.output_begin : connection->iteration_begin);
     connection->held_first = nothing_held;
     connection->held_last = nothing_held;
     bzs_session_give_up(&connection->session);
@@ -131,17 +131,17 @@ static void show(_Atomic uint32_t *shown, size_t size) {
     atomic_store_explicit(shown, size < UINT32_MAX ? (uint32_t)size : UINT32_MAX, memory_order_relaxed);
 }
 
-void bzs_connection_publish_output(struct bzs_connection *connection) {
+void bzs_connection_update_output_stats(struct bzs_connection *connection) {
     show(&connection->session.output_bytes, bzs_reply_pending(&connection->reply));
     show(&connection->session.output_room, connection->reply.capacity);
 }
 
-void bzs_connection_publish(struct bzs_connection *connection) {
+void bzs_connection_update_stats(struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
     bool queues = bzs_multi_is_open(session->multi);
     show(&session->input_bytes, bzs_input_size(&connection->input));
     show(&session->input_room, connection->input.capacity);
-    bzs_connection_publish_output(connection);
+    bzs_connection_update_output_stats(connection);
     show(&session->multi_bytes, queues ? session->multi->memory_bytes : 0);
     show(&session->watch_count, session->multi != NULL ? session->multi->watch_count : 0);
     atomic_store_explicit(&session->multi_commands, queues ? (int)session->multi->command_count : -1,

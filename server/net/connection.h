@@ -48,11 +48,11 @@ struct bzs_connection {
     struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_held held_first, held_last;
-    uint64_t turn_begin;  /**< stream offset at which the output of this turn begins */
-    struct bzs_link turn; /**< in the loop's list of connections to finish in this turn, or of leftovers */
-    struct bzs_link held; /**< in the loop's list of connections with held replies */
-    bool commands_left;   /**< `input` may hold a whole command: run again without waiting for the socket */
-    char addresses[];     /**< of both sides, for the session */
+    uint64_t iteration_begin; /**< stream offset at which the output of this turn begins */
+    struct bzs_link active;   /**< in the loop's list of connections to finish in this turn, or of runnable */
+    struct bzs_link held;     /**< in the loop's list of connections with held replies */
+    bool commands_left; /**< `input` may hold a whole command: run again without waiting for the socket */
+    char addresses[];   /**< of both sides, for the session */
 };
 
 /** The connection of a session that has one. */
@@ -78,7 +78,7 @@ void bzs_connection_destroy(struct bzs_connection *connection);
  * once more; then bzs_input_received() and bzs_connection_input() with no bytes follow.
  * @retval NULL anywhere will do.
  */
-char *bzs_connection_room(struct bzs_connection *connection, size_t *size_out);
+char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out);
 
 /**
  * Runs the commands in these bytes, after those already waiting, up to the share of one turn. The bytes are
@@ -91,7 +91,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
 /** Bytes of the output that may be sent now. */
 size_t bzs_connection_sendable(const struct bzs_connection *connection);
 
-/** Holds everything put out since `turn_begin` until the log is durable up to `log_position`. */
+/** Holds everything put out since `iteration_begin` until the log is durable up to `log_position`. */
 void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position);
 
 /** Lets go what is durable; false while something is still held. */
@@ -102,7 +102,7 @@ bool bzs_connection_is_held(const struct bzs_connection *connection);
 
 /** Takes back the answers that are held, or else those of this turn, which cannot be kept, and closes the
  * connection. */
-void bzs_connection_take_back(struct bzs_connection *connection);
+void bzs_connection_discard_replies(struct bzs_connection *connection);
 
 /**
  * True while no command may run: so much output waits, for the syncer or for the peer to read it, or the last
@@ -111,9 +111,9 @@ void bzs_connection_take_back(struct bzs_connection *connection);
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 
 /** Refreshes the numbers that CLIENT LIST shows; more than 4 GiB are shown as that. */
-void bzs_connection_publish(struct bzs_connection *connection);
+void bzs_connection_update_stats(struct bzs_connection *connection);
 
 /** The same for the output alone: after sending, nothing else is new. */
-void bzs_connection_publish_output(struct bzs_connection *connection);
+void bzs_connection_update_output_stats(struct bzs_connection *connection);
 
 #endif

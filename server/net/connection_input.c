@@ -12,18 +12,18 @@
 #include "session/shared/worker.h"
 
 /* The share of one connection in one turn of its loop, so that a deep pipeline does not starve the others. */
-enum { TURN_COMMANDS_MAX = 2000, TURN_OUTPUT_MAX = 256 * 1024 };
+enum { ITERATION_COMMANDS_MAX = 2000, ITERATION_OUTPUT_MAX = 256 * 1024 };
 /* Input of a client that has not logged in: one argument of the size allowed, and its head. */
-enum { STRANGER_INPUT_MAX = 16 * 1024 + 256 };
+enum { UNAUTHENTICATED_INPUT_MAX = 16 * 1024 + 256 };
 
 /* From how many missing bytes on a value is received straight into the connection's input, and how many at
  * once. */
 enum { DIRECT_MIN = 16 * 1024, DIRECT_MAX = 256 * 1024 };
 
 /** True once the connection has had its share of the turn, or must not put out more at the moment. */
-static bool has_had_its_share(const struct bzs_connection *connection, unsigned commands) {
-    return commands >= TURN_COMMANDS_MAX || bzs_connection_is_paused(connection) ||
-           bzs_reply_stream_end(&connection->reply) - connection->turn_begin > TURN_OUTPUT_MAX;
+static bool must_yield(const struct bzs_connection *connection, unsigned commands) {
+    return commands >= ITERATION_COMMANDS_MAX || bzs_connection_is_paused(connection) ||
+           bzs_reply_stream_end(&connection->reply) - connection->iteration_begin > ITERATION_OUTPUT_MAX;
 }
 
 /**
@@ -40,7 +40,7 @@ static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch
         connection->parser.missing == 0) /* neither tight limits nor an unfinished command */
         bzs_resp_batch_read(batch, data, size, (size_t)session->worker->server->config->bulk_size_max);
     for (size_t i = 0; i < batch->count && !bzs_session_is_over(session) && session->authenticated &&
-                       !has_had_its_share(connection, *commands);) {
+                       !must_yield(connection, *commands);) {
         size_t ran = batch->count > 1 ? bzs_get_run(session, batch, i) : 0;
         if (ran == 0) {
             bzs_session_run(session, batch->commands[i].argv, batch->commands[i].argc);
@@ -54,7 +54,7 @@ static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch
     return used;
 }
 
-static void answer_malformed(struct bzs_connection *connection) {
+static void reply_malformed(struct bzs_connection *connection) {
     uint64_t output = bzs_reply_stream_end(&connection->reply);
     char text[BZS_RESP_ERROR_SIZE];
     bzs_resp_error_text(&connection->parser, text);
@@ -76,7 +76,7 @@ static size_t run_single(struct bzs_connection *connection, char *data, size_t s
     }
     enum bzs_resp_result result = bzs_resp_next(parser, data, size, &limits, &consumed);
     if (result == BZS_RESP_MALFORMED) {
-        answer_malformed(connection);
+        reply_malformed(connection);
     } else if (result == BZS_RESP_NO_MEMORY) {
         session->close_now = true;
     } else if (result == BZS_RESP_COMMAND && parser->argc > 0) {
@@ -95,7 +95,7 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
     connection->commands_left = false;
     bzs_account_begin(&connection->session);
     while (used < size && !bzs_session_is_over(&connection->session)) {
-        if (has_had_its_share(connection, commands)) {
+        if (must_yield(connection, commands)) {
             connection->commands_left = true;
             break;
         }
@@ -115,7 +115,7 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
 static size_t input_max(const struct bzs_session *session) {
     return session->authenticated || bzs_session_awaits_hash(session)
                ? (size_t)session->worker->server->config->query_buffer_max
-               : STRANGER_INPUT_MAX;
+               : UNAUTHENTICATED_INPUT_MAX;
 }
 
 /** A stranger is not worth a warning: there may be many. */
@@ -136,7 +136,7 @@ static void keep_input(struct bzs_connection *connection, const char *data, size
 }
 
 /** Leaves the input to the errand whose arguments stand in it, and goes on with a copy of the rest. */
-static void give_input_away(struct bzs_connection *connection, size_t used) {
+static void transfer_input(struct bzs_connection *connection, size_t used) {
     struct bzs_input given = connection->input;
     connection->session.errand->input = given.data;
     connection->session.errand->wants_input = false;
@@ -145,19 +145,19 @@ static void give_input_away(struct bzs_connection *connection, size_t used) {
 }
 
 /** Runs what waits. */
-static void run_waiting(struct bzs_connection *connection, struct bzs_resp_batch *batch) {
+static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batch *batch) {
     struct bzs_input *input = &connection->input;
     struct bzs_session *session = &connection->session;
     session->worker->input_size = bzs_input_size(input);
     size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
     session->worker->input_size = 0;
     if (session->errand != NULL && session->errand->wants_input)
-        give_input_away(connection, used);
+        transfer_input(connection, used);
     else if (used > 0) /* an unfinished command keeps the room that was made for it */
         bzs_input_consume(input, used);
 }
 
-char *bzs_connection_room(struct bzs_connection *connection, size_t *size_out) {
+char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out) {
     size_t waiting = bzs_input_size(&connection->input);
     size_t missing = bzs_resp_missing(&connection->parser, waiting);
     bool has_room = missing > 0 && bzs_input_free_size(&connection->input) >= BZS_INPUT_TAIL;
@@ -177,7 +177,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
     if (bzs_input_size(&connection->input) > 0) {
         keep_input(connection, data, size);
         if (!session->close_now)
-            run_waiting(connection, batch);
+            run_buffered(connection, batch);
     } else {
         size_t used = run_commands(connection, batch, data, size);
         if (used < size && !bzs_session_is_over(session))

@@ -48,9 +48,9 @@ void bzs_delivery_drop_if_over(struct bzs_connection *connection) {
 }
 
 /** The connection ends with this turn of its loop. */
-static void close_in_this_turn(struct bzs_session *session) {
+static void schedule_close(struct bzs_session *session) {
     session->close_now = true;
-    bzs_link_append(&bzs_loop_of(session->worker)->turn, &bzs_connection_of(session)->turn);
+    bzs_link_append(&bzs_loop_of(session->worker)->active, &bzs_connection_of(session)->active);
 }
 
 /** Whom to drop, and how many that were. */
@@ -63,7 +63,7 @@ static void drop_if_meant(void *user, struct bzs_session *session) {
     struct dropping *dropping = user;
     if (session->close_now || !dropping->is_meant(session))
         return;
-    close_in_this_turn(session);
+    schedule_close(session);
     dropping->count++;
 }
 
@@ -179,7 +179,7 @@ void bzs_delivery_take_mail(struct bzs_loop *loop) {
 static void close_if_killed(void *user, struct bzs_session *session) {
     (void)user;
     if (atomic_load_explicit(&session->killed, memory_order_relaxed))
-        close_in_this_turn(session);
+        schedule_close(session);
 }
 
 /** The sessions whose errands are back go on with their next run, which answers them. */
@@ -190,8 +190,8 @@ static void take_errands(struct bzs_loop *loop) {
         (void)bzs_session_end_wait(errand->session);
         atomic_store_explicit(&errand->session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
         connection->commands_left = true;
-        if (bzs_link_is_alone(&connection->turn))
-            bzs_link_append(&loop->leftovers, &connection->turn);
+        if (bzs_link_is_alone(&connection->active))
+            bzs_link_append(&loop->runnable, &connection->active);
     }
 }
 
@@ -215,9 +215,9 @@ void bzs_delivery_finish_too(struct bzs_loop *loop) {
     while (!bzs_link_is_alone(&loop->mailed)) {
         struct bzs_peer *peer = BZS_LINK_OWNER(loop->mailed.next, struct bzs_peer, mailed);
         bzs_link_remove(&peer->mailed);
-        struct bzs_link *turn = &bzs_connection_of(peer->session)->turn;
+        struct bzs_link *turn = &bzs_connection_of(peer->session)->active;
         if (bzs_link_is_alone(turn))
-            bzs_link_append(&loop->turn, turn);
+            bzs_link_append(&loop->active, turn);
     }
 }
 

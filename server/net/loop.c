@@ -18,16 +18,16 @@ void bzs_loop_wake(struct bzs_worker *worker) {
     eventfd_write(bzs_loop_of(worker)->wake_fd, 1);
 }
 
-bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_entrance *entrance,
+bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_acceptor *acceptor,
                    const struct bzs_worker_owner *owner) {
     struct bzs_account *account = bzs_account_create();
-    *loop = (struct bzs_loop){.entrance = entrance};
+    *loop = (struct bzs_loop){.acceptor = acceptor};
     bzs_worker_init(&loop->worker, server, account, owner);
-    bzs_link_init(&loop->turn);
-    bzs_link_init(&loop->leftovers);
+    bzs_link_init(&loop->active);
+    bzs_link_init(&loop->runnable);
     bzs_link_init(&loop->held);
     bzs_link_init(&loop->mailed);
-    loop->turn_ms = loop->worker.tick_ms;
+    loop->iteration_ms = loop->worker.tick_ms;
     loop->read_buffer = malloc(BZS_READ_SIZE + BZS_TRANSFERS_MAX * BZS_SHORT_READ_SIZE);
     loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     loop->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -92,12 +92,12 @@ bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_f
     session->last_ms = session->created_ms;
     session->stranger_since_ms = session->created_ms;
     connection->stream.interest = EPOLLIN;
-    bool is_stranger = !session->authenticated || stream.is_greeting;
+    bool is_unauthenticated = !session->authenticated || stream.is_greeting;
     if (!join(loop, connection)) {
         bzs_connection_destroy(connection);
         return false;
     }
-    if (is_stranger)
+    if (is_unauthenticated)
         bzs_loop_wake(
             &loop->worker); /* it may be waiting for nothing in particular, and has to watch the time now */
     return true;

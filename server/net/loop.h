@@ -23,7 +23,7 @@
 #include "protocol/resp_batch.h"
 #include "session/shared/worker.h"
 
-struct bzs_entrance;
+struct bzs_acceptor;
 
 /** Most that is received from one connection in one turn. */
 #define BZS_READ_SIZE ((size_t)64 * 1024)
@@ -31,8 +31,8 @@ struct bzs_entrance;
  */
 #define BZS_SHORT_READ_SIZE ((size_t)4096 + 64)
 
-/** Connections whose short input is received together; see net/intake.h. */
-struct bzs_intake {
+/** Connections whose short input is received together; see net/receive.h. */
+struct bzs_receive_batch {
     size_t count;
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
 };
@@ -42,37 +42,38 @@ struct bzs_loop {
     struct bzs_worker worker; /**< what the commands see of the thread */
 
     /* Constant after initialisation */
-    struct bzs_entrance *entrance; /**< where connections come in */
+    struct bzs_acceptor *acceptor; /**< where connections come in */
     int epoll_fd;
-    int wake_fd;       /**< eventfd */
-    char *read_buffer; /**< where what arrives goes first: ::BZS_READ_SIZE bytes, then those of `intake` */
+    int wake_fd;           /**< eventfd */
+    char *read_buffer;     /**< where what arrives goes first: ::BZS_READ_SIZE bytes, then those of
+                              `receive_batch` */
     struct bzs_ring *ring; /**< NULL: a system call for each socket */
     pthread_t thread;
     bool has_thread;
 
     /* Only for the own thread */
-    struct bzs_intake intake;      /**< who has input that is not yet received */
-    struct bzs_resp_batch batch;   /**< the commands being run */
-    struct bzs_reply_pool buffers; /**< of connections that have nothing to say at the moment */
-    unsigned settings_seen;        /**< settings_epoch of the server that its sessions follow */
-    int64_t turn_ms;    /**< `tick_ms` when the turn began: what had come by then is received in it */
-    int64_t swept_ms;   /**< when idle clients were last looked for */
-    int64_t stop_by_ms; /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
-    int64_t listen_again_ms;    /**< when to accept again after descriptors ran out; 0: accepting */
-    int64_t exhaustion_said_ms; /**< when the log was last told that descriptors ran out */
-    struct bzs_link turn;       /**< connections to finish in this turn */
-    struct bzs_link leftovers;  /**< connections with commands for the next turn */
-    struct bzs_link held;       /**< connections with held replies */
-    struct bzs_link mailed;     /**< peers that got envelopes in this turn */
-    struct bzs_mail mail;       /**< the envelopes being delivered */
-    bool watches_soft_limits;   /**< a client is above its soft limit of output */
-    bool must_write_out;        /**< a client wrote in this turn: hand the log over before answering */
-    unsigned newly_held;        /**< connections, since it has last asked for a sync */
-    bool must_sync;             /**< replies were held, or clients wait, and the syncer was not asked */
-    unsigned gather_turns;      /**< turns that may still pass before it is asked */
-    uint64_t durable_seen;      /**< what waits for this position or less has been let go */
-    uint64_t advances_seen;     /**< of the server's group */
-    uint64_t failures_seen;     /**< failures of the syncer already dealt with */
+    struct bzs_receive_batch receive_batch; /**< who has input that is not yet received */
+    struct bzs_resp_batch batch;            /**< the commands being run */
+    struct bzs_reply_pool buffers;          /**< of connections that have nothing to say at the moment */
+    unsigned settings_seen;                 /**< settings_epoch of the server that its sessions follow */
+    int64_t iteration_ms; /**< `tick_ms` when the turn began: what had come by then is received in it */
+    int64_t swept_ms;     /**< when idle clients were last looked for */
+    int64_t stop_by_ms;   /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
+    int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
+    int64_t exhaustion_logged_ms; /**< when the log was last told that descriptors ran out */
+    struct bzs_link active;       /**< connections to finish in this turn */
+    struct bzs_link runnable;     /**< connections with commands for the next turn */
+    struct bzs_link held;         /**< connections with held replies */
+    struct bzs_link mailed;       /**< peers that got envelopes in this turn */
+    struct bzs_mail mail;         /**< the envelopes being delivered */
+    bool watches_soft_limits;     /**< a client is above its soft limit of output */
+    bool must_write_out;          /**< a client wrote in this turn: hand the log over before answering */
+    unsigned newly_held;          /**< connections, since it has last asked for a sync */
+    bool must_sync;               /**< replies were held, or clients wait, and the syncer was not asked */
+    unsigned batch_iterations;    /**< turns that may still pass before it is asked */
+    uint64_t durable_seen;        /**< what waits for this position or less has been let go */
+    uint64_t advances_seen;       /**< of the server's group */
+    uint64_t failures_seen;       /**< failures of the syncer already dealt with */
 };
 
 /** The loop of a worker that has one. */
@@ -81,13 +82,13 @@ static inline struct bzs_loop *bzs_loop_of(struct bzs_worker *worker) {
 }
 
 /** Prepares a loop; false if the system refused descriptors or memory. */
-bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_entrance *entrance,
+bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_acceptor *acceptor,
                    const struct bzs_worker_owner *owner);
 
 /** Releases a loop whose thread has ended, and its connections. */
 void bzs_loop_deinit(struct bzs_loop *loop);
 
-/** Starts the thread, which takes one turn after the other (turn.c); false if the system refused. */
+/** Starts the thread, which takes one turn after the other (iteration.c); false if the system refused. */
 bool bzs_loop_start(struct bzs_loop *loop);
 
 /** Waits for the end of the thread, if it was started. */

@@ -17,7 +17,7 @@ static void take_mail(struct bzs_worker *worker) {
 }
 
 static void measure(struct bzs_session *session) {
-    bzs_connection_publish(bzs_connection_of(session));
+    bzs_connection_update_stats(bzs_connection_of(session));
 }
 
 static bool has_gone(const struct bzs_session *session) {
@@ -33,14 +33,14 @@ static const struct bzs_worker_owner loop_owner = {.session_bytes = sizeof(struc
                                                    .has_gone = has_gone};
 
 static bool create_loops(struct bzs_network *network, unsigned count) {
-    network->entrance.loops = aligned_alloc(_Alignof(struct bzs_loop), count * sizeof(struct bzs_loop));
-    if (network->entrance.loops == NULL)
+    network->acceptor.loops = aligned_alloc(_Alignof(struct bzs_loop), count * sizeof(struct bzs_loop));
+    if (network->acceptor.loops == NULL)
         return false;
     for (unsigned i = 0; i < count; i++) {
-        struct bzs_loop *loop = &network->entrance.loops[i];
-        bool ready = bzs_loop_init(loop, network->server, &network->entrance, &loop_owner) &&
+        struct bzs_loop *loop = &network->acceptor.loops[i];
+        bool ready = bzs_loop_init(loop, network->server, &network->acceptor, &loop_owner) &&
                      bzs_admission_begin(loop);
-        network->entrance.loop_count++; /* what was begun has to be released, too */
+        network->acceptor.loop_count++; /* what was begun has to be released, too */
         if (!ready)
             return false;
     }
@@ -49,14 +49,14 @@ static bool create_loops(struct bzs_network *network, unsigned count) {
 
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server) {
     unsigned loop_count = wanted_loops(server->config);
-    *network = (struct bzs_network){.server = server, .entrance.last_fd = -1};
+    *network = (struct bzs_network){.server = server, .acceptor.last_fd = -1};
     bzs_server_limit_clients(server, loop_count);
     bool speaks_tls = server->config->tls.port != 0 || server->config->group.speaks_tls;
     if (speaks_tls && !bzs_tls_load(&server->tls, &server->config->tls))
         return BZS_NETWORK_FAILED;
-    if (!bzs_listener_open(&network->entrance.listener, server->config, server->messages))
+    if (!bzs_listener_open(&network->acceptor.listener, server->config, server->messages))
         return BZS_NETWORK_BIND_FAILED;
-    server->port = network->entrance.listener.port;
+    server->port = network->acceptor.listener.port;
     if (create_loops(network, loop_count))
         return BZS_NETWORK_OK;
     bzs_say(server->messages, BZS_WARNING, "the system refused memory or descriptors for the threads");
@@ -65,25 +65,25 @@ enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs
 
 bool bzs_network_start(struct bzs_network *network) {
     bool started = true;
-    atomic_store(&network->server->workers_running, network->entrance.loop_count);
-    atomic_store(&network->server->workers_loading, network->entrance.loop_count);
-    for (unsigned i = 0; started && i < network->entrance.loop_count; i++)
-        started = bzs_loop_start(&network->entrance.loops[i]);
+    atomic_store(&network->server->workers_running, network->acceptor.loop_count);
+    atomic_store(&network->server->workers_loading, network->acceptor.loop_count);
+    for (unsigned i = 0; started && i < network->acceptor.loop_count; i++)
+        started = bzs_loop_start(&network->acceptor.loops[i]);
     return started;
 }
 
 void bzs_network_join(struct bzs_network *network) {
-    for (unsigned i = 0; i < network->entrance.loop_count; i++)
-        bzs_loop_join(&network->entrance.loops[i]);
+    for (unsigned i = 0; i < network->acceptor.loop_count; i++)
+        bzs_loop_join(&network->acceptor.loops[i]);
 }
 
 int bzs_network_close(struct bzs_network *network) {
-    int last_fd = network->entrance.last_fd;
-    for (unsigned i = 0; i < network->entrance.loop_count; i++)
-        bzs_loop_deinit(&network->entrance.loops[i]);
-    free(network->entrance.loops);
+    int last_fd = network->acceptor.last_fd;
+    for (unsigned i = 0; i < network->acceptor.loop_count; i++)
+        bzs_loop_deinit(&network->acceptor.loops[i]);
+    free(network->acceptor.loops);
     network->server->worker_count = 0;
-    bzs_listener_close(&network->entrance.listener);
+    bzs_listener_close(&network->acceptor.listener);
     *network = (struct bzs_network){0};
     return last_fd;
 }

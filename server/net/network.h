@@ -12,7 +12,7 @@
 /** The network of one server; constant while its threads run. */
 struct bzs_network {
     struct bzs_server *server;
-    struct bzs_entrance entrance;
+    struct bzs_acceptor acceptor;
 };
 
 /** How an attempt to open it ended. */

@@ -51,8 +51,8 @@ static void complete(struct bzs_transfer *transfer, enum bzs_direction direction
 }
 
 /** Returns how many of the first transfers were made. */
-static size_t transfer_together(struct bzs_ring *ring, enum bzs_direction direction,
-                                struct bzs_transfer *transfers, size_t count) {
+static size_t submit_batch(struct bzs_ring *ring, enum bzs_direction direction,
+                           struct bzs_transfer *transfers, size_t count) {
     if (ring == NULL || ring->has_failed || count < TRANSFERS_MIN)
         return 0;
     for (size_t i = 0; i < count; i++)
@@ -79,13 +79,13 @@ void bzs_ring_destroy(struct bzs_ring *ring) {
     (void)ring;
 }
 
-#define transfer_together(ring, direction, transfers, count) ((void)(ring), (size_t)0)
+#define submit_batch(ring, direction, transfers, count) ((void)(ring), (size_t)0)
 
 #endif
 
 void bzs_ring_transfer(struct bzs_ring *ring, enum bzs_direction direction, struct bzs_transfer *transfers,
                        size_t count) {
-    for (size_t i = transfer_together(ring, direction, transfers, count); i < count; i++) {
+    for (size_t i = submit_batch(ring, direction, transfers, count); i < count; i++) {
         struct bzs_stream *stream = transfers[i].stream;
         const struct iovec *bytes = &transfers[i].bytes;
         ssize_t size = direction == BZS_RECEIVE

@@ -65,7 +65,7 @@ static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_se
     if (session->multi != NULL)
         session->multi->has_lost_watch = session->multi->watch_count > 0;
     if (session->close_when_sent || session->errand != NULL)
-        bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
+        bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
 }
 
 static void review_session(void *user, struct bzs_session *session) {
@@ -84,8 +84,8 @@ static bool awaits_lost_key(const struct bzs_session *session) {
 }
 
 static void end_errands(struct bzs_loop *loop) {
-    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
-        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;
+    for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
+        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
         if (session->errand != NULL && session->is_on_data && !retry_blocked_command(session)) {
             bzs_session_give_up(session);
             session->close_when_sent = true;
@@ -129,8 +129,8 @@ void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
     bzs_sessions_of_worker(&loop->worker, review_slots, loop);
     if (!role_epoch->leads) /* A slot migration waits only for the leader's background commands. */
         end_errands(loop);
-    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
-        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, turn)->session;
+    for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
+        struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
         if (session->errand != NULL && awaits_lost_key(session))
             (void)retry_blocked_command(session);
     }

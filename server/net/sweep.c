@@ -17,7 +17,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
     return !session->authenticated && !session->worker->server->access.is_open &&
-           loop->turn_ms - session->stranger_since_ms > config->login_timeout_s * 1000;
+           loop->iteration_ms - session->stranger_since_ms > config->login_timeout_s * 1000;
 }
 
 /** True if a client is silent for longer than `timeout` allows. */
@@ -25,28 +25,28 @@ static bool is_idle(const struct bzs_loop *loop, const struct bzs_session *sessi
     int64_t timeout_ms = session->worker->server->config->timeout_s * 1000;
     bool listens = (session->modes & (BZS_MODE_SUBSCRIBED | BZS_MODE_MONITOR)) != 0;
     return timeout_ms > 0 && !listens && !bzs_session_is_waiting(session) &&
-           loop->turn_ms - session->last_ms > timeout_ms;
+           loop->iteration_ms - session->last_ms > timeout_ms;
 }
 
 static void close_if_late(void *user, struct bzs_session *session) {
     struct bzs_loop *loop = user;
     struct bzs_server *server = loop->worker.server;
     const struct bzs_stream *stream = &bzs_connection_of(session)->stream;
-    bool greets_too_long =
-        stream->is_greeting && loop->turn_ms - session->created_ms > server->config->login_timeout_s * 1000;
+    bool greets_too_long = stream->is_greeting &&
+                           loop->iteration_ms - session->created_ms > server->config->login_timeout_s * 1000;
     if (greets_too_long)
         bzs_stream_note_failure(stream, &server->tls, "the handshake took longer than 'login-timeout'");
     if (greets_too_long || is_idle(loop, session) || is_overdue(loop, session)) {
         session->close_now = true;
-        bzs_link_append(&loop->turn, &bzs_connection_of(session)->turn);
+        bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
     }
 }
 
 void bzs_sweep(struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
-    if (loop->turn_ms - loop->swept_ms < BZS_SWEEP_MS)
+    if (loop->iteration_ms - loop->swept_ms < BZS_SWEEP_MS)
         return;
-    loop->swept_ms = loop->turn_ms;
+    loop->swept_ms = loop->iteration_ms;
     if (may_be_late(server))
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
     for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)

@@ -121,7 +121,7 @@ enum { PLACE_SIZE = 256 };
 /** Where it listens: "port 6379 and /run/blitzdb/socket". Without an address there is the socket in the file
  * system alone. */
 static void write_place(const struct bzs_instance *instance, char place_out[PLACE_SIZE]) {
-    const struct bzs_listener *listener = &instance->network.entrance.listener;
+    const struct bzs_listener *listener = &instance->network.acceptor.listener;
     const char *path = listener->unix_path;
     bool has_port = listener->count > (path != NULL ? 1 : 0);
     int tls_port = (int)instance->server->config->tls.port;

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "session/multi.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 
 static void dismiss_one(void *own, struct bzs_session *session) {
@@ -22,9 +22,9 @@ void bzs_rights_dismiss(const struct bzs_call *call) {
 
 /* ---- Denials ---- */
 
-static void keep(struct bzs_server *server, const struct bzs_effect *effect) {
-    const struct bzs_denial denial = {(enum bzs_denied)effect->numbers[0], bzs_clock_ms(CLOCK_REALTIME),
-                                      effect->parts};
+static void keep(struct bzs_server *server, const struct bzs_action *action) {
+    const struct bzs_denial denial = {(enum bzs_denied)action->numbers[0], bzs_clock_ms(CLOCK_REALTIME),
+                                      action->parts};
     bzs_denials_add(&server->access.denials, &denial, (size_t)server->config->denials_max);
 }
 
@@ -34,9 +34,9 @@ static void note(const struct bzs_session *session, enum bzs_denied denied,
     struct bzs_reply line = {0};
     bzs_session_describe(session, session->worker->tick_ms, &line);
     texts[BZS_DENIAL_CLIENT] = line.failed ? bzs_slice_of("") : (struct bzs_slice){line.data, line.size - 1};
-    bzs_effects_cause(
-        session->worker->server,
-        &(struct bzs_effect){keep, {denied}, texts, BZS_DENIAL_TEXTS, .is_late = true, .is_report = true});
+    bzs_defer(session->worker->server,
+              &(struct bzs_action){
+                  keep, {denied}, texts, BZS_DENIAL_TEXTS, .after_unlock = true, .is_diagnostic = true});
     bzs_reply_deinit(&line);
 }
 

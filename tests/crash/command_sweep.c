@@ -137,7 +137,7 @@ static void turn(struct bzs_connection *client, const char *text, struct answer 
     struct bzs_loop *loop = bzs_loop_of(client->session.worker);
     size_t size = strlen(text);
     memcpy(bytes, text, size);
-    client->turn_begin = bzs_reply_stream_end(&client->reply);
+    client->iteration_begin = bzs_reply_stream_end(&client->reply);
     bzs_reply_borrow(&client->reply, &loop->buffers);
     bzs_connection_input(client, &loop->batch, bytes, size);
     bzs_delivery_answer_calls(loop);
@@ -169,7 +169,7 @@ static void open_place(struct place *place) {
     place->messages.level = BZS_WARNING + 1; /* who is dropped is no news here */
     require(bzs_instance_open(&place->instance, &place->config, &place->messages) == BZS_INSTANCE_OK,
             "the server");
-    struct bzs_worker *worker = &place->instance.network.entrance.loops[0].worker;
+    struct bzs_worker *worker = &place->instance.network.acceptor.loops[0].worker;
     bzs_side_stop(&worker->server->side); /* long commands too run here, where faults are counted */
     worker->loading = false;
     worker->time_stands = true;

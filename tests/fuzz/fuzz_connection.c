@@ -62,7 +62,7 @@ static void open_place(struct place *place, bool has_password) {
     require(blitzdb_open(NULL, &options, &db) == BLITZDB_OK);
     place->instance.server->loader.db = db; /* closed by the server */
     place->instance.server->db = db;
-    struct bzs_worker *worker = &place->instance.network.entrance.loops[0].worker;
+    struct bzs_worker *worker = &place->instance.network.acceptor.loops[0].worker;
     worker->loading = false;
     worker->time_stands = true;
     worker->now_ms = MEM_ENV_START_MS;
@@ -83,8 +83,8 @@ static void close_place(struct place *place) {
 /** One turn of the loop: runs, and takes what would be sent. */
 static void turn(struct place *place, char *data, size_t size, struct answer *answer) {
     struct bzs_connection *client = place->client;
-    struct bzs_loop *loop = &place->instance.network.entrance.loops[0];
-    client->turn_begin = bzs_reply_stream_end(&client->reply);
+    struct bzs_loop *loop = &place->instance.network.acceptor.loops[0];
+    client->iteration_begin = bzs_reply_stream_end(&client->reply);
     client->session.wrote = false;
     client->session.must_hold = false;
     bzs_reply_borrow(&client->reply, &loop->buffers);

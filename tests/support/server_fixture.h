@@ -25,7 +25,7 @@ static inline void create_server_with(char *text) {
     cr_assert(bzs_messages_open(&messages, &config));
     cr_assert_eq(bzs_instance_open(&instance, &config, &messages), BZS_INSTANCE_OK);
     server = instance.server;
-    loop = &instance.network.entrance.loops[0];
+    loop = &instance.network.acceptor.loops[0];
     loop->worker.loading = false;
     loop->worker.time_stands = true;
 }
@@ -51,7 +51,7 @@ static inline struct bzs_slice ask(struct bzs_connection *client, const char *te
     size_t size = strlen(text);
     cr_assert_leq(size, sizeof(bytes));
     memcpy(bytes, text, size);
-    client->turn_begin = bzs_reply_stream_end(reply);
+    client->iteration_begin = bzs_reply_stream_end(reply);
     bzs_reply_borrow(reply, &loop->buffers);
     bzs_connection_input(client, &loop->batch, bytes, size);
     size_t sendable = bzs_connection_sendable(client);
@@ -60,7 +60,7 @@ static inline struct bzs_slice ask(struct bzs_connection *client, const char *te
         memcpy(sent, reply->data + reply->sent, kept);
     bzs_reply_consume(reply, sendable);
     bzs_reply_give_back(reply, &loop->buffers);
-    bzs_connection_publish(client);
+    bzs_connection_update_stats(client);
     return (struct bzs_slice){sent, kept};
 }
 

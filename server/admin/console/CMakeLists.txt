@@ -1,5 +1,5 @@
 # The console in the browser: its page, who may use it, and the way from it to a session.
-target_sources(blitzdb_server_core PRIVATE origin.c page_files.c tunnels.c)
+target_sources(blitzdb_server_core PRIVATE origin.c page_files.c relays.c)
 
 # The files of the page become rows of the table in page_files.c, anew whenever one of them changes.
 set(type.html text/html)

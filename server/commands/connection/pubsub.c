@@ -10,7 +10,7 @@
 #include "pubsub/pubsub.h"
 #include "session/dispatch/modes.h"
 #include "session/session.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -158,13 +158,13 @@ static size_t publish_now(struct bzs_server *server, const struct bzs_slice part
                                   parts[1]);
 }
 
-static void publish_kept(struct bzs_server *server, const struct bzs_effect *effect) {
-    publish_now(server, effect->parts, effect->numbers[0] != 0);
+static void publish_kept(struct bzs_server *server, const struct bzs_action *action) {
+    publish_now(server, action->parts, action->numbers[0] != 0);
 }
 
 static void publish(struct bzs_call *call, bool is_shard) {
     bool is_kept =
-        bzs_effects_keep(&(struct bzs_effect){publish_kept, {is_shard}, &call->argv[1], .part_count = 2});
+        bzs_deferred_add(&(struct bzs_action){publish_kept, {is_shard}, &call->argv[1], .part_count = 2});
     size_t count = is_kept ? bzs_publish_count(&call->server->hub, call->argv[1], is_shard)
                            : publish_now(call->server, &call->argv[1], is_shard);
     bzs_reply_integer(call->reply, (int64_t)count);

@@ -4,7 +4,7 @@
 
 #include "catalog/lookup.h"
 #include "session/session.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 #include "telemetry/telemetry.h"
@@ -147,11 +147,11 @@ struct tally_row {
     struct bzs_command_sum sum;
 };
 
-static void log_slow(struct bzs_server *server, const struct bzs_effect *effect) {
-    struct bzs_slow_command slow = {.unix_s = effect->numbers[0],
-                                    .microseconds = (uint64_t)effect->numbers[1],
-                                    .argv = effect->parts,
-                                    .argc = effect->part_count,
+static void log_slow(struct bzs_server *server, const struct bzs_action *action) {
+    struct bzs_slow_command slow = {.unix_s = action->numbers[0],
+                                    .microseconds = (uint64_t)action->numbers[1],
+                                    .argv = action->parts,
+                                    .argc = action->part_count,
                                     .together = 1,
                                     .address = ""};
     bzs_slowlog_add(&server->telemetry->slowlog, &slow, (size_t)atomic_load(&server->telemetry->slow_max));
@@ -162,11 +162,11 @@ void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
     int64_t slow_us = atomic_load_explicit(&call->server->telemetry->slow_us, memory_order_relaxed);
     int64_t taken_us = (int64_t)(sum->nanoseconds / 1000);
     if (taken_us >= slow_us && slow_us >= 0 && sum->calls > 0 && (call->command->traits & BZS_PRIVATE) == 0)
-        bzs_effects_cause(call->server, &(struct bzs_effect){log_slow,
-                                                             {bzs_call_now_ms(call) / 1000, taken_us},
-                                                             call->argv,
-                                                             call->argc,
-                                                             .is_report = true});
+        bzs_defer(call->server, &(struct bzs_action){log_slow,
+                                                     {bzs_call_now_ms(call) / 1000, taken_us},
+                                                     call->argv,
+                                                     call->argc,
+                                                     .is_diagnostic = true});
     for (size_t at = 0; at < tally->size; at += sizeof(struct tally_row)) {
         struct tally_row *row = (void *)(tally->data + at);
         if (row->command != call->command)
@@ -197,8 +197,8 @@ void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_
     }
 }
 
-static void count_error(struct bzs_server *server, const struct bzs_effect *effect) {
-    bzs_telemetry_count_error(server->telemetry, effect->parts->data, effect->parts->size);
+static void count_error(struct bzs_server *server, const struct bzs_action *action) {
+    bzs_telemetry_count_error(server->telemetry, action->parts->data, action->parts->size);
 }
 
 bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output) {
@@ -206,7 +206,7 @@ bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *rep
     if (output < reply->discarded || begin >= reply->size || reply->data[begin] != '-')
         return false;
     struct bzs_slice text = {reply->data + begin + 1, reply->size - begin - 1};
-    bzs_effects_cause(server, &(struct bzs_effect){count_error, {0}, &text, 1, .is_report = true});
+    bzs_defer(server, &(struct bzs_action){count_error, {0}, &text, 1, .is_diagnostic = true});
     return true;
 }
 

@@ -10,7 +10,7 @@
 #include "session/dispatch/serving.h"
 #include "session/dispatch/write_stop.h"
 #include "session/rights.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/status.h"
 
 enum { WRITE_BYTES = 64 }; /* what a write is charged beside its arguments */
@@ -86,23 +86,23 @@ void bzs_attempt_set_protocol(struct bzs_attempt *attempt, int protocol) {
     attempt->buffers->answer.protocol = protocol;
 }
 
-static void say(struct bzs_server *server, const struct bzs_effect *effect) {
-    bzs_say(server->messages, (enum bzs_message_level)effect->numbers[0], "%.*s", (int)effect->parts->size,
-            effect->parts->data);
+static void say(struct bzs_server *server, const struct bzs_action *action) {
+    bzs_say(server->messages, (enum bzs_message_level)action->numbers[0], "%.*s", (int)action->parts->size,
+            action->parts->data);
 }
 
 void bzs_attempt_log(struct bzs_attempt *attempt, int level, struct bzs_slice text) {
     struct bzs_server *server = attempt->call->server;
     if (level >= server->messages->level)
-        bzs_effects_cause(server,
-                          &(struct bzs_effect){say, {level}, &text, 1, .is_late = true, .is_report = true});
+        bzs_defer(server,
+                  &(struct bzs_action){say, {level}, &text, 1, .after_unlock = true, .is_diagnostic = true});
 }
 
 /* ---- A command of a script, or of the queue around it ---- */
 
-static void serve(struct bzs_server *server, const struct bzs_effect *effect) {
+static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
-    const struct bzs_slice argv[] = {{NULL, 0}, effect->parts[0]};
+    const struct bzs_slice argv[] = {{NULL, 0}, action->parts[0]};
     bzs_serving_follow(server, &one_write, argv, 2);
 }
 
@@ -115,8 +115,7 @@ static void note_write(struct bzs_attempt *attempt, const struct bzs_scope *scop
     run->wrote_unnoted |= scope->whole || !attempt->may_leave || !bzs_waiters_exist(&server->waiters);
     for (size_t i = 0; i < scope->count && !run->wrote_unnoted; i++) {
         struct bzs_slice key = {scope->keys[i].data, scope->keys[i].size};
-        bzs_effects_cause(server,
-                          &(struct bzs_effect){serve, .parts = &key, .part_count = 1, .is_late = true});
+        bzs_defer(server, &(struct bzs_action){serve, .parts = &key, .part_count = 1, .after_unlock = true});
     }
 }
 

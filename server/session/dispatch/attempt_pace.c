@@ -1,6 +1,6 @@
 #include "session/dispatch/attempt_pace.h"
 
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 
 enum {
     SHORT_NS = 2000000,  /* what a run may take in one go */
@@ -14,9 +14,9 @@ enum {
 static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
 
 bool bzs_attempt_give_up(struct bzs_attempt *attempt, enum bzs_run_outcome outcome) {
-    bzs_effects_keep_in(NULL); /* what the library evicts at either end of a section is gone for good */
+    bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
     bool is_gone = attempt->run.section == NULL || blitzdb_section_abort(attempt->run.section) == BLITZDB_OK;
-    bzs_effects_keep_in(&attempt->buffers->effects);
+    bzs_deferred_capture(&attempt->buffers->effects);
     if (!is_gone)
         return false;
     attempt->run.section = NULL;
@@ -65,9 +65,9 @@ static blitzdb_status begin_section(struct bzs_attempt *attempt, struct bzs_scop
 bool bzs_attempt_open(struct bzs_attempt *attempt, struct bzs_scope *scope, unsigned flags) {
     struct bzs_attempt_run *run = &attempt->run;
     struct bzs_worker *worker = attempt->call->session->worker;
-    bzs_effects_keep_in(NULL);
+    bzs_deferred_capture(NULL);
     blitzdb_status status = attempt->borrowed == NULL ? begin_section(attempt, scope, flags) : BLITZDB_OK;
-    bzs_effects_keep_in(&attempt->buffers->effects);
+    bzs_deferred_capture(&attempt->buffers->effects);
     run->begin_ns = run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     run->due_ns = run->begin_ns + SHORT_NS;
     bzs_worker_move_time(worker, run->now_ns);

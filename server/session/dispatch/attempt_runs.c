@@ -5,7 +5,7 @@
 #include "session/dispatch/transaction.h"
 #include "session/errand.h"
 #include "session/rights.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/events.h"
 #include "session/status.h"
 
@@ -66,12 +66,12 @@ static blitzdb_status commit(struct bzs_attempt *attempt) {
     struct bzs_server *server = attempt->call->server;
     struct bzs_counters *counters = &attempt->call->session->worker->counters;
     blitzdb_status status = BLITZDB_OK;
-    bzs_effects_release(server, &attempt->buffers->effects, false);
+    bzs_deferred_release(server, &attempt->buffers->effects, false);
     if (attempt->run.wrote_untracked) /* somebody may have begun to track, and have read, in a pause */
         bzs_events_flushed(server);
     if (attempt->run.section != attempt->borrowed)
         status = blitzdb_section_end(attempt->run.section, BLITZDB_DURABILITY_DEFAULT);
-    bzs_effects_release(server, &attempt->buffers->effects, true);
+    bzs_deferred_release(server, &attempt->buffers->effects, true);
     if (attempt->run.wrote_unnoted && attempt->borrowed == NULL)
         bzs_attempt_serve_all(server);
     bzs_counter_add(&counters->hits, attempt->worker.counters.hits);
@@ -98,13 +98,13 @@ static void run(struct bzs_attempt *attempt) {
     uint64_t output = bzs_reply_stream_end(call.reply);
     uint64_t errors = call.reply->errors;
     call.session = &attempt->session;
-    bzs_effects_keep_in(&attempt->buffers->effects);
+    bzs_deferred_capture(&attempt->buffers->effects);
     if (attempt->queue != NULL)
         run_queue(attempt, &call);
     else
         bzs_attempt_run_script(attempt, &call);
     bzs_attempt_confirm(attempt);
-    bzs_effects_keep_in(NULL);
+    bzs_deferred_capture(NULL);
     enum bzs_run_outcome outcome = attempt->run.outcome;
     blitzdb_status status = outcome == BZS_RUN_COUNTS ? commit(attempt) : BLITZDB_OK;
     if (status == BLITZDB_OK && (outcome == BZS_RUN_COUNTS || outcome == BZS_RUN_KILLED))

@@ -8,7 +8,7 @@
 #include "pubsub/peer.h"
 #include "session/address.h"
 #include "session/session.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 
 static const struct bzs_slice everybody = {"", 0};
@@ -66,8 +66,8 @@ static void send_to(void *user, struct bzs_peer *peer) {
     bzs_peer_post(peer, NULL, user);
 }
 
-static void send_line(struct bzs_server *server, const struct bzs_effect *effect) {
-    struct bzs_reply line = {.data = (char *)(uintptr_t)effect->parts->data, .size = effect->parts->size};
+static void send_line(struct bzs_server *server, const struct bzs_action *action) {
+    struct bzs_reply line = {.data = (char *)(uintptr_t)action->parts->data, .size = action->parts->size};
     struct bzs_message *message = bzs_message_of_reply(BZS_MESSAGE_PLAIN, &line);
     if (message != NULL)
         bzs_topics_visit(&server->hub.monitors, everybody, send_to, message);
@@ -82,7 +82,7 @@ void bzs_monitor_show_always(const struct bzs_call *call) {
     put_line(&line, call);
     struct bzs_slice text = {line.data, line.size};
     if (!line.failed)
-        bzs_effects_cause(call->server, &(struct bzs_effect){send_line, {0}, &text, 1, .is_report = true});
+        bzs_defer(call->server, &(struct bzs_action){send_line, {0}, &text, 1, .is_diagnostic = true});
     bzs_reply_deinit(&line);
 }
 

@@ -3,7 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE bookmarks.c
             long_scripts.c
-            effects.c
+            deferred.c
             publish_queue.c
             cursors.c
             replication.c

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "pubsub/tracking.h"
-#include "session/shared/effects.h"
+#include "session/shared/deferred.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
 #include "settings/config_events.h"
@@ -50,37 +50,36 @@ static bool tracks(struct bzs_server *server) {
     return (atomic_load_explicit(&server->hub.watching, memory_order_relaxed) & BZS_WATCHING_TRACKING) != 0;
 }
 
-static void tell_kept(struct bzs_server *server, const struct bzs_effect *effect) {
-    tell(server, &(struct bzs_event){(unsigned)effect->numbers[0], effect->numbers[1], effect->parts[0].data,
-                                     effect->parts[1]});
+static void tell_kept(struct bzs_server *server, const struct bzs_action *action) {
+    tell(server, &(struct bzs_event){(unsigned)action->numbers[0], action->numbers[1], action->parts[0].data,
+                                     action->parts[1]});
 }
 
 void bzs_events_tell(struct bzs_server *server, const struct bzs_event *event) {
     if ((atomic_load_explicit(&server->config->notify_events, memory_order_relaxed) & event->kind) == 0)
         return;
     const struct bzs_slice parts[] = {{event->name, strlen(event->name) + 1}, event->key};
-    bzs_effects_cause(
-        server, &(struct bzs_effect){tell_kept, {event->keyspace, event->kind}, parts, .part_count = 2});
+    bzs_defer(server,
+              &(struct bzs_action){tell_kept, {event->keyspace, event->kind}, parts, .part_count = 2});
 }
 
-static void invalidate(struct bzs_server *server, const struct bzs_effect *effect) {
-    if (effect->part_count == 0)
+static void invalidate(struct bzs_server *server, const struct bzs_action *action) {
+    if (action->part_count == 0)
         bzs_tracking_invalidate_all(&server->hub);
     else
-        bzs_tracking_invalidate(&server->hub, effect->parts[0], (uint64_t)effect->numbers[0]);
+        bzs_tracking_invalidate(&server->hub, action->parts[0], (uint64_t)action->numbers[0]);
 }
 
 void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct bzs_event *event) {
     if (tracks(server))
-        bzs_effects_cause(server,
-                          &(struct bzs_effect){invalidate, {(int64_t)writer}, &event->key, .part_count = 1});
+        bzs_defer(server, &(struct bzs_action){invalidate, {(int64_t)writer}, &event->key, .part_count = 1});
     bzs_events_tell(server, event);
 }
 
 void bzs_events_flushed(struct bzs_server *server) {
     /* The table keeps the keys of clients that have gone, even if no client tracks any more. */
     if (tracks(server) || atomic_load(&server->hub.cached_keys.topic_count) > 0)
-        bzs_effects_cause(server, &(struct bzs_effect){.happen = invalidate});
+        bzs_defer(server, &(struct bzs_action){.run = invalidate});
 }
 
 void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_t key_size, unsigned event) {

@@ -60,7 +60,7 @@ extern const struct bzs_worker_owner bzs_worker_owner_none;
 /** Memory that one script after the other uses; see session/dispatch/attempt.h. */
 struct bzs_script_buffers {
     struct bzs_reply answer;  /**< of the command that it calls */
-    struct bzs_reply effects; /**< see effects.h */
+    struct bzs_reply effects; /**< see deferred.h */
     struct bzs_reply tally;   /**< see session/dispatch/accounting.h */
 };
 

@@ -59,7 +59,7 @@ static void converse(const char *stream, size_t piece_size, char answer[1024]) {
         char piece[512];
         size_t left = size - at < piece_size ? size - at : piece_size;
         memcpy(piece, stream + at, left);
-        client->turn_begin = bzs_reply_stream_end(&client->reply);
+        client->iteration_begin = bzs_reply_stream_end(&client->reply);
         bzs_connection_input(client, &loop->batch, piece, left);
         size_t sendable = bzs_connection_sendable(client);
         cr_assert_lt(answered + sendable, 1024);

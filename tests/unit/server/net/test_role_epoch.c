@@ -1,7 +1,7 @@
 /* Tests what a member replies when its Raft status changes at the worst moment. The test plays the group. */
 #include <blitzdb/agreed.h>
 
-#include "net/settle.h"
+#include "net/durability.h"
 #include "refuse_allocations.h"
 #include "server_fixture.h"
 #include "session/shared/publish_queue.h"
@@ -12,7 +12,7 @@ static struct bzs_connection *client;
 
 static void notify(void) {
     bzs_replication_wake_workers(server);
-    bzs_settle(loop, true);
+    bzs_durability_update(loop, true);
     bzs_worker_take_mail(&loop->worker);
 }
 
@@ -60,14 +60,14 @@ TestSuite(role_epoch, .init = open_leader, .fini = close_leader);
 static void begin(const char *commands) {
     char bytes[256];
     memcpy(bytes, commands, strlen(commands));
-    client->turn_begin = bzs_reply_stream_end(&client->reply);
+    client->iteration_begin = bzs_reply_stream_end(&client->reply);
     bzs_connection_input(client, &loop->batch, bytes, strlen(commands));
 }
 
 /** Takes the other two steps. */
 static void end(void) {
-    bzs_settle_note_writes(loop, client, 0);
-    bzs_settle_note_wait(loop, &client->session);
+    bzs_durability_note_writes(loop, client, 0);
+    bzs_durability_note_wait(loop, &client->session);
     notify();
 }
 
@@ -137,10 +137,10 @@ Test(role_epoch, positions_of_a_later_epoch_do_not_count) {
 Test(role_epoch, commands_wait_during_a_transfer_until_they_time_out) {
     server->raft_status->role = BZS_ROLE_TRANSFERRING;
     begin("INCR k\r\nINCR k\r\n");
-    bzs_settle_note_wait(loop, &client->session);
+    bzs_durability_note_wait(loop, &client->session);
     expect_sent(client, "");
     loop->worker.tick_ms += 3 * config.group.election_ms;
-    bzs_settle(loop, true);
+    bzs_durability_update(loop, true);
     expect_sent(client, "-CLUSTERDOWN The cluster is down\r\n-CLUSTERDOWN The cluster is down\r\n");
     cr_assert_eq(blitzdb_log_position(server->db), 0);
 }

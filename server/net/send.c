@@ -1,11 +1,11 @@
-#include "net/exchange.h"
+#include "net/send.h"
 
 #include <errno.h>
 #include <sys/epoll.h>
 
 #include "net/admission.h"
 #include "net/delivery.h"
-#include "net/intake.h"
+#include "net/receive.h"
 #include "session/errand.h"
 #include "session/shared/shared.h"
 
@@ -28,25 +28,25 @@ static bool wants_input(const struct bzs_connection *connection) {
 
 /** True if the connection has run in this turn: a second run would hide what the first one wrote. */
 static bool has_run(const struct bzs_connection *connection) {
-    return !bzs_link_is_alone(&connection->turn);
+    return !bzs_link_is_alone(&connection->active);
 }
 
 /** The answers of a turn leave together at its end: one after the other, each would wake a peer that has gone
  * to sleep again, which costs a twentieth of the time at pipeline 16. */
-void bzs_exchange_events(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events) {
+void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events) {
     bool broken = (events & (EPOLLERR | EPOLLHUP)) != 0;
     if (!has_run(connection) && wants_input(connection) && (broken || (events & EPOLLIN) != 0))
-        bzs_intake_receive(loop, connection);
+        bzs_receive_enqueue(loop, connection);
     else if (broken && !wants_input(connection))
         connection->session.close_now = true;
-    bzs_link_append(&loop->turn, &connection->turn);
+    bzs_link_append(&loop->active, &connection->active);
 }
 
-void bzs_exchange_last(struct bzs_loop *loop, struct bzs_connection *connection) {
+void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection) {
     if (!has_run(connection) && wants_input(connection))
-        bzs_intake_receive_now(loop, connection);
+        bzs_receive_now(loop, connection);
     connection->stream.has_ended = true;
-    bzs_link_append(&loop->turn, &connection->turn);
+    bzs_link_append(&loop->active, &connection->active);
 }
 
 /**
@@ -98,7 +98,8 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
     for (size_t i = 0; i < count; i++) {
         struct bzs_connection *connection = connections[i];
         const struct bzs_reply *reply = &connection->reply;
-        bzs_connection_publish(connection); /* who has read an answer finds what it says in CLIENT LIST */
+        bzs_connection_update_stats(
+            connection); /* who has read an answer finds what it says in CLIENT LIST */
         size_t sendable = bzs_connection_sendable(connection);
         if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now)
             continue;
@@ -127,15 +128,15 @@ static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool 
 }
 
 /** Keeps the socket of who has ended the server open: once it closes, a script may open the directory. */
-static void keep_for_end(const struct bzs_loop *loop, struct bzs_stream *stream) {
+static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *stream) {
     epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL); /* the connection it would name goes now */
-    stream->fd = atomic_exchange(&loop->entrance->last_fd, stream->fd); /* of another one, or -1 */
+    stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd); /* of another one, or -1 */
 }
 
 /** Gives its place free before the client can see the end: who comes back at once finds it. */
 static void close_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
-    bool is_kept = connection->session.ends_server && loop->entrance->keeps_last;
+    bool is_kept = connection->session.ends_server && loop->acceptor->keeps_last;
     bzs_session_set_authenticated(&connection->session, true); /* nobody who is out any more */
     atomic_fetch_sub(&worker->server->client_count, 1);
     pthread_mutex_lock(&worker->sessions_mutex);
@@ -144,7 +145,7 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);
     if (is_kept)
-        keep_for_end(loop, &connection->stream);
+        keep_until_shutdown(loop, &connection->stream);
     bzs_connection_destroy(connection);
     atomic_fetch_sub(&worker->session_count, 1);
 }
@@ -165,7 +166,7 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
 /** Decides what a connection waits for next, or closes it. */
 static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
-    bzs_link_remove(&connection->turn);
+    bzs_link_remove(&connection->active);
     if (bzs_reply_pending(&connection->reply) > 0)
         bzs_delivery_drop_if_over(connection);
     bzs_reply_give_back(&connection->reply, &loop->buffers);
@@ -181,18 +182,18 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
         return;
     }
     session->wrote = false;
-    bzs_connection_publish_output(connection);
+    bzs_connection_update_output_stats(connection);
     if (connection->commands_left && !bzs_connection_is_paused(connection))
-        bzs_link_append(&loop->leftovers, &connection->turn);
+        bzs_link_append(&loop->runnable, &connection->active);
 }
 
-void bzs_exchange_finish(struct bzs_loop *loop) {
-    while (!bzs_link_is_alone(&loop->turn)) {
+void bzs_send_replies(struct bzs_loop *loop) {
+    while (!bzs_link_is_alone(&loop->active)) {
         struct bzs_connection *connections[BZS_TRANSFERS_MAX];
         size_t count = 0;
-        for (struct bzs_link *link = loop->turn.next; link != &loop->turn && count < BZS_TRANSFERS_MAX;
+        for (struct bzs_link *link = loop->active.next; link != &loop->active && count < BZS_TRANSFERS_MAX;
              link = link->next)
-            connections[count++] = BZS_LINK_OWNER(link, struct bzs_connection, turn);
+            connections[count++] = BZS_LINK_OWNER(link, struct bzs_connection, active);
         send_output(loop, connections, count);
         for (size_t i = 0; i < count; i++)
             conclude(loop, connections[i]);

@@ -1,4 +1,4 @@
-#include "admin/http_answer.h"
+#include "admin/http_response.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -35,8 +35,8 @@ static bool add_headers(struct MHD_Response *response, unsigned status, const ch
     return bzs_mhd.add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, type) == MHD_YES;
 }
 
-enum MHD_Result bzs_http_answer(struct MHD_Connection *connection, unsigned status, const char *type,
-                                const void *data, size_t size) {
+enum MHD_Result bzs_http_respond(struct MHD_Connection *connection, unsigned status, const char *type,
+                                 const void *data, size_t size) {
     struct MHD_Response *response =
         bzs_mhd.create_response_from_buffer(size, (void *)(uintptr_t)data, MHD_RESPMEM_MUST_COPY);
     if (response == NULL)
@@ -47,6 +47,6 @@ enum MHD_Result bzs_http_answer(struct MHD_Connection *connection, unsigned stat
     return result;
 }
 
-enum MHD_Result bzs_http_answer_line(struct MHD_Connection *connection, unsigned status, const char *line) {
-    return bzs_http_answer(connection, status, "text/plain; charset=utf-8", line, strlen(line));
+enum MHD_Result bzs_http_respond_text(struct MHD_Connection *connection, unsigned status, const char *line) {
+    return bzs_http_respond(connection, status, "text/plain; charset=utf-8", line, strlen(line));
 }

@@ -8,21 +8,21 @@
  *
  * Only for the loop's own thread.
  */
-#ifndef BLITZDB_SERVER_INTAKE_H
-#define BLITZDB_SERVER_INTAKE_H
+#ifndef BLITZDB_SERVER_RECEIVE_H
+#define BLITZDB_SERVER_RECEIVE_H
 
 #include "net/loop.h"
 
-/** Receives what has arrived. It has run at the latest when bzs_intake_run() returns. */
-void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection);
+/** Receives what has arrived. It has run at the latest when bzs_receive_flush() returns. */
+void bzs_receive_enqueue(struct bzs_loop *loop, struct bzs_connection *connection);
 
 /** The same at once, with all the room that one turn has for a connection. */
-void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connection);
+void bzs_receive_now(struct bzs_loop *loop, struct bzs_connection *connection);
 
 /** Receives and runs what waits for that. */
-void bzs_intake_run(struct bzs_loop *loop);
+void bzs_receive_flush(struct bzs_loop *loop);
 
 /** Goes on with commands that were left over. */
-void bzs_intake_run_leftovers(struct bzs_loop *loop, struct bzs_connection *connection);
+void bzs_receive_run_buffered(struct bzs_loop *loop, struct bzs_connection *connection);
 
 #endif

@@ -5,18 +5,18 @@
  *
  * Only for the loop's own thread.
  */
-#ifndef BLITZDB_SERVER_EXCHANGE_H
-#define BLITZDB_SERVER_EXCHANGE_H
+#ifndef BLITZDB_SERVER_SEND_H
+#define BLITZDB_SERVER_SEND_H
 
 #include "net/loop.h"
 
 /** Receives what epoll has told of, or nothing if the connection has had its turn. */
-void bzs_exchange_events(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events);
+void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events);
 
 /** Receives once more what has arrived: the loop ends. */
-void bzs_exchange_last(struct bzs_loop *loop, struct bzs_connection *connection);
+void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection);
 
 /** Ends the turn of all its connections: sends what may leave and decides what each waits for next. */
-void bzs_exchange_finish(struct bzs_loop *loop);
+void bzs_send_replies(struct bzs_loop *loop);
 
 #endif

@@ -1,11 +1,11 @@
-#include "net/intake.h"
+#include "net/receive.h"
 
 #include <errno.h>
 
 #include <blitzdb/blitzdb.h>
 
 #include "net/certificate_login.h"
-#include "net/settle.h"
+#include "net/durability.h"
 #include "session/errand.h"
 #include "session/shared/shared.h"
 
@@ -19,14 +19,14 @@ static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *
     struct bzs_session *session = &connection->session;
     bool is_back = session->errand != NULL && !bzs_session_is_waiting(session);
     uint64_t log_begin = is_back ? session->errand->log_begin : bzs_server_log_position(loop->worker.server);
-    connection->turn_begin = bzs_reply_stream_end(&connection->reply);
+    connection->iteration_begin = bzs_reply_stream_end(&connection->reply);
     session->wrote = false;
     session->must_hold = false;
     bzs_reply_borrow(&connection->reply, &loop->buffers);
     bzs_connection_input(connection, &loop->batch, data, size);
-    bzs_settle_note_writes(loop, connection, log_begin);
-    bzs_settle_note_wait(loop, session);
-    bzs_link_append(&loop->turn, &connection->turn);
+    bzs_durability_note_writes(loop, connection, log_begin);
+    bzs_durability_note_wait(loop, session);
+    bzs_link_append(&loop->active, &connection->active);
 }
 
 static struct bzs_connection *connection_of(const struct bzs_transfer *transfer) {
@@ -52,10 +52,10 @@ static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *
     return size > 0;
 }
 
-void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
+void bzs_receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_transfer transfer = {&connection->stream, {loop->read_buffer, BZS_READ_SIZE}, 0};
     size_t room_size;
-    char *room = bzs_connection_room(connection, &room_size);
+    char *room = bzs_connection_input_space(connection, &room_size);
     if (room != NULL && connection->stream.has_fragment && room_size < BZS_STREAM_ROOM_MIN)
         room = NULL;
     if (room != NULL)
@@ -71,27 +71,28 @@ void bzs_intake_receive_now(struct bzs_loop *loop, struct bzs_connection *connec
     }
 }
 
-void bzs_intake_receive(struct bzs_loop *loop, struct bzs_connection *connection) {
-    struct bzs_intake *intake = &loop->intake;
+void bzs_receive_enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_receive_batch *receive_batch = &loop->receive_batch;
     struct bzs_stream *stream = &connection->stream;
     if (stream->sends_much || stream->has_fragment) {
-        bzs_intake_receive_now(loop, connection);
+        bzs_receive_now(loop, connection);
         return;
     }
-    char *room = loop->read_buffer + BZS_READ_SIZE + intake->count * BZS_SHORT_READ_SIZE;
-    intake->transfers[intake->count++] = (struct bzs_transfer){stream, {room, BZS_SHORT_READ_SIZE}, 0};
-    if (intake->count == BZS_TRANSFERS_MAX)
-        bzs_intake_run(loop);
+    char *room = loop->read_buffer + BZS_READ_SIZE + receive_batch->count * BZS_SHORT_READ_SIZE;
+    receive_batch->transfers[receive_batch->count++] =
+        (struct bzs_transfer){stream, {room, BZS_SHORT_READ_SIZE}, 0};
+    if (receive_batch->count == BZS_TRANSFERS_MAX)
+        bzs_receive_flush(loop);
 }
 
 /** Starts loading what the first command of each connection needs, of those that use the same keyspace. */
-static void load_ahead(const struct bzs_intake *intake) {
+static void prefetch_keys(const struct bzs_receive_batch *receive_batch) {
     const void *keys[BZS_TRANSFERS_MAX];
     size_t sizes[BZS_TRANSFERS_MAX];
     size_t count = 0;
-    blitzdb *db = connection_of(&intake->transfers[0])->session.db;
-    for (size_t i = 0; i < intake->count; i++) {
-        const struct bzs_transfer *transfer = &intake->transfers[i];
+    blitzdb *db = connection_of(&receive_batch->transfers[0])->session.db;
+    for (size_t i = 0; i < receive_batch->count; i++) {
+        const struct bzs_transfer *transfer = &receive_batch->transfers[i];
         const struct bzs_session *session = &connection_of(transfer)->session;
         struct bzs_slice key;
         if (transfer->result > 0 && transfer->result <= FEW_COMMANDS_SIZE && session->authenticated &&
@@ -105,23 +106,23 @@ static void load_ahead(const struct bzs_intake *intake) {
         blitzdb_prefetch(db, count, keys, sizes);
 }
 
-void bzs_intake_run(struct bzs_loop *loop) {
-    struct bzs_intake *intake = &loop->intake;
-    if (intake->count == 1) { /* nobody to share the call with: the whole buffer is its own */
-        intake->count = 0;
-        bzs_intake_receive_now(loop, connection_of(&intake->transfers[0]));
+void bzs_receive_flush(struct bzs_loop *loop) {
+    struct bzs_receive_batch *receive_batch = &loop->receive_batch;
+    if (receive_batch->count == 1) { /* nobody to share the call with: the whole buffer is its own */
+        receive_batch->count = 0;
+        bzs_receive_now(loop, connection_of(&receive_batch->transfers[0]));
     }
-    bzs_ring_transfer(loop->ring, BZS_RECEIVE, intake->transfers, intake->count);
-    if (intake->count >= KEYS_MIN)
-        load_ahead(intake);
-    for (size_t i = 0; i < intake->count; i++) {
-        const struct bzs_transfer *transfer = &intake->transfers[i];
+    bzs_ring_transfer(loop->ring, BZS_RECEIVE, receive_batch->transfers, receive_batch->count);
+    if (receive_batch->count >= KEYS_MIN)
+        prefetch_keys(receive_batch);
+    for (size_t i = 0; i < receive_batch->count; i++) {
+        const struct bzs_transfer *transfer = &receive_batch->transfers[i];
         if (note_received(&loop->worker, transfer))
             run(loop, connection_of(transfer), transfer->bytes.iov_base, (size_t)transfer->result);
     }
-    intake->count = 0;
+    receive_batch->count = 0;
 }
 
-void bzs_intake_run_leftovers(struct bzs_loop *loop, struct bzs_connection *connection) {
+void bzs_receive_run_buffered(struct bzs_loop *loop, struct bzs_connection *connection) {
     run(loop, connection, NULL, 0);
 }

@@ -1,4 +1,4 @@
-/* How tunnels end, and what is left when the system refuses something. */
+/* How relays end, and what is left when the system refuses something. */
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <poll.h>
@@ -6,12 +6,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "admin/console/tunnels.h"
+#include "admin/console/relays.h"
 #include "refuse_allocations.h"
 
 enum { HOUR_MS = 3600 * 1000 };
 
-static char token[BZS_TUNNEL_TOKEN_SIZE];
+static char token[BZS_RELAY_TOKEN_SIZE];
 static char room[4096];
 static bool refuses_threads;
 
@@ -28,55 +28,55 @@ static bool has_ended(int fd, int wait_ms) {
 }
 
 /* The session of a page that is gone ends without any further request. */
-Test(tunnels, idle_one_ends) {
-    struct bzs_tunnels *tunnels = bzs_tunnels_create(1);
-    int far_fd = bzs_tunnels_open(tunnels, token);
+Test(relays, idle_one_ends) {
+    struct bzs_relays *relays = bzs_relays_create(1);
+    int far_fd = bzs_relays_open(relays, token);
 
     cr_assert(has_ended(far_fd, HOUR_MS));
 
-    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), -1);
+    cr_assert_eq(bzs_relays_receive(relays, token, room, sizeof(room)), -1);
     close(far_fd);
-    bzs_tunnels_destroy(tunnels);
+    bzs_relays_destroy(relays);
 }
 
 /* A session that does not read neither holds up the sender nor gets a stream with a gap. */
-Test(tunnels, full_one_ends_behind_its_last_words) {
-    struct bzs_tunnels *tunnels = bzs_tunnels_create(HOUR_MS);
-    int far_fd = bzs_tunnels_open(tunnels, token);
+Test(relays, full_one_ends_behind_its_last_words) {
+    struct bzs_relays *relays = bzs_relays_create(HOUR_MS);
+    int far_fd = bzs_relays_open(relays, token);
     cr_assert_eq(write(far_fd, "bye", 3), 3);
 
     while (!has_ended(far_fd, 0))
-        bzs_tunnels_send(tunnels, token, room, sizeof(room));
+        bzs_relays_send(relays, token, room, sizeof(room));
 
-    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), 3);
-    cr_assert_eq(bzs_tunnels_receive(tunnels, token, room, sizeof(room)), -1);
+    cr_assert_eq(bzs_relays_receive(relays, token, room, sizeof(room)), 3);
+    cr_assert_eq(bzs_relays_receive(relays, token, room, sizeof(room)), -1);
     close(far_fd);
-    bzs_tunnels_destroy(tunnels);
+    bzs_relays_destroy(relays);
 }
 
 /* Nothing is left of a creation that fails. */
-Test(tunnels, without_memory_or_thread) {
+Test(relays, without_memory_or_thread) {
     allocations_left = 0;
-    const struct bzs_tunnels *without_memory = bzs_tunnels_create(HOUR_MS);
+    const struct bzs_relays *without_memory = bzs_relays_create(HOUR_MS);
     allocations_left = -1;
     refuses_threads = true;
 
     cr_assert_null(without_memory);
-    cr_assert_null(bzs_tunnels_create(HOUR_MS));
+    cr_assert_null(bzs_relays_create(HOUR_MS));
 }
 
 /* Both calls that need descriptors say so. */
-Test(tunnels, without_descriptors) {
-    struct bzs_tunnels *tunnels = bzs_tunnels_create(HOUR_MS);
+Test(relays, without_descriptors) {
+    struct bzs_relays *relays = bzs_relays_create(HOUR_MS);
     struct rlimit usual;
     cr_assert_eq(getrlimit(RLIMIT_NOFILE, &usual), 0);
 
     setrlimit(RLIMIT_NOFILE, &(struct rlimit){1, usual.rlim_max});
-    const struct bzs_tunnels *others = bzs_tunnels_create(HOUR_MS);
-    int far_fd = bzs_tunnels_open(tunnels, token);
+    const struct bzs_relays *others = bzs_relays_create(HOUR_MS);
+    int far_fd = bzs_relays_open(relays, token);
     setrlimit(RLIMIT_NOFILE, &usual);
 
     cr_assert_null(others);
     cr_assert_eq(far_fd, -1);
-    bzs_tunnels_destroy(tunnels);
+    bzs_relays_destroy(relays);
 }

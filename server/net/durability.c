@@ -1,4 +1,4 @@
-#include "net/settle.h"
+#include "net/durability.h"
 
 #include "net/role_epoch.h"
 #include "raft/group/group.h"
@@ -8,7 +8,7 @@
 #include "session/shared/shared.h"
 #include "sharding/gate.h"
 
-enum { GATHER_TURNS = 8 }; /* turns without a pause in which writes are gathered for one sync */
+enum { BATCH_ITERATIONS_MAX = 8 }; /* turns without a pause in which writes are gathered for one sync */
 
 /** True if nobody here waits for the syncer, in whichever way. */
 static bool awaits_nothing(const struct bzs_loop *loop) {
@@ -16,20 +16,20 @@ static bool awaits_nothing(const struct bzs_loop *loop) {
 }
 
 /** Before somebody begins to: older failures concern nobody here. */
-static void begin_to_await(struct bzs_loop *loop) {
+static void begin_waiting(struct bzs_loop *loop) {
     if (awaits_nothing(loop))
         loop->failures_seen = atomic_load(&loop->worker.server->syncer.failures);
 }
 
 static void hold(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_position) {
-    begin_to_await(loop);
+    begin_waiting(loop);
     bzs_connection_hold(connection, log_position);
     bzs_link_append(&loop->held, &connection->held);
     loop->newly_held++;
     loop->must_sync = true;
 }
 
-static bool is_fresh(const struct bzs_worker *worker) {
+static bool has_lease(const struct bzs_worker *worker) {
     return bzs_raft_status_is_fresh(worker->server->raft_status, worker->role_epoch.number,
                                     bzs_clock_ms(BZS_LEASE_CLOCK));
 }
@@ -37,7 +37,7 @@ static bool is_fresh(const struct bzs_worker *worker) {
 /** The second step of raft/consensus/raft_status.h. A leader whose lease is late takes it again when that is
  * renewed.
  */
-static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) {
+static void note_data_access(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_server *server = loop->worker.server;
     struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
     role_epoch->saw_data = false;
@@ -46,11 +46,11 @@ static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) 
     if (connection->session.wrote)
         connection->session.wrote_up_to = position;
     bool has_slots = role_epoch->leads || bzs_gate_losses(server->cluster) == role_epoch->losses;
-    if (has_slots && is_fresh(&loop->worker)) {
+    if (has_slots && has_lease(&loop->worker)) {
         if (role_epoch->leads && position > role_epoch->committed)
             hold(loop, connection, position);
     } else if (!role_epoch->leads) {
-        bzs_connection_take_back(connection);
+        bzs_connection_discard_replies(connection);
     } else if (role_epoch->number != server->raft_status->role_epoch) {
         hold(loop, connection, UINT64_MAX);
     } else {
@@ -59,11 +59,12 @@ static void note_data(struct bzs_loop *loop, struct bzs_connection *connection) 
     }
 }
 
-void bzs_settle_note_writes(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_begin) {
+void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *connection,
+                                uint64_t log_begin) {
     struct bzs_session *session = &connection->session;
     struct bzs_server *server = session->worker->server;
     if (loop->worker.role_epoch.saw_data) {
-        note_data(loop, connection);
+        note_data_access(loop, connection);
         return;
     }
     uint64_t log_end = session->wrote && server->logs_writes ? blitzdb_log_position(server->db) : log_begin;
@@ -76,28 +77,28 @@ void bzs_settle_note_writes(struct bzs_loop *loop, struct bzs_connection *connec
     loop->must_write_out |= session->wrote && !session->must_hold;
 }
 
-void bzs_settle_note_wait(struct bzs_loop *loop, struct bzs_session *session) {
+void bzs_durability_note_wait(struct bzs_loop *loop, struct bzs_session *session) {
     struct bzs_worker *worker = &loop->worker;
     if (!bzs_session_is_waiting(session) || !bzs_link_is_alone(&session->waiting))
         return;
-    begin_to_await(loop);
+    begin_waiting(loop);
     bzs_session_begin_wait(session);
     if (session->wait.until_ms < worker->wait_until_ms)
         worker->wait_until_ms = session->wait.until_ms;
     loop->must_sync |= session->wait.needs_log;
 }
 
-void bzs_settle_write_out(struct bzs_loop *loop) {
+void bzs_durability_write_log(struct bzs_loop *loop) {
     struct bzs_server *server = loop->worker.server;
     blitzdb_status status = loop->must_write_out ? blitzdb_write_out(server->db) : BLITZDB_OK;
     loop->must_write_out = false;
     if (status == BLITZDB_OK)
         return;
     bzs_say(server->messages, BZS_WARNING, "the log could not be written: %s", blitzdb_status_text(status));
-    for (struct bzs_link *link = loop->turn.next; link != &loop->turn; link = link->next) {
-        struct bzs_connection *connection = BZS_LINK_OWNER(link, struct bzs_connection, turn);
+    for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
+        struct bzs_connection *connection = BZS_LINK_OWNER(link, struct bzs_connection, active);
         if (connection->session.wrote)
-            bzs_connection_take_back(connection);
+            bzs_connection_discard_replies(connection);
     }
 }
 
@@ -109,10 +110,10 @@ static void release_held(struct bzs_loop *loop, uint64_t durable, bool failed) {
         struct bzs_connection *connection = BZS_LINK_OWNER(link, struct bzs_connection, held);
         bool released = bzs_connection_release(connection, durable);
         if (!released && failed)
-            bzs_connection_take_back(connection);
+            bzs_connection_discard_replies(connection);
         if (released || failed)
             bzs_link_remove(&connection->held);
-        bzs_link_append(&loop->turn, &connection->turn);
+        bzs_link_append(&loop->active, &connection->active);
     }
 }
 
@@ -133,7 +134,8 @@ static void end_waits(struct bzs_loop *loop, uint64_t durable, bool failed) {
         struct bzs_session *session = BZS_LINK_OWNER(link, struct bzs_session, waiting);
         if (bzs_wait_is_over(&session->wait, &state) || bzs_modes_is_unblocked(session)) {
             bool is_answered = bzs_modes_end_wait(session, &state);
-            bzs_link_append(is_answered ? &loop->turn : &loop->leftovers, &bzs_connection_of(session)->turn);
+            bzs_link_append(is_answered ? &loop->active : &loop->runnable,
+                            &bzs_connection_of(session)->active);
         } else if (session->wait.until_ms < worker->wait_until_ms) {
             worker->wait_until_ms = session->wait.until_ms;
         }
@@ -142,9 +144,9 @@ static void end_waits(struct bzs_loop *loop, uint64_t durable, bool failed) {
 
 /** Asks for a sync once all that has arrived was run: clients that were answered together ask together again,
  * and every sync has its price. */
-static void ask_or_gather(struct bzs_loop *loop, bool is_drained) {
-    if (!is_drained && loop->gather_turns > 0) {
-        loop->gather_turns--;
+static void request_sync(struct bzs_loop *loop, bool is_drained) {
+    if (!is_drained && loop->batch_iterations > 0) {
+        loop->batch_iterations--;
         return;
     }
     if (loop->worker.server->group != NULL)
@@ -153,20 +155,20 @@ static void ask_or_gather(struct bzs_loop *loop, bool is_drained) {
         bzs_syncer_request(&loop->worker.server->syncer);
     loop->must_sync = false;
     loop->newly_held = 0;
-    loop->gather_turns = GATHER_TURNS;
+    loop->batch_iterations = BATCH_ITERATIONS_MAX;
 }
 
-static void take_back_held(struct bzs_loop *loop) {
+static void discard_held(struct bzs_loop *loop) {
     while (!bzs_link_is_alone(&loop->held)) {
         struct bzs_connection *connection = BZS_LINK_OWNER(loop->held.next, struct bzs_connection, held);
-        bzs_connection_take_back(connection);
+        bzs_connection_discard_replies(connection);
         bzs_link_remove(&connection->held);
-        bzs_link_append(&loop->turn, &connection->turn);
+        bzs_link_append(&loop->active, &connection->active);
     }
 }
 
 /** The third step. */
-static void follow_group(struct bzs_loop *loop) {
+static void follow_raft(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_role_epoch *role_epoch = &worker->role_epoch;
     loop->advances_seen = worker->server->advances;
@@ -174,11 +176,11 @@ static void follow_group(struct bzs_loop *loop) {
     struct bzs_commit_progress progress =
         bzs_raft_status_progress(worker->server->raft_status, role_epoch->number, 0);
     role_epoch->committed = progress.committed;
-    role_epoch->in_doubt = role_epoch->in_doubt && !is_fresh(worker);
+    role_epoch->in_doubt = role_epoch->in_doubt && !has_lease(worker);
     if (!role_epoch->in_doubt)
         release_held(loop, progress.committed, false);
     if (progress.is_over) {
-        take_back_held(loop);
+        discard_held(loop);
         end_waits(loop, progress.committed, false);
         bzs_role_epoch_renew(loop);
     }
@@ -187,31 +189,32 @@ static void follow_group(struct bzs_loop *loop) {
         role_epoch->down_since_ms = 0;
 }
 
-static void settle_member(struct bzs_loop *loop, bool is_drained) {
+static void update_member(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
     bzs_publish_queue_assign_position(server);
     if (!awaits_nothing(loop) || server->publish_queue.size_bytes > 0)
         atomic_store(&worker->awaits_sync, true);
-    bool is_news = server->advances != loop->advances_seen || server->stirs != worker->role_epoch.stirs_seen;
-    if (is_news)
-        follow_group(loop);
+    bool has_advanced =
+        server->advances != loop->advances_seen || server->stirs != worker->role_epoch.stirs_seen;
+    if (has_advanced)
+        follow_raft(loop);
     bzs_publish_queue_release(server);
-    if (is_news || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
+    if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
         end_waits(loop, worker->role_epoch.committed, false);
     if (loop->must_sync)
-        ask_or_gather(loop, is_drained);
+        request_sync(loop, is_drained);
 }
 
 /**
  * The order counts: the flag is raised before the syncer is asked, or is seen to be busy, and lowered after
  * its sync, so every held reply leads to a turn that sees the new position.
  */
-void bzs_settle(struct bzs_loop *loop, bool is_drained) {
+void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_syncer *syncer = &worker->server->syncer;
     if (worker->server->raft_status != NULL) {
-        settle_member(loop, is_drained);
+        update_member(loop, is_drained);
         return;
     }
     if (awaits_nothing(loop)) {
@@ -223,13 +226,13 @@ void bzs_settle(struct bzs_loop *loop, bool is_drained) {
     uint64_t failures = atomic_load(&syncer->failures);
     uint64_t durable = blitzdb_durable_position(worker->server->db);
     bool failed = failures != loop->failures_seen;
-    bool is_news = failed || durable != loop->durable_seen;
-    if (is_news)
+    bool has_advanced = failed || durable != loop->durable_seen;
+    if (has_advanced)
         release_held(loop, durable, failed);
-    if (is_news || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
+    if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
         end_waits(loop, durable, failed);
     loop->durable_seen = durable;
     loop->failures_seen = failures;
     if (loop->must_sync && !atomic_load(&syncer->busy))
-        ask_or_gather(loop, is_drained);
+        request_sync(loop, is_drained);
 }

@@ -8,10 +8,10 @@
 
 #include "net/admission.h"
 #include "net/delivery.h"
-#include "net/exchange.h"
-#include "net/intake.h"
+#include "net/durability.h"
 #include "net/loop.h"
-#include "net/settle.h"
+#include "net/receive.h"
+#include "net/send.h"
 #include "net/sweep.h"
 #include "pubsub/broadcast.h"
 #include "pubsub/tracking.h"
@@ -23,18 +23,18 @@ enum {
     TRACKING_EVICTIONS_MAX = 1000, /* keys forgotten in one turn after the tracking limit was lowered */
 };
 
-static struct bzs_connection *first_of(const struct bzs_link *turn_list) {
-    return BZS_LINK_OWNER(turn_list->next, struct bzs_connection, turn);
+static struct bzs_connection *first_of(const struct bzs_link *list) {
+    return BZS_LINK_OWNER(list->next, struct bzs_connection, active);
 }
 
 static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
     if (event->data.ptr == loop) {
         eventfd_t count;
         (void)eventfd_read(loop->wake_fd, &count); /* it may have been read before */
-    } else if (bzs_listener_has(&loop->entrance->listener, event->data.ptr)) {
+    } else if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr)) {
         bzs_admission_accept(loop, event->data.ptr);
     } else {
-        bzs_exchange_events(loop, event->data.ptr, event->events);
+        bzs_receive_event(loop, event->data.ptr, event->events);
     }
 }
 
@@ -47,7 +47,7 @@ static void begin_stop(struct bzs_loop *loop) {
     worker->closed = true; /* from here on the list is this thread's alone */
     pthread_mutex_unlock(&worker->sessions_mutex);
     for (struct bzs_link *link = worker->sessions.next; link != &worker->sessions; link = link->next)
-        bzs_exchange_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
+        bzs_receive_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
 }
 
 /** The earlier of two moments to wait for, as milliseconds from now. */
@@ -63,7 +63,7 @@ static int wait_ms(const struct bzs_loop *loop) {
     bool gathers = loop->must_sync && !atomic_load(&worker->server->syncer.busy);
     bool is_called = atomic_load(&worker->calls) != 0; /* by itself too, which wakes nobody */
     bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
-    if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->leftovers))
+    if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->runnable))
         return 0;
     if (loop->listen_again_ms != 0)
         wait = sooner(loop, wait, loop->listen_again_ms);
@@ -95,25 +95,25 @@ static void follow_server(struct bzs_loop *loop) {
 
 /** Runs everything that has come, and what was left over from the last turn. */
 static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
-    while (!bzs_link_is_alone(&loop->leftovers))
-        bzs_intake_run_leftovers(loop, first_of(&loop->leftovers)); /* joins the list of the turn */
+    while (!bzs_link_is_alone(&loop->runnable))
+        bzs_receive_run_buffered(loop, first_of(&loop->runnable)); /* joins the list of the turn */
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
-    bzs_intake_run(loop);
+    bzs_receive_flush(loop);
 }
 
 /** Lets the answers of the turn go, or holds them. */
 static void finish(struct bzs_loop *loop, bool is_drained) {
-    bzs_settle_write_out(loop);
+    bzs_durability_write_log(loop);
     bzs_worker_wake_others(&loop->worker);
-    bzs_settle(loop, is_drained);
+    bzs_durability_update(loop, is_drained);
     bzs_broadcast_end(&loop->worker.server->hub);
     bzs_delivery_answer_calls(loop); /* what this turn's own commands had to tell */
     bzs_delivery_finish_too(loop);
-    bzs_exchange_finish(loop);
+    bzs_send_replies(loop);
 }
 
-static void turn(struct bzs_loop *loop) {
+static void iterate(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
     struct epoll_event events[EVENTS_MAX];
@@ -122,8 +122,8 @@ static void turn(struct bzs_loop *loop) {
     bzs_counter_add(&worker->counters.turns, 1);
     bzs_worker_read_clocks(worker);
     int64_t begin_ns = worker->turn_begin_ns;
-    loop->turn_ms = worker->tick_ms;
-    bzs_admission_end_rest(loop);
+    loop->iteration_ms = worker->tick_ms;
+    bzs_admission_retry(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
         follow_server(loop);
     bzs_broadcast_begin(); /* finish() ends the batch before it sends the replies */
@@ -144,7 +144,7 @@ static void *run(void *argument) {
     bool stopped = false;
     bzs_worker_enter(worker);
     while (!stopped) {
-        turn(loop);
+        iterate(loop);
         stopped = loop->stop_by_ms != 0 &&
                   (worker->tick_ms >= loop->stop_by_ms || atomic_load(&worker->session_count) == 0);
     }

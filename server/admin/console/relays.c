@@ -1,0 +1,165 @@
+#include "admin/console/relays.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+
+struct relay {
+    int fd; /* the near end */
+    int64_t used_ms;
+    char token[BZS_RELAY_TOKEN_SIZE];
+};
+
+struct bzs_relays {
+    /* Constant */
+    int64_t idle_ms;
+    int stop_fd; /* eventfd */
+    pthread_t sweeper;
+
+    /* Guarded by the mutex, under which no other is taken */
+    pthread_mutex_t mutex;
+    size_t count;
+    struct relay open[BZS_RELAYS_MAX];
+};
+
+/** The last one takes its place. */
+static void drop(struct bzs_relays *relays, struct relay *relay) {
+    close(relay->fd);
+    *relay = relays->open[--relays->count];
+}
+
+/** Closes the idle ones; returns the milliseconds until another can be. */
+static int drop_idle(struct bzs_relays *relays) {
+    int64_t next_ms = relays->idle_ms;
+    pthread_mutex_lock(&relays->mutex);
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    for (size_t i = relays->count; i-- > 0;) {
+        int64_t left_ms = relays->open[i].used_ms + relays->idle_ms - now_ms;
+        if (left_ms <= 0)
+            drop(relays, &relays->open[i]);
+        else if (left_ms < next_ms)
+            next_ms = left_ms;
+    }
+    pthread_mutex_unlock(&relays->mutex);
+    return (int)next_ms;
+}
+
+static void *sweep(void *user) {
+    struct bzs_relays *relays = user;
+    struct pollfd stop = {.fd = relays->stop_fd, .events = POLLIN};
+    while (poll(&stop, 1, drop_idle(relays)) <= 0)
+        continue;
+    return NULL;
+}
+
+static void release(struct bzs_relays *relays) {
+    while (relays->count > 0)
+        drop(relays, &relays->open[0]);
+    if (relays->stop_fd >= 0)
+        close(relays->stop_fd);
+    pthread_mutex_destroy(&relays->mutex);
+    free(relays);
+}
+
+struct bzs_relays *bzs_relays_create(int64_t idle_ms) {
+    struct bzs_relays *relays = sodium_init() >= 0 ? malloc(sizeof(*relays)) : NULL;
+    if (relays == NULL)
+        return NULL;
+    *relays = (struct bzs_relays){
+        .idle_ms = idle_ms, .stop_fd = eventfd(0, EFD_CLOEXEC), .mutex = PTHREAD_MUTEX_INITIALIZER};
+    if (relays->stop_fd >= 0 && pthread_create(&relays->sweeper, NULL, sweep, relays) == 0)
+        return relays;
+    release(relays);
+    return NULL;
+}
+
+void bzs_relays_destroy(struct bzs_relays *relays) {
+    if (relays == NULL)
+        return;
+    eventfd_write(relays->stop_fd, 1);
+    pthread_join(relays->sweeper, NULL);
+    release(relays);
+}
+
+/** A relay whose session has ended keeps the last words for its page only until the place is needed. */
+static bool make_room(struct bzs_relays *relays) {
+    for (size_t i = 0; relays->count == BZS_RELAYS_MAX && i < relays->count; i++) {
+        struct pollfd end = {.fd = relays->open[i].fd, .events = POLLRDHUP};
+        if (poll(&end, 1, 0) > 0)
+            drop(relays, &relays->open[i]);
+    }
+    return relays->count < BZS_RELAYS_MAX;
+}
+
+int bzs_relays_open(struct bzs_relays *relays, char token_out[BZS_RELAY_TOKEN_SIZE]) {
+    unsigned char secret[BZS_RELAY_TOKEN_SIZE / 2];
+    int ends[2];
+    randombytes_buf(secret, sizeof(secret));
+    sodium_bin2hex(token_out, BZS_RELAY_TOKEN_SIZE, secret, sizeof(secret));
+    pthread_mutex_lock(&relays->mutex);
+    bool opened =
+        make_room(relays) && socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) == 0;
+    if (opened) {
+        struct relay *relay = &relays->open[relays->count++];
+        *relay = (struct relay){.fd = ends[0], .used_ms = bzs_clock_ms(CLOCK_MONOTONIC)};
+        memcpy(relay->token, token_out, BZS_RELAY_TOKEN_SIZE);
+    }
+    pthread_mutex_unlock(&relays->mutex);
+    return opened ? ends[1] : -1;
+}
+
+/** Finds a relay, which counts as its use. */
+static struct relay *use(struct bzs_relays *relays, const char *token) {
+    if (strlen(token) != BZS_RELAY_TOKEN_SIZE - 1)
+        return NULL;
+    for (size_t i = 0; i < relays->count; i++) {
+        struct relay *relay = &relays->open[i];
+        if (sodium_memcmp(relay->token, token, BZS_RELAY_TOKEN_SIZE) == 0) {
+            relay->used_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+            return relay;
+        }
+    }
+    return NULL;
+}
+
+void bzs_relays_close(struct bzs_relays *relays, const char *token) {
+    pthread_mutex_lock(&relays->mutex);
+    struct relay *relay = use(relays, token);
+    if (relay != NULL)
+        drop(relays, relay);
+    pthread_mutex_unlock(&relays->mutex);
+}
+
+void bzs_relays_send(struct bzs_relays *relays, const char *token, const void *data, size_t size) {
+    pthread_mutex_lock(&relays->mutex);
+    const struct relay *relay = use(relays, token);
+    if (relay != NULL && send(relay->fd, data, size, MSG_NOSIGNAL) != (ssize_t)size)
+        shutdown(relay->fd, SHUT_RDWR); /* what has arrived can still be received, a refusal for example */
+    pthread_mutex_unlock(&relays->mutex);
+}
+
+static ssize_t receive(struct bzs_relays *relays, struct relay *relay, void *room, size_t size) {
+    ssize_t received = recv(relay->fd, room, size, 0);
+    if (received > 0)
+        return received;
+    if (received < 0 && errno == EAGAIN)
+        return 0;
+    drop(relays, relay);
+    return -1;
+}
+
+ssize_t bzs_relays_receive(struct bzs_relays *relays, const char *token, void *room, size_t size) {
+    pthread_mutex_lock(&relays->mutex);
+    struct relay *relay = use(relays, token);
+    ssize_t received = relay != NULL ? receive(relays, relay, room, size) : -1;
+    pthread_mutex_unlock(&relays->mutex);
+    return received;
+}
