@@ -27,6 +27,7 @@ set(folders
     catalog
     sharding
     acl
+    cursors
     blocking
     session/shared
     session

@@ -70,7 +70,7 @@ enum bzs_command_traits {
     BZS_STOPS_WITH_WRITES = 1 << 10,   /**< is refused while writes are because no snapshot succeeds */
     BZS_PRIVATE = 1 << 11,             /**< its arguments may be passwords: they are shown to nobody */
     BZS_PRIVATE_BEHIND_AUTH = 1 << 12, /**< MONITOR shows them, but for the two behind the word AUTH */
-    BZS_RUNS_SCRIPT = 1 << 13,         /**< its handler runs in an attempt, see session/dispatch/attempt.h */
+    BZS_RUNS_SCRIPT = 1 << 13, /**< its handler runs in an attempt, see session/dispatch/execution.h */
     BZS_ADMINISTERS = 1 << 14, /**< changes what other clients meet, beside data: not in a read-only guest */
     BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
     BZS_SHOWS_AND_CHANGES = 1 << 16, /**< its keys, though their flags, those of Redis, say less */

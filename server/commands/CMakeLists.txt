@@ -79,6 +79,7 @@ target_sources(
             scripts/script.c
             scripts/function.c
             server/server.c
+            server/setting_effects.c
             server/info.c
             server/info_commands.c
             server/info_memory.c

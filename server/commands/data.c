@@ -174,7 +174,7 @@ bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *t
 
 int64_t bzs_data_now_ms(const struct bzs_call *call) {
     const struct bzs_worker *worker = call->session->worker;
-    bool is_script = worker->time_stands && call->session->in_exec;
+    bool is_script = worker->has_fixed_time && call->session->in_exec;
 
     return is_script || worker->replay_ms != 0 ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
 }

@@ -15,8 +15,8 @@ static int64_t now_ms(void) {
     return bzs_clock_ms(CLOCK_MONOTONIC);
 }
 
-void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_place *place) {
-    *keeper = (struct bzs_keeper){.place = *place, .saved_ms = now_ms()};
+void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context) {
+    *keeper = (struct bzs_keeper){.context = *context, .saved_ms = now_ms()};
     pthread_condattr_t attributes;
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
@@ -32,19 +32,19 @@ enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
 /** A host has chosen its own. */
 static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percent) {
-    bool is_guest = keeper->place.config->host_db != NULL;
-    return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->place.db, percent);
+    bool is_guest = keeper->context.config->host_db != NULL;
+    return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->context.db, percent);
 }
 
 /** Writes a snapshot, as the only one of this process that the server began. */
 static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_percent) {
-    blitzdb *db = *keeper->place.db;
+    blitzdb *db = *keeper->context.db;
     blitzdb_status set = set_share(keeper, share_percent);
     if (set != BLITZDB_OK)
         return set;
     int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     blitzdb_status status = blitzdb_snapshot(db, NULL); /* the library says how it ended */
-    bzs_telemetry_note_event(keeper->place.telemetry, BZS_LATENCY_SNAPSHOT,
+    bzs_telemetry_note_event(keeper->context.telemetry, BZS_LATENCY_SNAPSHOT,
                              bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns);
     if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED)
         atomic_store(&keeper->has_failed, status != BLITZDB_OK);
@@ -56,7 +56,7 @@ static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_p
 static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     keeper->running = kinds;
-    if (blitzdb_stats(*keeper->place.db, &stats) != BLITZDB_OK)
+    if (blitzdb_stats(*keeper->context.db, &stats) != BLITZDB_OK)
         return;
     keeper->snapshots_before = stats.snapshots;
     keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
@@ -96,9 +96,9 @@ blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper) {
 
 /** Asks for the end of the snapshot that is being written. One that has not begun yet hears nothing of it. */
 static void cancel_running(struct bzs_keeper *keeper) {
-    blitzdb_status status = blitzdb_snapshot_cancel(*keeper->place.db);
+    blitzdb_status status = blitzdb_snapshot_cancel(*keeper->context.db);
     if (status != BLITZDB_OK)
-        bzs_say(keeper->place.messages, BZS_WARNING, "no snapshot can be canceled: %s",
+        bzs_say(keeper->context.messages, BZS_WARNING, "no snapshot can be canceled: %s",
                 blitzdb_status_text(status));
 }
 
@@ -138,7 +138,7 @@ blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
 /** Tells whether the library writes a snapshot. */
 static bool is_running(struct bzs_keeper *keeper) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    return blitzdb_stats(*keeper->place.db, &stats) == BLITZDB_OK && stats.snapshot_running;
+    return blitzdb_stats(*keeper->context.db, &stats) == BLITZDB_OK && stats.snapshot_running;
 }
 
 static bool is_saving(struct bzs_keeper *keeper) {
@@ -164,7 +164,7 @@ bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper) {
 
 static bool save_point_is_due(const struct bzs_keeper *keeper, const blitzdb_stats_info *stats) {
     struct bzs_save_point points[BZS_SAVE_POINTS_MAX];
-    size_t count = bzs_config_save_points(keeper->place.config, points);
+    size_t count = bzs_config_save_points(keeper->context.config, points);
     int64_t now = now_ms();
     if (stats->changes_since_snapshot == 0 || now - keeper->failed_ms < RETRY_MS)
         return false;
@@ -179,13 +179,13 @@ static bool save_point_is_due(const struct bzs_keeper *keeper, const blitzdb_sta
 
 static void tick(struct bzs_keeper *keeper) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
-    if (blitzdb_stats(*keeper->place.db, &stats) != BLITZDB_OK)
+    if (blitzdb_stats(*keeper->context.db, &stats) != BLITZDB_OK)
         return;
-    keeper->place.tick(keeper->place.user, &stats);
+    keeper->context.tick(keeper->context.user, &stats);
     if (stats.snapshots != keeper->snapshots_seen)
         keeper->saved_ms = now_ms();
     keeper->snapshots_seen = stats.snapshots;
-    if (keeper->place.config->group.address == NULL && save_point_is_due(keeper, &stats))
+    if (keeper->context.config->group.address == NULL && save_point_is_due(keeper, &stats))
         (void)bzs_keeper_request_snapshot(keeper, BZS_SAVE_SNAPSHOT, false);
 }
 

@@ -19,7 +19,7 @@
 struct bzs_telemetry;
 
 /** What a keeper works with; borrowed. */
-struct bzs_keeper_place {
+struct bzs_keeper_context {
     struct bzs_config *config;
     const struct bzs_messages *messages;
     struct bzs_telemetry *telemetry; /**< told how long a snapshot took */
@@ -52,7 +52,7 @@ struct bzs_save_status {
 
 /** The keeper. */
 struct bzs_keeper {
-    struct bzs_keeper_place place; /**< constant after initialisation */
+    struct bzs_keeper_context context; /**< constant after initialisation */
     pthread_t thread;
     bool has_thread;
 
@@ -77,7 +77,7 @@ struct bzs_keeper {
 };
 
 /** Prepares the keeper; no thread runs yet. */
-void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_place *place);
+void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context);
 
 /** Starts the thread; false if the system refused. */
 bool bzs_keeper_start(struct bzs_keeper *keeper);
@@ -104,8 +104,8 @@ blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper);
 /** Makes the snapshot that was asked for, or is being written, end; false if there is none. */
 bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper);
 
-/** Writes a snapshot in place of the one under way, which is canceled: everything written before the call is
- * in it. One that is canceled itself begins anew. */
+/** Writes a snapshot in context of the one under way, which is canceled: everything written before the call
+ * is in it. One that is canceled itself begins anew. */
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper);
 
 /** When the last snapshot was written; before the first one, Redis says when the server was started. */

@@ -196,18 +196,18 @@ static void take_errands(struct bzs_loop *loop) {
 }
 
 void bzs_delivery_answer_calls(struct bzs_loop *loop) {
-    if (atomic_load_explicit(&loop->worker.calls, memory_order_acquire) == 0)
+    if (atomic_load_explicit(&loop->worker.events, memory_order_acquire) == 0)
         return;
-    unsigned calls = atomic_exchange(&loop->worker.calls, 0);
-    if ((calls & BZS_CALL_KEYS) != 0)
+    unsigned calls = atomic_exchange(&loop->worker.events, 0);
+    if ((calls & BZS_WORKER_KEYS) != 0)
         bzs_serving_follow_host(loop->worker.server);
-    if ((calls & BZS_CALL_MAIL) != 0)
+    if ((calls & BZS_WORKER_MAIL) != 0)
         bzs_delivery_take_mail(loop);
-    if ((calls & BZS_CALL_ERRANDS) != 0)
+    if ((calls & BZS_WORKER_ERRANDS) != 0)
         take_errands(loop);
-    if ((calls & BZS_CALL_KILL) != 0)
+    if ((calls & BZS_WORKER_KILL) != 0)
         bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
-    if ((calls & BZS_CALL_WAITS) != 0)
+    if ((calls & BZS_WORKER_WAITS) != 0)
         loop->worker.wait_until_ms = 0;
 }
 

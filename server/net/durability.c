@@ -171,8 +171,8 @@ static void discard_held(struct bzs_loop *loop) {
 static void follow_raft(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_role_epoch *role_epoch = &worker->role_epoch;
-    loop->advances_seen = worker->server->advances;
-    role_epoch->stirs_seen = worker->server->stirs;
+    loop->advances_seen = worker->server->raft_notifications;
+    role_epoch->status_changes_seen = worker->server->raft_status_changes;
     struct bzs_commit_progress progress =
         bzs_raft_status_progress(worker->server->raft_status, role_epoch->number, 0);
     role_epoch->committed = progress.committed;
@@ -195,8 +195,8 @@ static void update_member(struct bzs_loop *loop, bool is_drained) {
     bzs_publish_queue_assign_position(server);
     if (!awaits_nothing(loop) || server->publish_queue.size_bytes > 0)
         atomic_store(&worker->awaits_sync, true);
-    bool has_advanced =
-        server->advances != loop->advances_seen || server->stirs != worker->role_epoch.stirs_seen;
+    bool has_advanced = server->raft_notifications != loop->advances_seen ||
+                        server->raft_status_changes != worker->role_epoch.status_changes_seen;
     if (has_advanced)
         follow_raft(loop);
     bzs_publish_queue_release(server);

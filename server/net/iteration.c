@@ -61,7 +61,7 @@ static int wait_ms(const struct bzs_loop *loop) {
     const struct bzs_worker *worker = &loop->worker;
     int64_t wait = INT_MAX;
     bool gathers = loop->must_sync && !atomic_load(&worker->server->syncer.busy);
-    bool is_called = atomic_load(&worker->calls) != 0; /* by itself too, which wakes nobody */
+    bool is_called = atomic_load(&worker->events) != 0; /* by itself too, which wakes nobody */
     bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
     if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->runnable))
         return 0;
@@ -89,7 +89,7 @@ static void follow_server(struct bzs_loop *loop) {
     bzs_sessions_of_worker(&loop->worker, follow, NULL);
     if (is_loaded) {
         loop->worker.loading = false;
-        bzs_server_note_adoption(server);
+        bzs_server_note_worker_attached(server);
     }
 }
 
@@ -119,9 +119,9 @@ static void iterate(struct bzs_loop *loop) {
     struct epoll_event events[EVENTS_MAX];
     bzs_worker_wake_others(worker); /* what the end of the last turn had to tell */
     int count = epoll_wait(loop->epoll_fd, events, EVENTS_MAX, wait_ms(loop));
-    bzs_counter_add(&worker->counters.turns, 1);
+    bzs_counter_add(&worker->counters.iterations, 1);
     bzs_worker_read_clocks(worker);
-    int64_t begin_ns = worker->turn_begin_ns;
+    int64_t begin_ns = worker->iteration_begin_ns;
     loop->iteration_ms = worker->tick_ms;
     bzs_admission_retry(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
@@ -134,7 +134,7 @@ static void iterate(struct bzs_loop *loop) {
     if (loop->stop_by_ms == 0 && atomic_load(&server->stopping))
         begin_stop(loop);
     finish(loop, count == 0);
-    bzs_counter_add(&worker->counters.turn_ns, (uint64_t)(bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns));
+    bzs_counter_add(&worker->counters.iteration_ns, (uint64_t)(bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns));
 }
 
 static void *run(void *argument) {

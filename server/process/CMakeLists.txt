@@ -8,4 +8,4 @@ target_sources(
             daemon.c
             supervisor.c
             embedded.c
-            playback.c)
+            replay.c)

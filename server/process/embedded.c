@@ -86,8 +86,8 @@ static blitzdb_status prepare(struct bzs_embedded *embedded, const struct bzs_em
 
 /** Waits until the database is loaded. */
 static void wait_for_loader(struct bzs_embedded *embedded, const struct bzs_embedded_settings *settings) {
-    struct bzs_opener *loader = &embedded->instance.server->loader;
-    while (!bzs_opener_wait(loader, PROGRESS_MS)) {
+    struct bzs_loader *loader = &embedded->instance.server->loader;
+    while (!bzs_loader_wait(loader, PROGRESS_MS)) {
         double percent = bzs_loading_percent(&loader->loading);
         if (settings->progress != NULL && settings->progress(settings->user, percent))
             loader->canceled = true;

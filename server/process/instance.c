@@ -39,16 +39,16 @@ enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct
 }
 
 bool bzs_instance_start(struct bzs_instance *instance) {
-    struct bzs_opener *loader = &instance->server->loader;
-    bool started = bzs_opener_start(loader);
+    struct bzs_loader *loader = &instance->server->loader;
+    bool started = bzs_loader_start(loader);
     if (started && instance->server->raft_status != NULL && !bzs_replication_start(instance->server))
         return false;
-    if (started && bzs_opener_wait(loader, SHORT_LOADING_MS)) {
-        bzs_opener_join(loader);
+    if (started && bzs_loader_wait(loader, SHORT_LOADING_MS)) {
+        bzs_loader_join(loader);
         if (loader->status == BLITZDB_OK && bzs_server_attach(instance->server) != BLITZDB_OK)
             return false;
     }
-    return (started && bzs_network_start(&instance->network)) || bzs_server_give_up(instance->server);
+    return (started && bzs_network_start(&instance->network)) || bzs_server_fail_for_thread(instance->server);
 }
 
 blitzdb_status bzs_instance_attach(struct bzs_instance *instance) {
@@ -61,7 +61,7 @@ blitzdb_status bzs_instance_attach(struct bzs_instance *instance) {
 
 bool bzs_instance_wait(struct bzs_instance *instance) {
     bzs_network_join(&instance->network);
-    return bzs_server_save_rest(instance->server);
+    return bzs_server_save_remaining(instance->server);
 }
 
 /** The loops end first: while they do, they need the syncer for their last replies. */

@@ -173,7 +173,7 @@ static bool loops_turn(struct supervisor *supervisor) {
     bool all = true;
     for (unsigned i = 0; i < supervisor->server->worker_count; i++) {
         struct bzs_worker *worker = supervisor->server->workers[i];
-        uint64_t turns = atomic_load(&worker->counters.turns);
+        uint64_t turns = atomic_load(&worker->counters.iterations);
         all &= turns != supervisor->turns[i];
         supervisor->turns[i] = turns;
         worker->owner->wake(worker);

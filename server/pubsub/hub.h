@@ -53,7 +53,7 @@ void bzs_hub_deinit(struct bzs_hub *hub);
 /** Makes `watching` true again after the tables, the pause or, with this flag, the events have changed. */
 void bzs_hub_refresh(struct bzs_hub *hub);
 void bzs_hub_watch_events(struct bzs_hub *hub, bool on);
-/** A claim of session/shared/long_scripts.h begins (1) or ends (-1). */
+/** A claim of session/shared/offloaded_scripts.h begins (1) or ends (-1). */
 void bzs_hub_count_claims(struct bzs_hub *hub, int change);
 
 /** Begins to show a peer every command that runs; false: no memory. In the thread of its worker. */

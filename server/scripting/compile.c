@@ -183,7 +183,7 @@ bool bzs_lua_compile(lua_State *lua, struct bzs_slice text, const char *name) {
             line += *at == '\n';
         lua_pushfstring(lua, "%s:%d: malformed number near '%s'", name + (*name == '@'), line, pushed.data);
     }
-    bzs_lua_obey(lua, BZS_GO_ON);
+    bzs_lua_obey(lua, BZS_SCRIPT_CONTINUE);
     lua_replace(lua, result);
     lua_settop(lua, result);
     return is_compiled;

@@ -35,14 +35,14 @@ static void stop(struct bzs_interpreter *interpreter, const char *error) {
 }
 
 /** The reply of a run that does not count is seen by nobody. */
-static void note_verdict(struct bzs_interpreter *interpreter, enum bzs_verdict verdict) {
-    if (verdict != BZS_GO_ON)
+static void note_verdict(struct bzs_interpreter *interpreter, enum bzs_script_action verdict) {
+    if (verdict != BZS_SCRIPT_CONTINUE)
         stop(interpreter, "ERR Script killed by user with SCRIPT KILL...");
 }
 
 static void step_aside(struct bzs_interpreter *interpreter) {
-    if (interpreter->run.attempt != NULL)
-        note_verdict(interpreter, bzs_attempt_step_aside(interpreter->run.attempt));
+    if (interpreter->run.execution != NULL)
+        note_verdict(interpreter, bzs_execution_yield(interpreter->run.execution));
 }
 
 static void spoil(struct bzs_interpreter *interpreter, const char *error) {
@@ -50,7 +50,7 @@ static void spoil(struct bzs_interpreter *interpreter, const char *error) {
     stop(interpreter, error);
 }
 
-void bzs_lua_obey(lua_State *lua, enum bzs_verdict verdict) {
+void bzs_lua_obey(lua_State *lua, enum bzs_script_action verdict) {
     struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
     note_verdict(interpreter, verdict);
     if (interpreter->run.stop != NULL) {
@@ -64,7 +64,7 @@ static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
     interpreter->work = 0;
     if (exceeds(interpreter, run->memory_max)) {
         step_aside(interpreter);
-        bzs_lua_obey(lua, BZS_GO_ON);
+        bzs_lua_obey(lua, BZS_SCRIPT_CONTINUE);
         lua_gc(lua, LUA_GCCOLLECT, 0);
         /* With less room than this it would do nothing but collect. */
         if (exceeds(interpreter, run->memory_max - run->memory_max / 16))
@@ -73,7 +73,7 @@ static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
     if (run->deadline_ms != 0 && bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) > run->deadline_ms)
         stop(interpreter, run->too_late);
     set_pace(interpreter);
-    bzs_lua_obey(lua, run->attempt != NULL ? bzs_attempt_tick(run->attempt) : BZS_GO_ON);
+    bzs_lua_obey(lua, run->execution != NULL ? bzs_execution_tick(run->execution) : BZS_SCRIPT_CONTINUE);
 }
 
 void bzs_lua_spend(lua_State *lua, size_t work) {

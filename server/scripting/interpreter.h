@@ -13,7 +13,7 @@
 
 #include "scripting/scripts.h"
 #include "scripting/state.h"
-#include "session/dispatch/attempt.h"
+#include "session/dispatch/execution.h"
 
 /** Places in the registry; luaL_ref() uses none below 0. */
 enum bzs_lua_place {
@@ -26,12 +26,12 @@ enum bzs_lua_place {
 /** What ends with one use of an interpreter. */
 struct bzs_lua_run {
     struct bzs_server *server;
-    void *job;                      /**< of invoke.c */
-    struct bzs_attempt *attempt;    /**< NULL: no command can be called */
-    const char *stop;               /**< the error reply with which it is stopped; NULL: it goes on */
-    uintptr_t stack_end;            /**< the C stack may grow down to here */
-    size_t used_before, memory_max; /**< bytes at the beginning, and how many may be added */
-    int64_t deadline_ms;            /**< in the thread's processor time; 0: none */
+    void *job;                       /**< of invoke.c */
+    struct bzs_execution *execution; /**< NULL: no command can be called */
+    const char *stop;                /**< the error reply with which it is stopped; NULL: it goes on */
+    uintptr_t stack_end;             /**< the C stack may grow down to here */
+    size_t used_before, memory_max;  /**< bytes at the beginning, and how many may be added */
+    int64_t deadline_ms;             /**< in the thread's processor time; 0: none */
     const char *too_late;
     uint64_t random; /**< 48 bits, and one above them once they are set */
     bool speaks_resp3;
@@ -62,6 +62,6 @@ static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
 }
 
 /** Raises if the verdict, or anything before it, stops the script. */
-void bzs_lua_obey(lua_State *lua, enum bzs_verdict verdict);
+void bzs_lua_obey(lua_State *lua, enum bzs_script_action verdict);
 
 #endif

@@ -77,7 +77,7 @@ static void reply_raised(struct bzs_interpreter *interpreter, const struct job *
         lua_insert(lua, -2);
         text = lua_pcall(lua, 1, 1, 0) == 0 ? lua_tostring(lua, -1) : BZS_SCRIPT_NO_MEMORY;
     }
-    if (interpreter->run.attempt != NULL)
+    if (interpreter->run.execution != NULL)
         bzs_reply_error(job->call->reply, "%s script: %s%s", text, job->target.name, job->place);
     else
         bzs_reply_error(job->call->reply, "%s", text);
@@ -130,11 +130,11 @@ static void set_arguments(lua_State *lua) {
     lua_pop(lua, 1);
 }
 
-static unsigned attempt_flags(unsigned flags, bool is_function) {
-    return (flags & BZS_SCRIPT_UNDECLARED ? 0U : BZS_ATTEMPT_DECLARED) |
-           (flags & BZS_SCRIPT_NO_WRITES ? BZS_ATTEMPT_NO_WRITES : 0U) |
-           (flags & BZS_SCRIPT_ALLOW_OOM ? BZS_ATTEMPT_ALLOW_OOM : 0U) |
-           (is_function ? BZS_ATTEMPT_FUNCTION : 0U);
+static unsigned execution_flags(unsigned flags, bool is_function) {
+    return (flags & BZS_SCRIPT_UNDECLARED ? 0U : BZS_EXECUTION_DECLARED) |
+           (flags & BZS_SCRIPT_NO_WRITES ? BZS_EXECUTION_NO_WRITES : 0U) |
+           (flags & BZS_SCRIPT_ALLOW_OOM ? BZS_EXECUTION_ALLOW_OOM : 0U) |
+           (is_function ? BZS_EXECUTION_FUNCTION : 0U);
 }
 
 struct invocation {
@@ -153,8 +153,8 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     if (!invocation->find(lua, call, &job->target))
         return false;
     run->deadline_ms = 0;
-    run->attempt = bzs_attempt_begin(call, attempt_flags(job->target.flags, invocation->is_function));
-    if (run->attempt == NULL)
+    run->execution = bzs_execution_begin(call, execution_flags(job->target.flags, invocation->is_function));
+    if (run->execution == NULL)
         return false;
     int64_t key_count = 0;
     bzs_parse_integer(call->argv[2], &key_count);

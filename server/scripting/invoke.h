@@ -27,7 +27,7 @@ struct bzs_lua_target {
 /**
  * Runs a command of the form `NAME WHAT numkeys key... arg...`, whose `numkeys` is checked by the end of
  * `find`, and writes its reply. `find` pushes the function to run and fills its context, a bzs_lua_target; it
- * is called for each run of the attempt. A function gets keys and arguments as parameters, a script as KEYS
+ * is called for each run of the execution. A function gets keys and arguments as parameters, a script as KEYS
  * and ARGV.
  */
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function);

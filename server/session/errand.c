@@ -58,7 +58,7 @@ void bzs_errand_destroy(struct bzs_errand *errand) {
     struct bzs_server *server = errand->worker->server;
     bool is_large = errand->input != NULL || bzs_reply_pending(&errand->reply) >= BZS_ERRAND_LARGE_SIZE;
     errand->job.run = release;
-    if (!is_large || !bzs_side_add(&server->side, &errand->job, server->worker_count))
+    if (!is_large || !bzs_job_pool_submit(&server->side, &errand->job, server->worker_count))
         release(&errand->job);
 }
 
@@ -68,7 +68,7 @@ void bzs_errand_send_back(struct bzs_errand *errand) {
     do
         errand->next = first;
     while (!atomic_compare_exchange_weak(&worker->errands, &first, errand));
-    bzs_worker_call(worker, BZS_CALL_ERRANDS);
+    bzs_worker_notify(worker, BZS_WORKER_ERRANDS);
 }
 
 struct bzs_errand *bzs_errand_collect(struct bzs_worker *worker) {

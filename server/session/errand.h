@@ -13,7 +13,7 @@
 #define BLITZDB_SERVER_ERRAND_H
 
 #include "blocking/waiters.h"
-#include "jobs/side.h"
+#include "jobs/job_pool.h"
 #include "session/multi.h"
 #include "session/shared/worker.h"
 

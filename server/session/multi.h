@@ -12,7 +12,7 @@
  * nobody else runs anything on these keys meanwhile, everybody sees all of it or nothing, and the log has it
  * as one record. Commands that are not about data need no section and run in their place.
  *
- * A queue with scripts is an attempt (session/dispatch/attempt.h) if its other commands are such as scripts
+ * A queue with scripts is an attempt (session/dispatch/execution.h) if its other commands are such as scripts
  * may call. Otherwise its section is about everything.
  *
  * A session without MULTI and WATCH has none of this: its pointer is NULL. For the thread of its worker.

@@ -229,7 +229,7 @@ void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own
         return;
     }
     atomic_store_explicit(&session->killed, true, memory_order_relaxed);
-    bzs_worker_call(session->worker, BZS_CALL_KILL);
+    bzs_worker_notify(session->worker, BZS_WORKER_KILL);
 }
 
 void bzs_session_save_flush(struct bzs_session *session) {

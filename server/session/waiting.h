@@ -32,16 +32,16 @@ struct bzs_wait {
     enum bzs_wait_kind kind;
     bool needs_log : 1;    /**< asks the syncer, and a failed sync ends it */
     bool needs_time : 1;   /**< nothing but time ends it, or the end of the server */
-    bool is_for_claim : 1; /**< see session/shared/long_scripts.h */
+    bool is_for_claim : 1; /**< see session/shared/offloaded_scripts.h */
     bool is_for_hash : 1;  /**< a login found no place, see acl/login_limit.h */
     bool is_for_group : 1; /**< see session/dispatch/routing.h */
     bool is_for_room : 1;  /**< the same, while too much is uncommitted */
     bool is_read_only : 1; /**< the postponed command may run during CLIENT PAUSE WRITE */
     uint8_t replicas;      /**< that have to have its writes */
     union {
-        uint64_t stirs;        /**< that its worker had seen when it began */
-        uint64_t log_position; /**< the session has written up to here */
-        uint64_t releases;     /**< of claims, when it began */
+        uint64_t raft_status_changes; /**< that its worker had seen when it began */
+        uint64_t log_position;        /**< the session has written up to here */
+        uint64_t releases;            /**< of claims, when it began */
     };
     int64_t until_ms; /**< on the clock of the loop's `tick_ms`; INT64_MAX: forever */
 };

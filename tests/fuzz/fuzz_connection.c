@@ -64,7 +64,7 @@ static void open_place(struct place *place, bool has_password) {
     place->instance.server->db = db;
     struct bzs_worker *worker = &place->instance.network.acceptor.loops[0].worker;
     worker->loading = false;
-    worker->time_stands = true;
+    worker->has_fixed_time = true;
     worker->now_ms = MEM_ENV_START_MS;
     place->client =
         bzs_connection_create(worker, (struct bzs_stream){.transport = &bzs_transport_plain, .fd = -1});

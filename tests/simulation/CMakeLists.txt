@@ -27,7 +27,7 @@ blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/ca
 set(recipe
     $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE -I${PROJECT_SOURCE_DIR}/lib
     "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${wrapped} $<TARGET_OBJECTS:simulate>
-    $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_journal>
+    $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_raft_storage>
     $<TARGET_FILE:blitzdb_server_base>
     $<TARGET_FILE:blitzdb_test_support> $<TARGET_FILE:blitzdb_static> ${BLITZDB_RAFT} -pthread)
 file(GENERATE OUTPUT recipe.txt CONTENT "${recipe}")

@@ -64,7 +64,7 @@ TOOL_FOLDERS = {
     "common": ("server/transport/tls/certificate_files.h",),
     "crashtest": ("common",),
     "top": ("common",),
-    "transfer": ("common", "check", "server/process/playback.h", "server/protocol/rdb/cursor.h",
+    "transfer": ("common", "check", "server/process/replay.h", "server/protocol/rdb/cursor.h",
                  "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()

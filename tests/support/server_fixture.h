@@ -27,7 +27,7 @@ static inline void create_server_with(char *text) {
     server = instance.server;
     loop = &instance.network.acceptor.loops[0];
     loop->worker.loading = false;
-    loop->worker.time_stands = true;
+    loop->worker.has_fixed_time = true;
 }
 
 static inline void destroy_server(void) {

@@ -270,7 +270,7 @@ void bzs_run_client_pause(struct bzs_call *call) {
 void bzs_run_client_unpause(struct bzs_call *call) {
     bzs_hub_end_old_pause(&call->server->hub, INT64_MAX);
     for (unsigned i = 0; i < call->server->worker_count; i++)
-        bzs_worker_call(call->server->workers[i], BZS_CALL_WAITS);
+        bzs_worker_notify(call->server->workers[i], BZS_WORKER_WAITS);
     bzs_reply_simple(call->reply, "OK");
 }
 
@@ -286,7 +286,7 @@ static void unblock(void *user, struct bzs_session *session) {
     if (!atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)unblocking->how))
         return;
     unblocking->done = true;
-    bzs_worker_call(session->worker, BZS_CALL_WAITS);
+    bzs_worker_notify(session->worker, BZS_WORKER_WAITS);
 }
 
 void bzs_run_client_unblock(struct bzs_call *call) {

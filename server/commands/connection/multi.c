@@ -4,8 +4,8 @@
  */
 #include "commands/command.h"
 #include "session/dispatch/accounting.h"
-#include "session/dispatch/attempt_aside.h"
-#include "session/dispatch/attempt_runs.h"
+#include "session/dispatch/execution_offload.h"
+#include "session/dispatch/execution_retry.h"
 #include "session/dispatch/run.h"
 #include "session/dispatch/scope.h"
 #include "session/dispatch/serving.h"
@@ -131,7 +131,7 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
         bzs_serving_follow(call->server, queued->command, queued->argv, queued->argc);
     }
     if (has_scripts(multi))
-        bzs_attempt_serve_all(call->server);
+        bzs_execution_serve_all_blocked(call->server);
     bzs_session_save_flush(call->session);
 }
 
@@ -147,7 +147,7 @@ static void run_exec(struct bzs_call *call) {
     else if (multi->has_lost_watch)
         bzs_reply_null_array(call->reply);
     else if (has_scripts(multi) && !multi->runs_once)
-        bzs_attempt_handle(call);
+        bzs_execution_dispatch(call);
     else
         execute(call, multi);
     bzs_multi_destroy(take_out(call->session));

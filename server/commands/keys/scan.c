@@ -27,10 +27,10 @@ struct walk {
 };
 
 /** Copies what every match begins with, as far as there is room. */
-static size_t read_prefix(struct bzs_slice pattern, char prefix_out[BZS_BOOKMARK_KEY_MAX]) {
+static size_t read_prefix(struct bzs_slice pattern, char prefix_out[BZS_SCAN_CURSOR_KEY_MAX]) {
     size_t size = 0;
 
-    for (size_t i = 0; i < pattern.size && size < BZS_BOOKMARK_KEY_MAX; i++) {
+    for (size_t i = 0; i < pattern.size && size < BZS_SCAN_CURSOR_KEY_MAX; i++) {
         char byte = pattern.data[i];
 
         if (byte == '*' || byte == '?' || byte == '[')
@@ -70,9 +70,9 @@ static bool walk_range(struct walk *walk, blitzdb *db, blitzdb_key_range *range,
  * from the cursor, which is one of theirs now; some keys may have been shown. */
 static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, size_t count,
                           blitzdb_scan_fn show, void *user) {
-    char bytes[BZS_BOOKMARK_KEY_MAX], after[BZS_BOOKMARK_KEY_MAX];
+    char bytes[BZS_SCAN_CURSOR_KEY_MAX], after[BZS_SCAN_CURSOR_KEY_MAX];
     const struct bzs_slice prefix = {bytes, read_prefix(scan->pattern, bytes)};
-    struct bzs_bookmarks *bookmarks = &call->server->bookmarks;
+    struct bzs_scan_cursors *scan_cursors = &call->server->scan_cursors;
     struct walk walk = {.pattern = scan->pattern, .show = show, .user = user};
     blitzdb_key_range range = {.struct_size = sizeof(range),
                                .prefix = prefix.data,
@@ -80,16 +80,16 @@ static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, si
                                .flags = BLITZDB_KEYS_NO_WAIT};
     bool is_in_order = scan->cursor == 0 && prefix.size > 0;
 
-    if (bzs_is_bookmark(scan->cursor)) {
-        range.after_size = bzs_bookmarks_get(bookmarks, scan->cursor, prefix, after);
+    if (bzs_is_scan_cursor(scan->cursor)) {
+        range.after_size = bzs_scan_cursors_get(scan_cursors, scan->cursor, prefix, after);
         range.after = after;
         is_in_order = range.after_size > 0;
         scan->cursor = 0; /* a walk that cannot go on begins anew, and stays with the tables to its end */
     }
     is_in_order = is_in_order && walk_range(&walk, call->db, &range, count);
     if (is_in_order && walk.left == 0)
-        scan->cursor =
-            bzs_bookmarks_put(bookmarks, (struct bzs_slice){walk.last.data, walk.last.size}, prefix.size);
+        scan->cursor = bzs_scan_cursors_put(scan_cursors, (struct bzs_slice){walk.last.data, walk.last.size},
+                                            prefix.size);
     bzs_reply_deinit(&walk.last);
     return is_in_order;
 }

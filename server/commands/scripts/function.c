@@ -8,7 +8,7 @@
 
 #include "commands/command.h"
 #include "scripting/functions.h"
-#include "session/dispatch/attempt.h"
+#include "session/dispatch/execution.h"
 
 struct bzs_function_counts bzs_function_count(const struct bzs_call *call) {
     struct bzs_function_counts counts;
@@ -113,7 +113,7 @@ static void run_function_stats(struct bzs_call *call) {
     struct bzs_function_counts counts = bzs_function_count(call);
     bzs_reply_map(call->reply, 2);
     bzs_reply_text(call->reply, "running_script");
-    bzs_attempt_reply_running(call);
+    bzs_execution_reply_running(call);
     bzs_reply_text(call->reply, "engines");
     bzs_reply_map(call->reply, BZS_HAS_LUA);
     if (!BZS_HAS_LUA)
@@ -145,7 +145,7 @@ static void run_function_dump(struct bzs_call *call) {
 }
 
 static void run_kill(struct bzs_call *call) {
-    bzs_attempt_kill(call, true);
+    bzs_execution_kill(call, true);
 }
 
 static void run_function_help(struct bzs_call *call) {

@@ -4,7 +4,7 @@
  */
 #include "commands/command.h"
 #include "scripting/scripts.h"
-#include "session/dispatch/attempt.h"
+#include "session/dispatch/execution.h"
 #include "session/shared/shared.h"
 
 static bool check_key_count(struct bzs_call *call) {
@@ -62,7 +62,7 @@ static void run_script_flush(struct bzs_call *call) {
 }
 
 static void run_kill(struct bzs_call *call) {
-    bzs_attempt_kill(call, false);
+    bzs_execution_kill(call, false);
 }
 
 static void run_script_debug(struct bzs_call *call) {

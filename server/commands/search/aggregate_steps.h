@@ -9,7 +9,7 @@
 #define BLITZDB_SERVER_AGGREGATE_STEPS_H
 
 #include "commands/search/asking.h"
-#include "session/shared/cursors.h"
+#include "cursors/cursors.h"
 
 enum { BZS_PROPERTIES_MAX = 128 };
 

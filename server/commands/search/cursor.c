@@ -41,9 +41,9 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
 }
 
 static void reply_piece(struct bzs_reply *reply, struct bzs_cursor *cursor) {
-    bool is_last = cursor->rows_left <= cursor->piece_rows;
+    bool is_last = cursor->rows_left <= cursor->batch_rows;
     bzs_reply_array(reply, 2);
-    bzs_cursor_reply_rows(reply, cursor, is_last ? cursor->rows_left : cursor->piece_rows);
+    bzs_cursor_reply_rows(reply, cursor, is_last ? cursor->rows_left : cursor->batch_rows);
     bzs_reply_integer(reply, is_last ? 0 : (int64_t)cursor->id);
 }
 
@@ -51,7 +51,7 @@ bool bzs_cursor_options(struct bzs_asking *asking, struct bzs_cursor *cursor) {
     if (asking->call->session->in_exec) /* may be taken back and run again, which would lose rows */
         return bzs_asking_lacks(asking, bzs_slice_of("A cursor in a transaction or script"));
     for (;;) {
-        uint64_t *number = bzs_asking_accept(asking, "count")     ? &cursor->piece_rows
+        uint64_t *number = bzs_asking_accept(asking, "count")     ? &cursor->batch_rows
                            : bzs_asking_accept(asking, "maxidle") ? &cursor->idle_ms
                                                                   : NULL;
         if (number == NULL || !bzs_asking_number(asking, INT64_MAX, number))
@@ -81,8 +81,8 @@ static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
 void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows) {
     struct bzs_call *call = asking->call;
     rows->owner = owner_of(asking);
-    rows->piece_rows = rows->piece_rows > 0 ? rows->piece_rows : PIECE_ROWS;
-    if (rows->rows_left <= rows->piece_rows) {
+    rows->batch_rows = rows->batch_rows > 0 ? rows->batch_rows : PIECE_ROWS;
+    if (rows->rows_left <= rows->batch_rows) {
         reply_piece(call->reply, rows);
         return;
     }
@@ -113,7 +113,7 @@ static struct bzs_cursor *acquire(struct bzs_asking *asking, const char *if_abse
         bzs_refuse(call, if_absent);
         return NULL;
     }
-    cursor->piece_rows = wish.piece_rows > 0 ? wish.piece_rows : cursor->piece_rows;
+    cursor->batch_rows = wish.batch_rows > 0 ? wish.batch_rows : cursor->batch_rows;
     cursor->idle_ms = wish.idle_ms > 0 ? wish.idle_ms : cursor->idle_ms;
     return cursor;
 }

@@ -9,7 +9,7 @@
 #define BLITZDB_SERVER_CURSOR_H
 
 #include "commands/search/asking.h"
-#include "session/shared/cursors.h"
+#include "cursors/cursors.h"
 
 /** Takes COUNT and MAXIDLE, and leaves 0 for what is not said. */
 bool bzs_cursor_options(struct bzs_asking *asking, struct bzs_cursor *cursor);

@@ -92,7 +92,7 @@ static void set_user(struct bzs_call *call, struct bzs_slice name) {
     if (why != NULL) {
         bzs_reply_error(call->reply, "ERR %s", why);
     } else if (bzs_access_change(&call->server->access, name, &change)) {
-        bzs_server_announce(call->server);
+        bzs_server_refresh_sessions(call->server);
         bzs_reply_simple(call->reply, "OK");
     } else if (change.why != NULL && strcmp(change.why, BZS_RULE_NO_MEMORY) == 0) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
@@ -141,7 +141,7 @@ static void run_load(struct bzs_call *call) {
         return;
     }
     bzs_rights_dismiss(call);
-    bzs_server_announce(server);
+    bzs_server_refresh_sessions(server);
     bzs_reply_simple(call->reply, "OK");
 }
 
@@ -188,7 +188,7 @@ static void run_deluser(struct bzs_call *call) {
     for (size_t i = 2; i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
     bzs_rights_dismiss(call);
-    bzs_server_announce(call->server); /* for who has logged in at this moment */
+    bzs_server_refresh_sessions(call->server); /* for who has logged in at this moment */
     bzs_reply_integer(call->reply, count);
 }
 

@@ -7,9 +7,9 @@
 #include "acl/user_file.h"
 #include "commands/command.h"
 #include "commands/long.h"
+#include "commands/server/setting_effects.h"
 #include "session/session.h"
 #include "session/shared/server.h"
-#include "session/shared/setting_effects.h"
 #include "session/shared/totals.h"
 #include "settings/config_change.h"
 
@@ -67,7 +67,7 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
         return;
     }
     bzs_config_change_commit(change);
-    bzs_server_announce(call->server);
+    bzs_server_refresh_sessions(call->server);
     if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes &&
         call->server->group == NULL)
         bzs_syncer_request(&call->server->syncer); /* for what was written when nobody synced */

@@ -200,11 +200,12 @@ static void put_event_loops(struct report *report) {
     bool is_threaded = report->server->worker_count > 1;
     put_number(report, "io_threaded_reads_processed", is_threaded ? totals->reads : 0);
     put_number(report, "io_threaded_writes_processed", is_threaded ? totals->writes : 0);
-    put_number(report, "eventloop_cycles", totals->turns);
-    put_number(report, "eventloop_duration_sum", totals->turn_ns / 1000);
+    put_number(report, "eventloop_cycles", totals->iterations);
+    put_number(report, "eventloop_duration_sum", totals->iteration_ns / 1000);
     put_number(report, "eventloop_duration_cmd_sum", totals->command_ns / 1000);
-    put_number(report, "instantaneous_eventloop_cycles_per_sec", report->server->rates.turns_per_second);
-    put_number(report, "instantaneous_eventloop_duration_usec", report->server->rates.mean_turn_ns / 1000);
+    put_number(report, "instantaneous_eventloop_cycles_per_sec", report->server->rates.iterations_per_second);
+    put_number(report, "instantaneous_eventloop_duration_usec",
+               report->server->rates.mean_iteration_ns / 1000);
 }
 
 static void put_stats(struct report *report) {

@@ -2,7 +2,7 @@
 add_library(blitzdb_consensus STATIC raft_status.c)
 target_link_libraries(
     blitzdb_consensus
-    PUBLIC blitzdb_journal
+    PUBLIC blitzdb_raft_storage
     PRIVATE blitzdb_warnings blitzdb_hardening)
 target_link_libraries(blitzdb_server_core PUBLIC blitzdb_consensus)
 if(NOT BLITZDB_HAS_GROUP)

@@ -1,6 +1,6 @@
 # The files of a Raft member. This is a separate library without libraft, so that blitzdb-check can link it.
 add_library(
-    blitzdb_journal STATIC
+    blitzdb_raft_storage STATIC
     fifo.c
     files.c
     hard_state.c
@@ -10,6 +10,6 @@ add_library(
     raft_snapshot.c
     audit.c)
 target_link_libraries(
-    blitzdb_journal
+    blitzdb_raft_storage
     PUBLIC blitzdb_server_base
     PRIVATE blitzdb_warnings blitzdb_hardening)

@@ -30,7 +30,7 @@ static int raise_error(lua_State *lua, const char *error) {
 static struct bzs_lua_run *check_run(lua_State *lua) {
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
     bzs_lua_spend(lua, 0);
-    if (run->attempt == NULL)
+    if (run->execution == NULL)
         raise_error(lua, "ERR This can only be called inside a script invocation");
     return run;
 }
@@ -85,7 +85,7 @@ static bool call_command(lua_State *lua) {
         return_error(lua, error);
         return false;
     }
-    bzs_lua_obey(lua, bzs_attempt_call(check_run(lua)->attempt, words.argv, words.argc, &answer));
+    bzs_lua_obey(lua, bzs_execution_call(check_run(lua)->execution, words.argv, words.argc, &answer));
     lua_settop(lua, 0);
     bzs_lua_push_answer(lua, answer);
     return answer.data[0] != '-';
@@ -108,7 +108,7 @@ static int redis_acl_check_cmd(lua_State *lua) {
     const struct bzs_command *command = bzs_command_of_call(words.argv, words.argc);
     if (command == NULL)
         return raise_error(lua, "ERR Invalid command passed to redis.acl_check_cmd()");
-    const struct bzs_user *user = check_run(lua)->attempt->session.user;
+    const struct bzs_user *user = check_run(lua)->execution->session.user;
     size_t argc = bzs_command_fits_arity(command, words.argc) ? words.argc : 1; /* else no key can be told */
     lua_pushboolean(lua, bzs_check_call(user, command, words.argv, argc).denied == BZS_DENIED_NOTHING);
     return 1;
@@ -183,8 +183,8 @@ static int redis_log(lua_State *lua) {
         for (; word != NULL && *word != '\0' && size < sizeof(line); word++)
             line[size++] = (unsigned char)*word < ' ' ? ' ' : *word; /* or it could forge a line */
     }
-    if (run->attempt != NULL)
-        bzs_attempt_log(run->attempt, (int)level, (struct bzs_slice){line, size});
+    if (run->execution != NULL)
+        bzs_execution_log(run->execution, (int)level, (struct bzs_slice){line, size});
     else
         bzs_say(run->server->messages, (enum bzs_message_level)level, "%.*s", (int)size, line);
     return 0;
@@ -198,7 +198,7 @@ static int redis_setresp(lua_State *lua) {
     if (protocol != 2 && protocol != 3)
         return raise_error(lua, "ERR RESP version must be 2 or 3.");
     run->speaks_resp3 = protocol == 3;
-    bzs_attempt_set_protocol(run->attempt, (int)protocol);
+    bzs_execution_set_protocol(run->execution, (int)protocol);
     return 0;
 }
 

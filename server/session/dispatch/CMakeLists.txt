@@ -10,10 +10,10 @@ target_sources(
             login.c
             serving.c
             scope.c
-            attempt_pace.c
-            attempt.c
-            attempt_runs.c
-            attempt_aside.c
+            execution_section.c
+            execution.c
+            execution_retry.c
+            execution_offload.c
             aside.c
             routing.c
             modes.c

@@ -134,7 +134,7 @@ void bzs_account_close(const struct bzs_session *session) {
         rest_ns -= all_ns;
     }
     /* A background command is booked with its whole duration, but it did not run in this turn. */
-    if (batch->begin_ns >= session->worker->turn_begin_ns)
+    if (batch->begin_ns >= session->worker->iteration_begin_ns)
         bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
     if (taken_ns >= (uint64_t)atomic_load_explicit(&telemetry->notable_ns, memory_order_relaxed))
         note_slow(session, batch, taken_ns, commands);

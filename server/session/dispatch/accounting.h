@@ -93,7 +93,7 @@ bool bzs_account_error(const struct bzs_session *session, uint64_t output);
 /** The same in any writer and thread. */
 bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output);
 
-/** Adds a call to the tally of a run that may not count (attempt.h), and tells the slow log. Any thread. */
+/** Adds a call to the tally of a run that may not count (execution.h), and tells the slow log. Any thread. */
 void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
                        const struct bzs_command_sum *sum);
 /** Adds a tally to the account of a session's loop. */

@@ -7,7 +7,7 @@
 #define BLITZDB_SERVER_ASIDE_H
 
 #include "session/call.h"
-#include "session/dispatch/attempt_aside.h"
+#include "session/dispatch/execution_offload.h"
 
 /** Hands the command over if it is long, and lets the session wait; false: it has to run here. */
 bool bzs_aside_takes(struct bzs_call *call);
@@ -18,7 +18,7 @@ bool bzs_aside_hand_over(struct bzs_call *call);
 /** Runs the handler of a command, here or there. */
 static inline void bzs_aside_or_here(struct bzs_call *call) {
     if (__builtin_expect((call->command->traits & BZS_RUNS_SCRIPT) != 0, 0))
-        bzs_attempt_handle(call);
+        bzs_execution_dispatch(call);
     else if (call->command->is_long == NULL || !bzs_aside_takes(call))
         call->command->handler(call);
 }

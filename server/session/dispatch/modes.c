@@ -11,7 +11,7 @@
 #include "session/dispatch/scope.h"
 #include "session/dispatch/transaction.h"
 #include "session/errand.h"
-#include "session/shared/long_scripts.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/worker.h"
 
 /* ---- May it run? ---- */
@@ -87,7 +87,7 @@ static bool postpones(struct bzs_call *call) {
     return true;
 }
 
-static struct bzs_obstacle obstacle_of(const struct bzs_call *call) {
+static struct bzs_blocking_claim obstacle_of(const struct bzs_call *call) {
     const struct bzs_multi *multi = call->session->multi;
     bool writes = bzs_command_may_write(call->command) && !bzs_multi_is_open(multi);
     struct bzs_scope scope;
@@ -97,8 +97,9 @@ static struct bzs_obstacle obstacle_of(const struct bzs_call *call) {
     } else {
         bzs_scope_of_call(&scope, call);
     }
-    struct bzs_intent intent = {NULL, writes && (scope.whole || scope.count > 0), scope.keys, scope.count};
-    struct bzs_obstacle obstacle = bzs_long_scripts_obstacle(call->server, &intent);
+    struct bzs_intended_access intent = {NULL, writes && (scope.whole || scope.count > 0), scope.keys,
+                                         scope.count};
+    struct bzs_blocking_claim obstacle = bzs_offloaded_scripts_find_claim(call->server, &intent);
     bzs_scope_deinit(&scope);
     return obstacle;
 }
@@ -108,8 +109,8 @@ static bool yields_to_claim(struct bzs_call *call) {
     if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
         (call->command->flags & BZS_ALLOW_BUSY) != 0)
         return false;
-    uint64_t releases = call->server->long_scripts.releases; /* first: no release goes unnoticed */
-    struct bzs_obstacle obstacle = obstacle_of(call);
+    uint64_t releases = call->server->offloaded_scripts.releases; /* first: no release goes unnoticed */
+    struct bzs_blocking_claim obstacle = obstacle_of(call);
     if (obstacle.busy == NULL)
         return false;
     if (obstacle.until_ms <= call->session->worker->tick_ms) {
@@ -205,7 +206,7 @@ bool bzs_modes_is_unblocked(const struct bzs_session *session) {
     if (session->wait.is_for_group)
         return bzs_routing_has_news(session);
     if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
-        return session->wait.releases != session->worker->server->long_scripts.releases;
+        return session->wait.releases != session->worker->server->offloaded_scripts.releases;
     return atomic_load(&session->blocked) > BZS_BLOCKED ||
            (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->wait.is_read_only) == 0);
 }

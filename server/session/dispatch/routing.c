@@ -97,7 +97,7 @@ bool bzs_routing_has_leader(const struct bzs_worker *worker) {
 }
 
 bool bzs_routing_has_news(const struct bzs_session *session) {
-    return session->wait.stirs != session->worker->role_epoch.stirs_seen ||
+    return session->wait.raft_status_changes != session->worker->role_epoch.status_changes_seen ||
            (session->wait.is_for_room && has_room(session->worker));
 }
 
@@ -118,7 +118,7 @@ static void put_off(struct bzs_call *call, int64_t until_ms) {
     }
     bzs_session_put_off(session, call, until_ms);
     session->wait.is_for_group = true;
-    session->wait.stirs = session->worker->role_epoch.stirs_seen;
+    session->wait.raft_status_changes = session->worker->role_epoch.status_changes_seen;
 }
 
 /** The patience is the worker's, or each command of a pipeline would wait anew. */

@@ -21,9 +21,9 @@ struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call) {
     return errand;
 }
 
-bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_side *side, unsigned worker_count) {
+bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_job_pool *side, unsigned worker_count) {
     struct bzs_session *session = errand->session;
-    if (!bzs_side_add(side, &errand->job, worker_count)) {
+    if (!bzs_job_pool_submit(side, &errand->job, worker_count)) {
         bzs_errand_destroy(errand);
         return false;
     }

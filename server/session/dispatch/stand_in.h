@@ -20,8 +20,9 @@ static inline bool bzs_stand_in_is_possible(const struct bzs_call *call) {
 /** Makes an errand of a call; NULL: no memory. */
 struct bzs_errand *bzs_stand_in_prepare(const struct bzs_call *call);
 
-/** Gives its job to bzs_side_add() and lets its session wait; false: there is no thread, and it is gone. */
-bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_side *side, unsigned worker_count);
+/** Gives its job to bzs_job_pool_submit() and lets its session wait; false: there is no thread, and it is
+ * gone. */
+bool bzs_stand_in_hand_over(struct bzs_errand *errand, struct bzs_job_pool *side, unsigned worker_count);
 
 /** Runs a handler for it. */
 void bzs_stand_in_run_with(struct bzs_errand *errand, bzs_handler handler);

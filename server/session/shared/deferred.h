@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief What a command makes others see, beside data: it happens at once, or is kept back while the thread
- *        runs something that may be taken back (session/dispatch/attempt.h).
+ *        runs something that may be taken back (session/dispatch/execution.h).
  */
 #ifndef BLITZDB_SERVER_DEFERRED_H
 #define BLITZDB_SERVER_DEFERRED_H

@@ -9,16 +9,16 @@
 #include "sharding/cluster.h"
 
 void bzs_replication_wake_workers(struct bzs_server *server) {
-    server->stirs++;
+    server->raft_status_changes++;
     bzs_workers_wake(server);
 }
 
 static void notify(void *user, bool is_progress_only) {
     struct bzs_server *server = user;
-    server->advances++;
+    server->raft_notifications++;
     bzs_cluster_tell(server->cluster, is_progress_only);
     if (is_progress_only)
-        bzs_workers_wake_holders(server);
+        bzs_workers_wake_for_sync(server);
     else
         bzs_replication_wake_workers(server);
 }
@@ -50,10 +50,10 @@ static bool call_roll(void *user, bool begins) {
     unsigned calls = 0;
     for (unsigned i = 0; i < server->worker_count; i++) {
         if (begins)
-            bzs_worker_call(server->workers[i], BZS_CALL_ROLL);
-        calls |= server->workers[i]->calls;
+            bzs_worker_notify(server->workers[i], BZS_WORKER_BARRIER);
+        calls |= server->workers[i]->events;
     }
-    return (calls & BZS_CALL_ROLL) == 0;
+    return (calls & BZS_WORKER_BARRIER) == 0;
 }
 
 static void renew_functions(void *user) {
@@ -94,8 +94,8 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .fail_server = fail_server,
                                               .user = server};
     blitzdb_error *error = &server->loader.error;
-    server->stirs++; /* This makes the workers read the first role epoch. */
-    bzs_opener_join(&server->loader);
+    server->raft_status_changes++; /* This makes the workers read the first role epoch. */
+    bzs_loader_join(&server->loader);
     if (server->loader.db == NULL)
         return false;
     if (start_threads(server, &context, error))

@@ -11,7 +11,7 @@
 #include "acl/user_file.h"
 #include "base/clock.h"
 #include "session/shared/events.h"
-#include "session/shared/long_scripts.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/replication.h"
 #include "session/shared/totals.h"
@@ -110,23 +110,23 @@ static void tick(void *user, const blitzdb_stats_info *stats) {
 
 static void call_for_keys(void *user) {
     struct bzs_server *server = user;
-    bzs_worker_call(server->workers[0], BZS_CALL_KEYS);
+    bzs_worker_notify(server->workers[0], BZS_WORKER_KEYS);
 }
 
 static void begin_parts(struct bzs_server *server) {
-    const struct bzs_keeper_place place = {.config = server->config,
-                                           .messages = server->messages,
-                                           .telemetry = server->telemetry,
-                                           .db = &server->db,
-                                           .tick = tick,
-                                           .user = server};
+    const struct bzs_keeper_context place = {.config = server->config,
+                                             .messages = server->messages,
+                                             .telemetry = server->telemetry,
+                                             .db = &server->db,
+                                             .tick = tick,
+                                             .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
-    bzs_bookmarks_init(&server->bookmarks, bzs_hash(&server->hash_key, "", 0));
+    bzs_scan_cursors_init(&server->scan_cursors, bzs_hash(&server->hash_key, "", 0));
     bzs_tls_init(&server->tls, server->messages);
-    bzs_side_init(&server->side);
-    bzs_side_init(&server->hasher);
-    bzs_long_scripts_init(&server->long_scripts);
+    bzs_job_pool_init(&server->side);
+    bzs_job_pool_init(&server->hasher);
+    bzs_offloaded_scripts_init(&server->offloaded_scripts);
     bzs_waiters_init(&server->waiters);
     bzs_lookout_init(&server->waiters.lookout, server->config->host_db, call_for_keys, server);
     begin_telemetry(server);
@@ -166,13 +166,13 @@ static bool prepare_raft_status(struct bzs_server *server) {
 /** Gets what needs memory and descriptors. */
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
-    bool ready = bzs_opener_init(&server->loader, server->config, server->messages);
+    bool ready = bzs_loader_init(&server->loader, server->config, server->messages);
     ready &= bzs_access_init(&server->access, !server->is_guest);
     ready &= server->config->group.address == NULL || prepare_raft_status(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
-            bzs_opener_placeholder(&placeholder) == BLITZDB_OK;
+            bzs_loader_placeholder(&placeholder) == BLITZDB_OK;
     server->placeholder = placeholder;
     server->db = placeholder;
     return ready;
@@ -200,13 +200,13 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
     return NULL;
 }
 
-bool bzs_server_give_up(struct bzs_server *server) {
+bool bzs_server_fail_for_thread(struct bzs_server *server) {
     bzs_say(server->messages, BZS_WARNING, "the system refused a thread");
     bzs_server_stop(server);
     return false;
 }
 
-void bzs_server_note_adoption(struct bzs_server *server) {
+void bzs_server_note_worker_attached(struct bzs_server *server) {
     if (atomic_fetch_sub(&server->workers_loading, 1) > 1)
         return;
     (void)close_database(atomic_exchange(&server->placeholder, NULL));
@@ -214,7 +214,7 @@ void bzs_server_note_adoption(struct bzs_server *server) {
     eventfd_write(server->ready_fd, 1);
 }
 
-void bzs_server_announce(struct bzs_server *server) {
+void bzs_server_refresh_sessions(struct bzs_server *server) {
     atomic_fetch_add(&server->settings_epoch, 1);
     bzs_workers_wake(server);
 }
@@ -230,7 +230,7 @@ static bool watches_keys(const struct bzs_config *config) {
 
 blitzdb_status bzs_server_attach(struct bzs_server *server) {
     struct bzs_config *config = server->config;
-    bzs_opener_join(&server->loader);
+    bzs_loader_join(&server->loader);
     blitzdb_status status = server->loader.status;
     blitzdb *db = server->loader.db;
     if (status == BLITZDB_OK && server->db == db)
@@ -252,12 +252,12 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     follow_ordered_databases(server);
     bool syncs = server->logs_writes && server->group == NULL;
     bool started = bzs_keeper_start(&server->keeper) &&
-                   (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_holders, server));
+                   (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_for_sync, server));
     if (!started) {
-        bzs_server_give_up(server);
+        bzs_server_fail_for_thread(server);
         return BLITZDB_NO_MEMORY;
     }
-    bzs_server_announce(server);
+    bzs_server_refresh_sessions(server);
     return BLITZDB_OK;
 }
 
@@ -293,9 +293,9 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
     return true;
 }
 
-bool bzs_server_save_rest(struct bzs_server *server) {
-    bzs_side_stop(&server->long_scripts.side);
-    bzs_side_stop(&server->side);
+bool bzs_server_save_remaining(struct bzs_server *server) {
+    bzs_job_pool_stop(&server->offloaded_scripts.side);
+    bzs_job_pool_stop(&server->side);
     bzs_keeper_stop(&server->keeper);
     bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
     return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
@@ -303,11 +303,11 @@ bool bzs_server_save_rest(struct bzs_server *server) {
 
 void bzs_server_end_threads(struct bzs_server *server) {
     bzs_cluster_stop(server->cluster); /* first: side threads may wait for it */
-    bzs_side_stop(&server->hasher);
-    bzs_side_stop(&server->long_scripts.side);
-    bzs_side_stop(&server->side);
+    bzs_job_pool_stop(&server->hasher);
+    bzs_job_pool_stop(&server->offloaded_scripts.side);
+    bzs_job_pool_stop(&server->side);
     bzs_replication_stop(server);
-    bzs_opener_deinit(&server->loader);
+    bzs_loader_deinit(&server->loader);
     if (server->loader.db != NULL && watches_keys(server->config) &&
         blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
@@ -321,10 +321,10 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
         server->destroy_scripts(server->scripts);
     bzs_syncer_deinit(&server->syncer);
     bzs_keeper_deinit(&server->keeper);
-    bzs_side_deinit(&server->side);
-    bzs_side_deinit(&server->hasher);
+    bzs_job_pool_deinit(&server->side);
+    bzs_job_pool_deinit(&server->hasher);
     bzs_access_deinit(&server->access);
-    bzs_long_scripts_deinit(&server->long_scripts);
+    bzs_offloaded_scripts_deinit(&server->offloaded_scripts);
     bzs_waiters_deinit(&server->waiters);
     bzs_lookout_deinit(&server->waiters.lookout);
     bzs_cluster_destroy(server->cluster);
@@ -334,7 +334,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
         bzs_raft_status_deinit(server->raft_status);
     free(server->raft_status);
     bzs_hub_deinit(&server->hub);
-    bzs_bookmarks_deinit(&server->bookmarks);
+    bzs_scan_cursors_deinit(&server->scan_cursors);
     bzs_tls_deinit(&server->tls);
     if (server->stopped_fd >= 0)
         close(server->stopped_fd);

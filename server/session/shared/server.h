@@ -23,11 +23,11 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
 blitzdb_status bzs_server_attach(struct bzs_server *server);
 
 /** A worker has the loaded database now; the last one ends the loading. */
-void bzs_server_note_adoption(struct bzs_server *server);
+void bzs_server_note_worker_attached(struct bzs_server *server);
 
 /** Makes every session take over what has changed, the database or a setting, and workers that sleep look at
  * the settings again. From any thread. */
-void bzs_server_announce(struct bzs_server *server);
+void bzs_server_refresh_sessions(struct bzs_server *server);
 
 /** Returns true if the server has save points and no log, so that only its snapshots keep the data. */
 bool bzs_server_relies_on_snapshots(const struct bzs_server *server);
@@ -43,11 +43,11 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
 void bzs_server_stop(struct bzs_server *server);
 
 /** Says that a thread could not be had, and stops; always false. */
-bool bzs_server_give_up(struct bzs_server *server);
+bool bzs_server_fail_for_thread(struct bzs_server *server);
 
 /** Saves what clients changed after bzs_server_prepare_stop() saved, when the workers have ended; false if
  * that failed. */
-bool bzs_server_save_rest(struct bzs_server *server);
+bool bzs_server_save_remaining(struct bzs_server *server);
 
 /** Ends the threads that look after the database. The workers have ended; their sessions still exist. */
 void bzs_server_end_threads(struct bzs_server *server);

@@ -32,16 +32,16 @@
 #include "base/clock.h"
 #include "base/keyed_hash.h"
 #include "blocking/waiters.h"
+#include "cursors/cursors.h"
+#include "cursors/scan_cursors.h"
+#include "jobs/job_pool.h"
 #include "jobs/keeper.h"
-#include "jobs/opener.h"
-#include "jobs/side.h"
+#include "jobs/loader.h"
 #include "jobs/syncer.h"
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
-#include "session/shared/bookmarks.h"
-#include "session/shared/cursors.h"
-#include "session/shared/numbers.h"
 #include "settings/config.h"
+#include "telemetry/counters.h"
 #include "telemetry/messages.h"
 #include "transport/tls/tls.h"
 
@@ -51,10 +51,10 @@ struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
 
-/** The scripts that have left their workers; see long_scripts.h. */
-struct bzs_long_scripts {
-    struct bzs_side side;  /**< threads of their own: they may never end */
-    pthread_mutex_t mutex; /**< a leaf */
+/** The scripts that have left their workers; see offloaded_scripts.h. */
+struct bzs_offloaded_scripts {
+    struct bzs_job_pool side; /**< threads of their own: they may never end */
+    pthread_mutex_t mutex;    /**< a leaf */
     pthread_cond_t has_left;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
@@ -93,13 +93,13 @@ struct bzs_server {
     /* Guard themselves */
     struct bzs_syncer syncer;
     struct bzs_keeper keeper;
-    struct bzs_opener loader;
+    struct bzs_loader loader;
     struct bzs_login_limit login_limit;
-    struct bzs_bookmarks bookmarks;
+    struct bzs_scan_cursors scan_cursors;
     struct bzs_access access;
-    struct bzs_side hasher;
-    struct bzs_side side;
-    struct bzs_long_scripts long_scripts;
+    struct bzs_job_pool hasher;
+    struct bzs_job_pool side;
+    struct bzs_offloaded_scripts offloaded_scripts;
     struct bzs_waiters waiters;   /**< who is blocked on which key */
     struct bzs_hub hub;           /**< what clients want to hear of */
     pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
@@ -130,9 +130,10 @@ struct bzs_server {
     _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set by who sets `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
-        functions_position;           /**< see scripting/function_store.h */
-    _Atomic uint64_t advances, stirs; /**< how often its group has told of anything; of more than progress */
-    _Atomic int group_status;         /**< the ::blitzdb_status with which its member has failed */
+        functions_position; /**< see scripting/function_store.h */
+    _Atomic uint64_t raft_notifications,
+        raft_status_changes;  /**< how often its group has told of anything; of more than progress */
+    _Atomic int group_status; /**< the ::blitzdb_status with which its member has failed */
     _Atomic bool stopping;
     _Atomic bool saves_at_end; /**< what changed since the last snapshot has to be saved after the workers */
 };

@@ -20,8 +20,8 @@ struct bzs_totals bzs_totals_since_start(const struct bzs_server *server) {
         totals.output_bytes += atomic_load_explicit(&counters->output_bytes, memory_order_relaxed);
         totals.reads += atomic_load_explicit(&counters->reads, memory_order_relaxed);
         totals.writes += atomic_load_explicit(&counters->writes, memory_order_relaxed);
-        totals.turns += atomic_load_explicit(&counters->turns, memory_order_relaxed);
-        totals.turn_ns += atomic_load_explicit(&counters->turn_ns, memory_order_relaxed);
+        totals.iterations += atomic_load_explicit(&counters->iterations, memory_order_relaxed);
+        totals.iteration_ns += atomic_load_explicit(&counters->iteration_ns, memory_order_relaxed);
         totals.command_ns += atomic_load_explicit(&counters->command_ns, memory_order_relaxed);
     }
     return totals;
@@ -43,8 +43,8 @@ struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
     totals.output_bytes = since(totals.output_bytes, baseline->output_bytes);
     totals.reads = since(totals.reads, baseline->reads);
     totals.writes = since(totals.writes, baseline->writes);
-    totals.turns = since(totals.turns, baseline->turns);
-    totals.turn_ns = since(totals.turn_ns, baseline->turn_ns);
+    totals.iterations = since(totals.iterations, baseline->iterations);
+    totals.iteration_ns = since(totals.iteration_ns, baseline->iteration_ns);
     totals.command_ns = since(totals.command_ns, baseline->command_ns);
     return totals;
 }
@@ -75,8 +75,8 @@ void bzs_totals_reset(struct bzs_server *server) {
     baseline->output_bytes = totals.output_bytes;
     baseline->reads = totals.reads;
     baseline->writes = totals.writes;
-    baseline->turns = totals.turns;
-    baseline->turn_ns = totals.turn_ns;
+    baseline->iterations = totals.iterations;
+    baseline->iteration_ns = totals.iteration_ns;
     baseline->command_ns = totals.command_ns;
     reset_database_counters(server);
     bzs_telemetry_reset(server->telemetry);
@@ -129,9 +129,10 @@ void bzs_rates_sample(void *user, const blitzdb_stats_info *stats) {
         atomic_store(&rates->input_bytes_per_second, rate(before.input_bytes, totals.input_bytes, elapsed));
         atomic_store(&rates->output_bytes_per_second,
                      rate(before.output_bytes, totals.output_bytes, elapsed));
-        uint64_t turns = totals.turns - before.turns;
-        atomic_store(&rates->turns_per_second, rate(before.turns, totals.turns, elapsed));
-        atomic_store(&rates->mean_turn_ns, turns > 0 ? (totals.turn_ns - before.turn_ns) / turns : 0);
+        uint64_t iterations = totals.iterations - before.iterations;
+        atomic_store(&rates->iterations_per_second, rate(before.iterations, totals.iterations, elapsed));
+        atomic_store(&rates->mean_iteration_ns,
+                     iterations > 0 ? (totals.iteration_ns - before.iteration_ns) / iterations : 0);
     }
     rates->sampled_ms = now;
     rates->sampled = totals;

@@ -20,7 +20,7 @@ const struct bzs_worker_owner bzs_worker_owner_none = {
 
 /** Whoever puts an envelope into the box says so. */
 static void note_mail(struct bzs_mailbox *box) {
-    bzs_worker_call(BZS_LINK_OWNER(box, struct bzs_worker, mailbox), BZS_CALL_MAIL);
+    bzs_worker_notify(BZS_LINK_OWNER(box, struct bzs_worker, mailbox), BZS_WORKER_MAIL);
 }
 
 void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struct bzs_account *account,
@@ -52,7 +52,7 @@ void bzs_worker_deinit(struct bzs_worker *worker) {
 void bzs_worker_read_clocks(struct bzs_worker *worker) {
     int64_t unix_ns = bzs_clock_ns(CLOCK_REALTIME);
     int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    worker->turn_begin_ns = now_ns;
+    worker->iteration_begin_ns = now_ns;
     worker->unix_offset_ns = unix_ns - now_ns;
     if (worker->server->raft_status != NULL)
         worker->lease_offset_ms = (bzs_clock_ns(BZS_LEASE_CLOCK) - now_ns) / 1000000;
@@ -64,20 +64,20 @@ void bzs_worker_enter(struct bzs_worker *worker) {
     bzs_locale_use_plain();
 }
 
-void bzs_worker_call(struct bzs_worker *worker, unsigned calls) {
-    atomic_fetch_or(&worker->calls, calls);
+void bzs_worker_notify(struct bzs_worker *worker, unsigned calls) {
+    atomic_fetch_or(&worker->events, calls);
     if (current == NULL || current->server != worker->server) {
         worker->owner->wake(worker);
     } else if (current != worker) {
         current->to_wake[worker->index / 64] |= (uint64_t)1 << worker->index % 64;
-        current->calls_others = true;
+        current->has_wakeups = true;
     }
 }
 
 void bzs_worker_wake_others(struct bzs_worker *worker) {
-    if (!worker->calls_others)
+    if (!worker->has_wakeups)
         return;
-    worker->calls_others = false;
+    worker->has_wakeups = false;
     for (unsigned i = 0; i < sizeof(worker->to_wake) / sizeof(worker->to_wake[0]); i++) {
         for (uint64_t left = worker->to_wake[i]; left != 0; left &= left - 1) {
             struct bzs_worker *other = worker->server->workers[i * 64 + (unsigned)__builtin_ctzll(left)];
@@ -92,7 +92,7 @@ void bzs_workers_wake(struct bzs_server *server) {
         server->workers[i]->owner->wake(server->workers[i]);
 }
 
-void bzs_workers_wake_holders(void *server) {
+void bzs_workers_wake_for_sync(void *server) {
     const struct bzs_server *all = server;
     for (unsigned i = 0; i < all->worker_count; i++)
         if (atomic_exchange(&all->workers[i]->awaits_sync, false))

@@ -21,8 +21,8 @@
 #include "base/link.h"
 #include "protocol/reply.h"
 #include "pubsub/mailbox.h"
-#include "session/shared/numbers.h"
 #include "settings/config.h"
+#include "telemetry/counters.h"
 
 struct bzs_account;
 struct bzs_errand;
@@ -31,13 +31,14 @@ struct bzs_session;
 struct bzs_worker;
 
 /** What others ask of a worker; flags of `calls`. */
-enum bzs_calls {
-    BZS_CALL_MAIL = 1,    /**< there are envelopes */
-    BZS_CALL_KILL = 2,    /**< sessions have to be ended */
-    BZS_CALL_WAITS = 4,   /**< a wait may be over */
-    BZS_CALL_ERRANDS = 8, /**< errands have come back */
-    BZS_CALL_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
-    BZS_CALL_ROLL = 32,   /**< nothing: that the flag goes shows that the worker was between two commands */
+enum bzs_worker_events {
+    BZS_WORKER_MAIL = 1,    /**< there are envelopes */
+    BZS_WORKER_KILL = 2,    /**< sessions have to be ended */
+    BZS_WORKER_WAITS = 4,   /**< a wait may be over */
+    BZS_WORKER_ERRANDS = 8, /**< errands have come back */
+    BZS_WORKER_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
+    BZS_WORKER_BARRIER =
+        32, /**< nothing: that the flag goes shows that the worker was between two commands */
 };
 
 /** What the owner of a worker does for it. */
@@ -57,7 +58,7 @@ struct bzs_worker_owner {
 /** For a worker whose thread is the caller's: nobody sleeps, and mail stays in its box. */
 extern const struct bzs_worker_owner bzs_worker_owner_none;
 
-/** Memory that one script after the other uses; see session/dispatch/attempt.h. */
+/** Memory that one script after the other uses; see session/dispatch/execution.h. */
 struct bzs_script_buffers {
     struct bzs_reply answer;  /**< of the command that it calls */
     struct bzs_reply effects; /**< see deferred.h */
@@ -70,10 +71,10 @@ struct bzs_script_buffers {
  */
 struct bzs_role_epoch {
     uint64_t number;
-    uint64_t committed;    /**< at least */
-    uint64_t losses;       /**< of slots, that its sessions have been reviewed for */
-    uint64_t stirs_seen;   /**< of the server */
-    int64_t down_since_ms; /**< since when commands find no leader; 0: they do */
+    uint64_t committed;           /**< at least */
+    uint64_t losses;              /**< of slots, that its sessions have been reviewed for */
+    uint64_t status_changes_seen; /**< of the server */
+    int64_t down_since_ms;        /**< since when commands find no leader; 0: they do */
     bool leads;
     bool saw_data; /**< a command of the connection that runs did */
     bool in_doubt; /**< replies were made after the end of the lease: none leaves until that is renewed */
@@ -88,19 +89,19 @@ struct bzs_worker {
     unsigned index;              /**< among the workers of the server */
 
     /* Only for the own thread */
-    bool loading;            /**< has the placeholder still: most commands are refused */
-    bool time_stands;        /**< somebody else says what time it is, as in a playback */
-    int64_t now_ms;          /**< Unix time when the last group of commands began */
-    int64_t tick_ms;         /**< the same on a clock that never jumps; for everything that waits */
-    int64_t turn_begin_ns;   /**< when bzs_worker_read_clocks() last read the monotonic clock */
-    int64_t unix_offset_ns;  /**< of Unix time to the other clock */
-    int64_t lease_offset_ms; /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
-    int64_t replay_ms;       /**< when a playback began, whose database knows no time; else 0 */
-    uint64_t replay_clamps;  /**< expiries that the playback has lowered to the limit */
-    struct bzs_link waiting; /**< sessions whose last command waits */
-    int64_t wait_until_ms;   /**< when the first of these is to be looked at; INT64_MAX: never */
-    size_t input_size;       /**< of the input being run, if an errand may keep its memory; else 0 */
-    bool calls_others;       /**< some have to be woken at the end of the turn: */
+    bool loading;               /**< has the placeholder still: most commands are refused */
+    bool has_fixed_time;        /**< somebody else says what time it is, as in a playback */
+    int64_t now_ms;             /**< Unix time when the last group of commands began */
+    int64_t tick_ms;            /**< the same on a clock that never jumps; for everything that waits */
+    int64_t iteration_begin_ns; /**< when bzs_worker_read_clocks() last read the monotonic clock */
+    int64_t unix_offset_ns;     /**< of Unix time to the other clock */
+    int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
+    int64_t replay_ms;          /**< when a playback began, whose database knows no time; else 0 */
+    uint64_t replay_clamps;     /**< expiries that the playback has lowered to the limit */
+    struct bzs_link waiting;    /**< sessions whose last command waits */
+    int64_t wait_until_ms;      /**< when the first of these is to be looked at; INT64_MAX: never */
+    size_t input_size;          /**< of the input being run, if an errand may keep its memory; else 0 */
+    bool has_wakeups;           /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
     struct bzs_script_buffers script_buffers;
     struct bzs_role_epoch role_epoch;
@@ -111,7 +112,7 @@ struct bzs_worker {
     /* Shared */
     _Alignas(64) _Atomic unsigned session_count;
     struct bzs_mailbox mailbox;           /**< guards itself */
-    _Atomic unsigned calls;               /**< ::bzs_calls */
+    _Atomic unsigned events;              /**< ::bzs_worker_events */
     _Atomic(struct bzs_errand *) errands; /**< that have come back, the last one first */
     _Atomic unsigned blocked_count;       /**< sessions in `waiting` that others may unblock */
     _Atomic bool awaits_sync;             /**< wants to be woken after the next sync of the log */
@@ -133,7 +134,7 @@ void bzs_worker_read_clocks(struct bzs_worker *worker);
 
 /** Moves the time of a worker on to a reading of CLOCK_MONOTONIC in nanoseconds. */
 static inline void bzs_worker_move_time(struct bzs_worker *worker, int64_t now_ns) {
-    if (worker->time_stands)
+    if (worker->has_fixed_time)
         return;
     worker->tick_ms = now_ns / 1000000;
     worker->now_ms = (now_ns + worker->unix_offset_ns) / 1000000;
@@ -147,9 +148,9 @@ static inline void bzs_worker_take_mail(struct bzs_worker *worker) {
 /** From now on this thread is the worker's; NULL: nobody's. */
 void bzs_worker_enter(struct bzs_worker *worker);
 
-/** Asks something of a worker (::bzs_calls). From any thread; from a worker's own another one is woken at the
- * end of the turn, once, however often it was called. */
-void bzs_worker_call(struct bzs_worker *worker, unsigned calls);
+/** Asks something of a worker (::bzs_worker_events). From any thread; from a worker's own another one is
+ * woken at the end of the turn, once, however often it was called. */
+void bzs_worker_notify(struct bzs_worker *worker, unsigned calls);
 
 /** Wakes those that this worker has called since. */
 void bzs_worker_wake_others(struct bzs_worker *worker);
@@ -158,6 +159,6 @@ void bzs_worker_wake_others(struct bzs_worker *worker);
 void bzs_workers_wake(struct bzs_server *server);
 
 /** Wakes those that hold replies: the log of a ::bzs_server is safe further on. */
-void bzs_workers_wake_holders(void *server);
+void bzs_workers_wake_for_sync(void *server);
 
 #endif

@@ -5,5 +5,5 @@ target_include_directories(blitzdb_check_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}
 target_link_libraries(
     blitzdb_check_core
     PUBLIC blitzdb::blitzdb_static
-    PRIVATE blitzdb_tools_common blitzdb_journal blitzdb_warnings blitzdb_hardening)
+    PRIVATE blitzdb_tools_common blitzdb_raft_storage blitzdb_warnings blitzdb_hardening)
 blitzdb_add_tool(blitzdb-check blitzdb_check.c blitzdb_check_core blitzdb_tools_common)

@@ -45,8 +45,8 @@ static const struct foreign *find_foreign(struct bzs_slice name) {
 }
 
 /** Returns the number of ranges that it wrote: 0 if the range is empty, else 1. */
-static size_t put_range(struct bzx_aof_command command, struct bzs_playback_keys range,
-                        struct bzs_playback_keys *range_out) {
+static size_t put_range(struct bzx_aof_command command, struct bzs_replay_keys range,
+                        struct bzs_replay_keys *range_out) {
     range.last = range.last < command.argc ? range.last : command.argc - 1;
     if (range.first == 0 || range.first > range.last)
         return 0;
@@ -55,19 +55,19 @@ static size_t put_range(struct bzx_aof_command command, struct bzs_playback_keys
 }
 
 size_t bzx_aof_find_keys(struct bzx_aof_command command,
-                         struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX]) {
-    struct bzs_playback_keys rest = {2, SIZE_MAX, 1, BZS_PLAYBACK_MAY_UPDATE};
+                         struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX]) {
+    struct bzs_replay_keys rest = {2, SIZE_MAX, 1, BZS_REPLAY_MAY_UPDATE};
     size_t count = 0;
-    if (bzs_playback_find_keys(command.argv, command.argc, ranges_out, &count)) {
+    if (bzs_replay_find_keys(command.argv, command.argc, ranges_out, &count)) {
         rest.first = bzx_aof_is(command, "EVAL EVALSHA FCALL") ? 3 : 0; /* a script may take keys from ARGV */
         return count + put_range(command, rest, ranges_out + count);
     }
     const struct foreign *row = find_foreign(command.argv[0]);
     if (row != NULL)
         return put_range(command,
-                         (struct bzs_playback_keys){row->first, row->last, row->step, BZS_PLAYBACK_UPDATES},
+                         (struct bzs_replay_keys){row->first, row->last, row->step, BZS_REPLAY_UPDATES},
                          ranges_out);
-    count = put_range(command, (struct bzs_playback_keys){1, 1, 1, BZS_PLAYBACK_UPDATES}, ranges_out);
+    count = put_range(command, (struct bzs_replay_keys){1, 1, 1, BZS_REPLAY_UPDATES}, ranges_out);
     return count + put_range(command, rest, ranges_out + count);
 }
 

@@ -9,7 +9,7 @@
 #define BLITZDB_TRANSFER_AOF_COMMAND_H
 
 #include "base/slice.h"
-#include "process/playback.h"
+#include "process/replay.h"
 
 /** A command with at least its name. The arguments are borrowed. */
 struct bzx_aof_command {
@@ -30,7 +30,7 @@ unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index);
 
 /** Finds the keys of any command, and returns the number of ranges. No range goes beyond the arguments. */
 size_t bzx_aof_find_keys(struct bzx_aof_command command,
-                         struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX]);
+                         struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX]);
 
 /** Removes the options IDMP and IDMPAUTO from an XADD, and returns the new number of arguments. */
 size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc);

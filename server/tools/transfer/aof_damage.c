@@ -78,20 +78,20 @@ static bool is_transfer(const struct bzx_damage *damage, struct bzx_aof_command 
 
 /** Calls `visit` for each key of a command until it returns true, and returns whether it did. */
 static bool visit_keys(struct bzx_damage *damage, struct bzx_aof_command command,
-                       bool (*visit)(struct bzx_damage *damage, struct key key, enum bzs_playback_use use)) {
-    struct bzs_playback_keys ranges[BZS_PLAYBACK_RANGES_MAX];
+                       bool (*visit)(struct bzx_damage *damage, struct key key, enum bzs_replay_use use)) {
+    struct bzs_replay_keys ranges[BZS_REPLAY_RANGES_MAX];
     size_t count = bzx_aof_find_keys(command, ranges);
-    for (const struct bzs_playback_keys *range = ranges; range < ranges + count; range++)
+    for (const struct bzs_replay_keys *range = ranges; range < ranges + count; range++)
         for (size_t i = range->first; i <= range->last; i += range->step)
             if (visit(damage, key_at(damage, command, i), range->use))
                 return true;
     return false;
 }
 
-static bool mark_output(struct bzx_damage *damage, struct key key, enum bzs_playback_use use) {
-    if (use == BZS_PLAYBACK_UPDATES || use == BZS_PLAYBACK_OVERWRITES) {
+static bool mark_output(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+    if (use == BZS_REPLAY_UPDATES || use == BZS_REPLAY_OVERWRITES) {
         set_state(damage, key, BZX_KEY_DAMAGED);
-    } else if (use == BZS_PLAYBACK_MAY_UPDATE) {
+    } else if (use == BZS_REPLAY_MAY_UPDATE) {
         enum bzx_key_state state = get_state(damage, key);
         if (state == BZX_KEY_WHOLE)
             set_state(damage, key, BZX_KEY_DAMAGED);
@@ -101,12 +101,12 @@ static bool mark_output(struct bzx_damage *damage, struct key key, enum bzs_play
     return false;
 }
 
-static bool is_damaged_input(struct bzx_damage *damage, struct key key, enum bzs_playback_use use) {
-    return use != BZS_PLAYBACK_OVERWRITES && has_marker(damage, key);
+static bool is_damaged_input(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+    return use != BZS_REPLAY_OVERWRITES && has_marker(damage, key);
 }
 
-static bool clear_output(struct bzx_damage *damage, struct key key, enum bzs_playback_use use) {
-    if (use == BZS_PLAYBACK_OVERWRITES)
+static bool clear_output(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+    if (use == BZS_REPLAY_OVERWRITES)
         remove_marker(damage, key);
     return false;
 }

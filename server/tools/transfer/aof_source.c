@@ -10,13 +10,13 @@
 #include "aof_reader.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
-#include "process/playback.h"
+#include "process/replay.h"
 #include "rdb_source.h"
 #include "text_encoding.h"
 
 /* A replay that is going on. */
 struct replay {
-    struct bzs_playback *engine;
+    struct bzs_replay *engine;
     struct bzx_damage *damage;
     struct bzx_aof_reader reader;
     struct bzx_tally *tally;
@@ -48,7 +48,7 @@ static bool run(struct replay *replay, struct bzx_aof_command command, struct bz
         leave_out(replay, command, " (refused)");
         return true;
     }
-    enum bzs_playback_result result = bzs_playback_run(replay->engine, command.argv, command.argc, error);
+    enum bzs_replay_result result = bzs_replay_run(replay->engine, command.argv, command.argc, error);
     replay->outcome->commands++;
     if (result == BZS_REPLAY_NO_MEMORY)
         return bzx_fail_memory(failure);
@@ -77,7 +77,7 @@ static bool apply(struct replay *replay, const struct bzx_aof_reader *reader, st
     for (size_t count; (count = bzx_aof_translate(command, parts, words)) > 0; parts++)
         if (!run(replay, (struct bzx_aof_command){words, count}, failure))
             return false;
-    if (parts == 0 && !bzs_playback_knows(argv[0].data, argv[0].size))
+    if (parts == 0 && !bzs_replay_knows(argv[0].data, argv[0].size))
         leave_out(replay, command, "");
     else if (parts == 0 && !run(replay, command, failure))
         return false;
@@ -129,7 +129,7 @@ static bool take_truncated(struct replay *replay, bool is_last, struct bzx_failu
 
 /* Loads the RDB with which a file may begin. */
 static bool load_preamble(struct replay *replay, struct bzx_file_in *in, struct bzx_failure *failure) {
-    const struct bzx_store store = {bzs_playback_database(replay->engine), in->name, false, replay->tally};
+    const struct bzx_store store = {bzs_replay_database(replay->engine), in->name, false, replay->tally};
     struct bzx_rdb_reader reader = {.in = in,
                                     .tally = replay->tally,
                                     .choice = {-1, NULL},
@@ -171,7 +171,7 @@ static bool replay_file(struct replay *replay, const char *path, bool is_last, s
 /* The source: what the replay left, given out by another one. */
 struct aof_source {
     struct bzx_source source;
-    struct bzs_playback *engine;
+    struct bzs_replay *engine;
     struct bzx_source *inner;
     struct bzx_damage damage;
     struct bzx_progress *progress;
@@ -216,7 +216,7 @@ static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, 
 static void close_source(struct bzx_source *source) {
     struct aof_source *self = (struct aof_source *)source;
     bzx_source_close(self->inner);
-    bzs_playback_destroy(self->engine);
+    bzs_replay_destroy(self->engine);
     free(self);
 }
 
@@ -228,11 +228,11 @@ static bool replay_all(struct aof_source *self, const char *path, struct bzx_aof
                             .progress = self->progress,
                             .outcome = outcome};
     struct bzx_aof_files files;
-    bzx_damage_init(&self->damage, bzs_playback_database(self->engine));
+    bzx_damage_init(&self->damage, bzs_replay_database(self->engine));
     bool is_done = bzx_aof_files_find(&files, path, failure);
     for (size_t i = 0; i < files.count && is_done; i++)
         is_done = replay_file(&replay, files.paths[i], i + 1 == files.count, failure);
-    replay.tally->clamped += bzs_playback_clamped_expiries(self->engine);
+    replay.tally->clamped += bzs_replay_clamped_expiries(self->engine);
     bzx_byte_buffer_deinit(&replay.queue);
     bzx_byte_buffer_deinit(&replay.argv);
     bzx_aof_files_deinit(&files);
@@ -251,11 +251,11 @@ struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_choice choic
     self->source = (struct bzx_source){
         .next = next, .name_indexes = name_indexes, .close = close_source, .tally = tally};
     self->progress = progress;
-    self->engine = bzs_playback_create();
+    self->engine = bzs_replay_create();
     if (self->engine == NULL)
         (void)bzx_fail_memory(failure);
     else if (replay_all(self, path, outcome_out, failure))
-        self->inner = bzx_database_source(bzs_playback_database(self->engine), BZX_DATABASE_BORROWED,
+        self->inner = bzx_database_source(bzs_replay_database(self->engine), BZX_DATABASE_BORROWED,
                                           choice.keyspace, choice.pattern, failure);
     if (self->inner == NULL) {
         close_source(&self->source);

@@ -36,23 +36,23 @@ TestSuite(worker, .init = open_workers, .fini = close_workers);
 
 /* A thread that is no worker's wakes at once. */
 Test(worker, is_woken_by_strangers) {
-    bzs_worker_call(&workers[3], BZS_CALL_KILL);
+    bzs_worker_notify(&workers[3], BZS_WORKER_KILL);
     cr_assert_eq(woken[3], 1);
-    cr_assert_eq(workers[3].calls, BZS_CALL_KILL);
+    cr_assert_eq(workers[3].events, BZS_WORKER_KILL);
 }
 
 /* A worker wakes the others when its turn ends, and never itself. */
 Test(worker, is_woken_at_the_end_of_a_turn) {
     bzs_worker_enter(&workers[1]);
-    bzs_worker_call(&workers[1], BZS_CALL_WAITS);
-    bzs_worker_call(&workers[68], BZS_CALL_MAIL);
-    bzs_worker_call(&workers[68], BZS_CALL_WAITS);
+    bzs_worker_notify(&workers[1], BZS_WORKER_WAITS);
+    bzs_worker_notify(&workers[68], BZS_WORKER_MAIL);
+    bzs_worker_notify(&workers[68], BZS_WORKER_WAITS);
     cr_assert_eq(woken[68], 0);
 
     bzs_worker_wake_others(&workers[1]);
     bzs_worker_wake_others(&workers[1]);
     cr_assert_eq(woken[68], 1);
     cr_assert_eq(woken[1], 0);
-    cr_assert_eq(workers[68].calls, BZS_CALL_MAIL | BZS_CALL_WAITS);
-    cr_assert_eq(workers[1].calls, BZS_CALL_WAITS);
+    cr_assert_eq(workers[68].events, BZS_WORKER_MAIL | BZS_WORKER_WAITS);
+    cr_assert_eq(workers[1].events, BZS_WORKER_WAITS);
 }

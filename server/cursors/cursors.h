@@ -27,7 +27,7 @@ struct bzs_cursor {
     uint64_t owner;      /**< nobody else finds it */
     uint64_t total;      /**< what each piece begins with */
     uint64_t rows_left;  /**< in `rest` */
-    uint64_t piece_rows; /**< rows a piece */
+    uint64_t batch_rows; /**< rows a piece */
     uint64_t idle_ms;    /**< then it is forgotten */
     struct bzs_slice rest;
 };

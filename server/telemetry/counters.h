@@ -2,16 +2,16 @@
  * @file
  * @brief What is counted: by each worker for itself, and over all of them; see totals.h.
  */
-#ifndef BLITZDB_SERVER_NUMBERS_H
-#define BLITZDB_SERVER_NUMBERS_H
+#ifndef BLITZDB_SERVER_COUNTERS_H
+#define BLITZDB_SERVER_COUNTERS_H
 
 #include <stdatomic.h>
 #include <stdint.h>
 
 /** What one worker counts. Only its own thread writes, so adding needs no locked instruction. */
 struct bzs_counters {
-    _Atomic uint64_t turns;        /**< of the loop; a loop that hangs takes none */
-    _Atomic uint64_t turn_ns;      /**< the time that these turns took, without the wait for events */
+    _Atomic uint64_t iterations;   /**< of the loop; a loop that hangs takes none */
+    _Atomic uint64_t iteration_ns; /**< the time that these iterations took, without the wait for events */
     _Atomic uint64_t command_ns;   /**< the part of that time that commands took */
     _Atomic uint64_t commands;     /**< commands run */
     _Atomic uint64_t hits;         /**< keys found by reading commands */
@@ -32,13 +32,13 @@ static inline void bzs_counter_add(_Atomic uint64_t *counter, uint64_t amount) {
 /** Sums over all workers; see struct bzs_counters. */
 struct bzs_totals {
     uint64_t commands, hits, misses, errors, input_bytes, output_bytes, reads, writes;
-    uint64_t turns, turn_ns, command_ns;
+    uint64_t iterations, iteration_ns, command_ns;
 };
 
 /** Where the counters stood when they were reset; atomic. */
 struct bzs_baseline {
     _Atomic uint64_t commands, hits, misses, errors, input_bytes, output_bytes, reads, writes;
-    _Atomic uint64_t turns, turn_ns, command_ns;
+    _Atomic uint64_t iterations, iteration_ns, command_ns;
     _Atomic uint64_t expired, evicted, expired_fields, lazy_freed; /**< counted by the library */
     _Atomic uint64_t saves, rewrites;
 };
@@ -50,7 +50,7 @@ struct bzs_rates {
     int64_t sampled_ms;
 
     _Atomic uint64_t commands_per_second, input_bytes_per_second, output_bytes_per_second;
-    _Atomic uint64_t turns_per_second, mean_turn_ns;
+    _Atomic uint64_t iterations_per_second, mean_iteration_ns;
     _Atomic uint64_t memory_peak;
     _Atomic uint64_t resident_bytes; /**< memory of the process in RAM, as of the last sample */
 };

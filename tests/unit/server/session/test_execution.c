@@ -3,7 +3,7 @@
 
 #include "catalog/lookup.h"
 #include "refuse_allocations.h"
-#include "session/dispatch/attempt.h"
+#include "session/dispatch/execution.h"
 #include "session/errand.h"
 #include "session_fixture.h"
 
@@ -26,11 +26,11 @@ static void run_script(struct bzs_call *call) {
     struct bzs_slice exists[20], answer;
     for (size_t i = 0; i < 20; i++)
         exists[i] = (struct bzs_slice){"exists", 6};
-    struct bzs_attempt *attempt = bzs_attempt_begin(call, 0);
-    if (attempt != NULL && bzs_attempt_call(attempt, exists, 20, &answer) == BZS_GO_ON &&
-        bzs_attempt_call(attempt, publish, 3, &answer) == BZS_GO_ON &&
-        bzs_attempt_call(attempt, incr, 2, &answer) == BZS_GO_ON &&
-        bzs_attempt_step_aside(attempt) == BZS_GO_ON)
+    struct bzs_execution *execution = bzs_execution_begin(call, 0);
+    if (execution != NULL && bzs_execution_call(execution, exists, 20, &answer) == BZS_SCRIPT_CONTINUE &&
+        bzs_execution_call(execution, publish, 3, &answer) == BZS_SCRIPT_CONTINUE &&
+        bzs_execution_call(execution, incr, 2, &answer) == BZS_SCRIPT_CONTINUE &&
+        bzs_execution_yield(execution) == BZS_SCRIPT_CONTINUE)
         bzs_reply_raw(call->reply, answer.data, answer.size);
 }
 
@@ -74,7 +74,7 @@ static bool check_with(int allocations, bool is_queued) {
 }
 
 /* Wherever memory runs out, a script happens once, or not at all and says so, or its client is dropped. */
-Test(attempt, happens_once_or_is_refused_without_memory) {
+Test(execution, happens_once_or_is_refused_without_memory) {
     static const struct bzs_command family[] = {
         {.name = "slow", .handler = run_script, .arity = 1, .traits = BZS_RUNS_SCRIPT}, {.name = NULL}};
     bzs_families_declare();

@@ -5,8 +5,8 @@
  * Jobs begin in the order in which they came. A thread is started when a job finds none idle, so a server
  * without long commands has none. From any thread; the mutex is a leaf.
  */
-#ifndef BLITZDB_SERVER_SIDE_H
-#define BLITZDB_SERVER_SIDE_H
+#ifndef BLITZDB_SERVER_JOB_POOL_H
+#define BLITZDB_SERVER_JOB_POOL_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -23,7 +23,7 @@ struct bzs_job {
 };
 
 /** The threads and their queue. */
-struct bzs_side {
+struct bzs_job_pool {
     pthread_mutex_t mutex; /**< guards the rest */
     pthread_cond_t asked;
     struct bzs_link jobs;
@@ -33,13 +33,13 @@ struct bzs_side {
     pthread_t threads[BZS_THREADS_MAX + 1];
 };
 
-void bzs_side_init(struct bzs_side *side);
-void bzs_side_deinit(struct bzs_side *side);
+void bzs_job_pool_init(struct bzs_job_pool *side);
+void bzs_job_pool_deinit(struct bzs_job_pool *side);
 
 /** Has a job run, by one of `worker_count` + 1 threads at most; false: there is no thread for it. */
-bool bzs_side_add(struct bzs_side *side, struct bzs_job *job, unsigned worker_count);
+bool bzs_job_pool_submit(struct bzs_job_pool *side, struct bzs_job *job, unsigned worker_count);
 
 /** Waits until all jobs have run, and takes no more. Once no worker runs; it may be repeated. */
-void bzs_side_stop(struct bzs_side *side);
+void bzs_job_pool_stop(struct bzs_job_pool *side);
 
 #endif

@@ -1,4 +1,4 @@
-#include "session/shared/long_scripts.h"
+#include "session/shared/offloaded_scripts.h"
 
 #include <stdlib.h>
 
@@ -6,28 +6,28 @@
 
 enum { MET_MAX = 1024 * 1024 }; /* who meets more keys has met all */
 
-void bzs_long_scripts_init(struct bzs_long_scripts *scripts) {
+void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts) {
     pthread_condattr_t attributes;
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
     pthread_cond_init(&scripts->has_left, &attributes);
     pthread_condattr_destroy(&attributes);
-    bzs_side_init(&scripts->side);
+    bzs_job_pool_init(&scripts->side);
     pthread_mutex_init(&scripts->mutex, NULL);
     bzs_link_init(&scripts->all);
 }
 
-void bzs_long_scripts_deinit(struct bzs_long_scripts *scripts) {
+void bzs_offloaded_scripts_deinit(struct bzs_offloaded_scripts *scripts) {
     pthread_cond_destroy(&scripts->has_left);
     pthread_mutex_destroy(&scripts->mutex);
-    bzs_side_deinit(&scripts->side);
+    bzs_job_pool_deinit(&scripts->side);
 }
 
-void bzs_long_scripts_join(struct bzs_server *server, struct bzs_long_script *script) {
+void bzs_offloaded_scripts_add(struct bzs_server *server, struct bzs_offloaded_script *script) {
     bzs_link_init(&script->link);
-    pthread_mutex_lock(&server->long_scripts.mutex);
-    bzs_link_append(&server->long_scripts.all, &script->link);
-    pthread_mutex_unlock(&server->long_scripts.mutex);
+    pthread_mutex_lock(&server->offloaded_scripts.mutex);
+    bzs_link_append(&server->offloaded_scripts.all, &script->link);
+    pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
 static void forget(struct bzs_map *met) {
@@ -39,21 +39,21 @@ static void forget(struct bzs_map *met) {
     bzs_map_deinit(met);
 }
 
-void bzs_long_scripts_leave(struct bzs_server *server, struct bzs_long_script *script) {
-    pthread_mutex_lock(&server->long_scripts.mutex);
+void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloaded_script *script) {
+    pthread_mutex_lock(&server->offloaded_scripts.mutex);
     bzs_link_remove(&script->link);
-    pthread_cond_broadcast(&server->long_scripts.has_left);
-    pthread_mutex_unlock(&server->long_scripts.mutex);
+    pthread_cond_broadcast(&server->offloaded_scripts.has_left);
+    pthread_mutex_unlock(&server->offloaded_scripts.mutex);
     if (script->claim != BZS_CLAIM_NOTHING) {
         bzs_hub_count_claims(&server->hub, -1);
-        atomic_fetch_add(&server->long_scripts.releases, 1);
+        atomic_fetch_add(&server->offloaded_scripts.releases, 1);
         for (unsigned i = 0; i < server->worker_count; i++)
-            bzs_worker_call(server->workers[i], BZS_CALL_WAITS);
+            bzs_worker_notify(server->workers[i], BZS_WORKER_WAITS);
     }
     forget(&script->met);
 }
 
-void bzs_long_scripts_await_end(struct bzs_long_scripts *scripts, int64_t until_ns) {
+void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns) {
     struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};
     pthread_mutex_lock(&scripts->mutex);
     pthread_cond_timedwait(&scripts->has_left, &scripts->mutex, &until);
@@ -65,18 +65,18 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
 }
 
 /** Takes the node; without one, all keys count as met. */
-static void add(struct bzs_server *server, struct bzs_long_script *script, struct bzs_node *node,
+static void add(struct bzs_server *server, struct bzs_offloaded_script *script, struct bzs_node *node,
                 uint64_t hash) {
-    pthread_mutex_lock(&server->long_scripts.mutex);
+    pthread_mutex_lock(&server->offloaded_scripts.mutex);
     if (node == NULL || !bzs_map_add(&script->met, node, hash)) {
         script->has_met_all = true;
         free(node);
     }
-    pthread_mutex_unlock(&server->long_scripts.mutex);
+    pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
-void bzs_long_scripts_meet(struct bzs_server *server, struct bzs_long_script *script, const blitzdb_key *keys,
-                           size_t count) {
+void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
+                                     const blitzdb_key *keys, size_t count) {
     if (keys == NULL || script->met.count > MET_MAX) {
         add(server, script, NULL, 0);
         return;
@@ -88,16 +88,17 @@ void bzs_long_scripts_meet(struct bzs_server *server, struct bzs_long_script *sc
     }
 }
 
-void bzs_long_scripts_claim(struct bzs_server *server, struct bzs_long_script *script, enum bzs_claim claim) {
+void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded_script *script,
+                                 enum bzs_claim claim) {
     if (script->claim == BZS_CLAIM_NOTHING)
         bzs_hub_count_claims(&server->hub, 1);
-    pthread_mutex_lock(&server->long_scripts.mutex);
+    pthread_mutex_lock(&server->offloaded_scripts.mutex);
     script->claim = claim;
-    pthread_mutex_unlock(&server->long_scripts.mutex);
+    pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
-static bool is_in_the_way(const struct bzs_server *server, const struct bzs_long_script *script,
-                          const struct bzs_intent *intent) {
+static bool is_in_the_way(const struct bzs_server *server, const struct bzs_offloaded_script *script,
+                          const struct bzs_intended_access *intent) {
     if (script->claim != BZS_CLAIM_KEYS || !intent->writes)
         return script->claim == BZS_CLAIM_SERVER;
     for (size_t i = 0; i < intent->count; i++)
@@ -106,34 +107,35 @@ static bool is_in_the_way(const struct bzs_server *server, const struct bzs_long
     return script->has_met_all || intent->count == 0;
 }
 
-static const char *busy_with(const struct bzs_long_script *script) {
+static const char *busy_with(const struct bzs_offloaded_script *script) {
     return script->is_function
                ? "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE."
                : "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
 }
 
-int64_t bzs_long_scripts_due_ms(const struct bzs_server *server, int64_t since_ms) {
+int64_t bzs_script_deadline_ms(const struct bzs_server *server, int64_t since_ms) {
     int64_t limit_ms = server->config->script_time_limit_ms;
     return limit_ms > 0 && limit_ms < INT64_MAX - since_ms ? since_ms + limit_ms : INT64_MAX;
 }
 
-struct bzs_obstacle bzs_long_scripts_obstacle(struct bzs_server *server, const struct bzs_intent *intent) {
-    struct bzs_long_scripts *scripts = &server->long_scripts;
+struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *server,
+                                                           const struct bzs_intended_access *intent) {
+    struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
     const struct bzs_link *end = intent->of != NULL ? &intent->of->link : &scripts->all;
-    struct bzs_obstacle obstacle = {0, NULL};
+    struct bzs_blocking_claim obstacle = {0, NULL};
     pthread_mutex_lock(&scripts->mutex);
     for (struct bzs_link *link = scripts->all.next; link != end && obstacle.busy == NULL; link = link->next) {
-        const struct bzs_long_script *script = BZS_LINK_OWNER(link, struct bzs_long_script, link);
+        const struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
         if (!script->is_killed && is_in_the_way(server, script, intent))
-            obstacle =
-                (struct bzs_obstacle){bzs_long_scripts_due_ms(server, script->since_ms), busy_with(script)};
+            obstacle = (struct bzs_blocking_claim){bzs_script_deadline_ms(server, script->since_ms),
+                                                   busy_with(script)};
     }
     pthread_mutex_unlock(&scripts->mutex);
     return obstacle;
 }
 
 /** A write that comes just behind this look does no harm: all of a killed script is taken back. */
-static const char *kill_one(struct bzs_long_script *script, bool is_function) {
+static const char *kill_one(struct bzs_offloaded_script *script, bool is_function) {
     if (script->wrote)
         return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can "
                "either wait the script termination or kill the server in a hard way using the SHUTDOWN "
@@ -144,15 +146,15 @@ static const char *kill_one(struct bzs_long_script *script, bool is_function) {
     return NULL;
 }
 
-const char *bzs_long_scripts_kill(struct bzs_server *server, bool is_function) {
-    struct bzs_long_scripts *scripts = &server->long_scripts;
+const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function) {
+    struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
     const char *error = "NOTBUSY No scripts in execution right now.";
     int64_t tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     bool is_oldest = true;
     pthread_mutex_lock(&scripts->mutex);
     for (struct bzs_link *link = scripts->all.next; link != &scripts->all; link = link->next) {
-        struct bzs_long_script *script = BZS_LINK_OWNER(link, struct bzs_long_script, link);
-        if (script->is_killed || (!is_oldest && tick_ms < bzs_long_scripts_due_ms(server, script->since_ms)))
+        struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
+        if (script->is_killed || (!is_oldest && tick_ms < bzs_script_deadline_ms(server, script->since_ms)))
             continue;
         const char *refusal = kill_one(script, is_function);
         if (is_oldest || refusal == NULL)

@@ -8,8 +8,8 @@
  * more time by a later command. Only what counts from now (EXPIRE, SET with EX) counts from the moment when
  * the replay began. An expiry beyond the limit is clamped, not refused. One thread.
  */
-#ifndef BLITZDB_SERVER_PLAYBACK_H
-#define BLITZDB_SERVER_PLAYBACK_H
+#ifndef BLITZDB_SERVER_REPLAY_H
+#define BLITZDB_SERVER_REPLAY_H
 
 #include <stdbool.h>
 
@@ -17,10 +17,10 @@
 
 #include "base/slice.h"
 
-struct bzs_playback;
+struct bzs_replay;
 
 /** What became of a command. */
-enum bzs_playback_result {
+enum bzs_replay_result {
     BZS_REPLAY_DONE,
     BZS_REPLAY_REFUSED, /**< it answered with an error; see `error_out` */
     BZS_REPLAY_NO_MEMORY,
@@ -29,42 +29,42 @@ enum bzs_playback_result {
 enum { BZS_REPLAY_ERROR_SIZE = 160 };
 
 /** Starts with an empty database; NULL if memory or descriptors are refused. */
-struct bzs_playback *bzs_playback_create(void);
+struct bzs_replay *bzs_replay_create(void);
 
 /** Whether it is a command that writes, or SELECT; only those may be run. */
-bool bzs_playback_knows(const char *name, size_t name_size);
+bool bzs_replay_knows(const char *name, size_t name_size);
 
 /** How a command uses a key. */
-enum bzs_playback_use {
-    BZS_PLAYBACK_READS,
-    BZS_PLAYBACK_UPDATES,    /**< the new value depends on the old one */
-    BZS_PLAYBACK_OVERWRITES, /**< the new value does not depend on the old one */
-    BZS_PLAYBACK_MAY_UPDATE, /**< it is not known whether the argument is a key */
+enum bzs_replay_use {
+    BZS_REPLAY_READS,
+    BZS_REPLAY_UPDATES,    /**< the new value depends on the old one */
+    BZS_REPLAY_OVERWRITES, /**< the new value does not depend on the old one */
+    BZS_REPLAY_MAY_UPDATE, /**< it is not known whether the argument is a key */
 };
 
 /** Arguments of a command that are keys. */
-struct bzs_playback_keys {
+struct bzs_replay_keys {
     size_t first, last, step;
-    enum bzs_playback_use use;
+    enum bzs_replay_use use;
 };
 
-enum { BZS_PLAYBACK_RANGES_MAX = 4 };
+enum { BZS_REPLAY_RANGES_MAX = 4 };
 
 /** Finds the keys of a command. Returns false if the server has no such command with so many arguments. */
-bool bzs_playback_find_keys(const struct bzs_slice *argv, size_t argc,
-                            struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX], size_t *count_out);
+bool bzs_replay_find_keys(const struct bzs_slice *argv, size_t argc,
+                          struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX], size_t *count_out);
 
 /** Runs one command. */
-enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, const struct bzs_slice *argv,
-                                          size_t argc, char error_out[BZS_REPLAY_ERROR_SIZE]);
+enum bzs_replay_result bzs_replay_run(struct bzs_replay *replay, const struct bzs_slice *argv, size_t argc,
+                                      char error_out[BZS_REPLAY_ERROR_SIZE]);
 
 /** Returns the number of commands so far whose expiry was clamped. */
-uint64_t bzs_playback_clamped_expiries(const struct bzs_playback *replay);
+uint64_t bzs_replay_clamped_expiries(const struct bzs_replay *replay);
 
 /** The database, which belongs to the replay. */
-blitzdb *bzs_playback_database(struct bzs_playback *replay);
+blitzdb *bzs_replay_database(struct bzs_replay *replay);
 
 /** Frees everything, the database too. NULL is allowed. */
-void bzs_playback_destroy(struct bzs_playback *replay);
+void bzs_replay_destroy(struct bzs_replay *replay);
 
 #endif

@@ -1,4 +1,4 @@
-#include "jobs/side.h"
+#include "jobs/job_pool.h"
 
 #include <sys/resource.h>
 
@@ -8,20 +8,20 @@
  * a lock of the library for long. */
 enum { NICENESS = 5 };
 
-void bzs_side_init(struct bzs_side *side) {
-    *side = (struct bzs_side){.job_count = 0};
+void bzs_job_pool_init(struct bzs_job_pool *side) {
+    *side = (struct bzs_job_pool){.job_count = 0};
     pthread_mutex_init(&side->mutex, NULL);
     pthread_cond_init(&side->asked, NULL);
     bzs_link_init(&side->jobs);
 }
 
-void bzs_side_deinit(struct bzs_side *side) {
+void bzs_job_pool_deinit(struct bzs_job_pool *side) {
     pthread_cond_destroy(&side->asked);
     pthread_mutex_destroy(&side->mutex);
 }
 
 /** Waits for the next job; NULL at the end. The mutex is held. */
-static struct bzs_job *next_job(struct bzs_side *side) {
+static struct bzs_job *next_job(struct bzs_job_pool *side) {
     while (bzs_link_is_alone(&side->jobs) && !side->stopping)
         pthread_cond_wait(&side->asked, &side->mutex);
     if (bzs_link_is_alone(&side->jobs))
@@ -32,7 +32,7 @@ static struct bzs_job *next_job(struct bzs_side *side) {
 }
 
 static void *run(void *argument) {
-    struct bzs_side *side = argument;
+    struct bzs_job_pool *side = argument;
     bzs_locale_use_plain();
     /* Linux means this thread alone. Where it is refused, the jobs are done all the same. */
     (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
@@ -47,7 +47,7 @@ static void *run(void *argument) {
     return NULL;
 }
 
-bool bzs_side_add(struct bzs_side *side, struct bzs_job *job, unsigned worker_count) {
+bool bzs_job_pool_submit(struct bzs_job_pool *side, struct bzs_job *job, unsigned worker_count) {
     pthread_mutex_lock(&side->mutex);
     bool grows =
         !side->stopping && side->job_count >= side->thread_count && side->thread_count <= worker_count;
@@ -64,7 +64,7 @@ bool bzs_side_add(struct bzs_side *side, struct bzs_job *job, unsigned worker_co
     return is_taken;
 }
 
-void bzs_side_stop(struct bzs_side *side) {
+void bzs_job_pool_stop(struct bzs_job_pool *side) {
     pthread_mutex_lock(&side->mutex);
     unsigned count = side->thread_count;
     side->thread_count = 0;

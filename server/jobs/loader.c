@@ -1,4 +1,4 @@
-#include "jobs/opener.h"
+#include "jobs/loader.h"
 
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "settings/compact_limits.h"
 
-bool bzs_opener_init(struct bzs_opener *loader, struct bzs_config *config, struct bzs_messages *messages) {
-    *loader = (struct bzs_opener){.config = config, .messages = messages, .status = BLITZDB_CANCELED};
+bool bzs_loader_init(struct bzs_loader *loader, struct bzs_config *config, struct bzs_messages *messages) {
+    *loader = (struct bzs_loader){.config = config, .messages = messages, .status = BLITZDB_CANCELED};
     loader->done_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     return loader->done_fd >= 0;
 }
@@ -33,7 +33,7 @@ static void forward_message(void *user, int level, const char *module, const cha
 
 /** What is known of the loading while it goes on. */
 struct report {
-    struct bzs_opener *loader;
+    struct bzs_loader *loader;
     int64_t begin_ms;
     int64_t said_ms; /**< when there was a line last */
 };
@@ -72,7 +72,7 @@ static void say_loaded(const struct report *report, blitzdb *db) {
 }
 
 /** Says why the database cannot be opened, and what helps where the files are at fault. */
-static void say_refused(const struct bzs_opener *loader) {
+static void say_refused(const struct bzs_loader *loader) {
     blitzdb_status status = loader->status;
     bzs_say(loader->messages, BZS_WARNING, "the database cannot be opened: %s",
             loader->error.text[0] != '\0' ? loader->error.text : blitzdb_status_text(status));
@@ -82,14 +82,14 @@ static void say_refused(const struct bzs_opener *loader) {
                 loader->config->dir);
 }
 
-blitzdb_status bzs_opener_placeholder(blitzdb **db_out) {
+blitzdb_status bzs_loader_placeholder(blitzdb **db_out) {
     const blitzdb_options options = {.struct_size = sizeof(options), .shard_count = 1};
     return blitzdb_open(NULL, &options, db_out);
 }
 
 /** Opens the database of `dir`, or one in memory only, and notes what became of it. With `appendfsync always`
  * the database does not sync by itself: the server holds the replies and syncs. */
-static void open_database(struct bzs_opener *loader) {
+static void open_database(struct bzs_loader *loader) {
     const struct bzs_config *config = loader->config;
     struct report report = {loader, uptime_ms(), uptime_ms()};
     blitzdb *db = NULL;
@@ -127,7 +127,7 @@ static void open_database(struct bzs_opener *loader) {
 }
 
 static void *run(void *argument) {
-    struct bzs_opener *loader = argument;
+    struct bzs_loader *loader = argument;
     loader->db = loader->config->host_db;
     loader->status = BLITZDB_OK;
     if (loader->db == NULL)
@@ -136,27 +136,27 @@ static void *run(void *argument) {
     return NULL;
 }
 
-bool bzs_opener_start(struct bzs_opener *loader) {
+bool bzs_loader_start(struct bzs_loader *loader) {
     loader->loading.begin_ms = bzs_clock_ms(CLOCK_REALTIME);
     loader->loading.begin_tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     loader->has_thread = pthread_create(&loader->thread, NULL, run, loader) == 0;
     return loader->has_thread;
 }
 
-bool bzs_opener_wait(const struct bzs_opener *loader, int timeout_ms) {
+bool bzs_loader_wait(const struct bzs_loader *loader, int timeout_ms) {
     struct pollfd done = {.fd = loader->done_fd, .events = POLLIN};
     return poll(&done, 1, timeout_ms) == 1;
 }
 
-void bzs_opener_join(struct bzs_opener *loader) {
+void bzs_loader_join(struct bzs_loader *loader) {
     if (loader->has_thread)
         pthread_join(loader->thread, NULL);
     loader->has_thread = false;
 }
 
-void bzs_opener_deinit(struct bzs_opener *loader) {
+void bzs_loader_deinit(struct bzs_loader *loader) {
     loader->canceled = true;
-    bzs_opener_join(loader);
+    bzs_loader_join(loader);
     if (loader->done_fd >= 0)
         close(loader->done_fd);
     loader->done_fd = -1;

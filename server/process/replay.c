@@ -1,4 +1,4 @@
-#include "process/playback.h"
+#include "process/replay.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@
 /* The first millisecond: 0 would be no time. */
 enum { STILL_MS = 1 };
 
-struct bzs_playback {
+struct bzs_replay {
     struct bzs_config config;
     struct bzs_messages messages;
     struct bzs_server *server;
@@ -36,7 +36,7 @@ static int64_t read_clock(void *user) {
     return STILL_MS;
 }
 
-static bool create_server(struct bzs_playback *replay) {
+static bool create_server(struct bzs_replay *replay) {
     char settings[] = "loglevel warning\n ";
     struct bzs_config_error error = {.all_to = NULL};
     replay->has_config = bzs_config_init(&replay->config);
@@ -50,7 +50,7 @@ static bool create_server(struct bzs_playback *replay) {
     return replay->server != NULL;
 }
 
-static bool create_database(struct bzs_playback *replay) {
+static bool create_database(struct bzs_replay *replay) {
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
     blitzdb_env env = *blitzdb_env_default();
     blitzdb *db = NULL;
@@ -64,14 +64,14 @@ static bool create_database(struct bzs_playback *replay) {
     return true;
 }
 
-static bool create_session(struct bzs_playback *replay) {
+static bool create_session(struct bzs_replay *replay) {
     struct bzs_worker *worker = &replay->worker;
     struct bzs_account *account = bzs_account_create();
     if (account == NULL)
         return false;
     bzs_worker_init(worker, replay->server, account, &bzs_worker_owner_none);
     worker->loading = false;
-    worker->time_stands = true;
+    worker->has_fixed_time = true;
     worker->replay_ms = bzs_clock_ms(CLOCK_REALTIME);
     worker->now_ms = STILL_MS;
     bzs_reply_init(&replay->reply);
@@ -80,19 +80,19 @@ static bool create_session(struct bzs_playback *replay) {
     return true;
 }
 
-struct bzs_playback *bzs_playback_create(void) {
-    struct bzs_playback *replay = aligned_alloc(_Alignof(struct bzs_playback), sizeof *replay);
+struct bzs_replay *bzs_replay_create(void) {
+    struct bzs_replay *replay = aligned_alloc(_Alignof(struct bzs_replay), sizeof *replay);
     if (replay == NULL)
         return NULL;
     memset(replay, 0, sizeof *replay);
     bzs_families_declare();
     if (create_server(replay) && create_database(replay) && create_session(replay))
         return replay;
-    bzs_playback_destroy(replay);
+    bzs_replay_destroy(replay);
     return NULL;
 }
 
-bool bzs_playback_knows(const char *name, size_t name_size) {
+bool bzs_replay_knows(const char *name, size_t name_size) {
     struct bzs_slice word = {name, name_size};
     const struct bzs_command *command = bzs_command_find(word);
     if (command == NULL)
@@ -103,20 +103,20 @@ bool bzs_playback_knows(const char *name, size_t name_size) {
            bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "xgroup") || bzs_slice_is(word, "function");
 }
 
-_Static_assert((int)BZS_PLAYBACK_RANGES_MAX >= BZS_KEY_SPECS_MAX, "each key specification gives a range");
+_Static_assert((int)BZS_REPLAY_RANGES_MAX >= BZS_KEY_SPECS_MAX, "each key specification gives a range");
 
-bool bzs_playback_find_keys(const struct bzs_slice *argv, size_t argc,
-                            struct bzs_playback_keys ranges_out[BZS_PLAYBACK_RANGES_MAX], size_t *count_out) {
+bool bzs_replay_find_keys(const struct bzs_slice *argv, size_t argc,
+                          struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX], size_t *count_out) {
     const struct bzs_command *command = bzs_command_of_call(argv, argc);
     if (command == NULL || !bzs_command_fits_arity(command, argc))
         return false;
     struct bzs_key_range found[BZS_KEY_SPECS_MAX];
     *count_out = bzs_keys_find(command, argv, argc, found);
     for (size_t i = 0; i < *count_out; i++) {
-        enum bzs_playback_use use = (found[i].flags & BZS_RO) != 0   ? BZS_PLAYBACK_READS
-                                    : (found[i].flags & BZS_OW) != 0 ? BZS_PLAYBACK_OVERWRITES
-                                                                     : BZS_PLAYBACK_UPDATES;
-        ranges_out[i] = (struct bzs_playback_keys){found[i].first, found[i].last, found[i].step, use};
+        enum bzs_replay_use use = (found[i].flags & BZS_RO) != 0   ? BZS_REPLAY_READS
+                                  : (found[i].flags & BZS_OW) != 0 ? BZS_REPLAY_OVERWRITES
+                                                                   : BZS_REPLAY_UPDATES;
+        ranges_out[i] = (struct bzs_replay_keys){found[i].first, found[i].last, found[i].step, use};
     }
     return true;
 }
@@ -153,10 +153,10 @@ static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc
     return status != BLITZDB_NO_MEMORY;
 }
 
-enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, const struct bzs_slice *argv,
-                                          size_t argc, char error_out[BZS_REPLAY_ERROR_SIZE]) {
+enum bzs_replay_result bzs_replay_run(struct bzs_replay *replay, const struct bzs_slice *argv, size_t argc,
+                                      char error_out[BZS_REPLAY_ERROR_SIZE]) {
     struct bzs_reply *reply = &replay->reply;
-    enum bzs_playback_result result = BZS_REPLAY_DONE;
+    enum bzs_replay_result result = BZS_REPLAY_DONE;
     bzs_session_run(&replay->session, argv, argc);
     bzs_account_close(&replay->session); /* the arguments are only borrowed */
     size_t answered = bzs_reply_pending(reply);
@@ -170,15 +170,15 @@ enum bzs_playback_result bzs_playback_run(struct bzs_playback *replay, const str
     return result;
 }
 
-uint64_t bzs_playback_clamped_expiries(const struct bzs_playback *replay) {
+uint64_t bzs_replay_clamped_expiries(const struct bzs_replay *replay) {
     return replay->worker.replay_clamps;
 }
 
-blitzdb *bzs_playback_database(struct bzs_playback *replay) {
+blitzdb *bzs_replay_database(struct bzs_replay *replay) {
     return replay->server->db;
 }
 
-void bzs_playback_destroy(struct bzs_playback *replay) {
+void bzs_replay_destroy(struct bzs_replay *replay) {
     if (replay == NULL)
         return;
     if (replay->has_session) {

@@ -1,4 +1,4 @@
-#include "session/shared/cursors.h"
+#include "cursors/cursors.h"
 
 #include <stdlib.h>
 

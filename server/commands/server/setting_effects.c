@@ -1,4 +1,4 @@
-#include "session/shared/setting_effects.h"
+#include "commands/server/setting_effects.h"
 
 #include "session/shared/server.h"
 #include "settings/compact_limits.h"

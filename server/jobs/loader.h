@@ -5,8 +5,8 @@
  * Until the database is there the server has an empty one in memory in its place, and refuses every command
  * that could tell the difference with -LOADING. Progress is for INFO and for the service manager.
  */
-#ifndef BLITZDB_SERVER_OPENER_H
-#define BLITZDB_SERVER_OPENER_H
+#ifndef BLITZDB_SERVER_LOADER_H
+#define BLITZDB_SERVER_LOADER_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -27,7 +27,7 @@ struct bzs_loading {
 };
 
 /** The loader. */
-struct bzs_opener {
+struct bzs_loader {
     struct bzs_config *config;     /**< borrowed; constant after initialisation */
     struct bzs_messages *messages; /**< the same */
     pthread_t thread;
@@ -36,30 +36,30 @@ struct bzs_opener {
     struct bzs_loading loading;
     _Atomic bool canceled;
 
-    /* Written by the thread; read after bzs_opener_join() */
+    /* Written by the thread; read after bzs_loader_join() */
     blitzdb_status status;
     blitzdb *db;         /**< NULL: see `status` */
     blitzdb_error error; /**< why, as blitzdb_open() says it */
 };
 
 /** Opens an empty database in memory, as small as can be: what the server has until its own is loaded. */
-blitzdb_status bzs_opener_placeholder(blitzdb **db_out);
+blitzdb_status bzs_loader_placeholder(blitzdb **db_out);
 
 /** Prepares a loader; false if the system refused a descriptor. */
-bool bzs_opener_init(struct bzs_opener *loader, struct bzs_config *config, struct bzs_messages *messages);
+bool bzs_loader_init(struct bzs_loader *loader, struct bzs_config *config, struct bzs_messages *messages);
 
 /** Starts loading; false if the system refused a thread. */
-bool bzs_opener_start(struct bzs_opener *loader);
+bool bzs_loader_start(struct bzs_loader *loader);
 
 /** Waits for the end of the loading; false if it takes longer than this. */
-bool bzs_opener_wait(const struct bzs_opener *loader, int timeout_ms);
+bool bzs_loader_wait(const struct bzs_loader *loader, int timeout_ms);
 
 /** Waits for the thread, whose work is done; then `status` and `db` may be read. */
-void bzs_opener_join(struct bzs_opener *loader);
+void bzs_loader_join(struct bzs_loader *loader);
 
 /** Cancels what goes on, so that nothing on disk has changed, and waits for the thread; what was opened stays
  * open, in `db`. */
-void bzs_opener_deinit(struct bzs_opener *loader);
+void bzs_loader_deinit(struct bzs_loader *loader);
 
 /** Share of the loading that is done, in percent. */
 double bzs_loading_percent(const struct bzs_loading *loading);

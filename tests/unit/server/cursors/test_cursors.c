@@ -1,8 +1,8 @@
 /* The cursors of a server: their limits, their time, and refused memory. */
 #include <criterion/criterion.h>
 
+#include "cursors/cursors.h"
 #include "refuse_allocations.h"
-#include "session/shared/cursors.h"
 
 static struct bzs_cursors cursors;
 static bool is_full;

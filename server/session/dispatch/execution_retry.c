@@ -1,0 +1,134 @@
+#include "session/dispatch/execution_retry.h"
+
+#include "session/dispatch/execution.h"
+#include "session/dispatch/serving.h"
+#include "session/dispatch/transaction.h"
+#include "session/errand.h"
+#include "session/rights.h"
+#include "session/shared/deferred.h"
+#include "session/shared/events.h"
+#include "session/status.h"
+
+/** Empties a buffer, and releases it if it has grown large. */
+static void empty(struct bzs_reply *buffer) {
+    if (buffer->failed || buffer->capacity > BZS_ERRAND_LARGE_SIZE)
+        bzs_reply_deinit(buffer);
+    buffer->size = 0;
+}
+
+static void begin_run(struct bzs_execution *execution) {
+    const struct bzs_session *caller = execution->call->session;
+    execution->run = (struct bzs_execution_run){.section = execution->borrowed};
+    execution->worker.server = execution->call->server;
+    execution->worker.owner = &bzs_worker_owner_none;
+    execution->worker.index = caller->worker->index;
+    execution->worker.has_fixed_time = true;
+    execution->worker.replay_ms = caller->worker->replay_ms;
+    atomic_init(&execution->worker.counters.hits, 0);
+    atomic_init(&execution->worker.counters.misses, 0);
+    execution->session.worker = &execution->worker;
+    execution->session.address = caller->address;
+    execution->session.user = caller->user;
+    execution->session.id = caller->id;
+    execution->session.db = caller->db;
+    execution->session.in_exec = true;
+    atomic_init(&execution->session.keyspace, caller->keyspace);
+    atomic_init(&execution->session.modes, caller->modes & BZS_MODE_CACHING);
+    atomic_init(&execution->session.peer, caller->peer);
+    empty(&execution->buffers->tally);
+}
+
+static void run_queue(struct bzs_execution *execution, struct bzs_call *call) {
+    const struct bzs_multi *queue = execution->queue;
+    struct bzs_scope scope;
+    bzs_scope_of_queue(&scope, queue, execution->session.keyspace,
+                       execution->session.worker->server->config->databases);
+    if (bzs_execution_begin_section(execution, &scope, 0))
+        bzs_reply_array(call->reply, queue->command_count);
+    bzs_scope_deinit(&scope);
+    for (size_t i = 0; i < queue->command_count && execution->run.outcome == BZS_RUN_VALID; i++) {
+        call->command = queue->commands[i]->command;
+        call->argv = queue->commands[i]->argv;
+        call->argc = queue->commands[i]->argc;
+        if (!bzs_rights_refuse(execution->call->session, call, BZS_FROM_QUEUE))
+            bzs_execution_run_command(execution, call);
+    }
+}
+
+void bzs_execution_serve_all_blocked(struct bzs_server *server) {
+    static const struct bzs_command any_write = {.flags = BZS_WRITE};
+    if (!server->offloaded_scripts.side.stopping)
+        bzs_serving_follow(server, &any_write, NULL, 0);
+}
+
+/** Messages leave under the locks, so those about one key keep the order of its changes. */
+static blitzdb_status commit(struct bzs_execution *execution) {
+    struct bzs_server *server = execution->call->server;
+    struct bzs_counters *counters = &execution->call->session->worker->counters;
+    blitzdb_status status = BLITZDB_OK;
+    bzs_deferred_release(server, &execution->buffers->effects, false);
+    if (execution->run.wrote_untracked) /* somebody may have begun to track, and have read, in a pause */
+        bzs_events_flushed(server);
+    if (execution->run.section != execution->borrowed)
+        status = blitzdb_section_end(execution->run.section, BLITZDB_DURABILITY_DEFAULT);
+    bzs_deferred_release(server, &execution->buffers->effects, true);
+    if (execution->run.wrote_unnoted && execution->borrowed == NULL)
+        bzs_execution_serve_all_blocked(server);
+    bzs_counter_add(&counters->hits, execution->worker.counters.hits);
+    bzs_counter_add(&counters->misses, execution->worker.counters.misses);
+    bzs_session_note_write(execution->call->session, execution->run.wrote);
+    execution->call->session->must_save |= execution->session.must_save;
+    bzs_session_save_flush(execution->call->session);
+    if (execution->queue != NULL)
+        bzs_session_select(execution->call->session, execution->session.keyspace);
+    return status;
+}
+
+static void answer_refusal(const struct bzs_execution *execution, struct bzs_call *call) {
+    if (execution->run.error != NULL)
+        bzs_transaction_refuse(call, "%s", execution->run.error);
+    else if (execution->queue != NULL)
+        bzs_transaction_reply_refused(call, execution->run.status);
+    else
+        bzs_reply_status(call, execution->run.status);
+}
+
+static void run(struct bzs_execution *execution) {
+    struct bzs_call call = *execution->call;
+    uint64_t output = bzs_reply_stream_end(call.reply);
+    uint64_t errors = call.reply->errors;
+    call.session = &execution->session;
+    bzs_deferred_capture(&execution->buffers->effects);
+    if (execution->queue != NULL)
+        run_queue(execution, &call);
+    else
+        bzs_execution_run_script(execution, &call);
+    bzs_execution_validate(execution);
+    bzs_deferred_capture(NULL);
+    enum bzs_run_outcome outcome = execution->run.outcome;
+    blitzdb_status status = outcome == BZS_RUN_VALID ? commit(execution) : BLITZDB_OK;
+    if (status == BLITZDB_OK && (outcome == BZS_RUN_VALID || outcome == BZS_RUN_KILLED))
+        return;
+    bzs_reply_truncate(call.reply, output);
+    call.reply->errors = errors;
+    call.command = execution->call->command;
+    if (status != BLITZDB_OK) /* the log has failed on the way */
+        bzs_reply_status(&call, status);
+    else if (outcome == BZS_RUN_REFUSED)
+        answer_refusal(execution, &call);
+}
+
+bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
+    for (;;) {
+        begin_run(execution);
+        run(execution);
+        empty(&execution->buffers->effects);
+        empty(&execution->buffers->answer);
+        if (execution->run.outcome != BZS_RUN_CONFLICT)
+            return execution->run.outcome != BZS_RUN_OFFLOAD;
+        execution->conflicts++;
+        if (execution->offloaded != NULL &&
+            (execution->run.is_long || execution->conflicts >= BZS_EXECUTION_FREE_RETRIES))
+            bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_KEYS);
+    }
+}

@@ -1,0 +1,221 @@
+#include "session/dispatch/execution_section.h"
+
+#include "session/shared/deferred.h"
+
+enum {
+    SHORT_NS = 2000000,  /* what a run may take in one go */
+    SLICE_NS = 100000,   /* between two pauses from then on */
+    DOUBLINGS_MAX = 16,  /* of that, one with each loss that a claim has not prevented */
+    PAUSE_SHARE = 4,     /* a slice is at least so many times as long as pausing was */
+    NAP_NS = 5000000,    /* between two looks at kills and pauses by who waits */
+    STOP_GRACE_MS = 500, /* a script that is younger may come to its end when the server stops */
+};
+
+static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
+
+bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome) {
+    bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
+    bool is_gone =
+        execution->run.section == NULL || blitzdb_section_abort(execution->run.section) == BLITZDB_OK;
+    bzs_deferred_capture(&execution->buffers->effects);
+    if (!is_gone)
+        return false;
+    execution->run.section = NULL;
+    execution->run.outcome = outcome;
+    return true;
+}
+
+static bool refuse(struct bzs_execution *execution, blitzdb_status status, const char *error) {
+    execution->run.status = status;
+    execution->run.error = error;
+    return bzs_execution_roll_back(execution, BZS_RUN_REFUSED);
+}
+
+/* ---- Beginning ---- */
+
+static void meet(struct bzs_execution *execution, const struct bzs_scope *scope) {
+    if (execution->offloaded != NULL)
+        bzs_offloaded_scripts_note_keys(execution->call->server, execution->offloaded,
+                                        scope->whole ? NULL : scope->keys, scope->count);
+}
+
+static uint32_t kind_of(unsigned flags) {
+    if ((flags & BZS_EXECUTION_NO_WRITES) != 0)
+        return BLITZDB_SECTION_READS;
+    bool needs_room = (flags & (BZS_EXECUTION_DECLARED | BZS_EXECUTION_ALLOW_OOM)) == BZS_EXECUTION_DECLARED;
+    return needs_room ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
+}
+
+/** A script that has not said whether it writes may still read when the log has failed. */
+static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_scope *scope,
+                                    unsigned flags) {
+    scope->whole |= execution->offloaded == NULL && execution->conflicts >= BZS_EXECUTION_FREE_RETRIES;
+    meet(execution, scope);
+    blitzdb_section_options options = bzs_scope_options(scope, execution->queue);
+    if (execution->queue == NULL)
+        options.kind = kind_of(flags);
+    blitzdb_status status =
+        blitzdb_section_begin_tentative(execution->session.db, &options, &execution->run.section);
+    bool is_of_log = status == BLITZDB_LOG_FAILED || status == BLITZDB_IO || status == BLITZDB_NO_SPACE;
+    if (!is_of_log || execution->queue != NULL || (flags & BZS_EXECUTION_DECLARED) != 0)
+        return status;
+    execution->run.log_status = status;
+    options.kind = BLITZDB_SECTION_READS;
+    return blitzdb_section_begin_tentative(execution->session.db, &options, &execution->run.section);
+}
+
+bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_scope *scope, unsigned flags) {
+    struct bzs_execution_run *run = &execution->run;
+    struct bzs_worker *worker = execution->call->session->worker;
+    bzs_deferred_capture(NULL);
+    blitzdb_status status = execution->borrowed == NULL ? begin_section(execution, scope, flags) : BLITZDB_OK;
+    bzs_deferred_capture(&execution->buffers->effects);
+    run->begin_ns = run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    run->due_ns = run->begin_ns + SHORT_NS;
+    bzs_worker_move_time(worker, run->now_ns);
+    execution->worker.now_ms = worker->now_ms;
+    execution->worker.tick_ms = worker->tick_ms;
+    if (status != BLITZDB_OK)
+        refuse(execution, status, NULL);
+    return status == BLITZDB_OK;
+}
+
+/* ---- Letting others go first ---- */
+
+static bool pause_section(struct bzs_execution *execution) {
+    execution->run.is_paused =
+        execution->run.is_paused || blitzdb_section_pause(execution->run.section) == BLITZDB_OK;
+    return execution->run.is_paused;
+}
+
+/** Ends a run in a side thread if it was killed, or the server stops. */
+static void heed_others(struct bzs_execution *execution) {
+    const struct bzs_server *server = execution->call->server;
+    bool is_old = execution->run.now_ns / 1000000 - execution->offloaded->since_ms > STOP_GRACE_MS;
+    if (execution->offloaded->is_killed && execution->queue == NULL)
+        bzs_execution_roll_back(execution, BZS_RUN_KILLED);
+    else if (execution->offloaded->is_killed)
+        refuse(execution, BLITZDB_OK, killed);
+    else if ((server->stopping && is_old) || server->offloaded_scripts.side.stopping)
+        refuse(execution, BLITZDB_OK, "ERR The server is shutting down; the script has changed nothing");
+}
+
+/** SCRIPT KILL may not get through to a script that keeps its worker or its locks, so time does its work. */
+static void cut_if_overdue(struct bzs_execution *execution) {
+    const struct bzs_server *server = execution->call->server;
+    execution->script.is_cut =
+        execution->script.runs && (!execution->script.wrote || server->stopping) &&
+        execution->run.now_ns / 1000000 >= bzs_script_deadline_ms(server, execution->run.begin_ns / 1000000);
+}
+
+static void begin_slice(struct bzs_execution *execution) {
+    unsigned doublings = execution->conflicts > BZS_EXECUTION_FREE_RETRIES
+                             ? execution->conflicts - BZS_EXECUTION_FREE_RETRIES
+                             : 0;
+    int64_t slice_ns = (int64_t)SLICE_NS << (doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX);
+    execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    execution->run.due_ns = execution->run.now_ns + slice_ns + PAUSE_SHARE * execution->run.pausing_ns;
+}
+
+/** By the processor's time: that of the wall would count other threads in. */
+static bool pause_timed(struct bzs_execution *execution) {
+    if (execution->run.is_paused || !execution->run.wrote)
+        return pause_section(execution);
+    int64_t begin_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
+    bool is_paused = pause_section(execution);
+    execution->run.pausing_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) - begin_ns;
+    return is_paused;
+}
+
+enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
+    if (bzs_execution_action(execution) != BZS_SCRIPT_CONTINUE)
+        return bzs_execution_action(execution);
+    execution->run.is_long = true;
+    if (execution->offloaded != NULL && pause_timed(execution))
+        heed_others(execution);
+    else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
+        cut_if_overdue(execution);
+    begin_slice(execution);
+    return bzs_execution_action(execution);
+}
+
+enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution) {
+    execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    return bzs_execution_yield_if_due(execution);
+}
+
+/** Waits a moment in a side thread, without locks; false: it cannot, or the run is over. */
+static bool nap(struct bzs_execution *execution) {
+    if (execution->offloaded == NULL || !pause_section(execution))
+        return false;
+    bzs_offloaded_scripts_await_removal(&execution->call->server->offloaded_scripts,
+                                        execution->run.now_ns + NAP_NS);
+    begin_slice(execution);
+    heed_others(execution);
+    return execution->run.outcome == BZS_RUN_VALID;
+}
+
+static void yield_to_claims(struct bzs_execution *execution, const struct bzs_scope *scope) {
+    struct bzs_intended_access intent = {execution->offloaded, true, scope->keys, scope->count};
+    struct bzs_blocking_claim obstacle;
+    do {
+        obstacle = bzs_offloaded_scripts_find_claim(execution->call->server, &intent);
+        if (obstacle.busy != NULL && execution->run.now_ns / 1000000 >= obstacle.until_ms)
+            refuse(execution, BLITZDB_OK, obstacle.busy);
+        else if (obstacle.busy != NULL && execution->may_offload)
+            bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
+    } while (obstacle.busy != NULL && execution->run.outcome == BZS_RUN_VALID && nap(execution));
+}
+
+/* ---- Reaching and ending ---- */
+
+/** Behind a write to whole keyspaces there are no more pauses, so workers have to stay off the locks. */
+static void keep_workers_off(struct bzs_execution *execution) {
+    if (execution->offloaded != NULL)
+        bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_SERVER);
+    else if (execution->may_offload)
+        bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
+}
+
+blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const struct bzs_scope *scope,
+                                      bool writes) {
+    struct bzs_execution_run *run = &execution->run;
+    if (writes && (execution->call->server->hub.watching & BZS_WATCHING_CLAIMS) != 0)
+        yield_to_claims(execution, scope);
+    if (writes && scope->count == 0 && run->outcome == BZS_RUN_VALID)
+        keep_workers_off(execution);
+    if (run->outcome != BZS_RUN_VALID)
+        return BLITZDB_CONDITION_FAILED;
+    meet(execution, scope);
+    blitzdb_status status = scope->whole ? blitzdb_section_reach(run->section, NULL, 0)
+                                         : blitzdb_section_reach(run->section, scope->keys, scope->count);
+    if (status == BLITZDB_CONDITION_FAILED)
+        bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
+    if (run->is_paused)
+        begin_slice(execution);
+    run->is_paused = false;
+    return status;
+}
+
+/** Nothing changes during CLIENT PAUSE, not even by a script that began before. */
+static void sit_out_pause(struct bzs_execution *execution) {
+    bool waits = execution->offloaded != NULL && execution->run.wrote;
+    while (waits)
+        waits =
+            execution->call->server->hub.pause_until_ms > execution->run.now_ns / 1000000 && nap(execution);
+    if (execution->run.outcome == BZS_RUN_KILLED) /* too late for the handler to say so */
+        refuse(execution, BLITZDB_OK, killed);
+}
+
+void bzs_execution_validate(struct bzs_execution *execution) {
+    if (execution->run.section != NULL)
+        sit_out_pause(execution);
+    if (execution->run.section == execution->borrowed ||
+        (execution->buffers->effects.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
+        return;
+    blitzdb_status status = blitzdb_section_confirm(execution->run.section);
+    if (status == BLITZDB_CONDITION_FAILED)
+        bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
+    else if (status != BLITZDB_OK)
+        refuse(execution, status, NULL);
+}
