@@ -36,7 +36,7 @@ blitzdb_add_server_feature(
     BLITZDB_HAS_LUA scripts "Lua scripts and functions" FOUND "${lua_FOUND}" OPTION BLITZDB_SCRIPTS
     PACKAGES "libluajit-5.1-dev (or libluajit2-5.1-dev) and libmd-dev")
 
-# GnuTLS encrypts, and OpenSSL's libcrypto signs handshakes; docs/tls.md says why. The server needs their headers here,
+# GnuTLS encrypts, and OpenSSL's libcrypto signs handshakes; see docs/security.md. The server needs their headers here,
 # and loads the libraries when it has a tls-port.
 option(BLITZDB_TLS "Speak TLS in blitzdb-server and its tools (needs GnuTLS)" ON)
 blitzdb_find_modules(gnutls gnutls>=3.7)

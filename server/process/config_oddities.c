@@ -23,7 +23,7 @@ static void say_foreign_data(const struct bzs_config *config, const struct bzs_m
         if (has_entry(config->dir, name))
             bzs_say(messages, BZS_WARNING,
                     "%s/%s is of Redis and is not read: the database is new and empty. "
-                    "docs/compatibility.md, \"Moving from Redis\", tells how to bring the data over",
+                    "docs/moving-data.md, \"Migrating from Redis\", explains how to import the data",
                     config->dir, name);
     }
 }

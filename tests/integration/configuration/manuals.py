@@ -39,7 +39,7 @@ def changeable(server, names):
 
 
 def check_settings(server):
-    """Every setting is in the manual page, in the annotated file and in docs/server.md, and nothing else is."""
+    """Every setting is in the manual page, in the annotated file and in docs/settings.md, and nothing else is."""
     names = set(re.findall(r"^  --([a-z-]+)", run(server, "--help").stdout, re.M))
     expect(len(names) > 40, "--help names the settings: %r" % names)
     page = read("server", "packaging", "man", "blitzdb.conf.5")
@@ -50,8 +50,8 @@ def check_settings(server):
     lines = re.findall(r"^(?:# )?([a-z-]+) (?=\S)", read("server", "packaging", "blitzdb.conf"), re.M)
     missing = names - set(lines)
     expect(not missing, "blitzdb.conf lacks %r" % missing)
-    documented = set(re.findall(r"^\| `([a-z-]+)` \|", read("docs", "server.md"), re.M))
-    expect(names <= documented, "docs/server.md lacks %r" % (names - documented))
+    documented = set(re.findall(r"^\| `([a-z-]+)` \|", read("docs", "settings.md"), re.M))
+    expect(names <= documented, "docs/settings.md lacks %r" % (names - documented))
 
 
 def check_annotated(server):

@@ -2,7 +2,7 @@
 
     access_differential.py --server PROGRAM --redis OLDER --redis NEWER [--count DECISIONS] [--seed N]
 
-Where the releases of Redis disagree, either will do. KNOWN has the differences that docs/access.md names.
+Where the releases of Redis disagree, either will do. KNOWN has the differences that docs/security.md names.
 """
 
 import argparse
