@@ -83,10 +83,9 @@ difference() {
     diff "$here/constants.txt" "$scratch/constants.txt" || true
 }
 
-# must_notice SCRIPT PATTERN
+# must_notice PATTERN
 must_notice() {
-    difference "$1" >"$scratch/report"
-    grep "$2" "$scratch/report" || fail "not noticed: $1"
+    grep "$1" "$scratch/report" || fail "not noticed: $1"
 }
 
 fail() {
@@ -98,10 +97,15 @@ fail() {
 notices() {
     difference "" >"$scratch/report"
     [ ! -s "$scratch/report" ] || fail "the single-file build has another interface"
-    must_notice 's/^typedef struct blitzdb_stats_info {/&\n    uint32_t in_front;/' "member insertion"
-    must_notice '/blitzdb_del(blitzdb \*db/s/size_t key_size/uint32_t key_size/' "parameter 3 .* changed"
-    must_notice 's/blitzdb_persist/bzd_persist/g' "\[D\] 'function blitzdb_status blitzdb_persist"
-    must_notice 's/\bBLITZDB_BACKGROUND_THREAD = 1\b/BLITZDB_BACKGROUND_THREAD = 2/' "> BLITZDB_BACKGROUND_THREAD 2"
+    # The four changes are independent, so one library has them all.
+    difference 's/^typedef struct blitzdb_stats_info {/&\n    uint32_t in_front;/
+        /blitzdb_del(blitzdb \*db/s/size_t key_size/uint32_t key_size/
+        s/blitzdb_persist/bzd_persist/g
+        s/\bBLITZDB_BACKGROUND_THREAD = 1\b/BLITZDB_BACKGROUND_THREAD = 2/' >"$scratch/report"
+    must_notice "member insertion"
+    must_notice "parameter 3 .* changed"
+    must_notice "\[D\] 'function blitzdb_status blitzdb_persist"
+    must_notice "> BLITZDB_BACKGROUND_THREAD 2"
 }
 
 command -v abidw >/dev/null || exit 77
