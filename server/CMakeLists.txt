@@ -28,9 +28,10 @@ set(folders
     sharding
     acl
     cursors
-    blocking
+    blocking/queues
     session/shared
     session
+    blocking
     session/dispatch
     scripting
     commands

@@ -1,2 +1,2 @@
-# The queues of the clients that are blocked on keys.
-target_sources(blitzdb_server_core PRIVATE lookout.c waiters.c news.c)
+# Blocks clients on keys, and wakes them when one of the keys is ready.
+target_sources(blitzdb_server_core PRIVATE wake.c)

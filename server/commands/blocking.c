@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "base/floating.h"
+#include "blocking/wake.h"
 #include "commands/collections/elements.h"
-#include "session/dispatch/serving.h"
-#include "session/dispatch/stand_in.h"
+#include "session/proxy_session.h"
 
 /** The reply of a pop while the library shows the elements. */
 struct pop_reply {
@@ -75,22 +75,23 @@ static bool take_from(struct bzs_call *call, const struct bzs_block *block, cons
 }
 
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
-    const struct bzs_errand *errand = call->session->errand;
+    const struct bzs_background *background = call->session->background;
     const struct bzs_slice *keys = &call->argv[block->first];
-    if (errand != NULL && errand->offered.data != NULL) {
-        take_from(call, block, &errand->offered, 1);
+    if (background != NULL && background->offered.data != NULL) {
+        take_from(call, block, &background->offered, 1);
         return true;
     }
-    bool may_wait = block->until_ms != 0 && bzs_stand_in_is_possible(call);
+    bool may_wait = block->until_ms != 0 && bzs_call_may_suspend(call);
     /* Only the keys before the first one for which other clients are waiting are tried now. */
     size_t count = may_wait ? 0 : block->count;
-    while (count < block->count && !bzs_waiters_may_want(&call->server->waiters, keys[count]))
+    while (count < block->count &&
+           !bzs_blocked_clients_may_wait_for(&call->server->blocked_clients, keys[count]))
         count++;
     if (take_from(call, block, keys, count))
         return true;
-    struct bzs_wish wish = {
+    struct bzs_wake_condition condition = {
         .first = block->first, .count = block->count, .type = block->type, .until_ms = block->until_ms};
-    if (may_wait && !bzs_serving_await(call, &wish))
+    if (may_wait && !bzs_wake_when_ready(call, &condition))
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     return may_wait;
 }

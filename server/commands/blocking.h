@@ -3,7 +3,7 @@
  * @brief For handlers that take from the first of some keys that has something, and may wait for that.
  *
  * The handler of a command that waits is run again when one of its keys is there, perhaps by another thread
- * (session/dispatch/serving.h). So it does nothing before bzs_block() but read its arguments.
+ * (blocking/wake.h). So it does nothing before bzs_block() but read its arguments.
  */
 #ifndef BLITZDB_SERVER_COMMAND_BLOCKING_H
 #define BLITZDB_SERVER_COMMAND_BLOCKING_H

@@ -3,11 +3,11 @@
  * @brief From the bytes of a connection to its commands.
  */
 #include "net/connection.h"
+#include "session/background.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/get_run.h"
-#include "session/dispatch/intruder.h"
 #include "session/dispatch/run.h"
-#include "session/errand.h"
+#include "session/dispatch/wrong_protocol.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
@@ -70,8 +70,8 @@ static size_t run_single(struct bzs_connection *connection, char *data, size_t s
     struct bzs_resp_limits limits = {(size_t)session->worker->server->config->bulk_size_max,
                                      session->authenticated};
     size_t consumed;
-    if (bzs_intruder_is_tls(data, size) && parser->missing == 0) {
-        bzs_intruder_refuse(session, "TLS");
+    if (bzs_wrong_protocol_is_tls(data, size) && parser->missing == 0) {
+        bzs_wrong_protocol_refuse(session, "TLS");
         return 0;
     }
     enum bzs_resp_result result = bzs_resp_next(parser, data, size, &limits, &consumed);
@@ -135,11 +135,12 @@ static void keep_input(struct bzs_connection *connection, const char *data, size
         drop_for_input(&connection->session);
 }
 
-/** Leaves the input to the errand whose arguments stand in it, and goes on with a copy of the rest. */
+/** Leaves the input to the background command whose arguments stand in it, and goes on with a copy of the
+ * rest. */
 static void transfer_input(struct bzs_connection *connection, size_t used) {
     struct bzs_input given = connection->input;
-    connection->session.errand->input = given.data;
-    connection->session.errand->wants_input = false;
+    connection->session.background->input = given.data;
+    connection->session.background->wants_input = false;
     connection->input = (struct bzs_input){0};
     keep_input(connection, given.data + given.begin + used, bzs_input_size(&given) - used);
 }
@@ -151,7 +152,7 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
     session->worker->input_size = bzs_input_size(input);
     size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
     session->worker->input_size = 0;
-    if (session->errand != NULL && session->errand->wants_input)
+    if (session->background != NULL && session->background->wants_input)
         transfer_input(connection, used);
     else if (used > 0) /* an unfinished command keeps the room that was made for it */
         bzs_input_consume(input, used);
@@ -171,7 +172,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
                           size_t size) {
     struct bzs_session *session = &connection->session;
     uint64_t errors = connection->reply.errors;
-    if ((session->postponed != NULL || session->errand != NULL) && !bzs_session_is_waiting(session) &&
+    if ((session->postponed != NULL || session->background != NULL) && !bzs_session_is_waiting(session) &&
         !bzs_session_is_over(session))
         bzs_session_resume(session);
     if (bzs_input_size(&connection->input) > 0) {

@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "blocking/wake.h"
 #include "pubsub/output_limit.h"
 #include "pubsub/peer.h"
-#include "session/dispatch/serving.h"
-#include "session/errand.h"
+#include "session/background.h"
 #include "session/shared/shared.h"
 
 static void drop(struct bzs_session *session) {
@@ -91,8 +91,9 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
-    bool is_reading = session->errand != NULL && (session->errand->queued->command->flags & BZS_WRITE) == 0;
-    struct bzs_reply *reply = is_reading ? &session->errand->behind : session->reply;
+    bool is_reading =
+        session->background != NULL && (session->background->queued->command->flags & BZS_WRITE) == 0;
+    struct bzs_reply *reply = is_reading ? &session->background->behind : session->reply;
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);
@@ -182,13 +183,13 @@ static void close_if_killed(void *user, struct bzs_session *session) {
         schedule_close(session);
 }
 
-/** The sessions whose errands are back go on with their next run, which answers them. */
-static void take_errands(struct bzs_loop *loop) {
-    for (struct bzs_errand *errand = bzs_errand_collect(&loop->worker); errand != NULL;
-         errand = errand->next) {
-        struct bzs_connection *connection = bzs_connection_of(errand->session);
-        (void)bzs_session_end_wait(errand->session);
-        atomic_store_explicit(&errand->session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
+/** The sessions whose background commands are back go on with their next run, which answers them. */
+static void take_completed(struct bzs_loop *loop) {
+    for (struct bzs_background *background = bzs_background_collect(&loop->worker); background != NULL;
+         background = background->next) {
+        struct bzs_connection *connection = bzs_connection_of(background->session);
+        (void)bzs_session_end_wait(background->session);
+        atomic_store_explicit(&background->session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
         connection->commands_left = true;
         if (bzs_link_is_alone(&connection->active))
             bzs_link_append(&loop->runnable, &connection->active);
@@ -200,11 +201,11 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
         return;
     unsigned calls = atomic_exchange(&loop->worker.events, 0);
     if ((calls & BZS_WORKER_KEYS) != 0)
-        bzs_serving_follow_host(loop->worker.server);
+        bzs_wake_after_host_writes(loop->worker.server);
     if ((calls & BZS_WORKER_MAIL) != 0)
         bzs_delivery_take_mail(loop);
     if ((calls & BZS_WORKER_ERRANDS) != 0)
-        take_errands(loop);
+        take_completed(loop);
     if ((calls & BZS_WORKER_KILL) != 0)
         bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
     if ((calls & BZS_WORKER_WAITS) != 0)

@@ -3,7 +3,7 @@
 #include "net/role_epoch.h"
 #include "raft/group/group.h"
 #include "session/dispatch/modes.h"
-#include "session/dispatch/routing.h"
+#include "session/routing.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
 #include "sharding/gate.h"
@@ -69,7 +69,8 @@ void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *co
     }
     uint64_t log_end = session->wrote && server->logs_writes ? blitzdb_log_position(server->db) : log_begin;
     session->wrote = log_end != log_begin;
-    session->must_hold &= session->wrote && log_end > loop->durable_seen; /* an errand wrote earlier */
+    session->must_hold &=
+        session->wrote && log_end > loop->durable_seen; /* a background command wrote earlier */
     if (session->wrote)
         session->wrote_up_to = log_end;
     if (session->must_hold)

@@ -5,8 +5,8 @@
 
 #include "base/clock.h"
 #include "net/loop.h"
+#include "session/background.h"
 #include "session/dispatch/accounting.h"
-#include "session/errand.h"
 #include "session/shared/shared.h"
 
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner) {
@@ -43,7 +43,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         bzs_link_remove(&session->all);
         bzs_connection_destroy(bzs_connection_of(session));
     }
-    (void)bzs_errand_collect(&loop->worker); /* nobody waits for them */
+    (void)bzs_background_collect(&loop->worker); /* nobody waits for them */
     if (loop->epoll_fd >= 0)
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)
@@ -90,7 +90,7 @@ bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_f
     struct bzs_session *session = &connection->session;
     session->created_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     session->last_ms = session->created_ms;
-    session->stranger_since_ms = session->created_ms;
+    session->unauthenticated_since_ms = session->created_ms;
     connection->stream.interest = EPOLLIN;
     bool is_unauthenticated = !session->authenticated || stream.is_greeting;
     if (!join(loop, connection)) {

@@ -6,7 +6,7 @@
 
 #include "net/certificate_login.h"
 #include "net/durability.h"
-#include "session/errand.h"
+#include "session/background.h"
 #include "session/shared/shared.h"
 
 enum {
@@ -17,8 +17,9 @@ enum {
 /** Runs the commands that came and those left over, as many as one turn allows. */
 static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *data, size_t size) {
     struct bzs_session *session = &connection->session;
-    bool is_back = session->errand != NULL && !bzs_session_is_waiting(session);
-    uint64_t log_begin = is_back ? session->errand->log_begin : bzs_server_log_position(loop->worker.server);
+    bool is_back = session->background != NULL && !bzs_session_is_waiting(session);
+    uint64_t log_begin =
+        is_back ? session->background->log_begin : bzs_server_log_position(loop->worker.server);
     connection->iteration_begin = bzs_reply_stream_end(&connection->reply);
     session->wrote = false;
     session->must_hold = false;

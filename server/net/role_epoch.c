@@ -3,7 +3,7 @@
 #include "catalog/key_search.h"
 #include "pubsub/peer.h"
 #include "scripting/function_store.h"
-#include "session/errand.h"
+#include "session/background.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
 #include "sharding/gate.h"
@@ -43,13 +43,13 @@ static bool listens_to_keys(const struct bzs_session *session) {
  * running.
  */
 static bool retry_blocked_command(struct bzs_session *session) {
-    struct bzs_errand *errand = session->errand;
+    struct bzs_background *background = session->background;
     if (session->wait.kind != BZS_WAIT_KEYS ||
-        !bzs_waiters_withdraw(&session->worker->server->waiters, &errand->waiter))
+        !bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
         return false;
     size_t size;
-    session->postponed =
-        bzs_queued_create(errand->queued->command, errand->queued->argv, errand->queued->argc, &size);
+    session->postponed = bzs_queued_create(background->queued->command, background->queued->argv,
+                                           background->queued->argc, &size);
     session->close_when_sent |= session->postponed == NULL;
     (void)bzs_session_end_wait(session);
     bzs_session_give_up(session);
@@ -64,7 +64,7 @@ static bool retry_blocked_command(struct bzs_session *session) {
 static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_session *session) {
     if (session->multi != NULL)
         session->multi->has_lost_watch = session->multi->watch_count > 0;
-    if (session->close_when_sent || session->errand != NULL)
+    if (session->close_when_sent || session->background != NULL)
         bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
 }
 
@@ -76,17 +76,17 @@ static void review_session(void *user, struct bzs_session *session) {
 }
 
 static bool awaits_lost_key(const struct bzs_session *session) {
-    const struct bzs_queued *queued = session->errand->queued;
+    const struct bzs_queued *queued = session->background->queued;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     return session->wait.kind == BZS_WAIT_KEYS &&
            bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
            bzs_gate_hides(session->worker->server->cluster, queued->argv[ranges[0].first]);
 }
 
-static void end_errands(struct bzs_loop *loop) {
+static void end_background_commands(struct bzs_loop *loop) {
     for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
         struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
-        if (session->errand != NULL && session->is_on_data && !retry_blocked_command(session)) {
+        if (session->background != NULL && session->is_on_data && !retry_blocked_command(session)) {
             bzs_session_give_up(session);
             session->close_when_sent = true;
         }
@@ -97,7 +97,7 @@ void bzs_role_epoch_renew(struct bzs_loop *loop) {
     struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
     struct bzs_raft_status *raft_status = loop->worker.server->raft_status;
     bzs_sessions_of_worker(&loop->worker, review_session, loop);
-    end_errands(loop);
+    end_background_commands(loop);
     pthread_mutex_lock(&raft_status->mutex);
     role_epoch->number = raft_status->role_epoch;
     role_epoch->leads = raft_status->leader_epoch == role_epoch->number;
@@ -128,10 +128,10 @@ void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
     role_epoch->losses = losses;
     bzs_sessions_of_worker(&loop->worker, review_slots, loop);
     if (!role_epoch->leads) /* A slot migration waits only for the leader's background commands. */
-        end_errands(loop);
+        end_background_commands(loop);
     for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
         struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
-        if (session->errand != NULL && awaits_lost_key(session))
+        if (session->background != NULL && awaits_lost_key(session))
             (void)retry_blocked_command(session);
     }
 }

@@ -6,7 +6,7 @@
 #include "net/admission.h"
 #include "net/delivery.h"
 #include "net/receive.h"
-#include "session/errand.h"
+#include "session/background.h"
 #include "session/shared/shared.h"
 
 enum {
@@ -170,8 +170,8 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     if (bzs_reply_pending(&connection->reply) > 0)
         bzs_delivery_drop_if_over(connection);
     bzs_reply_give_back(&connection->reply, &loop->buffers);
-    if (connection->stream.has_ended && session->errand != NULL)
-        session->errand->has_input_ended = true;
+    if (connection->stream.has_ended && session->background != NULL)
+        session->background->has_input_ended = true;
     bool is_done = !connection->commands_left && !bzs_session_is_waiting(session);
     session->close_when_sent |=
         connection->stream.has_ended && (is_done || bzs_wait_is_for_others(&session->wait));

@@ -1,7 +1,7 @@
 #include "net/sweep.h"
 
+#include "blocking/wake.h"
 #include "net/delivery.h"
-#include "session/dispatch/serving.h"
 #include "session/shared/shared.h"
 
 static bool may_be_late(const struct bzs_server *server) {
@@ -17,7 +17,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
     return !session->authenticated && !session->worker->server->access.is_open &&
-           loop->iteration_ms - session->stranger_since_ms > config->login_timeout_s * 1000;
+           loop->iteration_ms - session->unauthenticated_since_ms > config->login_timeout_s * 1000;
 }
 
 /** True if a client is silent for longer than `timeout` allows. */
@@ -50,7 +50,7 @@ void bzs_sweep(struct bzs_loop *loop) {
     if (may_be_late(server))
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
     for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
-        bzs_serving_review(BZS_LINK_OWNER(link, struct bzs_session, waiting));
-    bzs_serving_follow_host(loop->worker.server); /* for keys that could not be watched */
+        bzs_wake_if_stream_is_gone(BZS_LINK_OWNER(link, struct bzs_session, waiting));
+    bzs_wake_after_host_writes(loop->worker.server); /* for keys that could not be watched */
     bzs_delivery_sweep(loop);
 }

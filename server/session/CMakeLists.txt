@@ -4,7 +4,9 @@ target_sources(
     PRIVATE waiting.c
             address.c
             status.c
-            errand.c
+            background.c
+            proxy_session.c
+            routing.c
             session.c
             session_line.c
             rights.c

@@ -5,7 +5,7 @@
 #include "acl/check.h"
 #include "pubsub/peer.h"
 #include "pubsub/tracking.h"
-#include "session/errand.h"
+#include "session/background.h"
 #include "session/multi.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -131,7 +131,7 @@ void bzs_session_reset(struct bzs_session *session) {
     bzs_session_set_durability(session, BZS_DURABILITY_DEFAULT);
     bzs_session_set_protocol(session, 2);
     bzs_session_set_text(session, &session->name, (struct bzs_slice){NULL, 0});
-    session->stranger_since_ms = session->worker->tick_ms;
+    session->unauthenticated_since_ms = session->worker->tick_ms;
     bzs_session_set_user(session, NULL);
 }
 
@@ -255,7 +255,7 @@ enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
 /** Who waits for keys was blocked when it joined their queues, and may have been served since. */
 void bzs_session_begin_wait(struct bzs_session *session) {
     bzs_link_append(&session->worker->waiting, &session->waiting);
-    if (session->wait.kind != BZS_WAIT_LOGIN && session->errand == NULL)
+    if (session->wait.kind != BZS_WAIT_LOGIN && session->background == NULL)
         bzs_session_block(session, session->wait.kind == BZS_WAIT_PAUSE ? BZS_POSTPONED : BZS_BLOCKED);
 }
 
@@ -266,15 +266,15 @@ enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session) {
 }
 
 void bzs_session_give_up(struct bzs_session *session) {
-    struct bzs_errand *errand = session->errand;
-    if (errand != NULL) {
+    struct bzs_background *background = session->background;
+    if (background != NULL) {
         if (!bzs_session_is_waiting(session) ||
-            bzs_waiters_withdraw(&session->worker->server->waiters, &errand->waiter))
-            bzs_errand_destroy(errand);
+            bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
+            bzs_background_destroy(background);
         else
-            errand->session = NULL;
+            background->session = NULL;
     }
-    session->errand = NULL;
+    session->background = NULL;
     (void)bzs_session_end_wait(session);
 }
 

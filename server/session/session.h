@@ -27,7 +27,7 @@
 #include "session/waiting.h"
 
 struct bzs_command;
-struct bzs_errand;
+struct bzs_background;
 struct bzs_multi;
 struct bzs_peer;
 struct bzs_queued;
@@ -78,30 +78,30 @@ struct bzs_session {
     int64_t created_ms; /**< on the clock of the worker's `tick_ms` */
 
     /* Changed by commands, only in the thread of the worker */
-    blitzdb *db;               /**< handle of the keyspace, with the durability of the session */
-    struct bzs_multi *multi;   /**< what MULTI has queued and WATCH watches; NULL: nothing */
-    uint64_t wrote_up_to;      /**< end of the log after the last turn that wrote */
-    int64_t stranger_since_ms; /**< since when it is not logged in, on the clock of `tick_ms` */
-    struct bzs_wait wait;      /**< what the last command waits for; those behind it do not run meanwhile */
-    struct bzs_link waiting;   /**< in the worker's list of sessions that wait */
-    struct bzs_queued *postponed; /**< the command to run when the server pauses no more; NULL: none */
-    struct bzs_errand *errand;    /**< the command that another thread runs for it; NULL: none */
-    int fd;                       /**< number of the socket, shown by CLIENT LIST; -1: none */
-    uint8_t durability;           /**< ::bzs_durability */
-    uint8_t login_stage;          /**< see session/dispatch/login.h */
-    bool holds_replies;           /**< writes are answered after their sync */
-    bool authenticated;           /**< true from the start if no password is set; see below who sets it */
-    bool in_exec;                 /**< the commands of a transaction or script run: none may wait */
-    bool wrote;                   /**< a write command ran in this turn */
-    bool must_hold;               /**< one of them is answered after its sync only */
-    bool close_when_sent;         /**< it is over once the output has left; nothing more is run */
-    bool close_now;               /**< it is over, and its output is dropped */
-    bool accepts_lag : 1;         /**< READONLY: a follower answers its reads */
-    bool is_on_data : 1;          /**< its last command was, on a member */
-    bool syncs_functions : 1;     /**< REPLCONF has asked for an RDB of the functions alone */
-    bool must_save : 1;           /**< FLUSHALL ran in its transaction or script, which saves at its end */
-    bool in_script : 1;           /**< the running command was called by a script */
-    bool ends_server : 1;         /**< by SHUTDOWN: its peer sees the end once the database is closed */
+    blitzdb *db;                      /**< handle of the keyspace, with the durability of the session */
+    struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
+    uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
+    int64_t unauthenticated_since_ms; /**< since when it is not logged in, on the clock of `tick_ms` */
+    struct bzs_wait wait;    /**< what the last command waits for; those behind it do not run meanwhile */
+    struct bzs_link waiting; /**< in the worker's list of sessions that wait */
+    struct bzs_queued *postponed;      /**< the command to run when the server pauses no more; NULL: none */
+    struct bzs_background *background; /**< the command that another thread runs for it; NULL: none */
+    int fd;                            /**< number of the socket, shown by CLIENT LIST; -1: none */
+    uint8_t durability;                /**< ::bzs_durability */
+    uint8_t login_stage;               /**< see session/dispatch/login.h */
+    bool holds_replies;                /**< writes are answered after their sync */
+    bool authenticated;       /**< true from the start if no password is set; see below who sets it */
+    bool in_exec;             /**< the commands of a transaction or script run: none may wait */
+    bool wrote;               /**< a write command ran in this turn */
+    bool must_hold;           /**< one of them is answered after its sync only */
+    bool close_when_sent;     /**< it is over once the output has left; nothing more is run */
+    bool close_now;           /**< it is over, and its output is dropped */
+    bool accepts_lag : 1;     /**< READONLY: a follower answers its reads */
+    bool is_on_data : 1;      /**< its last command was, on a member */
+    bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
+    bool must_save : 1;       /**< FLUSHALL ran in its transaction or script, which saves at its end */
+    bool in_script : 1;       /**< the running command was called by a script */
+    bool ends_server : 1;     /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint16_t keyspace;
@@ -206,7 +206,7 @@ static inline bool bzs_session_is_waiting(const struct bzs_session *session) {
  * what came with the login is not held against it. */
 static inline bool bzs_session_awaits_hash(const struct bzs_session *session) {
     return !session->authenticated &&
-           (session->errand != NULL || (session->postponed != NULL && session->wait.is_for_hash));
+           (session->background != NULL || (session->postponed != NULL && session->wait.is_for_hash));
 }
 
 /** Shows and counts it as blocked. */

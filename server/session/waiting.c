@@ -17,7 +17,7 @@ bool bzs_wait_is_for_others(const struct bzs_wait *wait) {
 }
 
 bool bzs_wait_is_over(const struct bzs_wait *wait, const struct bzs_wait_state *state) {
-    if (wait->kind == BZS_WAIT_ERRAND)
+    if (wait->kind == BZS_WAIT_BACKGROUND)
         return false;
     if (state->tick_ms >= wait->until_ms)
         return true;

@@ -18,13 +18,13 @@
 
 /** Which command waits, and so what is answered. */
 enum bzs_wait_kind {
-    BZS_WAIT_NONE = 0, /**< nobody waits */
-    BZS_WAIT_REPLICAS, /**< WAIT: answered by the number of replicas */
-    BZS_WAIT_LOG,      /**< WAITAOF: answered by two numbers, of logs here and at replicas */
-    BZS_WAIT_LOGIN,    /**< AUTH, HELLO: the handler runs again when it is over */
-    BZS_WAIT_PAUSE,    /**< CLIENT PAUSE, a claim, or the group: the command runs when it is over */
-    BZS_WAIT_KEYS,     /**< BLPOP and the like: until its errand is back, or the time is up */
-    BZS_WAIT_ERRAND,   /**< until its errand is back, whatever happens */
+    BZS_WAIT_NONE = 0,   /**< nobody waits */
+    BZS_WAIT_REPLICAS,   /**< WAIT: answered by the number of replicas */
+    BZS_WAIT_LOG,        /**< WAITAOF: answered by two numbers, of logs here and at replicas */
+    BZS_WAIT_LOGIN,      /**< AUTH, HELLO: the handler runs again when it is over */
+    BZS_WAIT_PAUSE,      /**< CLIENT PAUSE, a claim, or the group: the command runs when it is over */
+    BZS_WAIT_KEYS,       /**< BLPOP and the like: until its background command is back, or the time is up */
+    BZS_WAIT_BACKGROUND, /**< until its background command is back, whatever happens */
 };
 
 /** One wait. */
@@ -34,7 +34,7 @@ struct bzs_wait {
     bool needs_time : 1;   /**< nothing but time ends it, or the end of the server */
     bool is_for_claim : 1; /**< see session/shared/offloaded_scripts.h */
     bool is_for_hash : 1;  /**< a login found no place, see acl/login_limit.h */
-    bool is_for_group : 1; /**< see session/dispatch/routing.h */
+    bool is_for_group : 1; /**< see session/routing.h */
     bool is_for_room : 1;  /**< the same, while too much is uncommitted */
     bool is_read_only : 1; /**< the postponed command may run during CLIENT PAUSE WRITE */
     uint8_t replicas;      /**< that have to have its writes */
@@ -46,8 +46,8 @@ struct bzs_wait {
     int64_t until_ms; /**< on the clock of the loop's `tick_ms`; INT64_MAX: forever */
 };
 
-/** The wait for an errand that nothing can call off. */
-#define BZS_WAIT_FOR_ERRAND ((struct bzs_wait){.kind = BZS_WAIT_ERRAND, .until_ms = INT64_MAX})
+/** The wait for a background command that nothing can call off. */
+#define BZS_WAIT_FOR_BACKGROUND ((struct bzs_wait){.kind = BZS_WAIT_BACKGROUND, .until_ms = INT64_MAX})
 
 /** What is known when a loop looks at its waits. */
 struct bzs_wait_state {

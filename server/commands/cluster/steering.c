@@ -13,7 +13,7 @@ static bool may_order(struct bzs_call *call) {
     struct bzs_member_address leader;
     if (!bzs_call_has_cluster(call))
         return false;
-    if (call->session->in_exec || call->session->errand == NULL)
+    if (call->session->in_exec || call->session->background == NULL)
         return bzs_refuse(
             call, "ERR this command waits for other servers, which it cannot in a transaction or script");
     bzs_raft_status_view(call->server->raft_status, &view);

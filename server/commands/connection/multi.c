@@ -2,13 +2,13 @@
  * @file
  * @brief MULTI, EXEC, DISCARD, WATCH and UNWATCH; see multi.h.
  */
+#include "blocking/wake.h"
 #include "commands/command.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_offload.h"
 #include "session/dispatch/execution_retry.h"
 #include "session/dispatch/run.h"
 #include "session/dispatch/scope.h"
-#include "session/dispatch/serving.h"
 #include "session/dispatch/transaction.h"
 #include "session/rights.h"
 #include "session/shared/worker.h"
@@ -128,7 +128,7 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
     }
     for (size_t i = 0; i < multi->command_count; i++) {
         const struct bzs_queued *queued = multi->commands[i];
-        bzs_serving_follow(call->server, queued->command, queued->argv, queued->argc);
+        bzs_wake_after_command(call->server, queued->command, queued->argv, queued->argc);
     }
     if (has_scripts(multi))
         bzs_execution_serve_all_blocked(call->server);

@@ -2,8 +2,8 @@
 
 #include "commands/data.h"
 #include "commands/search/explain.h"
-#include "session/dispatch/aside.h"
-#include "session/dispatch/stand_in.h"
+#include "session/dispatch/offload.h"
+#include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
 #include "sharding/gate.h"
@@ -65,7 +65,7 @@ void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct b
     if ((call->command->flags & BZS_WRITE) == 0) {
         if (!bzs_asking_has_all_keys(call))
             return;
-        asking->is_trial = bzs_stand_in_is_possible(call);
+        asking->is_trial = bzs_call_may_suspend(call);
         asking->question.timeout_ms = (uint32_t)call->server->config->search_timeout_ms;
         asking->question.max_memory_bytes = (uint64_t)call->server->config->search_memory_max;
     }
@@ -259,7 +259,7 @@ bool bzs_asking_is_long(const struct bzs_call *call) {
 }
 
 static bool begin_again_aside(struct bzs_asking *asking) {
-    if (!bzs_aside_hand_over(asking->call))
+    if (!bzs_offload(asking->call))
         bzs_reply_status(asking->call, BLITZDB_NO_MEMORY);
     return false;
 }
@@ -281,20 +281,21 @@ bool bzs_asking_is_still_allowed(struct bzs_asking *asking) {
 /** What ends a question that is no trial. Its time includes the wait for a side thread. */
 struct patience {
     const struct bzs_server *server;
-    const struct bzs_errand *errand; /**< NULL in a transaction or a script */
+    const struct bzs_background *background; /**< NULL in a transaction or a script */
     int64_t since_ms, timeout_ms;
     const char *error;
 };
 
 static int is_patience_over(void *user) {
     struct patience *self = user;
-    const struct bzs_errand *errand = self->errand;
+    const struct bzs_background *background = self->background;
     int64_t age_ms = bzs_clock_ms(CLOCK_MONOTONIC) - self->since_ms;
     if (self->timeout_ms != 0 && age_ms > self->timeout_ms)
         self->error = "Timeout limit was reached";
     else if (self->server->stopping && age_ms > GRACE_MS)
         self->error = "ERR The query was canceled: the server is shutting down";
-    else if (errand != NULL && (errand->session == NULL || (errand->has_input_ended && age_ms > GRACE_MS)))
+    else if (background != NULL &&
+             (background->session == NULL || (background->has_input_ended && age_ms > GRACE_MS)))
         self->error = "ERR The query was canceled: the client has closed its side of the connection";
     return self->error != NULL;
 }
@@ -302,14 +303,14 @@ static int is_patience_over(void *user) {
 bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
     blitzdb_error error = {0};
     blitzdb_question question = asking->question;
-    const struct bzs_errand *errand = asking->call->session->errand;
-    struct patience patience = {asking->call->server, errand, .timeout_ms = question.timeout_ms};
+    const struct bzs_background *background = asking->call->session->background;
+    struct patience patience = {asking->call->server, background, .timeout_ms = question.timeout_ms};
     question.error = &error;
     if (asking->is_trial) {
         question.effort = TRIAL_KEYS;
         question.timeout_ms = TRIAL_MS;
     } else {
-        patience.since_ms = errand != NULL ? errand->since_ms : bzs_clock_ms(CLOCK_MONOTONIC);
+        patience.since_ms = background != NULL ? background->since_ms : bzs_clock_ms(CLOCK_MONOTONIC);
         question.timeout_ms = 0;
         question.cancel = is_patience_over;
         question.cancel_user = &patience;

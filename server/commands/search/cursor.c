@@ -101,20 +101,20 @@ void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows) {
 /** Reads the arguments and acquires the cursor that they name. */
 static struct bzs_cursor *acquire(struct bzs_asking *asking, const char *if_absent) {
     struct bzs_call *call = asking->call;
-    struct bzs_cursor wish = {0};
-    if (!bzs_asking_number(asking, INT64_MAX, &wish.id) || !bzs_cursor_options(asking, &wish))
+    struct bzs_cursor condition = {0};
+    if (!bzs_asking_number(asking, INT64_MAX, &condition.id) || !bzs_cursor_options(asking, &condition))
         return NULL;
     if (asking->at < call->argc) {
         bzs_reply_syntax_error(call);
         return NULL;
     }
-    struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, wish.id, owner_of(asking));
+    struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, owner_of(asking));
     if (cursor == NULL) {
         bzs_refuse(call, if_absent);
         return NULL;
     }
-    cursor->batch_rows = wish.batch_rows > 0 ? wish.batch_rows : cursor->batch_rows;
-    cursor->idle_ms = wish.idle_ms > 0 ? wish.idle_ms : cursor->idle_ms;
+    cursor->batch_rows = condition.batch_rows > 0 ? condition.batch_rows : cursor->batch_rows;
+    cursor->idle_ms = condition.idle_ms > 0 ? condition.idle_ms : cursor->idle_ms;
     return cursor;
 }
 

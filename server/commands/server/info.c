@@ -86,8 +86,8 @@ static void put_clients(struct report *report) {
     put_number(report, "watching_clients", clients.watching);
     put_number(report, "clients_in_timeout_table", clients.with_timeout);
     put_number(report, "total_watched_keys", report->saves.stats.watched_keys);
-    put_number(report, "total_blocking_keys", report->server->waiters.queue_count);
-    put_number(report, "total_blocking_keys_on_nokey", report->server->waiters.consumer_queue_count);
+    put_number(report, "total_blocking_keys", report->server->blocked_clients.queue_count);
+    put_number(report, "total_blocking_keys_on_nokey", report->server->blocked_clients.consumer_queue_count);
     put_hub_clients(report);
 }
 

@@ -2,21 +2,21 @@
  * @file
  * @brief Streams: reading what is new, alone or in a group, at once or when there is some.
  *
- * One that waits is run again when any of its keys has something for it (session/dispatch/serving.h), and
+ * One that waits is run again when any of its keys has something for it (blocking/wake.h), and
  * then reads all of them. What `$` stood for is kept in its places in the queues.
  */
 #include <stdlib.h>
 
-#include "blocking/news.h"
+#include "blocking/queues/ready_streams.h"
+#include "blocking/wake.h"
 #include "commands/blocking.h"
 #include "commands/long.h"
 #include "commands/streams/stream.h"
-#include "session/dispatch/serving.h"
-#include "session/dispatch/stand_in.h"
+#include "session/proxy_session.h"
 
 /** What XREAD or XREADGROUP asks for. */
 struct reading {
-    struct bzs_wish wish; /**< the ids come after its keys */
+    struct bzs_wake_condition condition; /**< the ids come after its keys */
     uint64_t limit;
     uint32_t flags;
     blitzdb_stream_cursor *cursors; /**< one for each key */
@@ -37,11 +37,11 @@ static bool needs_group(struct bzs_call *call, const char *option) {
 /** Reads one option and goes to its last argument. */
 static bool read_option(struct bzs_call *call, size_t *at, struct reading *reading) {
     if (bzs_stream_option_is(call, *at, "block"))
-        return bzs_arg_timeout_ms(call, ++*at, &reading->wish.until_ms);
+        return bzs_arg_timeout_ms(call, ++*at, &reading->condition.until_ms);
     if (bzs_stream_option_is(call, *at, "count"))
         return bzs_stream_count(call, ++*at, &reading->limit);
     if (*at + 2 < call->argc && bzs_arg_is(call->argv[*at], "group")) {
-        reading->wish.group = *at + 1;
+        reading->condition.group = *at + 1;
         *at += 2;
         return needs_group(call, "GROUP");
     }
@@ -53,12 +53,12 @@ static bool read_option(struct bzs_call *call, size_t *at, struct reading *readi
 
 static bool read_options(struct bzs_call *call, struct reading *reading) {
     size_t at = 1;
-    *reading = (struct reading){.wish.type = BLITZDB_TYPE_STREAM};
+    *reading = (struct reading){.condition.type = BLITZDB_TYPE_STREAM};
     for (; !bzs_stream_option_is(call, at, "streams"); at++)
         if (!read_option(call, &at, reading))
             return false;
-    reading->wish.first = ++at;
-    reading->wish.count = (call->argc - at) / 2;
+    reading->condition.first = ++at;
+    reading->condition.count = (call->argc - at) / 2;
     if ((call->argc - at) % 2 != 0) {
         bzs_reply_error(
             call->reply,
@@ -66,40 +66,40 @@ static bool read_options(struct bzs_call *call, struct reading *reading) {
             call->command->name, is_in_group(call) ? '>' : '$');
         return false;
     }
-    return reading->wish.group != 0 || !is_in_group(call) ||
+    return reading->condition.group != 0 || !is_in_group(call) ||
            bzs_refuse(call, "ERR Missing GROUP option for XREADGROUP");
 }
 
 /* ---- Where each stream is read ---- */
 
-static size_t id_index(const struct bzs_wish *wish, size_t i) {
-    return wish->first + wish->count + i;
+static size_t id_index(const struct bzs_wake_condition *condition, size_t i) {
+    return condition->first + condition->count + i;
 }
 
 /** The id that was given for a key, if it is one character; else 0. */
-static char sign_of(const struct bzs_call *call, const struct bzs_wish *wish, size_t i) {
-    struct bzs_slice id = call->argv[id_index(wish, i)];
+static char sign_of(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
+    struct bzs_slice id = call->argv[id_index(condition, i)];
     return id.size == 1 ? id.data[0] : '\0';
 }
 
 static bool has_waited(const struct bzs_call *call) {
-    return call->session->errand != NULL && call->session->errand->offered.data != NULL;
+    return call->session->background != NULL && call->session->background->offered.data != NULL;
 }
 
 /** Fills in the cursor of a key. Returns false, without a reply, if its id is not valid in this command. */
 static bool read_cursor(const struct bzs_call *call, const struct reading *reading, size_t i) {
-    const struct bzs_wish *wish = &reading->wish;
-    const struct bzs_slice key = call->argv[wish->first + i];
-    const char sign = sign_of(call, wish, i);
+    const struct bzs_wake_condition *condition = &reading->condition;
+    const struct bzs_slice key = call->argv[condition->first + i];
+    const char sign = sign_of(call, condition, i);
     blitzdb_stream_cursor *cursor = &reading->cursors[i];
     *cursor = (blitzdb_stream_cursor){key.data, key.size, .start = BLITZDB_STREAM_START_AFTER};
     if (sign == '$' && has_waited(call))
-        cursor->after = call->session->errand->waiter.places[i].after;
+        cursor->after = call->session->background->client.entries[i].after;
     else if (sign == (is_in_group(call) ? '>' : '$'))
         cursor->start = BLITZDB_STREAM_START_NEW;
     else if (sign == '+' && !is_in_group(call))
         cursor->start = BLITZDB_STREAM_START_LAST;
-    else if (!bzs_stream_id_parse(call->argv[id_index(wish, i)], 0, &cursor->after))
+    else if (!bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &cursor->after))
         return false;
     if (is_in_group(call) && !bzs_stream_id_is_less(cursor->after, BZS_STREAM_ID_MAX))
         cursor->start = BLITZDB_STREAM_START_NEW;
@@ -112,18 +112,20 @@ static bool is_failure(const struct bzs_call *call, blitzdb_status status) {
 }
 
 /** Counts a hit or a miss for a key. Returns false after replying with the key's error. */
-static bool account_key(struct bzs_call *call, const struct bzs_wish *wish, size_t i, blitzdb_status status) {
-    struct bzs_slice key = call->argv[wish->first + i];
+static bool account_key(struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i,
+                        blitzdb_status status) {
+    struct bzs_slice key = call->argv[condition->first + i];
     bzs_elements_read(call, key, status == BLITZDB_OK);
-    return !is_failure(call, status) || bzs_stream_found(call, status, key, call->argv[wish->group]);
+    return !is_failure(call, status) || bzs_stream_found(call, status, key, call->argv[condition->group]);
 }
 
 /** Replies to a bad id. As in Redis, an error of its key or of an earlier key takes precedence. */
-static void refuse_id(struct bzs_call *call, const struct bzs_wish *wish, size_t bad) {
-    const struct bzs_slice group = is_in_group(call) ? call->argv[wish->group] : (struct bzs_slice){NULL, 0};
-    const char sign = sign_of(call, wish, bad);
+static void refuse_id(struct bzs_call *call, const struct bzs_wake_condition *condition, size_t bad) {
+    const struct bzs_slice group =
+        is_in_group(call) ? call->argv[condition->group] : (struct bzs_slice){NULL, 0};
+    const char sign = sign_of(call, condition, bad);
     for (size_t i = 0; i <= bad; i++)
-        if (!account_key(call, wish, i, bzs_stream_find(call, call->argv[wish->first + i], group)))
+        if (!account_key(call, condition, i, bzs_stream_find(call, call->argv[condition->first + i], group)))
             return;
     if (sign == '>')
         bzs_refuse(call, "ERR The > ID can be specified only when calling XREADGROUP using the GROUP "
@@ -177,7 +179,7 @@ static int show_entry(void *user, size_t cursor_index, blitzdb_stream_entry *ent
 
 /** Reads the streams, writes them to the call's reply, and counts those that it wrote. */
 static blitzdb_status list_keys(struct bzs_call *call, const struct reading *reading, size_t *shown_out) {
-    const blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[reading->wish.group]);
+    const blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[reading->condition.group]);
     const blitzdb_stream_read_options options = {.struct_size = sizeof(options),
                                                  .limit = reading->limit,
                                                  .reader = is_in_group(call) ? &reader : NULL,
@@ -186,9 +188,9 @@ static blitzdb_status list_keys(struct bzs_call *call, const struct reading *rea
     keys.call = call;
     keys.cursors = reading->cursors;
     keys.passed = keys.shown = 0;
-    blitzdb_status status = blitzdb_stream_read(call->db, reading->wish.count, reading->cursors, &options,
-                                                NULL, show_entry, &keys);
-    pass_keys(&keys, reading->wish.count);
+    blitzdb_status status = blitzdb_stream_read(call->db, reading->condition.count, reading->cursors,
+                                                &options, NULL, show_entry, &keys);
+    pass_keys(&keys, reading->condition.count);
     *shown_out = keys.shown;
     return status;
 }
@@ -205,7 +207,7 @@ static blitzdb_status show_keys(struct bzs_call *call, const struct reading *rea
     struct bzs_reply gathered = {.protocol = call->reply->protocol};
     struct bzs_call gathering = *call;
     size_t shown;
-    if (reading->wish.count == 1) {
+    if (reading->condition.count == 1) {
         announce(call->reply, 1);
         return list_keys(call, reading, &shown);
     }
@@ -218,21 +220,21 @@ static blitzdb_status show_keys(struct bzs_call *call, const struct reading *rea
 
 static void refuse_read(struct bzs_call *call, const struct reading *reading, blitzdb_status status) {
     size_t failed = 0;
-    while (failed < reading->wish.count && !is_failure(call, reading->cursors[failed].status))
+    while (failed < reading->condition.count && !is_failure(call, reading->cursors[failed].status))
         failed++;
-    if (failed == reading->wish.count)
+    if (failed == reading->condition.count)
         bzs_reply_status(call, status);
     else
         for (size_t i = 0; i <= failed; i++)
-            account_key(call, &reading->wish, i, reading->cursors[i].status);
+            account_key(call, &reading->condition, i, reading->cursors[i].status);
 }
 
 /** Redis looks every key up twice, and its statistics and events show that. */
 static void account_read(const struct bzs_call *call, const struct reading *reading) {
-    const struct bzs_slice *keys = &call->argv[reading->wish.first];
-    for (size_t i = 0; i < reading->wish.count; i++)
+    const struct bzs_slice *keys = &call->argv[reading->condition.first];
+    for (size_t i = 0; i < reading->condition.count; i++)
         bzs_elements_read(call, keys[i], reading->cursors[i].status == BLITZDB_OK);
-    for (size_t i = 0; i < reading->wish.count; i++) {
+    for (size_t i = 0; i < reading->condition.count; i++) {
         bzs_elements_read(call, keys[i], reading->cursors[i].status == BLITZDB_OK);
         bzs_stream_delivered(call, keys[i],
                              &(blitzdb_stream_outcome){.new_consumers = reading->cursors[i].new_consumers});
@@ -242,9 +244,9 @@ static void account_read(const struct bzs_call *call, const struct reading *read
 /** Replies, perhaps with an error. Returns false, without a reply, if there is nothing to read. */
 static bool answer(struct bzs_call *call, const struct reading *reading) {
     uint64_t start = bzs_reply_stream_end(call->reply);
-    for (size_t i = 0; i < reading->wish.count; i++)
+    for (size_t i = 0; i < reading->condition.count; i++)
         if (!read_cursor(call, reading, i)) {
-            refuse_id(call, &reading->wish, i);
+            refuse_id(call, &reading->condition, i);
             return true;
         }
     blitzdb_status status = show_keys(call, reading);
@@ -259,12 +261,12 @@ static bool answer(struct bzs_call *call, const struct reading *reading) {
 
 static void await_entries(struct bzs_call *call, struct reading *reading) {
     struct bzs_stream_ids ids;
-    if (!bzs_stream_ids_init(&ids, call, id_index(&reading->wish, 0), reading->wish.count))
+    if (!bzs_stream_ids_init(&ids, call, id_index(&reading->condition, 0), reading->condition.count))
         return;
-    for (size_t i = 0; i < reading->wish.count; i++)
+    for (size_t i = 0; i < reading->condition.count; i++)
         ids.list[i] = reading->cursors[i].after;
-    reading->wish.after = ids.list;
-    if (!bzs_serving_await(call, &reading->wish))
+    reading->condition.after = ids.list;
+    if (!bzs_wake_when_ready(call, &reading->condition))
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     bzs_stream_ids_deinit(&ids);
 }
@@ -272,7 +274,7 @@ static void await_entries(struct bzs_call *call, struct reading *reading) {
 static void answer_or_wait(struct bzs_call *call, struct reading *reading) {
     if (answer(call, reading) || has_waited(call))
         return;
-    if (reading->wish.until_ms == 0 || !bzs_stand_in_is_possible(call))
+    if (reading->condition.until_ms == 0 || !bzs_call_may_suspend(call))
         bzs_reply_null_array(call->reply);
     else
         await_entries(call, reading);
@@ -284,8 +286,9 @@ static void run_xread(struct bzs_call *call) {
     struct reading reading;
     if (!read_options(call, &reading))
         return;
-    reading.cursors =
-        reading.wish.count <= BZS_STREAM_IDS_INLINE ? few : calloc(reading.wish.count, sizeof(*few));
+    reading.cursors = reading.condition.count <= BZS_STREAM_IDS_INLINE
+                          ? few
+                          : calloc(reading.condition.count, sizeof(*few));
     if (reading.cursors == NULL)
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     else
@@ -297,13 +300,13 @@ static void run_xread(struct bzs_call *call) {
 /* ---- For the declarations ---- */
 
 /** Entries behind the id that was given, or behind that of the group. */
-static uint64_t count_new(const struct bzs_call *call, const struct bzs_wish *wish, size_t i) {
-    struct bzs_slice key = call->argv[wish->first + i];
+static uint64_t count_new(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
+    struct bzs_slice key = call->argv[condition->first + i];
     blitzdb_stream_id after;
-    bool is_known = wish->group != 0 && sign_of(call, wish, i) == '>'
-                        ? bzs_news_of_group(call->db, key, call->argv[wish->group], &after)
-                        : bzs_stream_id_parse(call->argv[id_index(wish, i)], 0, &after);
-    return is_known ? bzs_news_count(call->db, key, after) : 0;
+    bool is_known = condition->group != 0 && sign_of(call, condition, i) == '>'
+                        ? bzs_stream_last_delivered(call->db, key, call->argv[condition->group], &after)
+                        : bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &after);
+    return is_known ? bzs_stream_count_after(call->db, key, after) : 0;
 }
 
 /** Never with BLOCK: a side thread could not wait if the entries were gone by then. */
@@ -313,11 +316,11 @@ static bool is_long(const struct bzs_call *call) {
     struct reading reading;
     uint64_t count = 0;
     trial.reply = &nowhere;
-    bool is_open = read_options(&trial, &reading) && reading.wish.until_ms == 0 &&
+    bool is_open = read_options(&trial, &reading) && reading.condition.until_ms == 0 &&
                    (reading.limit == 0 || reading.limit >= BZS_LONG_ELEMENTS);
     bzs_reply_deinit(&nowhere);
-    for (size_t i = 0; is_open && i < reading.wish.count; i++)
-        count += count_new(call, &reading.wish, i);
+    for (size_t i = 0; is_open && i < reading.condition.count; i++)
+        count += count_new(call, &reading.condition, i);
     return count >= BZS_LONG_ELEMENTS;
 }
 

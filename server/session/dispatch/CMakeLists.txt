@@ -2,20 +2,17 @@
 target_sources(
     blitzdb_server_core
     PRIVATE accounting.c
-            intruder.c
+            wrong_protocol.c
             monitor.c
             transaction.c
             write_stop.c
-            stand_in.c
             login.c
-            serving.c
             scope.c
             execution_section.c
             execution.c
             execution_retry.c
             execution_offload.c
-            aside.c
-            routing.c
+            offload.c
             modes.c
             run.c
             get_run.c)

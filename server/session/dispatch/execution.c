@@ -2,14 +2,14 @@
 
 #include <sys/uio.h>
 
+#include "blocking/wake.h"
 #include "catalog/lookup.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/modes.h"
 #include "session/dispatch/monitor.h"
-#include "session/dispatch/routing.h"
-#include "session/dispatch/serving.h"
 #include "session/dispatch/write_stop.h"
 #include "session/rights.h"
+#include "session/routing.h"
 #include "session/shared/deferred.h"
 #include "session/status.h"
 
@@ -105,7 +105,7 @@ void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_sl
 static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
     const struct bzs_slice argv[] = {{NULL, 0}, action->parts[0]};
-    bzs_serving_follow(server, &one_write, argv, 2);
+    bzs_wake_after_command(server, &one_write, argv, 2);
 }
 
 /** Keys are noted only while somebody is blocked, and by runs that cannot write without end. */
@@ -114,7 +114,8 @@ static void note_write(struct bzs_execution *execution, const struct bzs_scope *
     struct bzs_execution_run *run = &execution->run;
     run->wrote = true;
     run->wrote_untracked |= (server->hub.watching & BZS_WATCHING_TRACKING) == 0;
-    run->wrote_unnoted |= scope->whole || !execution->may_offload || !bzs_waiters_exist(&server->waiters);
+    run->wrote_unnoted |=
+        scope->whole || !execution->may_offload || !bzs_blocked_clients_exist(&server->blocked_clients);
     for (size_t i = 0; i < scope->count && !run->wrote_unnoted; i++) {
         struct bzs_slice key = {scope->keys[i].data, scope->keys[i].size};
         bzs_defer(server, &(struct bzs_action){serve, .parts = &key, .part_count = 1, .after_unlock = true});

@@ -6,16 +6,16 @@
 #include "session/address.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_retry.h"
-#include "session/dispatch/stand_in.h"
+#include "session/proxy_session.h"
 #include "sharding/gate.h"
 
 enum { THREADS_MAX = 64 }; /* more long scripts than this wait for their turn */
 
-/** What an execution needs beside its errand, as its session may end at any time. */
+/** What an execution needs beside its background command, as its session may end at any time. */
 struct journey {
     struct bzs_job job;
     struct bzs_offloaded_script script;
-    struct bzs_errand *errand;
+    struct bzs_background *background;
     struct bzs_multi *queue;
     struct bzs_peer *peer;
     uint8_t modes;
@@ -23,8 +23,8 @@ struct journey {
 };
 
 static void handle(struct bzs_call *call) {
-    struct bzs_errand *errand = call->session->errand;
-    struct journey *journey = errand->user;
+    struct bzs_background *background = call->session->background;
+    struct journey *journey = background->user;
     struct bzs_script_buffers *buffers = &call->session->worker->script_buffers;
     struct bzs_execution execution = {
         .call = call, .queue = journey->queue, .offloaded = &journey->script, .buffers = buffers};
@@ -32,16 +32,16 @@ static void handle(struct bzs_call *call) {
     call->session->peer = journey->peer;
     call->session->modes = journey->modes;
     bzs_execution_run_with_retries(&execution);
-    errand->wrote = call->session->wrote;
-    errand->keyspace = call->session->keyspace;
-    errand->tally = buffers->tally;
+    background->wrote = call->session->wrote;
+    background->keyspace = call->session->keyspace;
+    background->tally = buffers->tally;
     bzs_reply_deinit(&buffers->answer);
     bzs_reply_deinit(&buffers->effects);
 }
 
 static void destroy(struct journey *journey) {
-    bzs_offloaded_scripts_remove(journey->errand->worker->server, &journey->script);
-    bzs_gate_return_ticket(journey->errand->worker->server->cluster, journey->errand->ticket);
+    bzs_offloaded_scripts_remove(journey->background->worker->server, &journey->script);
+    bzs_gate_return_ticket(journey->background->worker->server->cluster, journey->background->ticket);
     bzs_multi_destroy(journey->queue);
     bzs_peer_release(journey->peer);
     free(journey);
@@ -49,13 +49,13 @@ static void destroy(struct journey *journey) {
 
 static void run(struct bzs_job *job) {
     struct journey *journey = BZS_LINK_OWNER(job, struct journey, job);
-    struct bzs_errand *errand = journey->errand;
-    bzs_stand_in_run_with(errand, handle);
+    struct bzs_background *background = journey->background;
+    bzs_proxy_session_run_with(background, handle);
     destroy(journey);
-    bzs_errand_send_back(errand);
+    bzs_background_complete(background);
 }
 
-static struct journey *create(const struct bzs_execution *execution, struct bzs_errand *errand) {
+static struct journey *create(const struct bzs_execution *execution, struct bzs_background *background) {
     const struct bzs_session *session = execution->call->session;
     struct journey *journey = malloc(sizeof(*journey));
     if (journey == NULL)
@@ -65,19 +65,19 @@ static struct journey *create(const struct bzs_execution *execution, struct bzs_
                          .script = {.since_ms = session->worker->tick_ms,
                                     .is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0,
                                     .wrote = execution->script.wrote},
-                         .errand = errand,
+                         .background = background,
                          .queue = execution->queue != NULL ? session->multi : NULL,
                          .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
                          .modes = session->modes};
     snprintf(journey->address, BZS_ADDRESS_SIZE, "%s", session->address);
-    errand->user = journey;
-    errand->ticket = bzs_gate_take_ticket(execution->call->server->cluster, execution->call->command);
+    background->user = journey;
+    background->ticket = bzs_gate_take_ticket(execution->call->server->cluster, execution->call->command);
     bzs_offloaded_scripts_add(execution->call->server, &journey->script);
     return journey;
 }
 
-static bool send_off(const struct bzs_execution *execution, struct bzs_errand *errand) {
-    struct journey *journey = create(execution, errand);
+static bool send_off(const struct bzs_execution *execution, struct bzs_background *background) {
+    struct journey *journey = create(execution, background);
     if (journey == NULL)
         return false;
     if (bzs_job_pool_submit(&execution->call->server->offloaded_scripts.side, &journey->job, THREADS_MAX - 1))
@@ -90,17 +90,17 @@ static bool send_off(const struct bzs_execution *execution, struct bzs_errand *e
 /** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
 static bool go_aside(const struct bzs_execution *execution) {
     struct bzs_session *session = execution->call->session;
-    struct bzs_errand *errand = bzs_stand_in_prepare(execution->call);
-    if (errand == NULL)
+    struct bzs_background *background = bzs_background_of_call(execution->call);
+    if (background == NULL)
         return false;
-    if (!send_off(execution, errand)) {
-        bzs_errand_destroy(errand);
+    if (!send_off(execution, background)) {
+        bzs_background_destroy(background);
         return false;
     }
     if (execution->queue != NULL)
         session->multi = NULL;
-    session->errand = errand;
-    session->wait = BZS_WAIT_FOR_ERRAND;
+    session->background = background;
+    session->wait = BZS_WAIT_FOR_BACKGROUND;
     return true;
 }
 
@@ -111,7 +111,7 @@ void bzs_execution_dispatch(struct bzs_call *call) {
         .queue = (call->command->traits & BZS_RUNS_QUEUE) != 0 ? session->multi : NULL,
         .borrowed = session->in_exec ? session->multi->section : NULL,
         .buffers = &session->worker->script_buffers,
-        .may_offload = bzs_stand_in_is_possible(call) && !session->worker->has_fixed_time};
+        .may_offload = bzs_call_may_suspend(call) && !session->worker->has_fixed_time};
     while (!bzs_execution_run_with_retries(&execution)) {
         if (go_aside(&execution))
             return;

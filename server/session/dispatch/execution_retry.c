@@ -1,9 +1,9 @@
 #include "session/dispatch/execution_retry.h"
 
+#include "blocking/wake.h"
+#include "session/background.h"
 #include "session/dispatch/execution.h"
-#include "session/dispatch/serving.h"
 #include "session/dispatch/transaction.h"
-#include "session/errand.h"
 #include "session/rights.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
@@ -11,7 +11,7 @@
 
 /** Empties a buffer, and releases it if it has grown large. */
 static void empty(struct bzs_reply *buffer) {
-    if (buffer->failed || buffer->capacity > BZS_ERRAND_LARGE_SIZE)
+    if (buffer->failed || buffer->capacity > BZS_BACKGROUND_LARGE_SIZE)
         bzs_reply_deinit(buffer);
     buffer->size = 0;
 }
@@ -58,7 +58,7 @@ static void run_queue(struct bzs_execution *execution, struct bzs_call *call) {
 void bzs_execution_serve_all_blocked(struct bzs_server *server) {
     static const struct bzs_command any_write = {.flags = BZS_WRITE};
     if (!server->offloaded_scripts.side.stopping)
-        bzs_serving_follow(server, &any_write, NULL, 0);
+        bzs_wake_after_command(server, &any_write, NULL, 0);
 }
 
 /** Messages leave under the locks, so those about one key keep the order of its changes. */

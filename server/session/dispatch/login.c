@@ -1,7 +1,7 @@
 #include "session/dispatch/login.h"
 
 #include "session/address.h"
-#include "session/dispatch/stand_in.h"
+#include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
 
@@ -62,32 +62,32 @@ static void fail(struct bzs_call *call, struct bzs_slice name) {
 }
 
 static void unseal(struct bzs_job *job) {
-    struct bzs_errand *errand = BZS_LINK_OWNER(job, struct bzs_errand, job);
-    const struct bzs_slice *password = errand->user;
-    bool is_awaited = errand->session != NULL && !errand->worker->server->hasher.stopping;
-    bool is_right = is_awaited && bzs_user_admits(errand->caller, *password, true) == BZS_MATCH_YES;
-    errand->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
-    errand->login_place->is_taken = false;
-    bzs_errand_send_back(errand);
+    struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
+    const struct bzs_slice *password = background->user;
+    bool is_awaited = background->session != NULL && !background->worker->server->hasher.stopping;
+    bool is_right = is_awaited && bzs_user_admits(background->caller, *password, true) == BZS_MATCH_YES;
+    background->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
+    background->login_place->is_taken = false;
+    bzs_background_complete(background);
 }
 
 static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
                       struct bzs_login_place *place) {
-    struct bzs_errand *errand = bzs_stand_in_prepare(call);
-    if (errand == NULL)
+    struct bzs_background *background = bzs_background_of_call(call);
+    if (background == NULL)
         return false;
-    bzs_user_release(errand->caller);
-    errand->caller = bzs_user_hold(user);
-    errand->user = &errand->queued->argv[password_at];
-    errand->login_place = place;
-    errand->job.run = unseal;
-    return bzs_stand_in_hand_over(errand, &call->server->hasher, 0);
+    bzs_user_release(background->caller);
+    background->caller = bzs_user_hold(user);
+    background->user = &background->queued->argv[password_at];
+    background->login_place = place;
+    background->job.run = unseal;
+    return bzs_background_submit(background, &call->server->hasher, 0);
 }
 
 /** Lets the session wait for the slow hashes; false: they have to be made here. */
 static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
-    if (!bzs_stand_in_is_possible(call))
+    if (!bzs_call_may_suspend(call))
         return false;
     bzs_address_key(call->session->address, key);
     struct bzs_login_place *place = bzs_login_limit_take_place(&call->server->login_limit, key);

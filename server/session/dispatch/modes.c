@@ -5,12 +5,12 @@
 
 #include "catalog/key_search.h"
 #include "pubsub/tracking.h"
+#include "session/background.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/monitor.h"
-#include "session/dispatch/routing.h"
 #include "session/dispatch/scope.h"
 #include "session/dispatch/transaction.h"
-#include "session/errand.h"
+#include "session/routing.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/worker.h"
 
@@ -204,7 +204,7 @@ void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin) {
 
 bool bzs_modes_is_unblocked(const struct bzs_session *session) {
     if (session->wait.is_for_group)
-        return bzs_routing_has_news(session);
+        return bzs_routing_should_retry(session);
     if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
         return session->wait.releases != session->worker->server->offloaded_scripts.releases;
     return atomic_load(&session->blocked) > BZS_BLOCKED ||
@@ -222,14 +222,14 @@ static void answer_wait(const struct bzs_wait *wait, const struct bzs_wait_state
 /** Who was served at the last moment waits on, for what is on its way. */
 static void end_wait_for_keys(struct bzs_session *session, const struct bzs_wait_state *state) {
     struct bzs_server *server = session->worker->server;
-    struct bzs_errand *errand = session->errand;
-    if (bzs_waiters_withdraw(&server->waiters, &errand->waiter)) {
-        answer_wait(&session->wait, state, bzs_session_unblock(session), &errand->reply);
-        errand->log_begin = bzs_server_log_position(server);
-        bzs_errand_send_back(errand);
+    struct bzs_background *background = session->background;
+    if (bzs_blocked_clients_withdraw(&server->blocked_clients, &background->client)) {
+        answer_wait(&session->wait, state, bzs_session_unblock(session), &background->reply);
+        background->log_begin = bzs_server_log_position(server);
+        bzs_background_complete(background);
         session->close_when_sent |= state->stopping; /* without an answer: its time is not up */
     }
-    session->wait = BZS_WAIT_FOR_ERRAND;
+    session->wait = BZS_WAIT_FOR_BACKGROUND;
 }
 
 bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state) {

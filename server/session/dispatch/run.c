@@ -3,16 +3,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "blocking/wake.h"
 #include "catalog/lookup.h"
+#include "session/background.h"
 #include "session/dispatch/accounting.h"
-#include "session/dispatch/aside.h"
-#include "session/dispatch/intruder.h"
 #include "session/dispatch/login.h"
 #include "session/dispatch/modes.h"
-#include "session/dispatch/serving.h"
+#include "session/dispatch/offload.h"
 #include "session/dispatch/transaction.h"
 #include "session/dispatch/write_stop.h"
-#include "session/errand.h"
+#include "session/dispatch/wrong_protocol.h"
 #include "session/rights.h"
 #include "session/session.h"
 #include "session/shared/shared.h"
@@ -53,7 +53,7 @@ static const struct bzs_command *look_up(struct bzs_call *call) {
     const struct bzs_command *command = bzs_command_find(call->argv[0]);
     if (command == NULL) {
         if (is_http(call->argv[0]))
-            bzs_intruder_refuse(call->session, "HTTP");
+            bzs_wrong_protocol_refuse(call->session, "HTTP");
         else
             reply_unknown_command(call);
         return NULL;
@@ -111,14 +111,14 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_account_close(session);
     atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
     if (bzs_modes_matter(call))
-        bzs_modes_handle(call, bzs_aside_or_here);
+        bzs_modes_handle(call, bzs_offload_or_run);
     else
-        bzs_aside_or_here(call);
-    if (session->errand != NULL) /* conclude_errand() does the rest */
+        bzs_offload_or_run(call);
+    if (session->background != NULL) /* conclude_background() does the rest */
         return;
     bzs_session_note_write(session, (call->command->flags & BZS_WRITE) != 0);
     if (!session->in_exec)
-        bzs_serving_follow(call->server, call->command, call->argv, call->argc);
+        bzs_wake_after_command(call->server, call->command, call->argv, call->argc);
     if (call->reply->errors != errors)
         bzs_account_failed(call, output);
     bzs_timing_batch_add(batch, call, 1);
@@ -158,13 +158,13 @@ void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, 
     run(&call);
 }
 
-static void account_for_errand(const struct bzs_call *call, const struct bzs_errand *errand) {
+static void account_for_background(const struct bzs_call *call, const struct bzs_background *background) {
     struct bzs_worker *worker = call->session->worker;
-    bzs_counter_add(&worker->counters.hits, errand->hits);
-    bzs_counter_add(&worker->counters.misses, errand->misses);
+    bzs_counter_add(&worker->counters.hits, background->hits);
+    bzs_counter_add(&worker->counters.misses, background->misses);
     bzs_account_begin(call->session);
-    bzs_account_book_tally(call->session, &errand->tally);
-    worker->account->batch.begin_ns -= errand->taken_ns;
+    bzs_account_book_tally(call->session, &background->tally);
+    worker->account->batch.begin_ns -= background->taken_ns;
     bzs_timing_batch_add(&worker->account->batch, call, 1);
     bzs_account_close(call->session);
 }
@@ -194,22 +194,22 @@ static void conclude_delayed_login(struct bzs_session *session, const struct bzs
     bzs_modes_conclude(&call, output);
 }
 
-/** Ends the command of an errand as if it had just run here. */
-static void conclude_errand(struct bzs_session *session) {
-    struct bzs_errand *errand = session->errand;
-    struct bzs_reply behind = errand->behind;
+/** Ends the command of a background command as if it had just run here. */
+static void conclude_background(struct bzs_session *session) {
+    struct bzs_background *background = session->background;
+    struct bzs_reply behind = background->behind;
     uint64_t output = bzs_reply_stream_end(session->reply);
-    struct bzs_call call = call_of(session, errand->queued);
-    session->errand = NULL;
+    struct bzs_call call = call_of(session, background->queued);
+    session->background = NULL;
     session->worker->role_epoch.saw_data |= session->is_on_data;
-    bzs_reply_init(&errand->behind);
-    bzs_session_note_write(session, errand->wrote || (call.command->flags & BZS_WRITE) != 0);
-    bzs_session_select(session, errand->keyspace);
+    bzs_reply_init(&background->behind);
+    bzs_session_note_write(session, background->wrote || (call.command->flags & BZS_WRITE) != 0);
+    bzs_session_select(session, background->keyspace);
     bzs_modes_track(&call);
-    account_for_errand(&call, errand);
-    if (errand->login_stage != BZS_LOGIN_NEW)
-        continue_login(&call, errand->login_stage);
-    bzs_errand_answer(errand, session->reply);
+    account_for_background(&call, background);
+    if (background->login_stage != BZS_LOGIN_NEW)
+        continue_login(&call, background->login_stage);
+    bzs_background_append_reply(background, session->reply);
     bzs_account_failed(&call, output);
     bzs_modes_conclude(&call, output);
     bzs_reply_take(session->reply, &behind);
@@ -217,8 +217,8 @@ static void conclude_errand(struct bzs_session *session) {
 
 void bzs_session_resume(struct bzs_session *session) {
     struct bzs_queued *postponed = session->postponed;
-    if (session->errand != NULL)
-        conclude_errand(session);
+    if (session->background != NULL)
+        conclude_background(session);
     if (postponed == NULL)
         return;
     session->postponed = NULL;

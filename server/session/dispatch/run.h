@@ -15,7 +15,8 @@
 /** Runs one command in a session; exactly one answer goes to its writer. */
 void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, size_t argc);
 
-/** Goes on after a wait: answers the errand that is back, or runs the command that CLIENT PAUSE has put off.
+/** Goes on after a wait: answers the background command that is back, or runs the command that CLIENT PAUSE
+ * has put off.
  */
 void bzs_session_resume(struct bzs_session *session);
 

@@ -3,7 +3,7 @@
  * @brief Connects the server to its Raft group: starts and stops the group's thread, and passes its
  * notifications to the workers.
  *
- * session/dispatch/routing.h decides which commands a member may run, and net/durability.h decides when their
+ * session/routing.h decides which commands a member may run, and net/durability.h decides when their
  * replies are sent.
  */
 #ifndef BLITZDB_SERVER_REPLICATION_H

@@ -127,8 +127,8 @@ static void begin_parts(struct bzs_server *server) {
     bzs_job_pool_init(&server->side);
     bzs_job_pool_init(&server->hasher);
     bzs_offloaded_scripts_init(&server->offloaded_scripts);
-    bzs_waiters_init(&server->waiters);
-    bzs_lookout_init(&server->waiters.lookout, server->config->host_db, call_for_keys, server);
+    bzs_blocked_clients_init(&server->blocked_clients);
+    bzs_key_watcher_init(&server->blocked_clients.watcher, server->config->host_db, call_for_keys, server);
     begin_telemetry(server);
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
@@ -325,8 +325,8 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_job_pool_deinit(&server->hasher);
     bzs_access_deinit(&server->access);
     bzs_offloaded_scripts_deinit(&server->offloaded_scripts);
-    bzs_waiters_deinit(&server->waiters);
-    bzs_lookout_deinit(&server->waiters.lookout);
+    bzs_blocked_clients_deinit(&server->blocked_clients);
+    bzs_key_watcher_deinit(&server->blocked_clients.watcher);
     bzs_cluster_destroy(server->cluster);
     bzs_publish_queue_deinit(&server->publish_queue);
     bzs_cursors_deinit(&server->cursors);

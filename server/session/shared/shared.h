@@ -31,7 +31,7 @@
 #include "acl/login_limit.h"
 #include "base/clock.h"
 #include "base/keyed_hash.h"
-#include "blocking/waiters.h"
+#include "blocking/queues/blocked_clients.h"
 #include "cursors/cursors.h"
 #include "cursors/scan_cursors.h"
 #include "jobs/job_pool.h"
@@ -100,9 +100,9 @@ struct bzs_server {
     struct bzs_job_pool hasher;
     struct bzs_job_pool side;
     struct bzs_offloaded_scripts offloaded_scripts;
-    struct bzs_waiters waiters;   /**< who is blocked on which key */
-    struct bzs_hub hub;           /**< what clients want to hear of */
-    pthread_mutex_t change_mutex; /**< one CONFIG SET or CONFIG REWRITE at a time */
+    struct bzs_blocked_clients blocked_clients; /**< who is blocked on which key */
+    struct bzs_hub hub;                         /**< what clients want to hear of */
+    pthread_mutex_t change_mutex;               /**< one CONFIG SET or CONFIG REWRITE at a time */
     struct bzs_publish_queue publish_queue;
     struct bzs_cursors cursors;
     struct bzs_baseline baseline;
@@ -126,8 +126,8 @@ struct bzs_server {
     _Atomic uint64_t connections_rejected;
     _Atomic uint64_t input_limit_disconnections;  /**< clients closed for client-query-buffer-limit */
     _Atomic uint64_t output_limit_disconnections; /**< clients closed for client-output-buffer-limit */
-    _Atomic int64_t intruder_said_ms;             /**< when the log was last told of one; see intruder.h */
-    _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
+    _Atomic int64_t wrong_protocol_logged_ms; /**< when the log was last told of one; see wrong_protocol.h */
+    _Atomic(struct bzs_scripts *) scripts;    /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set by who sets `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
         functions_position; /**< see scripting/function_store.h */

@@ -25,7 +25,7 @@
 #include "telemetry/counters.h"
 
 struct bzs_account;
-struct bzs_errand;
+struct bzs_background;
 struct bzs_server;
 struct bzs_session;
 struct bzs_worker;
@@ -35,7 +35,7 @@ enum bzs_worker_events {
     BZS_WORKER_MAIL = 1,    /**< there are envelopes */
     BZS_WORKER_KILL = 2,    /**< sessions have to be ended */
     BZS_WORKER_WAITS = 4,   /**< a wait may be over */
-    BZS_WORKER_ERRANDS = 8, /**< errands have come back */
+    BZS_WORKER_ERRANDS = 8, /**< background commands have come back */
     BZS_WORKER_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
     BZS_WORKER_BARRIER =
         32, /**< nothing: that the flag goes shows that the worker was between two commands */
@@ -51,7 +51,7 @@ struct bzs_worker_owner {
     /** Brings up to date what a session shows of its buffers. */
     void (*measure)(struct bzs_session *session);
     /** Whether the client of a session has closed its side. From any thread. NULL: this owner does not look
-     * after errands (session/errand.h), so no command blocks or runs aside. */
+     * after background commands (session/background.h), so no command blocks or runs aside. */
     bool (*has_gone)(const struct bzs_session *session);
 };
 
@@ -100,8 +100,8 @@ struct bzs_worker {
     uint64_t replay_clamps;     /**< expiries that the playback has lowered to the limit */
     struct bzs_link waiting;    /**< sessions whose last command waits */
     int64_t wait_until_ms;      /**< when the first of these is to be looked at; INT64_MAX: never */
-    size_t input_size;          /**< of the input being run, if an errand may keep its memory; else 0 */
-    bool has_wakeups;           /**< some have to be woken at the end of the turn: */
+    size_t input_size; /**< of the input being run, if a background command may keep its memory; else 0 */
+    bool has_wakeups;  /**< some have to be woken at the end of the turn: */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
     struct bzs_script_buffers script_buffers;
     struct bzs_role_epoch role_epoch;
@@ -111,11 +111,11 @@ struct bzs_worker {
 
     /* Shared */
     _Alignas(64) _Atomic unsigned session_count;
-    struct bzs_mailbox mailbox;           /**< guards itself */
-    _Atomic unsigned events;              /**< ::bzs_worker_events */
-    _Atomic(struct bzs_errand *) errands; /**< that have come back, the last one first */
-    _Atomic unsigned blocked_count;       /**< sessions in `waiting` that others may unblock */
-    _Atomic bool awaits_sync;             /**< wants to be woken after the next sync of the log */
+    struct bzs_mailbox mailbox;                 /**< guards itself */
+    _Atomic unsigned events;                    /**< ::bzs_worker_events */
+    _Atomic(struct bzs_background *) completed; /**< that have come back, the last one first */
+    _Atomic unsigned blocked_count;             /**< sessions in `waiting` that others may unblock */
+    _Atomic bool awaits_sync;                   /**< wants to be woken after the next sync of the log */
     pthread_mutex_t sessions_mutex;
     struct bzs_link sessions; /**< guarded by sessions_mutex: every session */
     bool closed;              /**< guarded by sessions_mutex: takes no session any more */

@@ -76,10 +76,10 @@ int top_run_batch(const struct top_run *run) {
     uint64_t frames_left = options->frames;
     while (run->wake->signal == 0) {
         size_t samples = watch->samples;
-        struct top_wish wish = {.interval_ms = options->interval_ms,
-                                .with_clients = !options->is_json &&
-                                                top_layout_shows_clients(options->panel, &watch->now)};
-        bool is_new = top_watch_step(watch, &wish);
+        struct top_wish condition = {.interval_ms = options->interval_ms,
+                                     .with_clients = !options->is_json &&
+                                                     top_layout_shows_clients(options->panel, &watch->now)};
+        bool is_new = top_watch_step(watch, &condition);
         bool is_sample = watch->samples > samples;
         if (is_new && !is_sample)
             fprintf(stderr, "blitzdb-top: %s\n", watch->problem.text);
@@ -91,7 +91,7 @@ int top_run_batch(const struct top_run *run) {
             if (frames_left > 0 && --frames_left == 0)
                 break;
         }
-        top_wake_wait(run->wake, top_watch_fd(watch), top_watch_patience_s(watch, &wish));
+        top_wake_wait(run->wake, top_watch_fd(watch), top_watch_patience_s(watch, &condition));
     }
     return TOP_EXIT_OK;
 }

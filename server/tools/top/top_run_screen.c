@@ -62,16 +62,16 @@ static bool go_on(const struct top_run *run, struct top_view *view, const char *
     bool is_new = true;
     while (has_room && !view->quits && run->wake->signal == 0 && !run->wake->is_cut) {
         size_t samples = run->watch->samples;
-        struct top_wish wish = wish_of(view, run->watch);
-        is_new = top_watch_step(run->watch, &wish) || is_new;
-        view->wants_sample = wish.is_now;
+        struct top_wish condition = wish_of(view, run->watch);
+        is_new = top_watch_step(run->watch, &condition) || is_new;
+        view->wants_sample = condition.is_now;
         struct top_picture picture = picture_of(run, view, server);
         if (is_new)
             has_room = show(&picture, view, &frame);
         if (run->watch->samples > samples && frames_left > 0 && --frames_left == 0)
             break;
-        wish = wish_of(view, run->watch);
-        top_wake_wait(run->wake, top_watch_fd(run->watch), top_watch_patience_s(run->watch, &wish));
+        condition = wish_of(view, run->watch);
+        top_wake_wait(run->wake, top_watch_fd(run->watch), top_watch_patience_s(run->watch, &condition));
         is_new = take_keys(view, &picture);
     }
     top_frame_deinit(&frame);

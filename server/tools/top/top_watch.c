@@ -67,8 +67,9 @@ static void take_sample(struct top_watch *watch) {
         complain(watch, "out of memory: something is missing");
 }
 
-static bool is_due(const struct top_watch *watch, const struct top_wish *wish) {
-    return wish->is_now || (!wish->never && top_now_s() >= watch->asked_s + wish->interval_ms / 1000.0);
+static bool is_due(const struct top_watch *watch, const struct top_wish *condition) {
+    return condition->is_now ||
+           (!condition->never && top_now_s() >= watch->asked_s + condition->interval_ms / 1000.0);
 }
 
 /** Reads what has come. True: there is something new to see. */
@@ -94,29 +95,29 @@ static bool read_on(struct top_watch *watch) {
     }
 }
 
-bool top_watch_step(struct top_watch *watch, struct top_wish *wish) {
+bool top_watch_step(struct top_watch *watch, struct top_wish *condition) {
     if (watch->source.client == NULL) {
-        if (!wish->is_now && top_now_s() < watch->retry_s)
+        if (!condition->is_now && top_now_s() < watch->retry_s)
             return false;
-        wish->is_now = false;
+        condition->is_now = false;
         if (!top_watch_open(watch))
             return true;
     }
-    if (!top_source_is_waiting(&watch->source) && is_due(watch, wish)) {
-        wish->is_now = false;
+    if (!top_source_is_waiting(&watch->source) && is_due(watch, condition)) {
+        condition->is_now = false;
         watch->asked_s = top_now_s();
-        top_source_ask(&watch->source, wish->with_clients);
+        top_source_ask(&watch->source, condition->with_clients);
     }
     return read_on(watch);
 }
 
-double top_watch_patience_s(const struct top_watch *watch, const struct top_wish *wish) {
-    double until_s = watch->asked_s + wish->interval_ms / 1000.0;
+double top_watch_patience_s(const struct top_watch *watch, const struct top_wish *condition) {
+    double until_s = watch->asked_s + condition->interval_ms / 1000.0;
     if (watch->source.client == NULL)
         until_s = watch->retry_s;
     else if (top_source_is_waiting(&watch->source))
         return 1; /* to tell for how long there was no answer */
-    else if (wish->never)
+    else if (condition->never)
         return INFINITY;
     return fmax(until_s - top_now_s(), 0);
 }

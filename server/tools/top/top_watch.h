@@ -42,10 +42,10 @@ void top_watch_deinit(struct top_watch *watch);
 bool top_watch_open(struct top_watch *watch);
 
 /** Does what is to be done now. True: there is something new to see. */
-bool top_watch_step(struct top_watch *watch, struct top_wish *wish);
+bool top_watch_step(struct top_watch *watch, struct top_wish *condition);
 
 /** Seconds until top_watch_step() must be called even if nothing comes. */
-double top_watch_patience_s(const struct top_watch *watch, const struct top_wish *wish);
+double top_watch_patience_s(const struct top_watch *watch, const struct top_wish *condition);
 
 /** The connection's descriptor to wait for, -1: none. */
 int top_watch_fd(const struct top_watch *watch);

@@ -6,8 +6,8 @@
 #include "acl/user_file.h"
 #include "base/clock.h"
 #include "refuse_allocations.h"
+#include "session/background.h"
 #include "session/dispatch/login.h"
-#include "session/errand.h"
 #include "session_fixture.h"
 #include "settings/whole_file.h"
 #include "tmpdir.h"
@@ -251,8 +251,8 @@ static void seal(void) {
 
 /** The answer comes with that of the next command. */
 static void await(struct talk *talk) {
-    cr_assert_not_null(talk->session.errand);
-    while (bzs_errand_collect(&worker) == NULL)
+    cr_assert_not_null(talk->session.background);
+    while (bzs_background_collect(&worker) == NULL)
         sem_wait(&is_back);
     (void)bzs_session_end_wait(&talk->session);
     bzs_session_resume(&talk->session);

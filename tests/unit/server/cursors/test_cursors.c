@@ -19,8 +19,9 @@ TestSuite(cursors, .init = begin, .fini = end);
 
 /** The id of a new one that is idle from 1000 to 1050 ms; 0: it was refused. */
 static uint64_t add(uint64_t owner, size_t size) {
-    const struct bzs_cursor wish = {.owner = owner, .rows_left = 1, .idle_ms = 50, .rest = {"rows", size}};
-    struct bzs_cursor *cursor = bzs_cursors_add(&cursors, &wish, &is_full);
+    const struct bzs_cursor condition = {
+        .owner = owner, .rows_left = 1, .idle_ms = 50, .rest = {"rows", size}};
+    struct bzs_cursor *cursor = bzs_cursors_add(&cursors, &condition, &is_full);
     if (cursor == NULL)
         return 0;
     uint64_t id = cursor->id;

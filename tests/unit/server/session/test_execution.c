@@ -3,8 +3,8 @@
 
 #include "catalog/lookup.h"
 #include "refuse_allocations.h"
+#include "session/background.h"
 #include "session/dispatch/execution.h"
-#include "session/errand.h"
 #include "session_fixture.h"
 
 static sem_t is_back;
@@ -39,9 +39,9 @@ static bool run_with(struct talk *talk, const char *name, int allocations) {
     struct bzs_slice argv = {name, strlen(name)};
     allocations_left = allocations;
     bzs_session_run(&talk->session, &argv, 1);
-    if (talk->session.errand != NULL) {
+    if (talk->session.background != NULL) {
         sem_wait(&is_back);
-        (void)bzs_errand_collect(&worker);
+        (void)bzs_background_collect(&worker);
         (void)bzs_session_end_wait(&talk->session);
         bzs_session_resume(&talk->session);
     }

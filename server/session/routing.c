@@ -1,4 +1,4 @@
-#include "session/dispatch/routing.h"
+#include "session/routing.h"
 
 #include <stdio.h>
 
@@ -96,7 +96,7 @@ bool bzs_routing_has_leader(const struct bzs_worker *worker) {
     return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, &leader);
 }
 
-bool bzs_routing_has_news(const struct bzs_session *session) {
+bool bzs_routing_should_retry(const struct bzs_session *session) {
     return session->wait.raft_status_changes != session->worker->role_epoch.status_changes_seen ||
            (session->wait.is_for_room && has_room(session->worker));
 }

@@ -7,8 +7,8 @@
  *
  * Threads: one at a time calls these functions, outside of sections. Any may ring, with a shard locked.
  */
-#ifndef BLITZDB_SERVER_LOOKOUT_H
-#define BLITZDB_SERVER_LOOKOUT_H
+#ifndef BLITZDB_SERVER_KEY_WATCHER_H
+#define BLITZDB_SERVER_KEY_WATCHER_H
 
 #include <pthread.h>
 
@@ -17,30 +17,32 @@
 #include "base/link.h"
 
 /** What all posts share. */
-struct bzs_lookout {
+struct bzs_key_watcher {
     blitzdb *db; /**< NULL: there is no host, and posts do nothing */
-    void (*ring)(void *user);
+    void (*notify)(void *user);
     void *user;
     pthread_mutex_t mutex;   /**< a leaf */
     struct bzs_link written; /**< guarded by mutex: posts */
 };
 
 /** The post of one key. */
-struct bzs_post {
+struct bzs_watched_key {
     struct bzs_link link;
-    struct bzs_lookout *lookout;
+    struct bzs_key_watcher *watcher;
     blitzdb_watch *watch;
     blitzdb_key key; /**< its bytes are borrowed */
 };
 
-void bzs_lookout_init(struct bzs_lookout *lookout, blitzdb *db, void (*ring)(void *user), void *user);
-void bzs_lookout_deinit(struct bzs_lookout *lookout);
+void bzs_key_watcher_init(struct bzs_key_watcher *watcher, blitzdb *db, void (*notify)(void *user),
+                          void *user);
+void bzs_key_watcher_deinit(struct bzs_key_watcher *watcher);
 
 /** Begins to watch a key. Without memory for that it counts as written, but nothing rings. */
-void bzs_lookout_begin(struct bzs_lookout *lookout, struct bzs_post *post, blitzdb_key key);
-void bzs_lookout_end(struct bzs_post *post);
+void bzs_key_watcher_add(struct bzs_key_watcher *watcher, struct bzs_watched_key *watched, blitzdb_key key);
+void bzs_key_watcher_remove(struct bzs_watched_key *watched);
 
 /** Renews the posts whose keys were written, and tells of each. */
-void bzs_lookout_renew(struct bzs_lookout *lookout, void (*tell)(struct bzs_post *post));
+void bzs_key_watcher_renew(struct bzs_key_watcher *watcher,
+                           void (*on_written)(struct bzs_watched_key *watched));
 
 #endif

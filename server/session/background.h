@@ -1,27 +1,29 @@
 /**
  * @file
- * @brief An errand: a command that some other thread runs for a session, which waits meanwhile.
+ * @brief A background command: a command that some other thread runs for a session, which waits meanwhile.
  *
  *     the session's worker         a side thread (a long command),          the session's worker
  *                                  or who writes its key (a blocked one)
- *     bzs_errand_create()  ----->  runs it, bzs_errand_send_back()  ------> bzs_errand_answer()
+ *     bzs_background_create()  ----->  runs it, bzs_background_complete()  ------>
+ * bzs_background_append_reply()
  *
  * It carries all that the command needs and all that it leaves behind, so the session may end at any time:
- * an errand that comes back to nobody is destroyed. How it is run stands in session/dispatch/stand_in.h.
+ * a background command that comes back to nobody is destroyed. How it is run stands in
+ * session/proxy_session.h.
  */
-#ifndef BLITZDB_SERVER_ERRAND_H
-#define BLITZDB_SERVER_ERRAND_H
+#ifndef BLITZDB_SERVER_BACKGROUND_H
+#define BLITZDB_SERVER_BACKGROUND_H
 
-#include "blocking/waiters.h"
+#include "blocking/queues/blocked_clients.h"
 #include "jobs/job_pool.h"
 #include "session/multi.h"
 #include "session/shared/worker.h"
 
 /** From this size on, copying or releasing bytes is worth avoiding in the thread of a worker. */
-#define BZS_ERRAND_LARGE_SIZE ((size_t)256 * 1024)
+#define BZS_BACKGROUND_LARGE_SIZE ((size_t)256 * 1024)
 
-/** One errand. */
-struct bzs_errand {
+/** One background command. */
+struct bzs_background {
     /* Constant once it is under way */
     struct bzs_worker *worker;
     struct bzs_queued *queued;
@@ -34,7 +36,8 @@ struct bzs_errand {
     void *user;              /**< of who runs it */
     struct bzs_login_place *login_place;
 
-    /** NULL: it has ended; never while the errand is in a queue of waiters. Only its worker follows it. */
+    /** NULL: it has ended; never while the background command is in a queue of waiters. Only its worker
+     * follows it. */
     struct bzs_session *_Atomic session;
     _Atomic bool has_input_ended; /**< its client has gone, or only sends no more: TCP does not tell which */
 
@@ -44,9 +47,9 @@ struct bzs_errand {
     struct bzs_reply behind; /**< invalidations: before the answer they would leave it in a cache */
 
     /* Of a blocked one; guarded by the mutex of the waiters */
-    struct bzs_waiter waiter;
+    struct bzs_blocked_client client;
     uint32_t type;            /**< the ::blitzdb_type that it waits for */
-    bool is_forsaken;         /**< its client was seen to have gone */
+    bool is_disconnected;     /**< its client was seen to have gone */
     struct bzs_slice offered; /**< the key that it is run for */
 
     /* For who runs it, then for the worker */
@@ -59,23 +62,23 @@ struct bzs_errand {
     struct bzs_reply tally; /**< of the commands of a script, see session/dispatch/accounting.h */
     int64_t taken_ns;
     struct bzs_job job;
-    struct bzs_errand *next; /**< among those that are back */
+    struct bzs_background *next; /**< among those that are back */
 };
 
 /** Copies a command, or leaves huge arguments where they are; see `wants_input`. NULL: no memory. */
-struct bzs_errand *bzs_errand_create(struct bzs_worker *worker, const struct bzs_command *command,
-                                     const struct bzs_slice *argv, size_t argc);
+struct bzs_background *bzs_background_create(struct bzs_worker *worker, const struct bzs_command *command,
+                                             const struct bzs_slice *argv, size_t argc);
 
 /** Releases it; a large one in a side thread. */
-void bzs_errand_destroy(struct bzs_errand *errand);
+void bzs_background_destroy(struct bzs_background *background);
 
 /** Gives one that has run back to its worker. From any thread. */
-void bzs_errand_send_back(struct bzs_errand *errand);
+void bzs_background_complete(struct bzs_background *background);
 
 /** Takes those that have come back to the own worker for a session that still waits, linked by `next`. */
-struct bzs_errand *bzs_errand_collect(struct bzs_worker *worker);
+struct bzs_background *bzs_background_collect(struct bzs_worker *worker);
 
-/** Appends its answer to a writer, without copying a large one; the errand is gone then. */
-void bzs_errand_answer(struct bzs_errand *errand, struct bzs_reply *reply);
+/** Appends its answer to a writer, without copying a large one; the background command is gone then. */
+void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply);
 
 #endif

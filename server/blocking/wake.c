@@ -1,0 +1,193 @@
+#include "blocking/wake.h"
+
+#include "blocking/queues/ready_streams.h"
+#include "catalog/key_search.h"
+#include "session/proxy_session.h"
+#include "session/rights.h"
+#include "session/routing.h"
+
+/** Makes the queues of a command's keys ready. Takes the mutex for the first of them, unless it is held, and
+ * tells whether it is held then. */
+static bool signal_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
+                        const struct bzs_slice *argv, size_t argc, bool is_locked) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    size_t count = bzs_keys_find(command, argv, argc, ranges);
+    for (size_t i = 0; i < count; i++)
+        for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step) {
+            if (!bzs_blocked_clients_may_wait_for(clients, argv[key]))
+                continue;
+            if (!is_locked)
+                pthread_mutex_lock(&clients->mutex);
+            is_locked = true;
+            bzs_blocked_clients_signal(clients, argv[key]);
+        }
+    return is_locked;
+}
+
+static struct bzs_background *background_at(struct bzs_link *entry) {
+    return BZS_LINK_OWNER(BZS_LINK_OWNER(entry, struct bzs_key_queue_entry, link)->client,
+                          struct bzs_background, client);
+}
+
+/** Its own worker may not have noticed yet, and the element would be lost. */
+static bool has_gone(struct bzs_background *background) {
+    if (!background->is_disconnected)
+        background->is_disconnected =
+            background->session->killed || background->worker->owner->has_gone(background->session);
+    return background->is_disconnected;
+}
+
+/** False if CLIENT UNBLOCK came first. */
+static bool claim(struct bzs_session *session) {
+    uint8_t expected = BZS_BLOCKED;
+    return atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)BZS_BEING_SERVED);
+}
+
+/** Many wait for the same, so `in_vain` keeps the last one for whom there was nothing. */
+static bool has_news(blitzdb *db, const struct bzs_key_queue_entry *entry,
+                     const struct bzs_key_queue_entry **in_vain) {
+    if ((*in_vain == NULL || !bzs_stream_waits_are_equal(entry, *in_vain)) && bzs_stream_is_ready(db, entry))
+        return true;
+    *in_vain = entry;
+    return false;
+}
+
+/** Claims the first in a queue for whom the key has something; for a newcomer that may be WRONGTYPE. */
+static struct bzs_background *claim_next(struct bzs_key_queue *queue, const struct bzs_background *newcomer) {
+    uint32_t type = BLITZDB_TYPE_NONE;
+    const struct bzs_key_queue_entry *in_vain = NULL;
+    blitzdb *db = background_at(queue->entries.next)->db;
+    if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
+        (type == BLITZDB_TYPE_NONE && queue->consumers == 0))
+        return NULL;
+    for (struct bzs_link *entry = queue->entries.next; entry != &queue->entries; entry = entry->next) {
+        struct bzs_background *background = background_at(entry);
+        bool is_due = background->type == BLITZDB_TYPE_STREAM
+                          ? has_news(db, BZS_LINK_OWNER(entry, struct bzs_key_queue_entry, link), &in_vain)
+                          : background->type == type || (background == newcomer && type != BLITZDB_TYPE_NONE);
+        if (is_due && (background == newcomer || !has_gone(background)) && claim(background->session))
+            return background;
+    }
+    return NULL;
+}
+
+/** Its user may have lost the right while it waited. */
+static void run_if_permitted(struct bzs_call *call) {
+    struct bzs_session *proxy = call->session;
+    struct bzs_background *background = proxy->background;
+    proxy->address = background->session->address;
+    if (background->caller->is_outdated) {
+        proxy->user = bzs_access_successor(&call->server->access, background->caller);
+        bzs_user_release(background->caller);
+        background->caller = proxy->user;
+    }
+    if (!bzs_rights_refuse(proxy, call, BZS_FROM_CLIENT) &&
+        (call->server->cluster == NULL || bzs_routing_admit_part(call, false)))
+        call->command->handler(call);
+}
+
+/** It waits on if another thread has taken what was there. The queue may be gone otherwise. */
+static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queue *queue,
+                  struct bzs_background *background) {
+    const struct bzs_queued *queued = background->queued;
+    background->offered = (struct bzs_slice){queue->key, queue->size};
+    bzs_proxy_session_run_with(background, run_if_permitted);
+    if (background->reply.size == 0 && !background->reply.failed) {
+        atomic_store(&background->session->blocked, BZS_BLOCKED);
+        return;
+    }
+    (void)bzs_session_unblock(background->session);
+    bzs_blocked_clients_remove(clients, &background->client);
+    signal_keys(clients, queued->command, queued->argv, queued->argc,
+                true); /* it may have moved the element on */
+    bzs_background_complete(background);
+}
+
+static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_background *newcomer) {
+    while (!bzs_link_is_alone(&clients->ready)) {
+        struct bzs_key_queue *queue = BZS_LINK_OWNER(clients->ready.next, struct bzs_key_queue, ready);
+        struct bzs_background *background = claim_next(queue, newcomer);
+        if (background != NULL)
+            serve(clients, queue, background);
+        else
+            bzs_link_remove(&queue->ready);
+    }
+}
+
+static bool join(struct bzs_blocked_clients *clients, struct bzs_background *background,
+                 const struct bzs_wake_condition *condition) {
+    const struct bzs_slice *argv = background->queued->argv;
+    struct bzs_blocked_client *client = &background->client;
+    if (!bzs_blocked_clients_add(clients, client, background->keyspace, &argv[condition->first],
+                                 condition->count))
+        return false;
+    background->type = condition->type;
+    if (condition->group != 0)
+        bzs_blocked_clients_set_group(clients, client, argv[condition->group]);
+    for (size_t i = 0; condition->after != NULL && i < condition->count; i++)
+        client->entries[i].after = condition->after[i];
+    return true;
+}
+
+/** Makes those queues of a waiter ready whose keys may have something for it. */
+static void signal_for(struct bzs_blocked_clients *clients, const struct bzs_background *background) {
+    for (size_t i = 0; i < background->client.entry_count; i++) {
+        const struct bzs_key_queue_entry *entry = &background->client.entries[i];
+        if (background->type != BLITZDB_TYPE_STREAM || bzs_stream_is_ready(background->db, entry))
+            bzs_blocked_clients_mark_ready(clients, entry->queue);
+    }
+}
+
+bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition *condition) {
+    struct bzs_blocked_clients *clients = &call->server->blocked_clients;
+    struct bzs_background *background = bzs_background_of_call(call);
+    if (background == NULL)
+        return false;
+    pthread_mutex_lock(&clients->mutex);
+    bool has_joined = join(clients, background, condition);
+    if (has_joined) {
+        call->session->background = background;
+        call->session->wait =
+            (struct bzs_wait){.kind = BZS_WAIT_KEYS, .needs_time = true, .until_ms = condition->until_ms};
+        bzs_session_block(call->session, BZS_BLOCKED);
+    }
+    signal_for(clients, background);
+    serve_ready(clients, background);
+    pthread_mutex_unlock(&clients->mutex);
+    if (!has_joined)
+        bzs_background_destroy(background);
+    return has_joined;
+}
+
+void bzs_wake_if_stream_is_gone(struct bzs_session *session) {
+    struct bzs_blocked_clients *clients = &session->worker->server->blocked_clients;
+    if (session->wait.kind != BZS_WAIT_KEYS || session->background->type != BLITZDB_TYPE_STREAM)
+        return;
+    pthread_mutex_lock(&clients->mutex);
+    if (session->background->client.group.data != NULL)
+        signal_for(clients, session->background);
+    serve_ready(clients, NULL);
+    pthread_mutex_unlock(&clients->mutex);
+}
+
+void bzs_wake_after_host_writes(struct bzs_server *server) {
+    struct bzs_blocked_clients *clients = &server->blocked_clients;
+    if (!server->is_guest)
+        return;
+    pthread_mutex_lock(&clients->mutex);
+    bzs_blocked_clients_signal_written(clients);
+    serve_ready(clients, NULL);
+    pthread_mutex_unlock(&clients->mutex);
+}
+
+void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
+                       const struct bzs_slice *argv, size_t argc) {
+    if (!bzs_keys_are_declared(command)) { /* it is about whole keyspaces */
+        pthread_mutex_lock(&clients->mutex);
+        bzs_blocked_clients_signal_all(clients);
+    } else if (!signal_keys(clients, command, argv, argc, false)) {
+        return;
+    }
+    serve_ready(clients, NULL);
+    pthread_mutex_unlock(&clients->mutex);
+}

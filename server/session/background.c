@@ -1,0 +1,133 @@
+#include "session/background.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "session/shared/shared.h"
+
+/** True if it is less work to copy the rest of the input than the arguments. */
+static bool fills_input(const struct bzs_worker *worker, const struct bzs_slice *argv, size_t argc) {
+    if (worker->input_size < BZS_BACKGROUND_LARGE_SIZE)
+        return false;
+    size_t size = (size_t)(argv[argc - 1].data - argv[0].data) + argv[argc - 1].size;
+    return size > worker->input_size / 2;
+}
+
+static struct bzs_queued *borrow(const struct bzs_command *command, const struct bzs_slice *argv,
+                                 size_t argc) {
+    struct bzs_queued *queued = malloc(sizeof(*queued) + argc * sizeof(*argv));
+    if (queued == NULL)
+        return NULL;
+    queued->command = command;
+    queued->argc = argc;
+    memcpy(queued->argv, argv, argc * sizeof(*argv));
+    return queued;
+}
+
+struct bzs_background *bzs_background_create(struct bzs_worker *worker, const struct bzs_command *command,
+                                             const struct bzs_slice *argv, size_t argc) {
+    size_t size;
+    struct bzs_background *background = malloc(sizeof(*background));
+    if (background == NULL)
+        return NULL;
+    bool is_wiped =
+        (command->traits & BZS_PRIVATE) != 0; /* in the input, while the background command is under way */
+    *background = (struct bzs_background){.worker = worker,
+                                          .wants_input = !is_wiped && fills_input(worker, argv, argc)};
+    bzs_reply_init(&background->reply);
+    bzs_reply_init(&background->behind);
+    background->queued =
+        background->wants_input ? borrow(command, argv, argc) : bzs_queued_create(command, argv, argc, &size);
+    if (background->queued != NULL)
+        return background;
+    free(background);
+    return NULL;
+}
+
+static void release(struct bzs_job *job) {
+    struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
+    bzs_reply_deinit(&background->reply);
+    bzs_reply_deinit(&background->behind);
+    bzs_reply_deinit(&background->tally);
+    bzs_queued_destroy(background->queued);
+    bzs_user_release(background->caller);
+    free(background->input);
+    free(background);
+}
+
+void bzs_background_destroy(struct bzs_background *background) {
+    struct bzs_server *server = background->worker->server;
+    bool is_large =
+        background->input != NULL || bzs_reply_pending(&background->reply) >= BZS_BACKGROUND_LARGE_SIZE;
+    background->job.run = release;
+    if (!is_large || !bzs_job_pool_submit(&server->side, &background->job, server->worker_count))
+        release(&background->job);
+}
+
+void bzs_background_complete(struct bzs_background *background) {
+    struct bzs_worker *worker = background->worker;
+    struct bzs_background *first = atomic_load(&worker->completed);
+    do
+        background->next = first;
+    while (!atomic_compare_exchange_weak(&worker->completed, &first, background));
+    bzs_worker_notify(worker, BZS_WORKER_ERRANDS);
+}
+
+struct bzs_background *bzs_background_collect(struct bzs_worker *worker) {
+    struct bzs_background *awaited = NULL;
+    struct bzs_background *next;
+    for (struct bzs_background *background = atomic_exchange(&worker->completed, NULL); background != NULL;
+         background = next) {
+        next = background->next;
+        background->next = awaited;
+        if (background->session != NULL)
+            awaited = background;
+        else
+            bzs_background_destroy(background);
+    }
+    return awaited;
+}
+
+static void keep(void *background) {
+    (void)background;
+}
+
+static void destroy_when_sent(void *background) {
+    bzs_background_destroy(background);
+}
+
+/** Appends bytes that stay where they are; false: no memory. */
+static bool lend(struct bzs_reply *reply, struct bzs_slice bytes, void (*when_sent)(void *), void *owner) {
+    struct bzs_reply_value value = {bzs_reply_stream_end(reply), bytes.data, bytes.size, 0, when_sent, owner};
+    reply->failed = reply->failed || !bzs_reply_values_add(&reply->values, &value);
+    return !reply->failed;
+}
+
+/** The first and the last byte are copied: what is lent stands between bytes of the buffer. The last
+ * piece that is sent takes the background command with it. */
+static bool lend_answer(struct bzs_background *background, struct bzs_reply *reply) {
+    const struct bzs_reply *answer = &background->reply;
+    size_t at = 1;
+    bzs_reply_raw(reply, answer->data, at);
+    for (size_t i = 0; answer->values != NULL && i < answer->values->end; i++) {
+        const struct bzs_reply_value *value = &answer->values->list[i];
+        lend(reply, (struct bzs_slice){answer->data + at, (size_t)value->offset - at}, keep, NULL);
+        lend(reply, (struct bzs_slice){value->data, value->size}, keep, NULL);
+        at = (size_t)value->offset;
+    }
+    struct bzs_slice rest = {answer->data + at, answer->size - 1 - at};
+    bool is_lent = lend(reply, rest, destroy_when_sent, background);
+    bzs_reply_raw(reply, "\n", 1);
+    return is_lent;
+}
+
+void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply) {
+    const struct bzs_reply *answer = &background->reply;
+    reply->failed |= answer->failed;
+    reply->errors += answer->errors;
+    if (answer->values == NULL && answer->size < BZS_BACKGROUND_LARGE_SIZE)
+        bzs_reply_raw(reply, answer->data, answer->size);
+    else if (!reply->failed && lend_answer(background, reply))
+        return;
+    bzs_background_destroy(background);
+}

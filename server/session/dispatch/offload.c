@@ -1,0 +1,35 @@
+#include "session/dispatch/offload.h"
+
+#include "blocking/wake.h"
+#include "session/proxy_session.h"
+#include "sharding/gate.h"
+
+/** Once the side threads stop, no worker is left who would answer. A change is done all the same. */
+static void run(struct bzs_job *job) {
+    struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
+    struct bzs_server *server = background->worker->server;
+    const struct bzs_queued *queued = background->queued;
+    if ((queued->command->flags & (BZS_WRITE | BZS_ADMIN)) != 0 ||
+        (background->session != NULL && !server->side.stopping))
+        bzs_proxy_session_run(background);
+    if (!server->side.stopping)
+        bzs_wake_after_command(server, queued->command, queued->argv, queued->argc);
+    bzs_gate_return_ticket(server->cluster, background->ticket);
+    bzs_background_complete(background);
+}
+
+bool bzs_offload_if_long(struct bzs_call *call) {
+    return bzs_call_may_suspend(call) && call->command->is_long(call) && bzs_offload(call);
+}
+
+bool bzs_offload(struct bzs_call *call) {
+    struct bzs_background *background = bzs_background_of_call(call);
+    if (background == NULL)
+        return false;
+    background->job.run = run;
+    uint64_t ticket = background->ticket = bzs_gate_take_ticket(call->server->cluster, call->command);
+    if (bzs_background_submit(background, &call->server->side, call->server->worker_count))
+        return true;
+    bzs_gate_return_ticket(call->server->cluster, ticket);
+    return false;
+}

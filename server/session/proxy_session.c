@@ -1,0 +1,72 @@
+#include "session/proxy_session.h"
+
+#include "pubsub/broadcast.h"
+#include "session/shared/publish_queue.h"
+#include "session/shared/shared.h"
+
+struct bzs_background *bzs_background_of_call(const struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    struct bzs_background *background =
+        bzs_background_create(session->worker, call->command, call->argv, call->argc);
+    if (background == NULL)
+        return NULL;
+    background->session = session;
+    background->session_id = session->id;
+    background->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    background->leader_epoch = session->worker->role_epoch.leads ? session->worker->role_epoch.number : 0;
+    background->caller = bzs_user_hold(session->user);
+    background->db = call->db;
+    background->keyspace = session->keyspace;
+    background->reply.protocol = call->reply->protocol;
+    background->behind.protocol = call->reply->protocol;
+    return background;
+}
+
+bool bzs_background_submit(struct bzs_background *background, struct bzs_job_pool *side,
+                           unsigned worker_count) {
+    struct bzs_session *session = background->session;
+    if (!bzs_job_pool_submit(side, &background->job, worker_count)) {
+        bzs_background_destroy(background);
+        return false;
+    }
+    session->background = background;
+    session->wait = BZS_WAIT_FOR_BACKGROUND;
+    return true;
+}
+
+void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler) {
+    struct bzs_worker worker = {.server = background->worker->server, .owner = &bzs_worker_owner_none};
+    struct bzs_session session = {.worker = &worker,
+                                  .reply = &background->reply,
+                                  .address = BZS_NO_ADDRESS,
+                                  .id = background->session_id,
+                                  .user = background->caller,
+                                  .fd = -1,
+                                  .multi_commands = -1,
+                                  .command = background->queued->command,
+                                  .db = background->db,
+                                  .background = background,
+                                  .keyspace = background->keyspace,
+                                  .protocol = (uint8_t)background->reply.protocol};
+    struct bzs_call call = {.server = worker.server,
+                            .session = &session,
+                            .command = background->queued->command,
+                            .db = background->db,
+                            .argc = background->queued->argc,
+                            .argv = background->queued->argv,
+                            .reply = &background->reply};
+    int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    bzs_worker_read_clocks(&worker);
+    session.created_ms = worker.tick_ms;
+    atomic_init(&session.last_ms, worker.tick_ms);
+    background->log_begin = bzs_server_log_position(worker.server);
+    uint64_t role_epoch = bzs_publish_queue_set_epoch(background->leader_epoch);
+    bzs_broadcast_begin();
+    handler(&call);
+    bzs_broadcast_end(&worker.server->hub);
+    bzs_publish_queue_assign_position(worker.server);
+    bzs_publish_queue_set_epoch(role_epoch);
+    background->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
+    background->hits = worker.counters.hits;
+    background->misses = worker.counters.misses;
+}
