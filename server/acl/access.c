@@ -17,38 +17,38 @@ void bzs_access_deinit(struct bzs_access *access) {
 
 struct bzs_user *bzs_access_find(struct bzs_access *access, struct bzs_slice name) {
     pthread_mutex_lock(&access->mutex);
-    struct bzs_user *user = bzs_user_hold(bzs_users_find(&access->users, name));
+    struct bzs_user *user = bzs_user_retain(bzs_users_find(&access->users, name));
     pthread_mutex_unlock(&access->mutex);
     return user;
 }
 
-struct bzs_user *bzs_access_successor(struct bzs_access *access, const struct bzs_user *user) {
-    struct bzs_user *namesake = bzs_access_find(access, user->name);
-    if (namesake != NULL && namesake->id == user->id)
-        return namesake;
-    bzs_user_release(namesake);
-    return bzs_user_hold(access->nobody);
+struct bzs_user *bzs_access_current_version(struct bzs_access *access, const struct bzs_user *user) {
+    struct bzs_user *current = bzs_access_find(access, user->name);
+    if (current != NULL && current->id == user->id)
+        return current;
+    bzs_user_release(current);
+    return bzs_user_retain(access->nobody);
 }
 
 bool bzs_access_list(struct bzs_access *access, struct bzs_users *users_out) {
-    bool is_whole = true;
+    bool is_complete = true;
     pthread_mutex_lock(&access->mutex);
-    for (size_t i = 0; is_whole && i < access->users.count; i++)
-        is_whole = bzs_users_put(users_out, access->users.items[i]);
+    for (size_t i = 0; is_complete && i < access->users.count; i++)
+        is_complete = bzs_users_put(users_out, access->users.items[i]);
     pthread_mutex_unlock(&access->mutex);
-    return is_whole;
+    return is_complete;
 }
 
-static void outdate(struct bzs_user *user) {
+static void mark_outdated(struct bzs_user *user) {
     user->is_outdated = true;
-    user->is_free = false;
+    user->is_unrestricted = false;
 }
 
 /** A user comes in force, after another of its name or NULL. The mutex is held. */
-static void enact(struct bzs_access *access, struct bzs_user *user, const struct bzs_user *before) {
+static void activate(struct bzs_access *access, struct bzs_user *user, const struct bzs_user *before) {
     const struct bzs_selector *root = user->selectors;
     user->id = before != NULL ? before->id : ++access->last_id;
-    user->is_free =
+    user->is_unrestricted =
         root->commands.has_all && root->commands.count == 0 && root->keys.has_all && root->channels.has_all;
     if (bzs_slice_equals(user->name, BZS_DEFAULT_USER))
         access->is_open = user->is_on && user->needs_no_password;
@@ -56,20 +56,20 @@ static void enact(struct bzs_access *access, struct bzs_user *user, const struct
         bzs_password_protect();
 }
 
-enum outcome { DONE, FAILED, OVERTAKEN };
+enum outcome { DONE, FAILED, CONFLICT };
 
 /** Puts a user in force if it is ready and nobody has changed what it was made from. Releases both. */
-static enum outcome conclude(struct bzs_access *access, struct bzs_user *before, struct bzs_user *user,
-                             bool is_ready) {
+static enum outcome install(struct bzs_access *access, struct bzs_user *before, struct bzs_user *user,
+                            bool is_ready) {
     enum outcome outcome = FAILED;
     pthread_mutex_lock(&access->mutex);
     if (is_ready && bzs_users_find(&access->users, user->name) != before) {
-        outcome = OVERTAKEN;
+        outcome = CONFLICT;
     } else if (is_ready && bzs_users_put(&access->users, user)) {
         outcome = DONE;
-        enact(access, user, before);
+        activate(access, user, before);
         if (before != NULL)
-            outdate(before);
+            mark_outdated(before);
     }
     pthread_mutex_unlock(&access->mutex);
     bzs_user_release(before);
@@ -78,27 +78,27 @@ static enum outcome conclude(struct bzs_access *access, struct bzs_user *before,
 }
 
 bool bzs_access_change(struct bzs_access *access, struct bzs_slice name, struct bzs_user_change *change) {
-    enum outcome outcome = OVERTAKEN;
-    while (outcome == OVERTAKEN) {
+    enum outcome outcome = CONFLICT;
+    while (outcome == CONFLICT) {
         struct bzs_user *before = bzs_access_find(access, name);
         struct bzs_user *user =
             before != NULL ? bzs_user_copy(before) : bzs_user_create(name, change->opens_channels);
         bool is_ready = user != NULL && bzs_user_apply(user, change);
         if (user == NULL || is_ready) /* no rule is to blame if it fails */
             change->why = BZS_RULE_NO_MEMORY;
-        outcome = conclude(access, before, user, is_ready);
+        outcome = install(access, before, user, is_ready);
     }
     if (outcome == DONE)
         access->was_changed = true;
     return outcome == DONE;
 }
 
-bool bzs_access_require(struct bzs_access *access, const struct bzs_password *password) {
-    enum outcome outcome = OVERTAKEN;
-    while (outcome == OVERTAKEN) {
+bool bzs_access_set_requirepass(struct bzs_access *access, const struct bzs_password *password) {
+    enum outcome outcome = CONFLICT;
+    while (outcome == CONFLICT) {
         struct bzs_user *before = bzs_access_find(access, BZS_DEFAULT_USER);
         struct bzs_user *user = bzs_user_copy(before);
-        outcome = conclude(access, before, user, user != NULL && bzs_user_set_password(user, password));
+        outcome = install(access, before, user, user != NULL && bzs_user_set_password(user, password));
     }
     return outcome == DONE;
 }
@@ -108,7 +108,7 @@ bool bzs_access_delete(struct bzs_access *access, struct bzs_slice name) {
     struct bzs_user *user = bzs_users_find(&access->users, name);
     bool exists = user != NULL;
     if (exists) {
-        outdate(user);
+        mark_outdated(user);
         bzs_users_remove(&access->users, user);
         access->was_changed = true;
     }
@@ -116,13 +116,13 @@ bool bzs_access_delete(struct bzs_access *access, struct bzs_slice name) {
     return exists;
 }
 
-void bzs_access_exchange(struct bzs_access *access, struct bzs_users *users) {
+void bzs_access_replace_users(struct bzs_access *access, struct bzs_users *users) {
     pthread_mutex_lock(&access->mutex);
     struct bzs_users old = access->users;
     for (size_t i = 0; i < users->count; i++)
-        enact(access, users->items[i], bzs_users_find(&old, users->items[i]->name));
+        activate(access, users->items[i], bzs_users_find(&old, users->items[i]->name));
     for (size_t i = 0; i < old.count; i++)
-        outdate(old.items[i]);
+        mark_outdated(old.items[i]);
     access->users = *users;
     *users = old;
     pthread_mutex_unlock(&access->mutex);

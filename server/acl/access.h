@@ -31,7 +31,7 @@ void bzs_access_deinit(struct bzs_access *access);
 struct bzs_user *bzs_access_find(struct bzs_access *access, struct bzs_slice name);
 
 /** What has become of a user, held for the caller; `nobody` if it was deleted. */
-struct bzs_user *bzs_access_successor(struct bzs_access *access, const struct bzs_user *user);
+struct bzs_user *bzs_access_current_version(struct bzs_access *access, const struct bzs_user *user);
 
 /** Fills an empty list with all users; false: no memory, and it has to be released all the same. */
 bool bzs_access_list(struct bzs_access *access, struct bzs_users *users_out);
@@ -40,12 +40,12 @@ bool bzs_access_list(struct bzs_access *access, struct bzs_users *users_out);
 bool bzs_access_change(struct bzs_access *access, struct bzs_slice name, struct bzs_user_change *change);
 
 /** Does bzs_user_set_password() to the default user. */
-bool bzs_access_require(struct bzs_access *access, const struct bzs_password *password);
+bool bzs_access_set_requirepass(struct bzs_access *access, const struct bzs_password *password);
 
 /** Deletes a user other than the default one; false: there is none. */
 bool bzs_access_delete(struct bzs_access *access, struct bzs_slice name);
 
 /** Puts new users, the default one among them, in the place of all; the list gets the old ones. */
-void bzs_access_exchange(struct bzs_access *access, struct bzs_users *users);
+void bzs_access_replace_users(struct bzs_access *access, struct bzs_users *users);
 
 #endif

@@ -6,7 +6,7 @@
 
 /** A command that neither tells nor changes a value, such as EXISTS, is content with any pattern. */
 static unsigned rights_needed(const struct bzs_command *command, unsigned key_flags) {
-    if ((command->traits & BZS_SHOWS_AND_CHANGES) != 0)
+    if ((command->traits & BZS_READS_AND_WRITES_KEYS) != 0)
         return BZS_MAY_BOTH;
     return ((key_flags & BZS_ACCESS) != 0 ? BZS_MAY_READ : 0U) |
            ((key_flags & (BZS_INSERT | BZS_UPDATE | BZS_DELETE)) != 0 ? BZS_MAY_WRITE : 0U);

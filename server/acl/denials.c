@@ -5,8 +5,8 @@
 
 enum {
     TEXT_SIZE_MAX = 1024, /* clients choose the texts */
-    ALIKE_ENTRIES = 10,   /* a denial joins its like among so many newest entries ... */
-    ALIKE_MS = 60000,     /* ... if that is no older than this */
+    MERGE_ENTRIES = 10,   /* a denial joins its like among so many newest entries ... */
+    MERGE_MS = 60000,     /* ... if that is no older than this */
 };
 
 /** The bytes of its texts follow it. */
@@ -60,14 +60,14 @@ static void drop(struct bzs_denials *denials, struct entry *entry) {
     free(entry);
 }
 
-static struct entry *find_alike(struct bzs_denials *denials, const struct entry *entry) {
+static struct entry *find_similar(struct bzs_denials *denials, const struct entry *entry) {
     struct bzs_link *link = denials->entries.previous;
-    for (size_t i = 0; i < ALIKE_ENTRIES && i < denials->count; i++, link = link->previous) {
+    for (size_t i = 0; i < MERGE_ENTRIES && i < denials->count; i++, link = link->previous) {
         struct entry *other = entry_at(link);
-        bool is_alike = other->denied == entry->denied && entry->last_ms - other->last_ms <= ALIKE_MS;
-        for (size_t text = 0; is_alike && text < BZS_DENIAL_CLIENT; text++)
-            is_alike = bzs_slice_equals(other->texts[text], entry->texts[text]);
-        if (is_alike)
+        bool is_similar = other->denied == entry->denied && entry->last_ms - other->last_ms <= MERGE_MS;
+        for (size_t text = 0; is_similar && text < BZS_DENIAL_CLIENT; text++)
+            is_similar = bzs_slice_equals(other->texts[text], entry->texts[text]);
+        if (is_similar)
             return other;
     }
     return NULL;
@@ -79,12 +79,12 @@ void bzs_denials_add(struct bzs_denials *denials, const struct bzs_denial *denia
     if (entry == NULL)
         return;
     pthread_mutex_lock(&denials->mutex);
-    struct entry *alike = find_alike(denials, entry);
-    entry->id = alike != NULL ? alike->id : denials->next_id++;
-    if (alike != NULL) {
-        entry->count += alike->count;
-        entry->first_ms = alike->first_ms;
-        drop(denials, alike);
+    struct entry *similar = find_similar(denials, entry);
+    entry->id = similar != NULL ? similar->id : denials->next_id++;
+    if (similar != NULL) {
+        entry->count += similar->count;
+        entry->first_ms = similar->first_ms;
+        drop(denials, similar);
     }
     bzs_link_append(&denials->entries, &entry->link);
     denials->count++;

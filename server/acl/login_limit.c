@@ -111,21 +111,21 @@ bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char k
     return is_new;
 }
 
-struct bzs_login_place *bzs_login_limit_take_place(struct bzs_login_limit *limit,
-                                                   const unsigned char key[BZS_LOGIN_KEY_SIZE]) {
-    struct bzs_login_place *vacant = NULL;
+struct bzs_login_permit *bzs_login_limit_take_permit(struct bzs_login_limit *limit,
+                                                     const unsigned char key[BZS_LOGIN_KEY_SIZE]) {
+    struct bzs_login_permit *vacant = NULL;
     size_t own = 0;
     pthread_mutex_lock(&limit->mutex);
-    for (size_t i = 0; i < BZS_LOGIN_PLACES; i++)
-        if (limit->places[i].is_taken)
-            own += memcmp(limit->places[i].key, key, BZS_LOGIN_KEY_SIZE) == 0;
+    for (size_t i = 0; i < BZS_LOGIN_PERMITS; i++)
+        if (limit->permits[i].is_taken)
+            own += memcmp(limit->permits[i].key, key, BZS_LOGIN_KEY_SIZE) == 0;
         else
-            vacant = &limit->places[i];
-    struct bzs_login_place *place = own < BZS_LOGIN_PLACES_EACH ? vacant : NULL;
-    if (place != NULL) {
-        memcpy(place->key, key, BZS_LOGIN_KEY_SIZE);
-        place->is_taken = true;
+            vacant = &limit->permits[i];
+    struct bzs_login_permit *permit = own < BZS_LOGIN_PERMITS_EACH ? vacant : NULL;
+    if (permit != NULL) {
+        memcpy(permit->key, key, BZS_LOGIN_KEY_SIZE);
+        permit->is_taken = true;
     }
     pthread_mutex_unlock(&limit->mutex);
-    return place;
+    return permit;
 }

@@ -43,10 +43,10 @@
 enum { BZS_LOGIN_ADDRESSES = 256, BZS_LOGIN_KEY_SIZE = 16 };
 
 /** Places for slow hashes, in all and for one address, and when a login that found none asks again. */
-enum { BZS_LOGIN_PLACES = 128, BZS_LOGIN_PLACES_EACH = 4, BZS_LOGIN_RETRY_MS = 100 };
+enum { BZS_LOGIN_PERMITS = 128, BZS_LOGIN_PERMITS_EACH = 4, BZS_LOGIN_RETRY_MS = 100 };
 
 /** A place in the queue for slow hashes. Its holder clears `is_taken`, from any thread. */
-struct bzs_login_place {
+struct bzs_login_permit {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     _Atomic bool is_taken;
 };
@@ -72,7 +72,7 @@ struct bzs_login_limit {
     struct bzs_hash_key hash_key; /**< constant; for the hashes of guesses */
     pthread_mutex_t mutex;
     struct bzs_login_address addresses[BZS_LOGIN_ADDRESSES]; /**< guarded by mutex */
-    struct bzs_login_place places[BZS_LOGIN_PLACES];         /**< taken under it */
+    struct bzs_login_permit permits[BZS_LOGIN_PERMITS];      /**< taken under it */
 };
 
 void bzs_login_limit_init(struct bzs_login_limit *limit);
@@ -95,7 +95,7 @@ bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char k
                             int64_t tick_ms);
 
 /** NULL: the address has its share, or none is free. */
-struct bzs_login_place *bzs_login_limit_take_place(struct bzs_login_limit *limit,
-                                                   const unsigned char key[BZS_LOGIN_KEY_SIZE]);
+struct bzs_login_permit *bzs_login_limit_take_permit(struct bzs_login_limit *limit,
+                                                     const unsigned char key[BZS_LOGIN_KEY_SIZE]);
 
 #endif

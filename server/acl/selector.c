@@ -8,7 +8,7 @@
 #include "catalog/catalog.h"
 
 #define UNKNOWN_NAME "Unknown command or category name in ACL"
-#define BEHIND_ALL(what)                                                                                     \
+#define AFTER_ALL(what)                                                                                      \
     "Adding a pattern after the * pattern (or the 'all" what "' flag) is not valid and does not have any "   \
     "effect. Try 'reset" what "' to start with an empty list of "
 
@@ -126,7 +126,7 @@ static const struct bzs_command *find_declared(struct bzs_slice name) {
 }
 
 /** The commands of Redis 7 that are left out here. Files of users name them, mostly to forbid them. */
-static bool is_left_out(struct bzs_slice name) {
+static bool is_unsupported(struct bzs_slice name) {
     return bzs_slice_is(name, "migrate") || bzs_slice_is(name, "restore-asking");
 }
 
@@ -137,7 +137,7 @@ static const char *resolve(struct bzs_rule *rule) {
         rule->category = bzs_catalog_category(bzs_slice_from(text, 1));
     else
         rule->command = find_declared(text);
-    if (rule->category != 0 || rule->command != NULL || is_left_out(text))
+    if (rule->category != 0 || rule->command != NULL || is_unsupported(text))
         return NULL;
     const char *bar = memrchr(text.data, '|', text.size);
     if (bar == NULL || rule->rights == 0)
@@ -163,7 +163,7 @@ static bool covers(const struct bzs_rule *rule, const struct bzs_command *comman
 }
 
 /** Drops the rules that the last one leaves without effect by its name. */
-static void drop_overruled(struct bzs_rules *rules) {
+static void drop_overridden(struct bzs_rules *rules) {
     struct bzs_slice last = rules->items[rules->count - 1].text;
     size_t kept = 0;
     for (size_t i = 0; i < rules->count; i++)
@@ -194,7 +194,7 @@ static const char *add_commands(struct bzs_selector *selector, struct bzs_slice 
     for (; *text != '\0'; text++)
         *text = bzs_lower(*text);
     mark(selector, &rules->items[rules->count - 1]);
-    drop_overruled(rules);
+    drop_overridden(rules);
     return NULL;
 }
 
@@ -214,7 +214,7 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
 }
 
 /** False if it is no rule about everything or nothing. */
-static bool apply_sweeping(struct bzs_selector *selector, struct bzs_slice rule) {
+static bool apply_all_or_none(struct bzs_selector *selector, struct bzs_slice rule) {
     if (bzs_slice_is(rule, "allkeys") || bzs_slice_is(rule, "~*"))
         reset(&selector->keys, true);
     else if (bzs_slice_is(rule, "resetkeys"))
@@ -234,12 +234,12 @@ static bool apply_sweeping(struct bzs_selector *selector, struct bzs_slice rule)
 
 const char *bzs_selector_apply(struct bzs_selector *selector, struct bzs_slice rule) {
     char sign = rule.data[0];
-    if (apply_sweeping(selector, rule))
+    if (apply_all_or_none(selector, rule))
         return NULL;
     if (sign == '~' || sign == '%')
-        return selector->keys.has_all ? BEHIND_ALL("keys") "patterns" : add_keys(&selector->keys, rule);
+        return selector->keys.has_all ? AFTER_ALL("keys") "patterns" : add_keys(&selector->keys, rule);
     if (sign == '&')
-        return selector->channels.has_all ? BEHIND_ALL("channels") "channels"
+        return selector->channels.has_all ? AFTER_ALL("channels") "channels"
                                           : add_pattern(&selector->channels, bzs_slice_from(rule, 1), 0);
     return sign == '+' || sign == '-' ? add_commands(selector, rule) : BZS_RULE_SYNTAX;
 }

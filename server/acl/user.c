@@ -50,19 +50,19 @@ struct bzs_user *bzs_user_create(struct bzs_slice name, bool opens_channels) {
     }
     user->name = (struct bzs_slice){memcpy(user + 1, name.data, name.size), name.size};
     user->payload_flag = bzs_slice_equals(name, BZS_DEFAULT_USER) ? NULL : sanitizes;
-    user->holders = 1;
+    user->ref_count = 1;
     return user;
 }
 
 struct bzs_user *bzs_user_copy(const struct bzs_user *user) {
     struct bzs_user *copy = bzs_user_create(user->name, false);
-    bool is_whole = copy != NULL;
-    for (size_t i = 0; is_whole && i < user->selector_count; i++)
-        is_whole = (i == 0 || add_selector(copy, false) != NULL) &&
-                   bzs_selector_copy(&copy->selectors[i], &user->selectors[i]);
-    for (size_t i = 0; is_whole && i < user->password_count; i++)
-        is_whole = add_password(copy, &user->passwords[i]);
-    if (!is_whole) {
+    bool is_complete = copy != NULL;
+    for (size_t i = 0; is_complete && i < user->selector_count; i++)
+        is_complete = (i == 0 || add_selector(copy, false) != NULL) &&
+                      bzs_selector_copy(&copy->selectors[i], &user->selectors[i]);
+    for (size_t i = 0; is_complete && i < user->password_count; i++)
+        is_complete = add_password(copy, &user->passwords[i]);
+    if (!is_complete) {
         bzs_user_release(copy);
         return NULL;
     }
@@ -72,14 +72,14 @@ struct bzs_user *bzs_user_copy(const struct bzs_user *user) {
     return copy;
 }
 
-struct bzs_user *bzs_user_hold(struct bzs_user *user) {
+struct bzs_user *bzs_user_retain(struct bzs_user *user) {
     if (user != NULL)
-        atomic_fetch_add(&user->holders, 1);
+        atomic_fetch_add(&user->ref_count, 1);
     return user;
 }
 
 void bzs_user_release(struct bzs_user *user) {
-    if (user == NULL || atomic_fetch_sub(&user->holders, 1) > 1)
+    if (user == NULL || atomic_fetch_sub(&user->ref_count, 1) > 1)
         return;
     keep_selectors(user, 0);
     free(user->selectors);
@@ -94,7 +94,8 @@ bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *pas
     return password == NULL || add_password(user, password);
 }
 
-enum bzs_match bzs_user_admits(const struct bzs_user *user, struct bzs_slice password, bool may_be_slow) {
+enum bzs_match bzs_user_check_password(const struct bzs_user *user, struct bzs_slice password,
+                                       bool may_be_slow) {
     struct bzs_guess guess;
     enum bzs_match best = user->is_on && user->needs_no_password ? BZS_MATCH_YES : BZS_MATCH_NO;
     bzs_guess_of_text(&guess, password);

@@ -16,8 +16,8 @@
 
 /** One state of a user. */
 struct bzs_user {
-    _Atomic bool is_free;     /**< it is in force and may do everything: nothing has to be checked */
-    _Atomic bool is_outdated; /**< it was replaced or deleted */
+    _Atomic bool is_unrestricted; /**< it is in force and may do everything: nothing has to be checked */
+    _Atomic bool is_outdated;     /**< it was replaced or deleted */
     bool is_on, needs_no_password;
     const char *payload_flag; /**< shown, nothing more: RESTORE always checks; NULL: none */
     uint64_t id;              /**< the same in all states, until the user is deleted */
@@ -25,7 +25,7 @@ struct bzs_user {
     struct bzs_password *passwords;
     struct bzs_selector *selectors; /**< the first is that of the rules outside of parentheses */
     size_t password_count, selector_count;
-    _Atomic size_t holders; /**< a cache line away from what every command reads */
+    _Atomic size_t ref_count; /**< a cache line away from what every command reads */
 };
 
 /** Rules to be applied, and what was wrong with them. */
@@ -45,7 +45,7 @@ struct bzs_user *bzs_user_create(struct bzs_slice name, bool opens_channels);
 /** Makes a copy that may be changed, held once; NULL: no memory. */
 struct bzs_user *bzs_user_copy(const struct bzs_user *user);
 /** Both allow NULL. */
-struct bzs_user *bzs_user_hold(struct bzs_user *user);
+struct bzs_user *bzs_user_retain(struct bzs_user *user);
 void bzs_user_release(struct bzs_user *user);
 
 /** Applies rules; slow if they name passwords and the user has sealed ones. False: it is half changed. */
@@ -56,7 +56,8 @@ bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *pas
 
 /** Whether a password logs in as this user. Unknown: it is none of those that are not sealed, and, if the
  * call may be slow, has unsealed no other. */
-enum bzs_match bzs_user_admits(const struct bzs_user *user, struct bzs_slice password, bool may_be_slow);
+enum bzs_match bzs_user_check_password(const struct bzs_user *user, struct bzs_slice password,
+                                       bool may_be_slow);
 
 /** Returns true if showing the user has to compute a slow hash first. */
 bool bzs_user_is_slow_to_show(const struct bzs_user *user);

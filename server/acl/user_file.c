@@ -13,7 +13,7 @@
 #include "settings/whole_file.h"
 
 /** A reading under way. */
-struct reading {
+struct parser {
     struct bzs_config *config;
     struct bzs_config_place place;
     struct bzs_users users;
@@ -21,88 +21,87 @@ struct reading {
     size_t count, capacity;
 };
 
-static bool refuse(const struct reading *reading, const char *why) {
-    bzs_config_refuse(&reading->place, "%s", why);
+static bool refuse(const struct parser *parser, const char *why) {
+    bzs_config_refuse(&parser->place, "%s", why);
     return false;
 }
 
-static bool add_word(struct reading *reading, struct bzs_slice word) {
-    struct bzs_slice *words = bzs_grow(reading->words, reading->count, &reading->capacity, sizeof(*words));
+static bool add_word(struct parser *parser, struct bzs_slice word) {
+    struct bzs_slice *words = bzs_grow(parser->words, parser->count, &parser->capacity, sizeof(*words));
     if (words == NULL)
-        return refuse(reading, BZS_RULE_NO_MEMORY);
-    reading->words = words;
-    words[reading->count++] = word;
+        return refuse(parser, BZS_RULE_NO_MEMORY);
+    parser->words = words;
+    words[parser->count++] = word;
     return true;
 }
 
 /** A rule is named by its number: it may be a password that has lost its sign. */
-static bool apply_words(struct reading *reading, struct bzs_user *user) {
-    struct bzs_user_change change = {reading->words + 1, reading->count - 1,
-                                     .opens_channels = reading->config->opens_channels != 0};
+static bool apply_words(struct parser *parser, struct bzs_user *user) {
+    struct bzs_user_change change = {parser->words + 1, parser->count - 1,
+                                     .opens_channels = parser->config->opens_channels != 0};
     return bzs_user_apply(user, &change) ||
-           bzs_config_refuse(&reading->place, "rule %zu: %s", change.first + 1,
+           bzs_config_refuse(&parser->place, "rule %zu: %s", change.first + 1,
                              change.why != NULL ? change.why
                                                 : "Unmatched parenthesis in selector definition");
 }
 
-static struct bzs_slice first_word(const struct reading *reading) {
-    return reading->count > 0 ? reading->words[0] : bzs_slice_of("");
+static struct bzs_slice first_word(const struct parser *parser) {
+    return parser->count > 0 ? parser->words[0] : bzs_slice_of("");
 }
 
 /** Makes a user of the words that were gathered. */
-static bool add_user(struct reading *reading, struct bzs_slice name) {
+static bool add_user(struct parser *parser, struct bzs_slice name) {
     const char *why = bzs_user_check_name(name);
     if (why != NULL)
-        return refuse(reading, why);
-    if (bzs_users_find(&reading->users, name) != NULL)
-        return bzs_config_refuse(&reading->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
-    struct bzs_user *user = bzs_user_create(name, reading->config->opens_channels != 0);
-    bool is_added = user != NULL && bzs_users_put(&reading->users, user)
-                        ? apply_words(reading, user)
-                        : refuse(reading, BZS_RULE_NO_MEMORY);
+        return refuse(parser, why);
+    if (bzs_users_find(&parser->users, name) != NULL)
+        return bzs_config_refuse(&parser->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
+    struct bzs_user *user = bzs_user_create(name, parser->config->opens_channels != 0);
+    bool is_added = user != NULL && bzs_users_put(&parser->users, user) ? apply_words(parser, user)
+                                                                        : refuse(parser, BZS_RULE_NO_MEMORY);
     bzs_user_release(user);
-    reading->count = 0;
+    parser->count = 0;
     return is_added;
 }
 
 /** As in Redis, quotes mean nothing in the `aclfile`, except for the words of quoting.h. */
-static bool read_file_line(struct reading *reading, struct bzs_slice line) {
+static bool read_file_line(struct parser *parser, struct bzs_slice line) {
     struct bzs_slice word;
     if (!bzs_slice_next_word(&line, &word) || !bzs_slice_is(word, "user"))
-        return refuse(reading, "should start with user keyword followed by the username");
+        return refuse(parser, "should start with user keyword followed by the username");
     while (bzs_slice_next_word(&line, &word))
-        if (!add_word(reading, word))
+        if (!add_word(parser, word))
             return false;
     struct bzs_acl_word name;
-    if (!bzs_acl_word_init(&name, first_word(reading)))
-        return refuse(reading, BZS_RULE_NO_MEMORY);
-    bool is_added = add_user(reading, name.text);
+    if (!bzs_acl_word_init(&name, first_word(parser)))
+        return refuse(parser, BZS_RULE_NO_MEMORY);
+    bool is_added = add_user(parser, name.text);
     bzs_acl_word_deinit(&name);
     return is_added;
 }
 
-static bool read_lines(struct reading *reading, char *text, size_t size) {
+static bool read_lines(struct parser *parser, char *text, size_t size) {
     struct bzs_line_reader reader;
     struct bzs_line line;
     bzs_line_reader_init(&reader, BZS_SYNTAX_ACL, text, size);
     for (enum bzs_line_result result; (result = bzs_line_reader_next(&reader, &line)) != BZS_LINE_END;) {
-        reading->place.line = reader.number;
+        parser->place.line = reader.number;
         if (result != BZS_LINE_OK)
-            return refuse(reading, reader.reason);
+            return refuse(parser, reader.reason);
         if (!bzs_line_is_blank(bzs_line_text(&line), BZS_SYNTAX_ACL) &&
-            !read_file_line(reading, bzs_line_text(&line)))
+            !read_file_line(parser, bzs_line_text(&line)))
             return false;
     }
     return true;
 }
 
-static bool read_file(struct reading *reading) {
+static bool read_file(struct parser *parser) {
     size_t size;
-    char *text = bzs_whole_file_read(reading->config->aclfile, &size);
-    reading->place.source = reading->config->aclfile;
+    char *text = bzs_whole_file_read(parser->config->aclfile, &size);
+    parser->place.source = parser->config->aclfile;
     if (text == NULL)
-        return refuse(reading, strerror(errno));
-    bool is_read = read_lines(reading, text, size);
+        return refuse(parser, strerror(errno));
+    bool is_read = read_lines(parser, text, size);
     explicit_bzero(text, size);
     free(text);
     return is_read;
@@ -131,44 +130,44 @@ static enum bzs_words_result next_config_word(char **cursor, const char *end, bo
     return BZS_WORDS_WORD;
 }
 
-static bool read_config_line(struct reading *reading, const struct bzs_user_line *line) {
+static bool read_config_line(struct parser *parser, const struct bzs_user_line *line) {
     struct bzs_slice word;
     enum bzs_words_result result;
     char *cursor = line->text;
-    reading->place.source = line->said_at;
-    while ((result = next_config_word(&cursor, line->text + line->size, reading->count == 0, &word)) ==
+    parser->place.source = line->said_at;
+    while ((result = next_config_word(&cursor, line->text + line->size, parser->count == 0, &word)) ==
            BZS_WORDS_WORD)
-        if (!add_word(reading, word))
+        if (!add_word(parser, word))
             return false;
-    bool is_read = result == BZS_WORDS_END ? add_user(reading, first_word(reading))
-                                           : refuse(reading, "unbalanced quotes");
+    bool is_read =
+        result == BZS_WORDS_END ? add_user(parser, first_word(parser)) : refuse(parser, "unbalanced quotes");
     explicit_bzero(line->text, line->size);
     return is_read;
 }
 
 /** Makes the default user unless a line has, and gives it `requirepass` unless the `aclfile` guards it. */
-static bool complete_default(struct reading *reading) {
-    const struct bzs_config *config = reading->config;
-    bool is_missing = bzs_users_find(&reading->users, BZS_DEFAULT_USER) == NULL;
-    if (is_missing && !read_file_line(reading, bzs_slice_of("user default on nopass ~* &* +@all")))
+static bool complete_default(struct parser *parser) {
+    const struct bzs_config *config = parser->config;
+    bool is_missing = bzs_users_find(&parser->users, BZS_DEFAULT_USER) == NULL;
+    if (is_missing && !read_file_line(parser, bzs_slice_of("user default on nopass ~* &* +@all")))
         return false;
-    struct bzs_user *user = bzs_users_find(&reading->users, BZS_DEFAULT_USER);
+    struct bzs_user *user = bzs_users_find(&parser->users, BZS_DEFAULT_USER);
     if (!config->has_password || (config->aclfile != NULL && !user->needs_no_password))
         return true;
-    return bzs_user_set_password(user, &config->password) || refuse(reading, BZS_RULE_NO_MEMORY);
+    return bzs_user_set_password(user, &config->password) || refuse(parser, BZS_RULE_NO_MEMORY);
 }
 
 bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
                         struct bzs_config_error *error_out) {
-    struct reading reading = {.config = config, .place.error = error_out};
-    bool is_read = config->aclfile == NULL || read_file(&reading);
+    struct parser parser = {.config = config, .place.error = error_out};
+    bool is_read = config->aclfile == NULL || read_file(&parser);
     for (size_t i = 0; is_read && i < config->user_count; i++)
-        is_read = read_config_line(&reading, &config->users[i]);
-    is_read = is_read && complete_default(&reading);
+        is_read = read_config_line(&parser, &config->users[i]);
+    is_read = is_read && complete_default(&parser);
     if (is_read && access != NULL)
-        bzs_access_exchange(access, &reading.users);
-    bzs_users_deinit(&reading.users);
-    free(reading.words);
+        bzs_access_replace_users(access, &parser.users);
+    bzs_users_deinit(&parser.users);
+    free(parser.words);
     return is_read;
 }
 

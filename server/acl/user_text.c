@@ -10,15 +10,15 @@ enum { FLAGS_MAX = 3 };
 struct words {
     struct bzs_reply text;
     bool is_line; /**< the words will be read back as rules */
-    bool quotes, needs_blank;
+    bool quotes, needs_space;
 };
 
 static void put(struct words *words, const char *sign, const char *rest) {
     struct bzs_reply word = {0};
     bzs_reply_raw(&word, sign, strlen(sign));
     bzs_reply_raw(&word, rest, strlen(rest));
-    bzs_reply_raw(&words->text, " ", words->needs_blank);
-    words->needs_blank = true;
+    bzs_reply_raw(&words->text, " ", words->needs_space);
+    words->needs_space = true;
     if (!words->quotes || word.failed) {
         bzs_reply_take(&words->text, &word);
         return;
@@ -100,7 +100,7 @@ static void put_user(struct words *words, const struct bzs_user *user) {
     put_selector(words, user->selectors);
     for (size_t i = 1; i < user->selector_count; i++) {
         put(words, "(", "");
-        words->needs_blank = false;
+        words->needs_space = false;
         put_selector(words, &user->selectors[i]);
         bzs_reply_raw(&words->text, ")", 1);
     }

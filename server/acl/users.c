@@ -46,7 +46,7 @@ bool bzs_users_put(struct bzs_users *users, struct bzs_user *user) {
         bzs_user_release(items[at]);
     else
         memmove(&items[at + 1], &items[at], (users->count++ - at) * sizeof(struct bzs_user *));
-    items[at] = bzs_user_hold(user);
+    items[at] = bzs_user_retain(user);
     return true;
 }
 

@@ -77,7 +77,7 @@ static void run_if_permitted(struct bzs_call *call) {
     struct bzs_background *background = proxy->background;
     proxy->address = background->session->address;
     if (background->caller->is_outdated) {
-        proxy->user = bzs_access_successor(&call->server->access, background->caller);
+        proxy->user = bzs_access_current_version(&call->server->access, background->caller);
         bzs_user_release(background->caller);
         background->caller = proxy->user;
     }

@@ -5,37 +5,37 @@
 static const struct {
     const char *name;
     unsigned category; /**< of its commands, unless they declare others */
-} groups[BZS_GROUP_COUNT] = {
-    [BZS_GROUP_GENERIC] = {"generic", BZS_AT_KEYSPACE},
-    [BZS_GROUP_STRING] = {"string", BZS_AT_STRING},
-    [BZS_GROUP_BITMAP] = {"bitmap", BZS_AT_BITMAP},
-    [BZS_GROUP_HASH] = {"hash", BZS_AT_HASH},
-    [BZS_GROUP_SET] = {"set", BZS_AT_SET},
-    [BZS_GROUP_SORTED_SET] = {"sorted-set", BZS_AT_SORTEDSET},
-    [BZS_GROUP_LIST] = {"list", BZS_AT_LIST},
-    [BZS_GROUP_STREAM] = {"stream", BZS_AT_STREAM},
-    [BZS_GROUP_GEO] = {"geo", BZS_AT_GEO},
-    [BZS_GROUP_HYPERLOGLOG] = {"hyperloglog", BZS_AT_HYPERLOGLOG},
-    [BZS_GROUP_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},
-    [BZS_GROUP_CONNECTION] = {"connection", BZS_AT_CONNECTION},
-    [BZS_GROUP_SERVER] = {"server", 0},
-    [BZS_GROUP_PUBSUB] = {"pubsub", 0}, /* the flag tells, which its HELP has not */
-    [BZS_GROUP_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
-    [BZS_GROUP_CLUSTER] = {"cluster", 0},
-    [BZS_GROUP_SEARCH] = {"search", BZS_AT_SEARCH},
+} families[BZS_FAMILY_COUNT] = {
+    [BZS_FAMILY_GENERIC] = {"generic", BZS_AT_KEYSPACE},
+    [BZS_FAMILY_STRING] = {"string", BZS_AT_STRING},
+    [BZS_FAMILY_BITMAP] = {"bitmap", BZS_AT_BITMAP},
+    [BZS_FAMILY_HASH] = {"hash", BZS_AT_HASH},
+    [BZS_FAMILY_SET] = {"set", BZS_AT_SET},
+    [BZS_FAMILY_SORTED_SET] = {"sorted-set", BZS_AT_SORTEDSET},
+    [BZS_FAMILY_LIST] = {"list", BZS_AT_LIST},
+    [BZS_FAMILY_STREAM] = {"stream", BZS_AT_STREAM},
+    [BZS_FAMILY_GEO] = {"geo", BZS_AT_GEO},
+    [BZS_FAMILY_HYPERLOGLOG] = {"hyperloglog", BZS_AT_HYPERLOGLOG},
+    [BZS_FAMILY_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},
+    [BZS_FAMILY_CONNECTION] = {"connection", BZS_AT_CONNECTION},
+    [BZS_FAMILY_SERVER] = {"server", 0},
+    [BZS_FAMILY_PUBSUB] = {"pubsub", 0}, /* the flag tells, which its HELP has not */
+    [BZS_FAMILY_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
+    [BZS_FAMILY_CLUSTER] = {"cluster", 0},
+    [BZS_FAMILY_SEARCH] = {"search", BZS_AT_SEARCH},
 };
 
-const char *bzs_declaration_group_name(enum bzs_command_group group) {
-    return groups[group].name;
+const char *bzs_declaration_family_name(enum bzs_command_family family) {
+    return families[family].name;
 }
 
 static unsigned categories_of(const struct bzs_command *command) {
     unsigned flags = command->flags;
     unsigned speed = (flags & BZS_FAST) != 0 ? BZS_AT_FAST : BZS_AT_SLOW;
-    bool is_script = command->group == BZS_GROUP_SCRIPTING; /* it reads what its keys say, not by itself */
-    if (command->handler == NULL)                           /* has no work of its own */
+    bool is_script = command->family == BZS_FAMILY_SCRIPTING; /* it reads what its keys say, not by itself */
+    if (command->handler == NULL)                             /* has no work of its own */
         return speed;
-    return speed | (command->categories != 0 ? command->categories : groups[command->group].category) |
+    return speed | (command->categories != 0 ? command->categories : families[command->family].category) |
            ((flags & BZS_WRITE) != 0 ? BZS_AT_WRITE : 0) |
            ((flags & BZS_READONLY) != 0 && !is_script ? BZS_AT_READ : 0) |
            ((flags & BZS_ADMIN) != 0 ? BZS_AT_ADMIN | BZS_AT_DANGEROUS : 0) |
@@ -52,14 +52,14 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
             keys->is_counted || keys->is_unknown || keys->keyword != NULL ? BZS_MOVABLE_KEYS : 0;
     }
     if (parent != NULL) {
-        command->group = parent->group;
+        command->family = parent->family;
         command->traits |= parent->traits;
     }
     if ((command->flags & (BZS_FAST | BZS_PUBSUB)) == BZS_FAST && !has_many_keys)
         command->traits |= BZS_QUICK;
     if ((command->traits & BZS_PRIVATE) != 0) /* what is timed with others may be shown with them */
         command->traits &= ~(unsigned)BZS_QUICK;
-    if (command->group == BZS_GROUP_SEARCH)
+    if (command->family == BZS_FAMILY_SEARCH)
         command->traits |= BZS_ON_INDEX;
     command->categories = categories_of(command);
 }
@@ -72,7 +72,7 @@ void bzs_command_wipe(const struct bzs_command *command, const struct bzs_slice 
             explicit_bzero((char *)argv[i].data, argv[i].size);
 }
 
-void bzs_command_capitals(const struct bzs_command *command, char name_out[BZS_NAME_SHOWN_SIZE]) {
+void bzs_command_upper_name(const struct bzs_command *command, char name_out[BZS_NAME_SHOWN_SIZE]) {
     size_t size = 0;
     for (const char *c = command->name; *c != '\0' && *c != '|' && size + 1 < BZS_NAME_SHOWN_SIZE; c++)
         name_out[size++] = *c >= 'a' && *c <= 'z' ? (char)(*c - 'a' + 'A') : *c;

@@ -7,7 +7,7 @@
  *      .arity = 2,
  *      .flags = BZS_WRITE | BZS_FAST,
  *      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}},
- *      .group = BZS_GROUP_STRING,
+ *      .family = BZS_FAMILY_STRING,
  *      .since = "6.2.0",
  *      .summary = "Gets the value of a key and deletes the key.",
  *      .arguments = "key:key"},
@@ -66,16 +66,16 @@ enum bzs_command_traits {
     BZS_PUSHES = 1 << 7,     /**< is answered by pushes, which CLIENT REPLY does not mute */
     BZS_FOR_SUBSCRIBERS =
         1 << 8, /**< a subscriber may call it that speaks RESP2, where pushes look like replies */
-    BZS_KEEPS_CACHING = 1 << 9,        /**< CLIENT CACHING still counts for the command behind it */
-    BZS_STOPS_WITH_WRITES = 1 << 10,   /**< is refused while writes are because no snapshot succeeds */
-    BZS_PRIVATE = 1 << 11,             /**< its arguments may be passwords: they are shown to nobody */
-    BZS_PRIVATE_BEHIND_AUTH = 1 << 12, /**< MONITOR shows them, but for the two behind the word AUTH */
-    BZS_RUNS_SCRIPT = 1 << 13, /**< its handler runs in an attempt, see session/dispatch/execution.h */
+    BZS_KEEPS_CACHING = 1 << 9,       /**< CLIENT CACHING still counts for the command behind it */
+    BZS_STOPS_WITH_WRITES = 1 << 10,  /**< is refused while writes are because no snapshot succeeds */
+    BZS_PRIVATE = 1 << 11,            /**< its arguments may be passwords: they are shown to nobody */
+    BZS_PRIVATE_AFTER_AUTH = 1 << 12, /**< MONITOR shows them, but for the two behind the word AUTH */
+    BZS_RUNS_SCRIPT = 1 << 13,        /**< its handler runs in an attempt, see session/dispatch/execution.h */
     BZS_ADMINISTERS = 1 << 14, /**< changes what other clients meet, beside data: not in a read-only guest */
     BZS_FOR_OWNER = 1 << 15,   /**< ends the process or moves files: in no guest */
-    BZS_SHOWS_AND_CHANGES = 1 << 16, /**< its keys, though their flags, those of Redis, say less */
-    BZS_SEES_DATA = 1 << 17,         /**< reads the database, though its flags do not say so */
-    BZS_ON_INDEX = 1 << 18,          /**< is about the keys of an index; follows from its group */
+    BZS_READS_AND_WRITES_KEYS = 1 << 16, /**< its keys, though their flags, those of Redis, say less */
+    BZS_SEES_DATA = 1 << 17,             /**< reads the database, though its flags do not say so */
+    BZS_ON_INDEX = 1 << 18,              /**< is about the keys of an index; follows from its group */
 };
 
 /** Categories of access rules, "@read" and so on. */
@@ -105,26 +105,26 @@ enum bzs_command_categories {
 };
 
 /** Chapters of the documentation; declaration.c has their names and categories. */
-enum bzs_command_group {
-    BZS_GROUP_OF_PARENT,
-    BZS_GROUP_GENERIC,
-    BZS_GROUP_STRING,
-    BZS_GROUP_BITMAP,
-    BZS_GROUP_HASH,
-    BZS_GROUP_SET,
-    BZS_GROUP_SORTED_SET,
-    BZS_GROUP_LIST,
-    BZS_GROUP_STREAM,
-    BZS_GROUP_GEO,
-    BZS_GROUP_HYPERLOGLOG,
-    BZS_GROUP_TRANSACTIONS,
-    BZS_GROUP_CONNECTION,
-    BZS_GROUP_SERVER,
-    BZS_GROUP_PUBSUB,
-    BZS_GROUP_SCRIPTING,
-    BZS_GROUP_CLUSTER,
-    BZS_GROUP_SEARCH,
-    BZS_GROUP_COUNT
+enum bzs_command_family {
+    BZS_FAMILY_OF_PARENT,
+    BZS_FAMILY_GENERIC,
+    BZS_FAMILY_STRING,
+    BZS_FAMILY_BITMAP,
+    BZS_FAMILY_HASH,
+    BZS_FAMILY_SET,
+    BZS_FAMILY_SORTED_SET,
+    BZS_FAMILY_LIST,
+    BZS_FAMILY_STREAM,
+    BZS_FAMILY_GEO,
+    BZS_FAMILY_HYPERLOGLOG,
+    BZS_FAMILY_TRANSACTIONS,
+    BZS_FAMILY_CONNECTION,
+    BZS_FAMILY_SERVER,
+    BZS_FAMILY_PUBSUB,
+    BZS_FAMILY_SCRIPTING,
+    BZS_FAMILY_CLUSTER,
+    BZS_FAMILY_SEARCH,
+    BZS_FAMILY_COUNT
 };
 
 /** What happens to a key: one of the first four, and some of the others. */
@@ -159,7 +159,7 @@ struct bzs_key_spec {
     /** The key stands behind the last such word, in capitals, from argument `first` on. */
     const char *keyword;
     /** Looks at the arguments and corrects what the numbers and flags say; NULL: they are right. */
-    void (*look)(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range);
+    void (*adjust)(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range);
 };
 
 /** Which arguments are channels that a user needs the right to. */
@@ -197,7 +197,7 @@ struct bzs_command {
     struct bzs_key_spec keys[BZS_KEY_SPECS_MAX];
     const struct bzs_command *subcommands; /**< ends with a row without name; NULL: none */
     enum bzs_channel_arguments channels;
-    enum bzs_command_group group;
+    enum bzs_command_family family;
     const char *since;      /**< Redis version that brought it; for what Redis does not have, ours */
     const char *summary;    /**< one line, our own words */
     const char *complexity; /**< NULL: O(1) */
@@ -208,14 +208,14 @@ struct bzs_command {
 void bzs_declaration_complete(struct bzs_command *command, const struct bzs_command *parent);
 
 /** The name of a group in the documentation. */
-const char *bzs_declaration_group_name(enum bzs_command_group group);
+const char *bzs_declaration_family_name(enum bzs_command_family family);
 
 /** Overwrites arguments that may be passwords: they stand in a buffer of the server, and would stay there. */
 void bzs_command_wipe(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc);
 
 /** Writes a command's name in capitals, without that of a subcommand. */
 enum { BZS_NAME_SHOWN_SIZE = 64 };
-void bzs_command_capitals(const struct bzs_command *command, char name_out[BZS_NAME_SHOWN_SIZE]);
+void bzs_command_upper_name(const struct bzs_command *command, char name_out[BZS_NAME_SHOWN_SIZE]);
 
 /** How much of an argument an error reply shows, at most: the precision of a "%.*s". */
 static inline int bzs_shown_size(struct bzs_slice argument) {

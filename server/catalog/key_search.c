@@ -22,8 +22,8 @@ static bool is_keyword(const struct bzs_command *command, struct bzs_slice word)
 }
 
 /** What stands behind any keyword is a key, even if it is spelled like one of them. */
-static void find_behind(const struct bzs_command *command, const char *keyword, const struct bzs_slice *argv,
-                        size_t argc, struct bzs_key_range *range) {
+static void find_after_keyword(const struct bzs_command *command, const char *keyword,
+                               const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     size_t from = range->first;
     range->first = 0;
     for (size_t i = from; i + 1 < argc; i += is_keyword(command, argv[i]) ? 2 : 1)
@@ -41,10 +41,10 @@ static bool find_range(const struct bzs_command *command, const struct bzs_key_s
         if (keys->is_counted)
             count_keys(argv, argc, range);
         if (keys->keyword != NULL)
-            find_behind(command, keys->keyword, argv, argc, range);
+            find_after_keyword(command, keys->keyword, argv, argc, range);
     }
-    if (keys->look != NULL)
-        keys->look(argv, argc, range);
+    if (keys->adjust != NULL)
+        keys->adjust(argv, argc, range);
     if (range->last >= argc)
         range->last = argc - 1;
     return range->first > 0 && range->last >= range->first;
@@ -76,9 +76,9 @@ struct bzs_key_summary bzs_keys_summary(const struct bzs_command *command) {
     struct bzs_key_summary all = {0, 0, 0};
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {
         const struct bzs_key_spec *keys = &command->keys[i];
-        bool is_told = keys->first > 0 && !keys->is_counted && !keys->is_unknown && keys->keyword == NULL;
+        bool is_fixed = keys->first > 0 && !keys->is_counted && !keys->is_unknown && keys->keyword == NULL;
         bool is_next = all.last > 0 && keys->first == all.last + 1;
-        if (!is_told || (all.first > 0 && !is_next))
+        if (!is_fixed || (all.first > 0 && !is_next))
             continue;
         all.first = all.first > 0 ? all.first : keys->first;
         all.last = keys->last < 0 ? keys->last : keys->first + keys->last;

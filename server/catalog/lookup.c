@@ -101,10 +101,10 @@ static bool add_command(const struct bzs_command *declared) {
     return true;
 }
 
-bool bzs_command_add_family(const struct bzs_command family[]) {
+bool bzs_command_add_table(const struct bzs_command table[]) {
     bool fits = true;
-    while (fits && family->name != NULL)
-        fits = add_command(family++);
+    while (fits && table->name != NULL)
+        fits = add_command(table++);
     return fits;
 }
 

@@ -42,7 +42,7 @@ static inline size_t bzs_command_id(const struct bzs_command *command) {
  * Adds the commands of a family; its table ends with a row without name. Only before the loops start.
  * @return false: there is no room for all of them, and those before are there
  */
-bool bzs_command_add_family(const struct bzs_command family[]);
+bool bzs_command_add_table(const struct bzs_command table[]);
 
 /** True if a command may be called with so many arguments, its name included. */
 static inline bool bzs_command_fits_arity(const struct bzs_command *command, size_t argc) {

@@ -74,7 +74,7 @@ target_sources(
             connection/pubsub.c
             connection/wait.c
             cluster/topology.c
-            cluster/steering.c
+            cluster/admin.c
             cluster/subcommands.c
             scripts/script.c
             scripts/function.c

@@ -5,7 +5,7 @@
 
 #include "commands/command.h"
 #include "session/shared/shared.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out) {
     bool parsed = bzs_parse_integer(call->argv[index], number_out);
@@ -30,7 +30,7 @@ bool bzs_arg_at_least(struct bzs_call *call, size_t index, int64_t least, const 
 }
 
 bool bzs_call_has_keyspaces(struct bzs_call *call, const char *name) {
-    if (!bzs_gate_is_split(call->server->cluster))
+    if (!bzs_router_is_sharded(call->server->cluster))
         return true;
     bzs_reply_error(call->reply, "ERR %s is not allowed in cluster mode", name);
     return false;
@@ -64,7 +64,7 @@ void bzs_reply_arity_error(struct bzs_call *call) {
 void bzs_reply_subcommand_error(struct bzs_call *call) {
     char name[BZS_NAME_SHOWN_SIZE];
     struct bzs_slice word = call->argv[1];
-    bzs_command_capitals(call->command, name);
+    bzs_command_upper_name(call->command, name);
     bzs_reply_error(call->reply,
                     "ERR unknown subcommand or wrong number of arguments for '%.*s'. Try %s HELP.",
                     bzs_shown_size(word), word.data, name);
@@ -77,7 +77,7 @@ void bzs_reply_help(struct bzs_call *call, const char *const lines[]) {
     while (lines[count] != NULL)
         count++;
     bzs_reply_array(call->reply, count + 3);
-    bzs_command_capitals(call->command, name);
+    bzs_command_upper_name(call->command, name);
     snprintf(usage, sizeof(usage), "%s <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", name);
     bzs_reply_simple(call->reply, usage);
     for (size_t i = 0; i < count; i++)

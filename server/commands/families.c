@@ -11,7 +11,7 @@ static void declare(void) {
 #undef FAMILY
     bool fits = true;
     for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-        fits &= bzs_command_add_family(families[i]);
+        fits &= bzs_command_add_table(families[i]);
     assert(fits);
     (void)fits;
 }

@@ -6,7 +6,7 @@
 #include "session/routing.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 enum { BATCH_ITERATIONS_MAX = 8 }; /* turns without a pause in which writes are gathered for one sync */
 
@@ -45,7 +45,7 @@ static void note_data_access(struct bzs_loop *loop, struct bzs_connection *conne
     uint64_t position = blitzdb_log_position(server->db);
     if (connection->session.wrote)
         connection->session.wrote_up_to = position;
-    bool has_slots = role_epoch->leads || bzs_gate_losses(server->cluster) == role_epoch->losses;
+    bool has_slots = role_epoch->leads || bzs_router_loss_count(server->cluster) == role_epoch->losses;
     if (has_slots && has_lease(&loop->worker)) {
         if (role_epoch->leads && position > role_epoch->committed)
             hold(loop, connection, position);

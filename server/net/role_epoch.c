@@ -6,7 +6,7 @@
 #include "session/background.h"
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** The state of a search through the subscriptions of a session. */
 struct search {
@@ -80,7 +80,7 @@ static bool awaits_lost_key(const struct bzs_session *session) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     return session->wait.kind == BZS_WAIT_KEYS &&
            bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
-           bzs_gate_hides(session->worker->server->cluster, queued->argv[ranges[0].first]);
+           bzs_router_is_foreign_key(session->worker->server->cluster, queued->argv[ranges[0].first]);
 }
 
 static void end_background_commands(struct bzs_loop *loop) {
@@ -110,7 +110,7 @@ void bzs_role_epoch_renew(struct bzs_loop *loop) {
 
 static void leave_if_lost(void *user, struct bzs_slice channel) {
     struct bzs_session *session = user;
-    session->close_when_sent |= bzs_gate_hides(session->worker->server->cluster, channel);
+    session->close_when_sent |= bzs_router_is_foreign_key(session->worker->server->cluster, channel);
 }
 
 static void review_slots(void *user, struct bzs_session *session) {
@@ -122,7 +122,7 @@ static void review_slots(void *user, struct bzs_session *session) {
 
 void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
     struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
-    uint64_t losses = bzs_gate_losses(loop->worker.server->cluster);
+    uint64_t losses = bzs_router_loss_count(loop->worker.server->cluster);
     if (losses == role_epoch->losses)
         return;
     role_epoch->losses = losses;

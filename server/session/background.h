@@ -30,11 +30,11 @@ struct bzs_background {
     blitzdb *db;
     uint64_t session_id;
     int64_t since_ms;        /**< when it was made, by the monotonic clock */
-    uint64_t ticket;         /**< of a long one, see sharding/gate.h */
+    uint64_t ticket;         /**< of a long one, see sharding/router.h */
     uint64_t leader_epoch;   /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */
-    struct bzs_login_place *login_place;
+    struct bzs_login_permit *login_place;
 
     /** NULL: it has ended; never while the background command is in a queue of waiters. Only its worker
      * follows it. */

@@ -14,7 +14,7 @@ struct bzs_background *bzs_background_of_call(const struct bzs_call *call) {
     background->session_id = session->id;
     background->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     background->leader_epoch = session->worker->role_epoch.leads ? session->worker->role_epoch.number : 0;
-    background->caller = bzs_user_hold(session->user);
+    background->caller = bzs_user_retain(session->user);
     background->db = call->db;
     background->keyspace = session->keyspace;
     background->reply.protocol = call->reply->protocol;

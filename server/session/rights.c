@@ -10,7 +10,7 @@ static void dismiss_one(void *own, struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if (!session->user->is_outdated)
         return;
-    struct bzs_user *user = bzs_access_successor(access, session->user);
+    struct bzs_user *user = bzs_access_current_version(access, session->user);
     if (user == access->nobody)
         bzs_session_kill(session, own);
     bzs_user_release(user);

@@ -13,7 +13,7 @@
 
 /** True if the session is logged in and may do everything: all that its commands pay for access control. */
 static inline bool bzs_rights_are_all(const struct bzs_session *session) {
-    return __builtin_expect(atomic_load_explicit(&session->user->is_free, memory_order_relaxed), 1);
+    return __builtin_expect(atomic_load_explicit(&session->user->is_unrestricted, memory_order_relaxed), 1);
 }
 
 /** Ends the sessions of deleted users; that of the call once it has its answer. */

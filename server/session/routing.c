@@ -6,7 +6,7 @@
 #include "pubsub/peer.h"
 #include "session/multi.h"
 #include "session/shared/replication.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 enum {
     PATIENCE_TIMEOUTS = 3,
@@ -178,16 +178,16 @@ static bool admit_as_leader(struct bzs_call *call, enum need need) {
     return false;
 }
 
-static struct bzs_passage passage_of(const struct bzs_call *call, char *error) {
-    return (struct bzs_passage){call->command,           call->argv,  call->argc,
-                                call->session->keyspace, BZS_NO_SLOT, error};
+static struct bzs_router_call passage_of(const struct bzs_call *call, char *error) {
+    return (struct bzs_router_call){call->command,           call->argv,  call->argc,
+                                    call->session->keyspace, BZS_NO_SLOT, error};
 }
 
 /** Whether the worker has dealt with all slots that have gone (net/role_epoch.h). For a follower that takes a
  * look at the data, so once in a batch is enough. */
 static bool knows_losses(struct bzs_worker *worker) {
     if ((!worker->role_epoch.leads && worker->role_epoch.saw_data) ||
-        bzs_gate_losses(worker->server->cluster) == worker->role_epoch.losses)
+        bzs_router_loss_count(worker->server->cluster) == worker->role_epoch.losses)
         return true;
     bzs_replication_wake_workers(worker->server);
     return false;
@@ -196,29 +196,30 @@ static bool knows_losses(struct bzs_worker *worker) {
 static bool passes_gate(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     const struct bzs_multi *queue = queue_of(call);
-    char error[BZS_GATE_ERROR_SIZE];
-    struct bzs_passage passage = passage_of(call, error);
-    enum bzs_gate_verdict verdict = call->session->is_on_data && !knows_losses(worker)
-                                        ? BZS_GATE_WAIT
-                                        : bzs_gate_admit(call->server->cluster, &passage);
-    for (size_t i = 0; verdict == BZS_GATE_OPEN && queue != NULL && i < queue->command_count; i++) {
+    char error[BZS_ROUTER_ERROR_SIZE];
+    struct bzs_router_call passage = passage_of(call, error);
+    enum bzs_router_verdict verdict = call->session->is_on_data && !knows_losses(worker)
+                                          ? BZS_ROUTER_WAIT
+                                          : bzs_router_admit(call->server->cluster, &passage);
+    for (size_t i = 0; verdict == BZS_ROUTER_ADMITTED && queue != NULL && i < queue->command_count; i++) {
         passage.command = queue->commands[i]->command;
         passage.argv = queue->commands[i]->argv;
         passage.argc = queue->commands[i]->argc;
-        verdict = bzs_gate_admit(call->server->cluster, &passage);
+        verdict = bzs_router_admit(call->server->cluster, &passage);
     }
-    if (verdict == BZS_GATE_REFUSED)
+    if (verdict == BZS_ROUTER_REFUSED)
         refuse(call, error);
-    else if (verdict == BZS_GATE_WAIT)
+    else if (verdict == BZS_ROUTER_WAIT)
         put_off(call, worker->tick_ms + call->server->config->group.election_ms);
-    return verdict == BZS_GATE_OPEN;
+    return verdict == BZS_ROUTER_ADMITTED;
 }
 
 /** A script may have written already, so it must get no error that makes a client send it again. */
 bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script) {
-    char error[BZS_GATE_ERROR_SIZE];
-    struct bzs_passage passage = passage_of(call, error);
-    if (!bzs_gate_is_split(call->server->cluster) || bzs_gate_admit_part(call->server->cluster, &passage))
+    char error[BZS_ROUTER_ERROR_SIZE];
+    struct bzs_router_call passage = passage_of(call, error);
+    if (!bzs_router_is_sharded(call->server->cluster) ||
+        bzs_router_admit_nested(call->server->cluster, &passage))
         return true;
     if (!is_of_script)
         bzs_reply_error(call->reply, "%s", error);

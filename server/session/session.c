@@ -28,7 +28,7 @@ static struct bzs_user *first_user(struct bzs_access *access) {
     if (user->is_on && user->needs_no_password)
         return user;
     bzs_user_release(user);
-    return bzs_user_hold(access->nobody);
+    return bzs_user_retain(access->nobody);
 }
 
 void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user) {
@@ -65,7 +65,7 @@ static void follow_user(struct bzs_session *session) {
         log_in(session, first_user(access));
     if (!session->user->is_outdated)
         return;
-    become(session, bzs_access_successor(access, session->user));
+    become(session, bzs_access_current_version(access, session->user));
     if (has_lost_channel(session) || (session->user == access->nobody && !session->close_when_sent))
         bzs_session_kill(session, NULL);
 }

@@ -2,13 +2,13 @@
 target_sources(
     blitzdb_server_core
     PRIVATE slot.c
-            atlas.c
-            note.c
+            slot_map.c
+            cluster_message.c
             key_set.c
-            common.c
-            gate.c
-            office.c
-            arrival.c
-            envoy.c
-            departure.c
+            cluster_state.c
+            router.c
+            leader.c
+            migration_target.c
+            gossip.c
+            migration_source.c
             cluster.c)

@@ -41,20 +41,20 @@ void bzs_key_set_clear(struct bzs_key_set *set) {
     *set = (struct bzs_key_set){.secret = set->secret};
 }
 
-struct gathering {
+struct scan_context {
     struct bzs_key_set *set;
-    const struct bzs_slot_walk *walk;
+    const struct bzs_slot_scan *scan;
 };
 
-static void see(void *user, const blitzdb_scan_entry *entry) {
-    const struct gathering *gathering = user;
+static void visit_key(void *user, const blitzdb_scan_entry *entry) {
+    const struct scan_context *scan_context = user;
     struct bzs_slice key = {entry->key, entry->key_size};
-    if (gathering->walk->wants(gathering->walk->user, bzs_slot_of(key)))
-        bzs_key_set_add(gathering->set, key);
+    if (scan_context->scan->wants(scan_context->scan->user, bzs_slot_of(key)))
+        bzs_key_set_add(scan_context->set, key);
 }
 
-blitzdb_status bzs_key_set_gather(struct bzs_key_set *set, struct bzs_slot_walk *walk) {
-    blitzdb_status status =
-        blitzdb_scan(walk->db, &walk->cursor, NULL, 0, STEP_KEYS, see, &(struct gathering){set, walk});
+blitzdb_status bzs_key_set_scan(struct bzs_key_set *set, struct bzs_slot_scan *scan) {
+    blitzdb_status status = blitzdb_scan(scan->db, &scan->cursor, NULL, 0, STEP_KEYS, visit_key,
+                                         &(struct scan_context){set, scan});
     return set->is_incomplete ? BLITZDB_NO_MEMORY : status;
 }

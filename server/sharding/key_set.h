@@ -30,7 +30,7 @@ void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key);
 void bzs_key_set_clear(struct bzs_key_set *set);
 
 /** A walk over the keys of some slots. No index knows them, so it passes all others too. */
-struct bzs_slot_walk {
+struct bzs_slot_scan {
     blitzdb *db;
     bool (*wants)(const void *user, int slot);
     const void *user;
@@ -38,6 +38,6 @@ struct bzs_slot_walk {
 };
 
 /** Adds what the next step finds. */
-blitzdb_status bzs_key_set_gather(struct bzs_key_set *set, struct bzs_slot_walk *walk);
+blitzdb_status bzs_key_set_scan(struct bzs_key_set *set, struct bzs_slot_scan *scan);
 
 #endif

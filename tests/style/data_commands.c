@@ -11,8 +11,8 @@
 #include "commands/families.h"
 
 /** A data command reads or writes the database. Scripts do so only through other commands. */
-static bool is_data_command(const struct bzs_command *command, enum bzs_command_group group) {
-    return (command->flags & (BZS_READONLY | BZS_WRITE)) != 0 && group != BZS_GROUP_SCRIPTING;
+static bool is_data_command(const struct bzs_command *command, enum bzs_command_family family) {
+    return (command->flags & (BZS_READONLY | BZS_WRITE)) != 0 && family != BZS_FAMILY_SCRIPTING;
 }
 
 int main(void) {
@@ -22,7 +22,7 @@ int main(void) {
     for (const struct bzs_command *command; (command = bzs_catalog_next(&walk)) != NULL;) {
         if (parent == NULL || strchr(command->name, '|') == NULL)
             parent = command;
-        if (command->handler != NULL && is_data_command(command, parent->group))
+        if (command->handler != NULL && is_data_command(command, parent->family))
             printf("%s %lld\n", command->name,
                    (long long)((intptr_t)command->handler - (intptr_t)bzs_families_declare));
     }

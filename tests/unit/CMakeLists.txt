@@ -177,8 +177,8 @@ if(TARGET blitzdb_server_core)
     endif()
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_unit_test(server/settings/config_group blitzdb_server_core -Wl,--wrap=strdup)
-        blitzdb_add_unit_test(server/sharding/moves blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
-                              -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_rest,--wrap=bzs_group_propose,--wrap=bzs_group_send_bus)
+        blitzdb_add_unit_test(server/sharding/migration blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
+                              -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_sleep,--wrap=bzs_group_propose,--wrap=bzs_group_send_bus)
         blitzdb_add_unit_test(server/process/instance blitzdb_server_core blitzdb_group)
         blitzdb_add_unit_test(server/raft/batching blitzdb_group)
         blitzdb_add_unit_test(server/raft/links blitzdb_group -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)

@@ -27,7 +27,7 @@ void bzs_run_cluster_slots(struct bzs_call *call);
 /** Takes an argument that is an address, or the id of a node; false: the error reply has been written. */
 bool bzs_arg_member(struct bzs_call *call, size_t index, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
 
-/* What an operator changes (steering.c) */
+/* What an operator changes (admin.c) */
 void bzs_run_cluster_forget(struct bzs_call *call);
 void bzs_run_cluster_handover(struct bzs_call *call);
 void bzs_run_cluster_meet(struct bzs_call *call);

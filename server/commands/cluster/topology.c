@@ -13,8 +13,8 @@ enum { ID_SIZE = 41 };
 
 /** A member in the survey. */
 struct node {
-    const struct bzs_survey *survey;
-    unsigned group, index;
+    const struct bzs_topology *topology;
+    unsigned shard, index;
 };
 
 struct id {
@@ -28,8 +28,8 @@ static struct id id_of(uint64_t number) {
     return id;
 }
 
-static const struct bzs_atlas_member *member_of(struct node node) {
-    return &node.survey->atlas.groups[node.group].members[node.index];
+static const struct bzs_shard_node *member_of(struct node node) {
+    return &node.topology->map.shards[node.shard].members[node.index];
 }
 
 static struct bzs_member_address address_of(struct node node) {
@@ -39,29 +39,29 @@ static struct bzs_member_address address_of(struct node node) {
 }
 
 static enum bzs_health health_of(struct node node) {
-    return node.survey->atlas.groups[node.group].is_silent ? BZS_HEALTH_FAILED : member_of(node)->health;
+    return node.topology->map.shards[node.shard].is_failed ? BZS_HEALTH_FAILED : member_of(node)->health;
 }
 
 /** How many members a group shows. */
-static unsigned size_of(const struct bzs_survey *survey, unsigned group) {
-    return bzs_atlas_lists(&survey->atlas, group) ? survey->atlas.groups[group].count : 0;
+static unsigned size_of(const struct bzs_topology *topology, unsigned shard) {
+    return bzs_slot_map_is_active(&topology->map, shard) ? topology->map.shards[shard].count : 0;
 }
 
 /** Steps to the next run of slots of a group; `last` is -1 at first. */
-static bool next_run(const struct bzs_atlas *atlas, unsigned group, struct bzs_slots *run) {
+static bool next_range(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range *range) {
     const uint8_t *first =
-        memchr(atlas->owners + (run->last + 1), (int)group, (size_t)(BZS_SLOTS - 1 - run->last));
+        memchr(map->owners + (range->last + 1), (int)shard, (size_t)(BZS_SLOTS - 1 - range->last));
     if (first == NULL)
         return false;
-    run->first = (int)(first - atlas->owners);
-    run->last = bzs_atlas_run_end(atlas, run->first);
+    range->first = (int)(first - map->owners);
+    range->last = bzs_slot_map_range_end(map, range->first);
     return true;
 }
 
 /** False: the error reply has been written. */
 static bool find(struct bzs_call *call, struct bzs_slice id, struct node *node) {
-    for (node->group = 0; node->group < node->survey->atlas.count; node->group++)
-        for (node->index = 0; node->index < size_of(node->survey, node->group); node->index++)
+    for (node->shard = 0; node->shard < node->topology->map.count; node->shard++)
+        for (node->index = 0; node->index < size_of(node->topology, node->shard); node->index++)
             if (bzs_arg_is(id, id_of(member_of(*node)->id).text))
                 return true;
     bzs_reply_error(call->reply, "ERR Unknown node %.*s", bzs_shown_size(id), id.data);
@@ -69,23 +69,23 @@ static bool find(struct bzs_call *call, struct bzs_slice id, struct node *node) 
 }
 
 /** To be freed. NULL: the error reply has been written. */
-static struct bzs_survey *take_survey(struct bzs_call *call) {
+static struct bzs_topology *load_topology(struct bzs_call *call) {
     if (!bzs_call_has_cluster(call))
         return NULL;
-    struct bzs_survey *survey = malloc(sizeof(*survey));
-    if (survey != NULL)
-        bzs_cluster_survey(call->server->cluster, survey);
+    struct bzs_topology *topology = malloc(sizeof(*topology));
+    if (topology != NULL)
+        bzs_cluster_topology(call->server->cluster, topology);
     else
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
-    return survey;
+    return topology;
 }
 
-static void answer(struct bzs_call *call,
-                   void (*tell)(struct bzs_call *call, const struct bzs_survey *survey)) {
-    struct bzs_survey *survey = take_survey(call);
-    if (survey != NULL)
-        tell(call, survey);
-    free(survey);
+static void reply_with(struct bzs_call *call,
+                       void (*write_reply)(struct bzs_call *call, const struct bzs_topology *topology)) {
+    struct bzs_topology *topology = load_topology(call);
+    if (topology != NULL)
+        write_reply(call, topology);
+    free(topology);
 }
 
 static void reply_gathered(struct bzs_reply *reply, size_t count, struct bzs_reply *elements) {
@@ -104,13 +104,14 @@ __attribute__((format(printf, 2, 3))) static void print(struct bzs_reply *text, 
 
 /* ---- SLOTS ---- */
 
-static void reply_run(struct bzs_reply *reply, const struct bzs_survey *survey, struct bzs_slots run) {
+static void reply_range(struct bzs_reply *reply, const struct bzs_topology *topology,
+                        struct bzs_slot_range range) {
     struct bzs_reply parts = {.protocol = reply->protocol};
     size_t count = 2;
-    bzs_reply_integer(&parts, run.first);
-    bzs_reply_integer(&parts, run.last);
-    for (struct node node = {survey, survey->atlas.owners[run.first], 0};
-         node.index < size_of(survey, node.group); node.index++) {
+    bzs_reply_integer(&parts, range.first);
+    bzs_reply_integer(&parts, range.last);
+    for (struct node node = {topology, topology->map.owners[range.first], 0};
+         node.index < size_of(topology, node.shard); node.index++) {
         if (node.index > 0 && health_of(node) != BZS_HEALTH_ONLINE)
             continue;
         struct bzs_member_address address = address_of(node);
@@ -124,25 +125,26 @@ static void reply_run(struct bzs_reply *reply, const struct bzs_survey *survey, 
     reply_gathered(reply, count, &parts);
 }
 
-static void tell_slots(struct bzs_call *call, const struct bzs_survey *survey) {
-    struct bzs_reply runs = {.protocol = call->reply->protocol};
+static void reply_slots(struct bzs_call *call, const struct bzs_topology *topology) {
+    struct bzs_reply ranges = {.protocol = call->reply->protocol};
     size_t count = 0;
-    for (struct bzs_slots run = {0, 0}; run.first < BZS_SLOTS; run.first = run.last + 1, count++) {
-        run.last = bzs_atlas_run_end(&survey->atlas, run.first);
-        reply_run(&runs, survey, run);
+    for (struct bzs_slot_range range = {0, 0}; range.first < BZS_SLOTS;
+         range.first = range.last + 1, count++) {
+        range.last = bzs_slot_map_range_end(&topology->map, range.first);
+        reply_range(&ranges, topology, range);
     }
-    reply_gathered(call->reply, count, &runs);
+    reply_gathered(call->reply, count, &ranges);
 }
 
 void bzs_run_cluster_slots(struct bzs_call *call) {
-    answer(call, tell_slots);
+    reply_with(call, reply_slots);
 }
 
 /* ---- SHARDS ---- */
 
 /** Known of the own group only. */
 static uint64_t position_of(struct node node) {
-    const struct bzs_group_view *view = &node.survey->view;
+    const struct bzs_group_view *view = &node.topology->view;
     for (unsigned i = 0; i < view->count; i++)
         if (view->peers[i].id == member_of(node)->id)
             return view->peers[i].position;
@@ -169,89 +171,90 @@ static void reply_node(struct bzs_reply *reply, struct node node) {
     reply_field(reply, "health", healths[health_of(node)]);
 }
 
-static void reply_shard(struct bzs_reply *reply, const struct bzs_survey *survey, unsigned group) {
+static void reply_shard(struct bzs_reply *reply, const struct bzs_topology *topology, unsigned shard) {
     struct bzs_reply ends = {.protocol = reply->protocol};
     size_t count = 0;
-    for (struct bzs_slots run = {.last = -1}; next_run(&survey->atlas, group, &run); count += 2) {
-        bzs_reply_integer(&ends, run.first);
-        bzs_reply_integer(&ends, run.last);
+    for (struct bzs_slot_range range = {.last = -1}; next_range(&topology->map, shard, &range); count += 2) {
+        bzs_reply_integer(&ends, range.first);
+        bzs_reply_integer(&ends, range.last);
     }
     bzs_reply_map(reply, 2);
     bzs_reply_text(reply, "slots");
     reply_gathered(reply, count, &ends);
     bzs_reply_text(reply, "nodes");
-    bzs_reply_array(reply, size_of(survey, group));
-    for (unsigned i = 0; i < size_of(survey, group); i++)
-        reply_node(reply, (struct node){survey, group, i});
+    bzs_reply_array(reply, size_of(topology, shard));
+    for (unsigned i = 0; i < size_of(topology, shard); i++)
+        reply_node(reply, (struct node){topology, shard, i});
 }
 
-static void tell_shards(struct bzs_call *call, const struct bzs_survey *survey) {
+static void reply_shards(struct bzs_call *call, const struct bzs_topology *topology) {
     size_t count = 0;
-    for (unsigned group = 0; group < survey->atlas.count; group++)
-        count += size_of(survey, group) > 0;
+    for (unsigned shard = 0; shard < topology->map.count; shard++)
+        count += size_of(topology, shard) > 0;
     bzs_reply_array(call->reply, count);
-    for (unsigned group = 0; group < survey->atlas.count; group++)
-        if (size_of(survey, group) > 0)
-            reply_shard(call->reply, survey, group);
+    for (unsigned shard = 0; shard < topology->map.count; shard++)
+        if (size_of(topology, shard) > 0)
+            reply_shard(call->reply, topology, shard);
 }
 
 void bzs_run_cluster_shards(struct bzs_call *call) {
-    answer(call, tell_shards);
+    reply_with(call, reply_shards);
 }
 
 /* ---- NODES and REPLICAS ---- */
 
 /** The highest version among the slots of a group. */
-static uint32_t epoch_of(const struct bzs_atlas *atlas, unsigned group) {
+static uint32_t epoch_of(const struct bzs_slot_map *map, unsigned shard) {
     uint32_t epoch = 0;
-    for (struct bzs_slots run = {.last = -1}; next_run(atlas, group, &run);)
-        for (int slot = run.first; slot <= run.last; slot++)
-            epoch = atlas->versions[slot] > epoch ? atlas->versions[slot] : epoch;
+    for (struct bzs_slot_range range = {.last = -1}; next_range(map, shard, &range);)
+        for (int slot = range.first; slot <= range.last; slot++)
+            epoch = map->versions[slot] > epoch ? map->versions[slot] : epoch;
     return epoch;
 }
 
 static void print_node(struct bzs_reply *text, struct node node) {
-    const struct bzs_atlas *atlas = &node.survey->atlas;
+    const struct bzs_slot_map *map = &node.topology->map;
     struct bzs_member_address address = address_of(node);
-    struct id leader = id_of(atlas->groups[node.group].members[0].id);
+    struct id leader = id_of(map->shards[node.shard].members[0].id);
     bool has_failed = health_of(node) == BZS_HEALTH_FAILED;
     print(text, "%s %s:%d@%d ", id_of(member_of(node)->id).text, address.host, address.port,
           address.group_port);
-    print(text, "%s%s%s ", member_of(node)->id == node.survey->view.id ? "myself," : "",
+    print(text, "%s%s%s ", member_of(node)->id == node.topology->view.id ? "myself," : "",
           node.index == 0 ? "master" : "slave", has_failed ? ",fail" : "");
-    print(text, "%s 0 0 %" PRIu32 " %s", node.index == 0 ? "-" : leader.text, epoch_of(atlas, node.group),
+    print(text, "%s 0 0 %" PRIu32 " %s", node.index == 0 ? "-" : leader.text, epoch_of(map, node.shard),
           has_failed ? "disconnected" : "connected");
-    for (struct bzs_slots run = {.last = -1}; node.index == 0 && next_run(atlas, node.group, &run);) {
-        print(text, " %d", run.first);
-        if (run.last > run.first)
-            print(text, "-%d", run.last);
+    for (struct bzs_slot_range range = {.last = -1};
+         node.index == 0 && next_range(map, node.shard, &range);) {
+        print(text, " %d", range.first);
+        if (range.last > range.first)
+            print(text, "-%d", range.last);
     }
 }
 
-static void tell_nodes(struct bzs_call *call, const struct bzs_survey *survey) {
+static void reply_nodes(struct bzs_call *call, const struct bzs_topology *topology) {
     struct bzs_reply text = {0};
-    for (unsigned group = 0; group < survey->atlas.count; group++)
-        for (unsigned i = 0; i < size_of(survey, group); i++) {
-            print_node(&text, (struct node){survey, group, i});
+    for (unsigned shard = 0; shard < topology->map.count; shard++)
+        for (unsigned i = 0; i < size_of(topology, shard); i++) {
+            print_node(&text, (struct node){topology, shard, i});
             print(&text, "\n");
         }
     bzs_reply_take_verbatim(call->reply, &text);
 }
 
 void bzs_run_cluster_nodes(struct bzs_call *call) {
-    answer(call, tell_nodes);
+    reply_with(call, reply_nodes);
 }
 
-static void tell_replicas(struct bzs_call *call, const struct bzs_survey *survey) {
-    struct node node = {.survey = survey};
+static void reply_replicas(struct bzs_call *call, const struct bzs_topology *topology) {
+    struct node node = {.topology = topology};
     if (!find(call, call->argv[2], &node))
         return;
     if (node.index != 0) {
         bzs_reply_error(call->reply, "ERR The specified node is not a master");
         return;
     }
-    bzs_reply_array(call->reply, size_of(survey, node.group) - 1);
-    while (++node.index < size_of(survey, node.group)) {
+    bzs_reply_array(call->reply, size_of(topology, node.shard) - 1);
+    while (++node.index < size_of(topology, node.shard)) {
         struct bzs_reply line = {0};
         print_node(&line, node);
         bzs_reply_bulk(call->reply, line.data, line.size);
@@ -261,55 +264,54 @@ static void tell_replicas(struct bzs_call *call, const struct bzs_survey *survey
 }
 
 void bzs_run_cluster_replicas(struct bzs_call *call) {
-    answer(call, tell_replicas);
+    reply_with(call, reply_replicas);
 }
 
 /* ---- INFO and the ids ---- */
 
 /** The state is that of the own group: it serves its slots, whatever has become of the others. */
-static void tell_info(struct bzs_call *call, const struct bzs_survey *survey) {
-    const struct bzs_atlas *atlas = &survey->atlas;
+static void reply_info(struct bzs_call *call, const struct bzs_topology *topology) {
+    const struct bzs_slot_map *map = &topology->map;
     struct bzs_reply text = {0};
     unsigned nodes = 0, owners = 0, epoch = 0;
     int failed = 0;
-    for (unsigned group = 0; group < atlas->count; group++) {
-        bool is_down = group == BZS_OWN_GROUP ? survey->view.leader_id == 0 : atlas->groups[group].is_silent;
-        for (struct bzs_slots run = {.last = -1}; is_down && next_run(atlas, group, &run);)
-            failed += run.last - run.first + 1;
-        unsigned its_epoch = epoch_of(atlas, group);
-        epoch = its_epoch > epoch ? its_epoch : epoch;
-        nodes += size_of(survey, group);
-        owners += bzs_atlas_has_slots(atlas, group);
+    for (unsigned shard = 0; shard < map->count; shard++) {
+        bool is_down = shard == BZS_OWN_SHARD ? topology->view.leader_id == 0 : map->shards[shard].is_failed;
+        for (struct bzs_slot_range range = {.last = -1}; is_down && next_range(map, shard, &range);)
+            failed += range.last - range.first + 1;
+        unsigned shard_epoch = epoch_of(map, shard);
+        epoch = shard_epoch > epoch ? shard_epoch : epoch;
+        nodes += size_of(topology, shard);
+        owners += bzs_slot_map_has_slots(map, shard);
     }
-    print(&text, "cluster_state:%s\r\n", survey->view.leader_id != 0 ? "ok" : "fail");
+    print(&text, "cluster_state:%s\r\n", topology->view.leader_id != 0 ? "ok" : "fail");
     print(&text, "cluster_slots_assigned:%d\r\ncluster_slots_ok:%d\r\n", BZS_SLOTS, BZS_SLOTS - failed);
     print(&text, "cluster_slots_pfail:0\r\ncluster_slots_fail:%d\r\n", failed);
     print(&text, "cluster_known_nodes:%u\r\ncluster_size:%u\r\n", nodes, owners);
-    print(&text, "cluster_current_epoch:%u\r\ncluster_my_epoch:%u\r\n", epoch,
-          epoch_of(atlas, BZS_OWN_GROUP));
+    print(&text, "cluster_current_epoch:%u\r\ncluster_my_epoch:%u\r\n", epoch, epoch_of(map, BZS_OWN_SHARD));
     print(&text, "cluster_move_state:%s\r\ncluster_move_keys:%" PRIu64 "\r\ncluster_move_error:%s\r\n",
-          survey->move_state, survey->moved_keys, survey->move_error);
+          topology->migration_state, topology->migrated_keys, topology->migration_error);
     bzs_reply_take_verbatim(call->reply, &text);
 }
 
 void bzs_run_cluster_info(struct bzs_call *call) {
-    answer(call, tell_info);
+    reply_with(call, reply_info);
 }
 
-static void tell_id(struct bzs_call *call, const struct bzs_survey *survey) {
-    bzs_reply_text(call->reply, id_of(survey->view.id).text);
+static void reply_id(struct bzs_call *call, const struct bzs_topology *topology) {
+    bzs_reply_text(call->reply, id_of(topology->view.id).text);
 }
 
 void bzs_run_cluster_myid(struct bzs_call *call) {
-    answer(call, tell_id);
+    reply_with(call, reply_id);
 }
 
-static void tell_shard_id(struct bzs_call *call, const struct bzs_survey *survey) {
-    bzs_reply_text(call->reply, id_of(survey->atlas.groups[BZS_OWN_GROUP].name).text);
+static void reply_shard_id(struct bzs_call *call, const struct bzs_topology *topology) {
+    bzs_reply_text(call->reply, id_of(topology->map.shards[BZS_OWN_SHARD].name).text);
 }
 
 void bzs_run_cluster_myshardid(struct bzs_call *call) {
-    answer(call, tell_shard_id);
+    reply_with(call, reply_shard_id);
 }
 
 bool bzs_arg_member(struct bzs_call *call, size_t index, char address_out[BZS_MEMBER_ADDRESS_SIZE]) {
@@ -319,11 +321,11 @@ bool bzs_arg_member(struct bzs_call *call, size_t index, char address_out[BZS_ME
         return bzs_refuse(call, "ERR Invalid node address specified");
     if (word.size != ID_SIZE - 1 || strspn(address_out, "0123456789abcdef") != word.size)
         return true;
-    struct bzs_survey *survey = take_survey(call);
-    struct node node = {.survey = survey};
-    bool is_known = survey != NULL && find(call, word, &node);
+    struct bzs_topology *topology = load_topology(call);
+    struct node node = {.topology = topology};
+    bool is_known = topology != NULL && find(call, word, &node);
     if (is_known)
         memcpy(address_out, member_of(node)->address, BZS_MEMBER_ADDRESS_SIZE);
-    free(survey);
+    free(topology);
     return is_known;
 }

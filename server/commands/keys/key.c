@@ -4,7 +4,7 @@
  */
 #include "commands/data.h"
 #include "session/changes.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -177,7 +177,7 @@ static bool parse_copy_options(struct bzs_call *call, unsigned *keyspace_out, un
         } else if (bzs_arg_is(call->argv[i], "db") && i + 1 < call->argc) {
             if (!bzs_arg_keyspace(call, ++i, keyspace_out))
                 return false;
-            if (*keyspace_out != 0 && bzs_gate_is_split(call->server->cluster))
+            if (*keyspace_out != 0 && bzs_router_is_sharded(call->server->cluster))
                 return bzs_refuse(call, "ERR DB index is out of range");
         } else {
             bzs_reply_syntax_error(call);
@@ -227,7 +227,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = -2,
      .flags = BZS_WRITE,
      .keys = {{BZS_RM | BZS_DELETE, .first = 1, .last = -1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Deletes keys in one step.",
      .complexity = "O(N) for N keys",
@@ -238,7 +238,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = -2,
      .flags = BZS_WRITE | BZS_FAST,
      .keys = {{BZS_RM | BZS_DELETE, .first = 1, .last = -1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "4.0.0",
      .summary = "Deletes keys in one step, as DEL does.",
      .complexity = "O(N) for N keys",
@@ -249,7 +249,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = -2,
      .flags = BZS_READONLY | BZS_FAST,
      .keys = {{BZS_RO, .first = 1, .last = -1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Counts how many of the keys exist.",
      .complexity = "O(N) for N keys",
@@ -261,7 +261,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = -2,
      .flags = BZS_READONLY | BZS_FAST,
      .keys = {{BZS_RO, .first = 1, .last = -1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "3.2.1",
      .summary = "Marks keys as used and counts how many of them exist.",
      .complexity = "O(N) for N keys",
@@ -272,7 +272,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = 2,
      .flags = BZS_READONLY | BZS_FAST,
      .keys = {{BZS_RO, .first = 1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Tells the type of a key's value.",
      .arguments = "key:key"},
@@ -281,7 +281,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = 3,
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_OW | BZS_UPDATE, .first = 2}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Gives a key another name, replacing what has it.",
      .arguments = "key:key newkey:key#1"},
@@ -290,7 +290,7 @@ const struct bzs_command bzs_commands_key[] = {
      .arity = 3,
      .flags = BZS_WRITE | BZS_FAST,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_DELETE, .first = 1}, {BZS_OW | BZS_INSERT, .first = 2}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Gives a key another name unless that one exists.",
      .arguments = "key:key newkey:key#1",
@@ -301,7 +301,7 @@ const struct bzs_command bzs_commands_key[] = {
      .flags = BZS_WRITE | BZS_DENYOOM,
      .traits = BZS_MORE_KEYS,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}, {BZS_OW | BZS_UPDATE, .first = 2}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "6.2.0",
      .summary = "Copies value and expiry of a key to another key, also of another database.",
      .complexity = "O(1)",
@@ -312,7 +312,7 @@ const struct bzs_command bzs_commands_key[] = {
      .flags = BZS_WRITE | BZS_FAST,
      .traits = BZS_MORE_KEYS,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 1}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Moves a key to another database unless it exists there.",
      .arguments = "key:key db:integer"},

@@ -10,7 +10,7 @@
 
 #include "commands/long.h"
 #include "session/shared/shared.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024
@@ -98,7 +98,7 @@ static void add_finding(void *user, const blitzdb_scan_entry *entry) {
     struct bzs_scan *scan = user;
 
     if (scan->cluster != NULL &&
-        bzs_gate_hides(scan->cluster, (struct bzs_slice){entry->key, entry->key_size}))
+        bzs_router_is_foreign_key(scan->cluster, (struct bzs_slice){entry->key, entry->key_size}))
         return;
     bzs_reply_bulk(&scan->found, entry->key, entry->key_size);
     scan->found_count++;
@@ -279,7 +279,7 @@ const struct bzs_command bzs_commands_scan[] = {
      .arity = 2,
      .flags = BZS_READONLY,
      .categories = BZS_AT_KEYSPACE | BZS_AT_DANGEROUS,
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Lists the keys that match a pattern.",
      .complexity = "O(N) for N keys of the keyspace",
@@ -289,7 +289,7 @@ const struct bzs_command bzs_commands_scan[] = {
      .handler = run_scan,
      .arity = -2,
      .flags = BZS_READONLY,
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "2.8.0",
      .summary = "Lists the keys piece by piece, from one cursor to the next.",
      .complexity = "O(1) for a call, O(N) for a whole walk over N keys",
@@ -300,7 +300,7 @@ const struct bzs_command bzs_commands_scan[] = {
      .handler = run_randomkey,
      .arity = 1,
      .flags = BZS_READONLY,
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Picks a key at random.",
      .tips = "request_policy:all_shards nondeterministic_output"},

@@ -8,7 +8,7 @@
 #include "acl/check.h"
 #include "commands/collections/elements.h"
 #include "commands/long.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** A SORT command and its reply. */
 struct sort {
@@ -64,7 +64,7 @@ static bool may_follow_pattern(struct sort *sort, struct bzs_slice word) {
 /** The same for the slot of the keys that its pattern, in this argument, names. */
 static bool stays_in_slot(struct bzs_call *call, size_t index) {
     struct bzs_slice word = call->argv[index - 1], pattern = call->argv[index];
-    if (!bzs_gate_is_split(call->server->cluster) || bzs_arg_is(word, "store"))
+    if (!bzs_router_is_sharded(call->server->cluster) || bzs_arg_is(word, "store"))
         return true;
     bool is_by = bzs_arg_is(word, "by");
     bool names_keys = is_by ? memchr(pattern.data, '*', pattern.size) != NULL : !bzs_arg_is(pattern, "#");
@@ -175,8 +175,8 @@ const struct bzs_command bzs_commands_sort[] = {
      .categories = BZS_AT_SET | BZS_AT_SORTEDSET | BZS_AT_LIST | BZS_AT_DANGEROUS,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1},
               {BZS_RO | BZS_ACCESS, .is_unknown = true},
-              {BZS_OW | BZS_UPDATE, .is_unknown = true, .look = find_destination}},
-     .group = BZS_GROUP_GENERIC,
+              {BZS_OW | BZS_UPDATE, .is_unknown = true, .adjust = find_destination}},
+     .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
      .summary = "Orders a list, set or sorted set, also by other keys, and shows or stores that.",
      .complexity = "O(N log N) for N elements",
@@ -191,7 +191,7 @@ const struct bzs_command bzs_commands_sort[] = {
      .traits = BZS_MORE_KEYS,
      .categories = BZS_AT_SET | BZS_AT_SORTEDSET | BZS_AT_LIST | BZS_AT_DANGEROUS,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}, {BZS_RO | BZS_ACCESS, .is_unknown = true}},
-     .group = BZS_GROUP_GENERIC,
+     .family = BZS_FAMILY_GENERIC,
      .since = "7.0.0",
      .summary = "Does what SORT does, without STORE.",
      .complexity = "O(N log N) for N elements",

@@ -6,7 +6,7 @@
 #include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** What a question may cost in the loop. One that needs more begins again in a side thread. */
 enum {
@@ -23,7 +23,7 @@ enum { GRACE_MS = 1000 };
 /* ---- The index ---- */
 
 bool bzs_asking_has_all_keys(struct bzs_call *call) {
-    if (!bzs_gate_is_split(call->server->cluster))
+    if (!bzs_router_is_sharded(call->server->cluster))
         return true;
     bzs_reply_error(call->reply, "ERR '%s' is not supported with several groups: each has a part of the keys",
                     call->command->name);

@@ -231,7 +231,7 @@ static bool is_listed(const struct bzs_command *command, const struct list_filte
     case BY_PATTERN:
         return bzs_glob_matches(filter->pattern, (struct bzs_slice){command->name, strlen(command->name)});
     case BY_MODULE:
-        return command->group == BZS_GROUP_SEARCH && bzs_arg_is(filter->pattern, "search");
+        return command->family == BZS_FAMILY_SEARCH && bzs_arg_is(filter->pattern, "search");
     default:
         return true;
     }
@@ -367,7 +367,7 @@ const struct bzs_command bzs_commands_catalog[] = {
      .flags = BZS_LOADING | BZS_STALE,
      .categories = BZS_AT_CONNECTION,
      .subcommands = command_commands,
-     .group = BZS_GROUP_SERVER,
+     .family = BZS_FAMILY_SERVER,
      .since = "2.8.13",
      .summary = "Describes all commands.",
      .complexity = "O(N) for N commands",

@@ -207,7 +207,7 @@ void bzs_document_write(const struct bzs_command *command, bool has_children, st
                              (command->arguments != NULL) + has_children);
     write_text(reply, "summary", command->summary);
     write_text(reply, "since", command->since);
-    write_text(reply, "group", bzs_declaration_group_name(command->group));
+    write_text(reply, "group", bzs_declaration_family_name(command->family));
     write_text(reply, "complexity", complexity);
     if (command->history != NULL)
         write_history(reply, command->history);

@@ -53,7 +53,8 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
 /** The only one that may fail after the limits have changed: it puts them back. */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
     const struct bzs_config *config = server->config;
-    if (bzs_access_require(&server->access, change->staged.has_password ? &change->staged.password : NULL))
+    if (bzs_access_set_requirepass(&server->access,
+                                   change->staged.has_password ? &change->staged.password : NULL))
         return true;
     blitzdb_status status = BLITZDB_OK;
     server->clients_max = (unsigned)config->clients_max;

@@ -57,7 +57,7 @@ static bool read_number(struct bzs_call *call, size_t index, const char *what, i
     char name[BZS_NAME_SHOWN_SIZE];
     if (bzs_parse_integer(call->argv[index], number_out))
         return true;
-    bzs_command_capitals(call->command, name);
+    bzs_command_upper_name(call->command, name);
     bzs_reply_error(call->reply, "ERR Invalid %s argument for %s", what, name);
     return false;
 }
@@ -148,9 +148,9 @@ const struct bzs_command bzs_commands_stream_claim[] = {
      .is_long = bzs_long_arguments,
      .arity = -6,
      .flags = BZS_WRITE | BZS_FAST,
-     .traits = BZS_SHOWS_AND_CHANGES,
+     .traits = BZS_READS_AND_WRITES_KEYS,
      .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
-     .group = BZS_GROUP_STREAM,
+     .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
      .summary = "Gives a consumer the named pending entries that have been idle for long.",
      .complexity = "O(M log N) for M of N entries",
@@ -163,9 +163,9 @@ const struct bzs_command bzs_commands_stream_claim[] = {
      .is_long = is_long_search,
      .arity = -6,
      .flags = BZS_WRITE | BZS_FAST,
-     .traits = BZS_SHOWS_AND_CHANGES,
+     .traits = BZS_READS_AND_WRITES_KEYS,
      .keys = {{BZS_RW | BZS_DELETE, .first = 1}},
-     .group = BZS_GROUP_STREAM,
+     .family = BZS_FAMILY_STREAM,
      .since = "6.2.0",
      .summary = "Searches for pending entries that have been idle for long, and gives them to a consumer.",
      .complexity = "O(M log N) for M of N entries",

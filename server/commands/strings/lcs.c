@@ -100,7 +100,7 @@ const struct bzs_command bzs_commands_lcs[] = {
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .last = 1}},
-     .group = BZS_GROUP_STRING,
+     .family = BZS_FAMILY_STRING,
      .since = "7.0.0",
      .summary = "Finds the longest common subsequence of two values.",
      .complexity = "O(N*M) for values of N and M bytes",

@@ -7,7 +7,7 @@
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_retry.h"
 #include "session/proxy_session.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 enum { THREADS_MAX = 64 }; /* more long scripts than this wait for their turn */
 
@@ -41,7 +41,7 @@ static void handle(struct bzs_call *call) {
 
 static void destroy(struct journey *journey) {
     bzs_offloaded_scripts_remove(journey->background->worker->server, &journey->script);
-    bzs_gate_return_ticket(journey->background->worker->server->cluster, journey->background->ticket);
+    bzs_router_return_ticket(journey->background->worker->server->cluster, journey->background->ticket);
     bzs_multi_destroy(journey->queue);
     bzs_peer_release(journey->peer);
     free(journey);
@@ -71,7 +71,7 @@ static struct journey *create(const struct bzs_execution *execution, struct bzs_
                          .modes = session->modes};
     snprintf(journey->address, BZS_ADDRESS_SIZE, "%s", session->address);
     background->user = journey;
-    background->ticket = bzs_gate_take_ticket(execution->call->server->cluster, execution->call->command);
+    background->ticket = bzs_router_take_ticket(execution->call->server->cluster, execution->call->command);
     bzs_offloaded_scripts_add(execution->call->server, &journey->script);
     return journey;
 }

@@ -12,7 +12,7 @@
 #include "session/rights.h"
 #include "session/session.h"
 #include "session/shared/worker.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /* A run ends when its answers take more than this: the share of a client in a turn is looked at between runs.
  */
@@ -65,7 +65,7 @@ static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
 static bool is_admitted_along(const struct bzs_call *call) {
     const struct bzs_role_epoch *role_epoch = &call->session->worker->role_epoch;
     return role_epoch->leads && role_epoch->saw_data && call->session->modes == 0 &&
-           call->server->hub.watching == BZS_WATCHING_GROUP && !bzs_gate_is_split(call->server->cluster);
+           call->server->hub.watching == BZS_WATCHING_GROUP && !bzs_router_is_sharded(call->server->cluster);
 }
 
 /** Whether these commands are GETs, and nothing but their answer is asked for. */

@@ -21,7 +21,7 @@ static bool takes_fast_path(struct bzs_call *call, const struct bzs_user *user, 
     int64_t tick_ms = call->session->worker->tick_ms;
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     bzs_address_key(call->session->address, key);
-    if (user != NULL && bzs_user_admits(user, password, false) == BZS_MATCH_YES)
+    if (user != NULL && bzs_user_check_password(user, password, false) == BZS_MATCH_YES)
         return bzs_login_limit_has_fast_path(limit, key, tick_ms);
     bzs_login_limit_note_guess(limit, key, name, password, tick_ms);
     return false;
@@ -65,19 +65,20 @@ static void unseal(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     const struct bzs_slice *password = background->user;
     bool is_awaited = background->session != NULL && !background->worker->server->hasher.stopping;
-    bool is_right = is_awaited && bzs_user_admits(background->caller, *password, true) == BZS_MATCH_YES;
+    bool is_right =
+        is_awaited && bzs_user_check_password(background->caller, *password, true) == BZS_MATCH_YES;
     background->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
     background->login_place->is_taken = false;
     bzs_background_complete(background);
 }
 
 static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
-                      struct bzs_login_place *place) {
+                      struct bzs_login_permit *place) {
     struct bzs_background *background = bzs_background_of_call(call);
     if (background == NULL)
         return false;
     bzs_user_release(background->caller);
-    background->caller = bzs_user_hold(user);
+    background->caller = bzs_user_retain(user);
     background->user = &background->queued->argv[password_at];
     background->login_place = place;
     background->job.run = unseal;
@@ -90,7 +91,7 @@ static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t passwo
     if (!bzs_call_may_suspend(call))
         return false;
     bzs_address_key(call->session->address, key);
-    struct bzs_login_place *place = bzs_login_limit_take_place(&call->server->login_limit, key);
+    struct bzs_login_permit *place = bzs_login_limit_take_permit(&call->server->login_limit, key);
     if (place == NULL) {
         delay(call, true);
     } else if (!hand_over(call, user, password_at, place)) {
@@ -105,11 +106,11 @@ static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t
                             enum bzs_login_stage stage) {
     if (user == NULL || stage == BZS_LOGIN_REFUTED)
         return BZS_MATCH_NO;
-    enum bzs_match match = bzs_user_admits(user, call->argv[password_at], false);
+    enum bzs_match match = bzs_user_check_password(user, call->argv[password_at], false);
     if (match != BZS_MATCH_UNKNOWN || (stage != BZS_LOGIN_UNSEALED && go_aside(call, user, password_at)))
         return match;
-    return bzs_user_admits(user, call->argv[password_at], true) == BZS_MATCH_YES ? BZS_MATCH_YES
-                                                                                 : BZS_MATCH_NO;
+    return bzs_user_check_password(user, call->argv[password_at], true) == BZS_MATCH_YES ? BZS_MATCH_YES
+                                                                                         : BZS_MATCH_NO;
 }
 
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
@@ -123,7 +124,7 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
     else
         delay(call, false);
     if (match == BZS_MATCH_YES)
-        bzs_session_set_user(call->session, bzs_user_hold(user));
+        bzs_session_set_user(call->session, bzs_user_retain(user));
     else if (match == BZS_MATCH_NO)
         fail(call, name);
     bzs_user_release(user);

@@ -39,7 +39,7 @@ static void put_quoted(struct bzs_reply *line, struct bzs_slice text) {
 
 /** True for an argument that may be a password. */
 static bool is_secret(const struct bzs_call *call, size_t index) {
-    if ((call->command->traits & BZS_PRIVATE_BEHIND_AUTH) == 0)
+    if ((call->command->traits & BZS_PRIVATE_AFTER_AUTH) == 0)
         return (call->command->traits & BZS_PRIVATE) != 0 && index > 0;
     return (index > 1 && bzs_slice_is(call->argv[index - 1], "auth")) ||
            (index > 2 && bzs_slice_is(call->argv[index - 2], "auth"));

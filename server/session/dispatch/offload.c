@@ -2,7 +2,7 @@
 
 #include "blocking/wake.h"
 #include "session/proxy_session.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** Once the side threads stop, no worker is left who would answer. A change is done all the same. */
 static void run(struct bzs_job *job) {
@@ -14,7 +14,7 @@ static void run(struct bzs_job *job) {
         bzs_proxy_session_run(background);
     if (!server->side.stopping)
         bzs_wake_after_command(server, queued->command, queued->argv, queued->argc);
-    bzs_gate_return_ticket(server->cluster, background->ticket);
+    bzs_router_return_ticket(server->cluster, background->ticket);
     bzs_background_complete(background);
 }
 
@@ -27,9 +27,9 @@ bool bzs_offload(struct bzs_call *call) {
     if (background == NULL)
         return false;
     background->job.run = run;
-    uint64_t ticket = background->ticket = bzs_gate_take_ticket(call->server->cluster, call->command);
+    uint64_t ticket = background->ticket = bzs_router_take_ticket(call->server->cluster, call->command);
     if (bzs_background_submit(background, &call->server->side, call->server->worker_count))
         return true;
-    bzs_gate_return_ticket(call->server->cluster, ticket);
+    bzs_router_return_ticket(call->server->cluster, ticket);
     return false;
 }

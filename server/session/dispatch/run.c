@@ -43,7 +43,7 @@ static void reply_unknown_command(struct bzs_call *call) {
 
 static void reply_unknown_subcommand(struct bzs_call *call, const struct bzs_command *parent) {
     char name[BZS_NAME_SHOWN_SIZE];
-    bzs_command_capitals(parent, name);
+    bzs_command_upper_name(parent, name);
     bzs_reply_error(call->reply, "ERR unknown subcommand '%.*s'. Try %s HELP.", bzs_shown_size(call->argv[1]),
                     call->argv[1].data, name);
 }

@@ -9,7 +9,7 @@
 #include "session/shared/publish_queue.h"
 #include "session/shared/shared.h"
 #include "settings/config_events.h"
-#include "sharding/gate.h"
+#include "sharding/router.h"
 
 /** Publishes `payload` on the channel `HEAD:TOPIC`. A topic too long for memory is not told. */
 static void tell_on(struct bzs_server *server, const char *head, struct bzs_slice topic,
@@ -95,8 +95,8 @@ void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_
         return;
     struct bzs_event told = {keyspace, events[event].kind, events[event].name, {key, key_size}};
     if (event == BLITZDB_KEY_EVICTED)
-        bzs_gate_note(server->cluster, told.key);
-    if (bzs_gate_hides(server->cluster, told.key))
+        bzs_router_key_evicted(server->cluster, told.key);
+    if (bzs_router_is_foreign_key(server->cluster, told.key))
         return;
     if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
         bzs_events_tell(server, &told);

@@ -85,7 +85,7 @@ static void publish(struct bzs_server *server, const struct publication *publica
         if (view.peers[i].id != view.id)
             bzs_group_send_bus(server->group, view.peers[i].address, BZS_BUS_PUBLISH, encoded);
     if (encoded.data[0] == BZS_PUBLISH_GLOBAL)
-        bzs_cluster_spread(server->cluster, BZS_BUS_PUBLISH, encoded);
+        bzs_cluster_broadcast(server->cluster, BZS_BUS_PUBLISH, encoded);
 }
 
 static struct publication *create(enum bzs_publish_kind kind, struct bzs_slice channel,

@@ -16,7 +16,7 @@ void bzs_replication_wake_workers(struct bzs_server *server) {
 static void notify(void *user, bool is_progress_only) {
     struct bzs_server *server = user;
     server->raft_notifications++;
-    bzs_cluster_tell(server->cluster, is_progress_only);
+    bzs_cluster_notify(server->cluster, is_progress_only);
     if (is_progress_only)
         bzs_workers_wake_for_sync(server);
     else
@@ -29,7 +29,7 @@ static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, st
     if (kind == BZS_BUS_PUBLISH)
         bzs_publish_queue_receive(server, message);
     else if (kind == BZS_BUS_SLOTS)
-        bzs_cluster_take_note(server->cluster, message);
+        bzs_cluster_receive(server->cluster, message);
 }
 
 static void fail_server(void *user) {
@@ -64,14 +64,14 @@ static void renew_functions(void *user) {
 
 static bool start_threads(struct bzs_server *server, const struct bzs_group_context *context,
                           blitzdb_error *error) {
-    server->cluster = bzs_cluster_create(&(struct bzs_cluster_place){.config = server->config,
-                                                                     .messages = server->messages,
-                                                                     .raft_status = server->raft_status,
-                                                                     .db = server->loader.db,
-                                                                     .stir = on_slots_changed,
-                                                                     .call_roll = call_roll,
-                                                                     .renew_functions = renew_functions,
-                                                                     .user = server});
+    server->cluster = bzs_cluster_create(&(struct bzs_cluster_host){.config = server->config,
+                                                                    .messages = server->messages,
+                                                                    .raft_status = server->raft_status,
+                                                                    .db = server->loader.db,
+                                                                    .on_routing_changed = on_slots_changed,
+                                                                    .worker_barrier = call_roll,
+                                                                    .on_functions_changed = renew_functions,
+                                                                    .user = server});
     if (server->cluster != NULL) {
         server->group = bzs_group_start(context, server->loader.db, error);
         if (server->group == NULL)

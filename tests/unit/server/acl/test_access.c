@@ -278,10 +278,10 @@ Test(users, pay_for_the_slow_hash_once) {
 
 /* An address that has its share of the slow hashes waits outside of their queue, and others pass it. */
 Test(users, share_the_slow_hashes) {
-    struct bzs_login_place *place = NULL;
+    struct bzs_login_permit *place = NULL;
     seal();
-    for (int i = 0; i < BZS_LOGIN_PLACES_EACH; i++)
-        place = bzs_login_limit_take_place(&server->login_limit, no_address);
+    for (int i = 0; i < BZS_LOGIN_PERMITS_EACH; i++)
+        place = bzs_login_limit_take_permit(&server->login_limit, no_address);
     admin.session.address = "127.0.0.2:1\0?:0"; /* of the peer, and the own */
 
     ask(&guest, "AUTH u y");
@@ -296,7 +296,7 @@ Test(users, share_the_slow_hashes) {
     await(&guest);
 
     says(&guest, "PING", "-WRONGPASS");
-    cr_assert_not_null(bzs_login_limit_take_place(&server->login_limit, no_address));
+    cr_assert_not_null(bzs_login_limit_take_permit(&server->login_limit, no_address));
 }
 
 /* A login that waits for its hash is judged by the user as it is afterwards. */

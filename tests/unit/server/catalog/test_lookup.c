@@ -7,7 +7,7 @@
 /* Lists, hashes, sets, sorted sets, streams and scripts come to some 400, with as many subcommands. */
 enum { MADE_UP = 400 };
 
-static struct bzs_command family[MADE_UP + 1];
+static struct bzs_command table[MADE_UP + 1];
 static struct bzs_command children[MADE_UP][2];
 static char names[MADE_UP][16], child_names[MADE_UP][24];
 
@@ -25,12 +25,12 @@ static void make_up(void) {
                  i % 2 == 0 ? "" : "isnomore");
         snprintf(child_names[i], sizeof(child_names[i]), "%s|of", name);
         children[i][0] = (struct bzs_command){.name = child_names[i], .handler = answer, .arity = 2};
-        family[i] = (struct bzs_command){.name = name,
-                                         .handler = answer,
-                                         .arity = -1,
-                                         .flags = BZS_LOADING,
-                                         .subcommands = children[i],
-                                         .group = BZS_GROUP_GENERIC};
+        table[i] = (struct bzs_command){.name = name,
+                                        .handler = answer,
+                                        .arity = -1,
+                                        .flags = BZS_LOADING,
+                                        .subcommands = children[i],
+                                        .family = BZS_FAMILY_GENERIC};
     }
 }
 
@@ -45,16 +45,16 @@ Test(lookup, has_room) {
     size_t before = bzs_command_count();
     const struct bzs_command *get = bzs_command_find(slice_of("get"));
 
-    cr_assert(bzs_command_add_family(family));
+    cr_assert(bzs_command_add_table(table));
 
     cr_assert_eq(bzs_command_count(), before + MADE_UP);
     cr_assert_eq(bzs_command_find(slice_of("GET")), get);
     size_t last_id = 0;
     for (int i = 0; i < MADE_UP; i++) {
-        const struct bzs_command *command = bzs_command_find(slice_of(family[i].name));
+        const struct bzs_command *command = bzs_command_find(slice_of(table[i].name));
         const struct bzs_command *child = bzs_command_find_full(slice_of(child_names[i]));
-        cr_assert_not_null(command, "%s", family[i].name);
-        cr_assert_str_eq(command->name, family[i].name);
+        cr_assert_not_null(command, "%s", table[i].name);
+        cr_assert_str_eq(command->name, table[i].name);
         cr_assert_not_null(child, "%s", child_names[i]);
         cr_assert_str_eq(child->name, child_names[i]);
         cr_assert_gt(bzs_command_id(command), last_id);
@@ -67,12 +67,12 @@ Test(lookup, has_room) {
 /* The last one runs, and its calls are counted. */
 Test(lookup, accounts_for_all) {
     char text[] = "bind 127.0.0.1\nport 0\nthreads 1\nloglevel warning\n ";
-    cr_assert(bzs_command_add_family(family));
+    cr_assert(bzs_command_add_table(table));
     create_server_with(text);
     struct bzs_connection *client = connect_client();
     const struct bzs_command *last = bzs_command_find_full(slice_of(child_names[MADE_UP - 1]));
     char line[64];
-    snprintf(line, sizeof(line), "%s OF\r\n", family[MADE_UP - 1].name);
+    snprintf(line, sizeof(line), "%s OF\r\n", table[MADE_UP - 1].name);
 
     run(client, line);
 
@@ -85,7 +85,7 @@ Test(lookup, accounts_for_all) {
 Test(lookup, says_that_it_is_full) {
     size_t count = 0;
 
-    while (bzs_command_add_family(family))
+    while (bzs_command_add_table(table))
         cr_assert_lt(count++, 100);
 
     cr_assert_not_null(bzs_command_find(slice_of("get")));

@@ -41,8 +41,8 @@ static void open_leader(void) {
     create_server_with(text);
     cr_assert_eq(blitzdb_open(NULL, &options, &server->loader.db), BLITZDB_OK);
     server->db = server->loader.db;
-    server->cluster = bzs_cluster_create(&(struct bzs_cluster_place){&config, &messages, server->raft_status,
-                                                                     server->db, .stir = ignore_stir});
+    server->cluster = bzs_cluster_create(&(struct bzs_cluster_host){
+        &config, &messages, server->raft_status, server->db, .on_routing_changed = ignore_stir});
     cr_assert_eq(blitzdb_agreed_lead(server->db), BLITZDB_OK);
     begin_role_epoch(BZS_ROLE_LEADER);
     notify();

@@ -78,7 +78,7 @@ Test(execution, happens_once_or_is_refused_without_memory) {
     static const struct bzs_command family[] = {
         {.name = "slow", .handler = run_script, .arity = 1, .traits = BZS_RUNS_SCRIPT}, {.name = NULL}};
     bzs_families_declare();
-    cr_assert(bzs_command_add_family(family));
+    cr_assert(bzs_command_add_table(family));
     sem_init(&is_back, 0, 0);
     for (int is_queued = 0; is_queued < 2; is_queued++)
         for (int allocations = 0; !check_with(allocations, is_queued); allocations++)

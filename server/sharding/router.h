@@ -5,8 +5,8 @@
  * While slots move, the gate notes which of their keys are about to be written. The move reads them when all
  * that was admitted has run: so a worker runs a command at once, or takes a ticket for the thread that will.
  */
-#ifndef BLITZDB_SERVER_GATE_H
-#define BLITZDB_SERVER_GATE_H
+#ifndef BLITZDB_SERVER_ROUTER_H
+#define BLITZDB_SERVER_ROUTER_H
 
 #include "catalog/declaration.h"
 #include "raft/consensus/raft_status.h"
@@ -15,47 +15,47 @@
 struct bzs_cluster;
 
 /** What becomes of a command. */
-enum bzs_gate_verdict {
-    BZS_GATE_OPEN,    /**< it is this group's */
-    BZS_GATE_WAIT,    /**< put it off until the next stir */
-    BZS_GATE_REFUSED, /**< answer the error: MOVED, CROSSSLOT and the like */
+enum bzs_router_verdict {
+    BZS_ROUTER_ADMITTED, /**< it is this group's */
+    BZS_ROUTER_WAIT,     /**< put it off until the next stir */
+    BZS_ROUTER_REFUSED,  /**< answer the error: MOVED, CROSSSLOT and the like */
 };
 
 /** A command at the gate, or one after the other of a transaction. */
-struct bzs_passage {
+struct bzs_router_call {
     const struct bzs_command *command;
     const struct bzs_slice *argv;
     size_t argc;
     unsigned keyspace;
     int slot;    /**< ::BZS_NO_SLOT at first; with several groups it becomes that of the keys so far */
-    char *error; /**< room for ::BZS_GATE_ERROR_SIZE bytes */
+    char *error; /**< room for ::BZS_ROUTER_ERROR_SIZE bytes */
 };
 
-enum { BZS_GATE_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };
+enum { BZS_ROUTER_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };
 
 /** Judges a command of a client, for a member that is on duty. In no section. */
-enum bzs_gate_verdict bzs_gate_admit(struct bzs_cluster *cluster, struct bzs_passage *passage);
+enum bzs_router_verdict bzs_router_admit(struct bzs_cluster *cluster, struct bzs_router_call *call);
 
 /** Judges what runs as a part of an admitted command: a call of its script, a blocked command that it serves.
  * False: see the error. Only with several groups; also in a section. */
-bool bzs_gate_admit_part(struct bzs_cluster *cluster, struct bzs_passage *passage);
+bool bzs_router_admit_nested(struct bzs_cluster *cluster, struct bzs_router_call *call);
 
 /** How often the group has lost slots, by the data as they are now. No move waits for the reads of a
  * follower, which count only if this is the same before and after them. In no section. */
-uint64_t bzs_gate_losses(struct bzs_cluster *cluster);
+uint64_t bzs_router_loss_count(struct bzs_cluster *cluster);
 
 /** For an admitted command that another thread will run. 0 if none is needed, as with a NULL cluster. */
-uint64_t bzs_gate_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command);
+uint64_t bzs_router_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command);
 /** It has run, and has served who was blocked. 0 does nothing. */
-void bzs_gate_return_ticket(struct bzs_cluster *cluster, uint64_t ticket);
+void bzs_router_return_ticket(struct bzs_cluster *cluster, uint64_t ticket);
 
 /* These take a NULL cluster, and may be called under locks of the library. */
 
 /** Whether there are several groups. */
-bool bzs_gate_is_split(const struct bzs_cluster *cluster);
+bool bzs_router_is_sharded(const struct bzs_cluster *cluster);
 /** Whether a key is another group's: it is here only because it is arriving, or has just left. */
-bool bzs_gate_hides(const struct bzs_cluster *cluster, struct bzs_slice key);
+bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_slice key);
 /** A key was evicted. */
-void bzs_gate_note(struct bzs_cluster *cluster, struct bzs_slice key);
+void bzs_router_key_evicted(struct bzs_cluster *cluster, struct bzs_slice key);
 
 #endif

@@ -13,12 +13,12 @@
  * Until the decision the owner has all data, so whatever fails only ends the attempt; a new leader that
  * finds LEAVING makes the next. The other group reads the outcome from any later atlas of the owner.
  */
-#ifndef BLITZDB_SERVER_DEPARTURE_H
-#define BLITZDB_SERVER_DEPARTURE_H
+#ifndef BLITZDB_SERVER_MIGRATION_SOURCE_H
+#define BLITZDB_SERVER_MIGRATION_SOURCE_H
 
-#include "sharding/office.h"
+#include "sharding/leader.h"
 
 /** Carries out the move in the atlas, or gives it up. False if it is still there. */
-bool bzs_departure_run(struct bzs_office *office);
+bool bzs_migration_run(struct bzs_leader *leader);
 
 #endif

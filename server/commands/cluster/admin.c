@@ -8,7 +8,7 @@
 #include "session/shared/replication.h"
 
 /** False: the error reply has been written. */
-static bool may_order(struct bzs_call *call) {
+static bool check_is_leader(struct bzs_call *call) {
     struct bzs_group_view view;
     struct bzs_member_address leader;
     if (!bzs_call_has_cluster(call))
@@ -36,7 +36,7 @@ void bzs_run_cluster_member(struct bzs_call *call) {
     bool adds = bzs_arg_is(call->argv[2], "add");
     if (!adds && !bzs_arg_is(call->argv[2], "remove"))
         bzs_reply_syntax_error(call);
-    else if (may_order(call) && bzs_arg_member(call, 3, address))
+    else if (check_is_leader(call) && bzs_arg_member(call, 3, address))
         reply_outcome(call, bzs_group_admin_request(call->server->group,
                                                     adds ? BZS_ADMIN_ADD : BZS_ADMIN_REMOVE, address));
 }
@@ -45,14 +45,14 @@ void bzs_run_cluster_handover(struct bzs_call *call) {
     char address[BZS_MEMBER_ADDRESS_SIZE] = "";
     if (call->argc > 3)
         bzs_reply_arity_error(call);
-    else if (may_order(call) && (call->argc == 2 || bzs_arg_member(call, 2, address)))
+    else if (check_is_leader(call) && (call->argc == 2 || bzs_arg_member(call, 2, address)))
         reply_outcome(call, bzs_group_admin_request(call->server->group, BZS_ADMIN_TRANSFER, address));
 }
 
-static void give(struct bzs_call *call, struct bzs_cluster_order *order, const char *address) {
-    const char *failure = bzs_group_complete_address(&call->server->config->group, address, order->address);
-    if (failure == NULL && !bzs_cluster_order(call->server->cluster, order))
-        failure = order->error;
+static void submit(struct bzs_call *call, struct bzs_cluster_request *request, const char *address) {
+    const char *failure = bzs_group_complete_address(&call->server->config->group, address, request->address);
+    if (failure == NULL && !bzs_cluster_request(call->server->cluster, request))
+        failure = request->error;
     reply_outcome(call, failure);
 }
 
@@ -70,7 +70,7 @@ static bool parse_port(struct bzs_call *call, size_t index, int *port_out) {
 void bzs_run_cluster_meet(struct bzs_call *call) {
     char host[BZS_MEMBER_ADDRESS_SIZE], address[2 * BZS_MEMBER_ADDRESS_SIZE];
     int port = 0, group_port = 0;
-    if (!may_order(call) || !bzs_arg_member(call, 2, host) || !parse_port(call, 3, &port) ||
+    if (!check_is_leader(call) || !bzs_arg_member(call, 2, host) || !parse_port(call, 3, &port) ||
         (call->argc > 4 && !parse_port(call, 4, &group_port)))
         return;
     bool needs_brackets = host[0] != '[' && strchr(host, ':') != NULL;
@@ -80,24 +80,25 @@ void bzs_run_cluster_meet(struct bzs_call *call) {
     if (call->argc > 5)
         bzs_reply_arity_error(call);
     else
-        give(call, &(struct bzs_cluster_order){.kind = BZS_CLUSTER_MEET}, address);
+        submit(call, &(struct bzs_cluster_request){.kind = BZS_CLUSTER_MEET}, address);
 }
 
 void bzs_run_cluster_move(struct bzs_call *call) {
     char address[BZS_MEMBER_ADDRESS_SIZE];
     int64_t first, last;
-    if (!may_order(call) || !bzs_arg_member(call, 4, address))
+    if (!check_is_leader(call) || !bzs_arg_member(call, 4, address))
         return;
     if (!bzs_parse_integer(call->argv[2], &first) || !bzs_parse_integer(call->argv[3], &last) || first < 0 ||
         last < first || last >= BZS_SLOTS)
         bzs_reply_error(call->reply, "ERR Invalid or out of range slot");
     else
-        give(call, &(struct bzs_cluster_order){.kind = BZS_CLUSTER_MOVE, .slots = {(int)first, (int)last}},
-             address);
+        submit(call,
+               &(struct bzs_cluster_request){.kind = BZS_CLUSTER_MOVE, .slots = {(int)first, (int)last}},
+               address);
 }
 
 void bzs_run_cluster_forget(struct bzs_call *call) {
     char address[BZS_MEMBER_ADDRESS_SIZE];
-    if (may_order(call) && bzs_arg_member(call, 2, address))
-        give(call, &(struct bzs_cluster_order){.kind = BZS_CLUSTER_FORGET}, address);
+    if (check_is_leader(call) && bzs_arg_member(call, 2, address))
+        submit(call, &(struct bzs_cluster_request){.kind = BZS_CLUSTER_FORGET}, address);
 }

@@ -5,26 +5,26 @@
  * Every note carries the atlas of its sender. News go to all members of all groups, after a change and once
  * in an election timeout; only leaders listen.
  */
-#ifndef BLITZDB_SERVER_ENVOY_H
-#define BLITZDB_SERVER_ENVOY_H
+#ifndef BLITZDB_SERVER_GOSSIP_H
+#define BLITZDB_SERVER_GOSSIP_H
 
-#include "sharding/office.h"
+#include "sharding/leader.h"
 
 /** Looks at the members so often in an election timeout. */
-enum { BZS_ENVOY_LOOKS = 5 };
+enum { BZS_GOSSIP_TICKS = 5 };
 
 /** Takes the notes that have come, notices who is silent, and sends news if they are due. */
-void bzs_envoy_attend(struct bzs_office *office);
+void bzs_gossip_tick(struct bzs_leader *leader);
 
 /** Makes the next request of `request.attempt` until it is answered, and attends meanwhile. The address is
  * read again and again: in the atlas it follows the leader. */
-bool bzs_envoy_ask(struct bzs_office *office, const char *address, enum bzs_purpose kind,
-                   struct bzs_slice body);
+bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
+                        struct bzs_slice body);
 
 /** Sends bytes to all members of the other groups. From any thread. */
-void bzs_envoy_spread(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes);
+void bzs_gossip_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes);
 
 /** For a member that does not lead: passes invitations on to its leader, and drops all else. */
-void bzs_envoy_pass_on(struct bzs_cluster *cluster);
+void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster);
 
 #endif

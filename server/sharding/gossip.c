@@ -1,0 +1,285 @@
+#include "sharding/gossip.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "sharding/migration_target.h"
+#include "telemetry/messages.h"
+
+enum {
+    RETRY_MS = 20,
+    WARNING_MS = 60000,
+    BYTES_PER_MS = 4096, /* what a large request is granted to arrive and be agreed on */
+};
+
+static bool copy_shard(struct bzs_cluster *cluster, unsigned index, struct bzs_shard *shard_out) {
+    pthread_mutex_lock(&cluster->mutex);
+    bool exists = index < cluster->map->count;
+    shard_out->count = 0;
+    if (exists && bzs_slot_map_is_active(cluster->map, index))
+        *shard_out = cluster->map->shards[index];
+    pthread_mutex_unlock(&cluster->mutex);
+    return exists;
+}
+
+void bzs_gossip_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes) {
+    struct bzs_shard shard;
+    for (unsigned index = 1; cluster->is_sharded && copy_shard(cluster, index, &shard); index++)
+        for (unsigned i = 0; i < shard.count; i++)
+            bzs_group_send_bus(cluster->group, shard.members[i].address, kind, bytes);
+}
+
+/** To everybody if the address is NULL. Without memory the note is lost, as it may be anyway. */
+static void send_message(struct bzs_leader *leader, const char *address,
+                         const struct bzs_cluster_message *message) {
+    struct bzs_rdb_payload encoded = bzs_cluster_message_encode(message, &leader->map);
+    struct bzs_slice bytes = {encoded.data, encoded.size};
+    if (bytes.data != NULL && address != NULL)
+        bzs_group_send_bus(leader->cluster->group, address, BZS_BUS_SLOTS, bytes);
+    else if (bytes.data != NULL)
+        bzs_gossip_broadcast(leader->cluster, BZS_BUS_SLOTS, bytes);
+    free(encoded.data);
+}
+
+static void respond(struct bzs_leader *leader, const struct bzs_cluster_message *request,
+                    enum bzs_cluster_message_kind kind) {
+    if (!bzs_leader_is_current(leader))
+        return;
+    const struct bzs_cluster_message message = {
+        kind, request->attempt, request->step,
+        bzs_slice_of(kind >= BZS_RESPONSE_RESTART ? leader->error : "")};
+    bool is_alone = leader->map.cluster_id == 0;
+    if (is_alone)
+        bzs_leader_bootstrap(leader); /* a refusal needs a sender, too */
+    send_message(leader, leader->received_map.shards[BZS_OWN_SHARD].members[0].address, &message);
+    if (is_alone)
+        bzs_leader_revert_map(leader);
+}
+
+/* ---- Listening ---- */
+
+/** Who is met again outbids any other that has borne its name. */
+static bool reannounce(struct bzs_leader *leader) {
+    struct bzs_slot_map *map = &leader->map;
+    int remote = bzs_slot_map_find(&leader->received_map, map->shards[BZS_OWN_SHARD].name);
+    if (remote >= 0 && leader->received_map.shards[remote].members_version > map->serial)
+        map->serial = leader->received_map.shards[remote].members_version;
+    map->shards[BZS_OWN_SHARD].members_version = bzs_leader_next_serial(leader);
+    return bzs_leader_commit_map(leader);
+}
+
+/** At the addresses of a group that is lost, it takes that one's name, and so its slots. */
+static bool replace_failed_shard(struct bzs_leader *leader) {
+    struct bzs_shard *own = &leader->map.shards[BZS_OWN_SHARD];
+    for (unsigned i = 0; i < own->count; i++) {
+        int known = bzs_slot_map_find_address(&leader->received_map, own->members[i].address);
+        if (known < 0)
+            continue;
+        if (!leader->received_map.shards[known].is_failed)
+            return bzs_leader_refuse(leader, "it has an address of a group that has not failed");
+        own->name = leader->received_map.shards[known].name;
+    }
+    return true;
+}
+
+static bool join_cluster(struct bzs_leader *leader) {
+    struct bzs_slot_map *map = &leader->map;
+    (void)bzs_leader_update_members(leader);
+    if (!replace_failed_shard(leader)) {
+        bzs_leader_revert_map(leader);
+        return false;
+    }
+    map->cluster_id = leader->received_map.cluster_id;
+    map->count = 1;
+    memset(map->versions, 0, sizeof(map->versions));
+    (void)bzs_slot_map_merge(map, &leader->received_map);
+    map->has_orphans = false;
+    return reannounce(leader);
+}
+
+static bool has_no_keys(struct bzs_leader *leader) {
+    return bzs_leader_is_empty(leader, 0) || bzs_leader_refuse(leader, "it is not empty");
+}
+
+static bool handle_meet(struct bzs_leader *leader, int sender) {
+    if (leader->map.cluster_id == leader->received_map.cluster_id)
+        return sender >= 0 ? reannounce(leader)
+                           : bzs_leader_refuse(leader, "it knows this group elsewhere: MEET from there");
+    if (leader->cluster->is_sharded || leader->request.kind == BZS_REQUEST_MEET)
+        return bzs_leader_refuse(leader, "it is a part of another cluster");
+    if (leader->received_map.count == BZS_SHARDS_MAX)
+        return bzs_leader_refuse(leader, "there is no room for one more");
+    bool has_joined =
+        has_no_keys(leader) &&
+        bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_SLOTS, (struct bzs_slot_range){0, BZS_SLOTS - 1}) &&
+        has_no_keys(leader) && join_cluster(leader);
+    bzs_leader_clear_fence(leader);
+    return has_joined;
+}
+
+/** Why the atlas that was heard must not be merged; or NULL. */
+static const char *rejection_reason(const struct bzs_leader *leader,
+                                    const struct bzs_cluster_message *message) {
+    bool is_invited = leader->request.kind == BZS_REQUEST_MEET && message->attempt == leader->request.attempt;
+    if (leader->received_map.cluster_id != leader->map.cluster_id)
+        return "counts this group to its cluster, of which nothing is known here: both may serve the same "
+               "slots";
+    if (!is_invited && bzs_slot_map_is_suspect(&leader->map, &leader->received_map.shards[BZS_OWN_SHARD]))
+        return "claims the place of a known group, and is ignored; CLUSTER MEET would give it that place";
+    return NULL;
+}
+
+static bool accepts(struct bzs_leader *leader, const struct bzs_cluster_message *message) {
+    const char *reason = rejection_reason(leader, message);
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (reason != NULL && message->kind == BZS_MESSAGE_GOSSIP && now_ms >= leader->warning_due_ms) {
+        leader->warning_due_ms = now_ms + WARNING_MS;
+        bzs_say(leader->cluster->host.messages, BZS_WARNING, "%s %s",
+                leader->received_map.shards[BZS_OWN_SHARD].members[0].address, reason);
+    }
+    return reason == NULL;
+}
+
+/** Merges the atlas that was heard. Returns its group; or -1, and then the note has to be ignored. */
+static int merge_received_map(struct bzs_leader *leader) {
+    struct bzs_slot_map *map = &leader->map;
+    bool has_changed = bzs_slot_map_merge(map, &leader->received_map);
+    int sender = bzs_slot_map_find(map, leader->received_map.shards[BZS_OWN_SHARD].name);
+    if (bzs_migration_import_is_over(leader, (unsigned)sender)) {
+        bzs_migration_end_import(leader);
+        has_changed = true;
+    }
+    if ((has_changed && !bzs_leader_commit_map(leader)) || sender <= BZS_OWN_SHARD)
+        return -1;
+    leader->last_contact_ms[sender] = bzs_clock_ms(CLOCK_MONOTONIC);
+    return sender;
+}
+
+static bool is_request(const struct bzs_cluster_message *request) {
+    return request->kind != BZS_MESSAGE_GOSSIP && request->kind < BZS_RESPONSE_OK;
+}
+
+static void handle_response(struct bzs_leader *leader, unsigned sender,
+                            const struct bzs_cluster_message *message) {
+    struct bzs_cluster_message *request = &leader->request;
+    if (!is_request(request) || message->attempt != request->attempt || message->step != request->step)
+        return;
+    request->kind = message->kind;
+    leader->respondent = sender;
+    snprintf(leader->peer_error, sizeof(leader->peer_error), "the other group: %.*s", (int)message->body.size,
+             message->body.data);
+    leader->peer_error[strcspn(leader->peer_error, "\r\n")] = '\0';
+}
+
+static void handle_message(struct bzs_leader *leader, const struct bzs_cluster_message *message) {
+    int sender = accepts(leader, message) ? merge_received_map(leader) : -1;
+    if (message->kind == BZS_REQUEST_MEET)
+        respond(leader, message, handle_meet(leader, sender) ? BZS_RESPONSE_OK : BZS_RESPONSE_REFUSED);
+    else if (is_request(message) && sender >= 0)
+        respond(leader, message, bzs_migration_handle_request(leader, (unsigned)sender, message));
+    else if (message->kind == BZS_RESPONSE_REFUSED || (message->kind >= BZS_RESPONSE_OK && sender >= 0))
+        handle_response(leader, (unsigned)sender, message);
+}
+
+/** True if the atlas has changed. Keys that are still arriving may be dropped: nothing was promised. */
+static bool detect_failures(struct bzs_leader *leader, int64_t now_ms) {
+    struct bzs_slot_map *map = &leader->map;
+    bool has_changed = false;
+    for (unsigned i = 1; i < map->count; i++) {
+        leader->last_contact_ms[i] = leader->last_contact_ms[i] != 0 ? leader->last_contact_ms[i] : now_ms;
+        bool is_failed =
+            now_ms - leader->last_contact_ms[i] > BZS_FAILURE_TIMEOUTS * leader->cluster->election_ms;
+        has_changed |= map->shards[i].is_failed != is_failed;
+        map->shards[i].is_failed = is_failed;
+    }
+    if (map->migration.stage != BZS_MIGRATION_IMPORTING ||
+        now_ms - leader->last_contact_ms[map->migration.peer] <= 2 * bzs_leader_timeout_ms(leader))
+        return has_changed;
+    bzs_migration_end_import(leader);
+    return true;
+}
+
+static void send_gossip(struct bzs_leader *leader) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (leader->map.cluster_id == 0)
+        return;
+    bool has_changed = detect_failures(leader, now_ms);
+    if (bzs_leader_update_members(leader) || has_changed)
+        (void)bzs_leader_commit_map(leader);
+    if (now_ms < leader->gossip_due_ms)
+        return;
+    leader->gossip_due_ms = now_ms + leader->cluster->election_ms;
+    send_message(leader, NULL, &(struct bzs_cluster_message){.kind = BZS_MESSAGE_GOSSIP});
+}
+
+void bzs_gossip_tick(struct bzs_leader *leader) {
+    struct bzs_inbox_entry *received;
+    if (leader->map.migration.stage == BZS_MIGRATION_IMPORTING &&
+        leader->import_step == 0) { /* under an earlier leader */
+        bzs_migration_end_import(leader);
+        (void)bzs_leader_commit_map(leader);
+    }
+    while (bzs_leader_is_current(leader) && (received = bzs_cluster_next_message(leader->cluster)) != NULL) {
+        struct bzs_cluster_message message;
+        if (bzs_cluster_message_decode((struct bzs_slice){received->bytes, received->size}, &message,
+                                       &leader->received_map))
+            handle_message(leader, &message);
+        free(received);
+    }
+    send_gossip(leader);
+}
+
+void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster) {
+    for (struct bzs_inbox_entry *received; (received = bzs_cluster_next_message(cluster)) != NULL;
+         free(received)) {
+        struct bzs_slice bytes = {received->bytes, received->size};
+        struct bzs_group_view view;
+        if (bzs_cluster_message_peek_kind(bytes) != BZS_REQUEST_MEET)
+            continue;
+        bzs_raft_status_view(cluster->host.raft_status, &view);
+        for (unsigned i = 0; i < view.count; i++)
+            if (view.peers[i].id == view.leader_id && view.leader_id != view.id)
+                bzs_group_send_bus(cluster->group, view.peers[i].address, BZS_BUS_SLOTS, bytes);
+    }
+}
+
+/* ---- Asking ---- */
+
+/** Sends the request, from a moment on, until there is an answer or the patience ends. */
+static void send_until_answered(struct bzs_leader *leader, const char *address, int64_t delay_ms) {
+    struct bzs_cluster *cluster = leader->cluster;
+    int64_t transfer_ms = (int64_t)(leader->request.body.size / BYTES_PER_MS);
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC), due_ms = now_ms + delay_ms;
+    int64_t until_ms = due_ms + transfer_ms + bzs_leader_timeout_ms(leader);
+    while (is_request(&leader->request) && now_ms < until_ms && bzs_leader_is_current(leader)) {
+        if (now_ms >= due_ms) {
+            send_message(leader, address, &leader->request);
+            due_ms = now_ms + transfer_ms + cluster->election_ms / 2;
+        }
+        bzs_cluster_sleep(cluster, RETRY_MS);
+        now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+        bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), BZS_CLUSTER_BUSY);
+        bzs_gossip_tick(leader);
+    }
+}
+
+bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
+                        struct bzs_slice body) {
+    struct bzs_cluster_message *request = &leader->request;
+    *request = (struct bzs_cluster_message){kind, request->attempt, request->step + 1, body};
+    send_until_answered(leader, address, 0);
+    while (request->kind == BZS_RESPONSE_BUSY) {
+        request->kind = kind;
+        send_until_answered(leader, address, RETRY_MS);
+    }
+    enum bzs_cluster_message_kind response = request->kind;
+    request->kind = BZS_MESSAGE_GOSSIP;
+    if (!bzs_leader_is_current(leader))
+        return false;
+    if (response == BZS_RESPONSE_OK)
+        return true;
+    const char *error = response == kind ? "the other group does not answer" : leader->peer_error;
+    bool is_permanent = response == BZS_RESPONSE_REFUSED || response == BZS_REQUEST_BEGIN;
+    return is_permanent ? bzs_leader_refuse(leader, error) : bzs_leader_fail(leader, error);
+}

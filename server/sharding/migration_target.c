@@ -1,0 +1,186 @@
+#include "sharding/migration_target.h"
+
+#include "protocol/rdb/libraries.h"
+
+/* ---- Functions ---- */
+
+static bool has_library(struct bzs_slice payload, struct bzs_slice wanted) {
+    struct bzs_rdb_libraries libraries;
+    bool has_it = false;
+    bzs_rdb_libraries_open(&libraries, payload);
+    for (struct bzs_slice code; !has_it && bzs_rdb_libraries_next(&libraries, &code);)
+        has_it = bzs_slice_equals(code, wanted);
+    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK && has_it;
+}
+
+static bool has_all(struct bzs_slice payload, struct bzs_slice wanted) {
+    struct bzs_rdb_libraries libraries;
+    bool has_them = true;
+    bzs_rdb_libraries_open(&libraries, wanted);
+    for (struct bzs_slice code; has_them && bzs_rdb_libraries_next(&libraries, &code);)
+        has_them = has_library(payload, code);
+    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK && has_them;
+}
+
+struct library_import {
+    const struct bzs_cluster_host *host;
+    struct bzs_slice libraries;
+    bool has_conflict;
+};
+
+/** Keeps the larger set. A mixture is not made: only Lua could tell whether the names in it collide. */
+static blitzdb_status merge_libraries(blitzdb *db, void *user) {
+    struct library_import *library_import = user;
+    void *bytes = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_attachment_get(db, BZS_LIBRARIES_ATTACHMENT, &bytes, &size);
+    struct bzs_slice own = {bytes, size};
+    bool lacks_some =
+        status == BLITZDB_OK ? !has_all(own, library_import->libraries) : status == BLITZDB_NOT_FOUND;
+    library_import->has_conflict =
+        status == BLITZDB_OK && lacks_some && !has_all(library_import->libraries, own);
+    blitzdb_free(db, bytes);
+    if (!lacks_some || library_import->has_conflict)
+        return status;
+    status = blitzdb_attachment_set(db, BZS_LIBRARIES_ATTACHMENT, library_import->libraries.data,
+                                    library_import->libraries.size);
+    library_import->host->on_functions_changed(library_import->host->user);
+    return status;
+}
+
+static bool import_functions(struct bzs_leader *leader, struct bzs_slice libraries) {
+    struct library_import library_import = {&leader->cluster->host, libraries, false};
+    if (libraries.size > 0 && !bzs_leader_write(leader, NULL, merge_libraries, &library_import))
+        return false;
+    return !library_import.has_conflict ||
+           bzs_leader_refuse(leader, "it has other functions: load the same into both");
+}
+
+/* ---- Keys ---- */
+
+struct key_import {
+    struct bzs_migrated_key record;
+    blitzdb_value *collection; /**< NULL for a string */
+};
+
+/** Decodes a collection before its key is locked, because that can take long. */
+static blitzdb_status decode_collection(blitzdb *db, struct key_import *key_import) {
+    const struct bzs_slice payload = key_import->record.payload;
+    blitzdb_rdb_value value;
+    if (blitzdb_rdb_type((uint8_t)payload.data[0], BLITZDB_RDB_REDIS_8_8) == BLITZDB_TYPE_STRING)
+        return BLITZDB_OK;
+    blitzdb_status status = blitzdb_rdb_verify(payload.data, payload.size, &value);
+    return status == BLITZDB_OK ? blitzdb_rdb_load(db, &value, &key_import->collection) : status;
+}
+
+static blitzdb_status put(blitzdb *db, void *user) {
+    const struct key_import *key_import = user;
+    const struct bzs_migrated_key *record = &key_import->record;
+    const blitzdb_restore_options how = {sizeof(how), .replace = 1, .expire_at_ms = record->expire_at_ms};
+    if (key_import->collection != NULL)
+        return blitzdb_value_store(db, record->key.data, record->key.size, key_import->collection,
+                                   record->expire_at_ms, BLITZDB_COPY_REPLACE);
+    return blitzdb_restore(db, record->key.data, record->key.size, record->payload.data, record->payload.size,
+                           &how, NULL);
+}
+
+static bool store_next(struct bzs_leader *leader, struct bzs_rdb_cursor *body) {
+    struct key_import key_import = {.collection = NULL};
+    struct bzs_migrated_key *record = &key_import.record;
+    if (!bzs_cluster_message_take_key(body, record) ||
+        !bzs_slot_range_contains(leader->map.migration.slots, bzs_slot_of(record->key)))
+        return bzs_leader_check(leader, BLITZDB_CORRUPT);
+    leader->cluster->migrated_keys++;
+    if (record->payload.size == 0)
+        return bzs_leader_delete(leader, record->key);
+    blitzdb_status status = decode_collection(leader->cluster->host.db, &key_import);
+    bool is_stored =
+        bzs_leader_check(leader, status) && bzs_leader_write(leader, &record->key, put, &key_import);
+    blitzdb_value_destroy(key_import.collection);
+    return is_stored;
+}
+
+/* ---- Requests ---- */
+
+static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_cluster_message *request) {
+    struct bzs_slot_map *map = &leader->map;
+    const struct bzs_migration *remote = &leader->received_map.migration;
+    if (map->migration.stage != BZS_MIGRATION_NONE)
+        return bzs_leader_refuse(leader, "it takes part in another move");
+    if (leader->received_map.shards[remote->peer].name != map->shards[BZS_OWN_SHARD].name ||
+        !bzs_slot_map_owns(map, sender, remote->slots))
+        return bzs_leader_refuse(leader, "the request is outdated");
+    leader->cluster->saw_keyless_write = false;
+    leader->cluster->evicted_imported_key = false;
+    leader->cluster->migrated_keys = 0;
+    if (!bzs_leader_set_fence(leader, BZS_FENCE_NONE, remote->slots) ||
+        !import_functions(leader, request->body))
+        return false;
+    map->migration = (struct bzs_migration){BZS_MIGRATION_IMPORTING, sender, remote->slots, request->attempt};
+    return bzs_leader_commit_map(leader);
+}
+
+static bool check_no_key_lost(struct bzs_leader *leader) {
+    return leader->cluster->evicted_imported_key
+               ? bzs_leader_refuse(leader, "it lacks memory, and evicts what arrives")
+               : bzs_leader_check_keyless_writes(leader);
+}
+
+static bool store(struct bzs_leader *leader, struct bzs_slice records) {
+    for (struct bzs_rdb_cursor body = bzs_rdb_over(records); body.at != body.end;)
+        if (!store_next(leader, &body))
+            return false;
+    return check_no_key_lost(leader) && bzs_leader_await_commit(leader);
+}
+
+static bool prepare(struct bzs_leader *leader) {
+    struct bzs_migration *migration = &leader->map.migration;
+    bool is_prepared =
+        bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_KEYLESS, migration->slots) && check_no_key_lost(leader);
+    if (is_prepared) {
+        migration->stage = BZS_MIGRATION_PREPARED;
+        is_prepared = bzs_leader_commit_map(leader);
+    }
+    bzs_leader_clear_fence(leader);
+    return is_prepared;
+}
+
+enum bzs_cluster_message_kind bzs_migration_handle_request(struct bzs_leader *leader, unsigned sender,
+                                                           const struct bzs_cluster_message *request) {
+    const struct bzs_migration *migration = &leader->map.migration;
+    bool is_begun = migration->stage >= BZS_MIGRATION_IMPORTING && migration->peer == sender &&
+                    migration->attempt == request->attempt;
+    bool is_repeated =
+        is_begun && (migration->stage == BZS_MIGRATION_PREPARED || request->step <= leader->import_step);
+    if (is_repeated || request->kind == BZS_REQUEST_FINISH)
+        return BZS_RESPONSE_OK;
+    if (request->kind == BZS_REQUEST_BEGIN && migration->stage == BZS_MIGRATION_NONE &&
+        leader->map.has_orphans)
+        return BZS_RESPONSE_BUSY;
+    bool is_done;
+    if (request->kind == BZS_REQUEST_BEGIN)
+        is_done = begin(leader, sender, request);
+    else if (!is_begun || request->step != leader->import_step + 1)
+        is_done = bzs_leader_fail(leader, "its leader has changed");
+    else
+        is_done = request->kind == BZS_REQUEST_STORE ? store(leader, request->body) : prepare(leader);
+    if (!is_done)
+        return leader->is_permanent ? BZS_RESPONSE_REFUSED : BZS_RESPONSE_RESTART;
+    leader->import_step = request->step;
+    return BZS_RESPONSE_OK;
+}
+
+bool bzs_migration_import_is_over(const struct bzs_leader *leader, unsigned sender) {
+    const struct bzs_migration *migration = &leader->map.migration, *remote = &leader->received_map.migration;
+    if (migration->stage < BZS_MIGRATION_IMPORTING)
+        return false;
+    bool is_running = remote->stage == BZS_MIGRATION_MIGRATING && remote->attempt == migration->attempt;
+    return leader->map.owners[migration->slots.first] != migration->peer ||
+           (sender == migration->peer && leader->received_map.serial >= migration->attempt && !is_running);
+}
+
+void bzs_migration_end_import(struct bzs_leader *leader) {
+    struct bzs_slot_map *map = &leader->map;
+    map->has_orphans |= !bzs_slot_map_owns(map, BZS_OWN_SHARD, map->migration.slots);
+    map->migration = (struct bzs_migration){.stage = BZS_MIGRATION_NONE};
+}
