@@ -64,7 +64,8 @@ void bzs_admission_retry(struct bzs_loop *loop) {
 /** Refuses before there is a session. The socket does not block and is new: the text fits its buffer. */
 static void refuse(struct bzs_server *server, struct bzs_stream *stream, const char *text) {
     const struct iovec part = {(char *)text, strlen(text)};
-    if (stream->is_greeting) { /* to tell it would take a handshake, which is what the limits are to spare */
+    if (stream
+            ->is_handshaking) { /* to tell it would take a handshake, which is what the limits are to spare */
         char why[sizeof(protected_mode)];
         snprintf(why, sizeof(why), "%.*s", (int)strcspn(text + 1, "\r"), text + 1);
         bzs_stream_note_failure(stream, &server->tls, why);
@@ -103,7 +104,7 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, protected_mode);
         return;
     }
-    if (stream->is_greeting && server->tls.greeting > unauthenticated_max(server)) {
+    if (stream->is_handshaking && server->tls.handshaking > unauthenticated_max(server)) {
         refuse(server, stream, too_many_unauthenticated);
         return;
     }

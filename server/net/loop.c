@@ -92,7 +92,7 @@ bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_f
     session->last_ms = session->created_ms;
     session->unauthenticated_since_ms = session->created_ms;
     connection->stream.interest = EPOLLIN;
-    bool is_unauthenticated = !session->authenticated || stream.is_greeting;
+    bool is_unauthenticated = !session->authenticated || stream.is_handshaking;
     if (!join(loop, connection)) {
         bzs_connection_destroy(connection);
         return false;

@@ -105,7 +105,7 @@ void bzs_role_epoch_renew(struct bzs_loop *loop) {
     pthread_mutex_unlock(&raft_status->mutex);
     role_epoch->in_doubt = false;
     bzs_publish_queue_set_epoch(role_epoch->leads ? role_epoch->number : 0);
-    bzs_function_store_forget(loop->worker.server);
+    bzs_function_store_invalidate(loop->worker.server);
 }
 
 static void leave_if_lost(void *user, struct bzs_slice channel) {

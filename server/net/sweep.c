@@ -5,7 +5,7 @@
 #include "session/shared/shared.h"
 
 static bool may_be_late(const struct bzs_server *server) {
-    return server->config->timeout_s > 0 || server->tls.greeting > 0 || server->unauthenticated > 0;
+    return server->config->timeout_s > 0 || server->tls.handshaking > 0 || server->unauthenticated > 0;
 }
 
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
@@ -32,7 +32,7 @@ static void close_if_late(void *user, struct bzs_session *session) {
     struct bzs_loop *loop = user;
     struct bzs_server *server = loop->worker.server;
     const struct bzs_stream *stream = &bzs_connection_of(session)->stream;
-    bool greets_too_long = stream->is_greeting &&
+    bool greets_too_long = stream->is_handshaking &&
                            loop->iteration_ms - session->created_ms > server->config->login_timeout_s * 1000;
     if (greets_too_long)
         bzs_stream_note_failure(stream, &server->tls, "the handshake took longer than 'login-timeout'");

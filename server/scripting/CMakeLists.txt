@@ -1,5 +1,5 @@
 # Scripts and functions. These files know no Lua, and are in every server.
-target_sources(blitzdb_server_core PRIVATE cache.c function_store.c scripts.c)
+target_sources(blitzdb_server_core PRIVATE script_cache.c function_store.c scripts.c)
 if(NOT BLITZDB_HAS_LUA)
     target_sources(blitzdb_server_core PRIVATE absent.c)
     return()
@@ -8,7 +8,7 @@ endif()
 # The interpreter.
 set(sources
     interpreter.c
-    view.c
+    readonly_proxy.c
     values.c
     compile.c
     standard/base.c

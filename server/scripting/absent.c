@@ -1,33 +1,33 @@
-/** Scripts in a program without Lua: bzs_scripts_are_on() refuses them. */
+/** Scripts in a program without Lua: bzs_scripts_ensure_enabled() refuses them. */
 #include "scripting/functions.h"
 #include "scripting/scripts.h"
 
 void bzs_script_run(struct bzs_call *call, bool is_digest) {
     (void)is_digest;
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 void bzs_script_load(struct bzs_call *call) {
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change) {
     (void)change;
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool with_code) {
     (void)pattern;
     (void)with_code;
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 void bzs_functions_call(struct bzs_call *call) {
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 void bzs_functions_compile(struct bzs_call *call) {
-    bzs_scripts_are_on(call);
+    bzs_scripts_ensure_enabled(call);
 }
 
 bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest) {

@@ -18,10 +18,10 @@ enum { NESTING_MAX = 256 }; /* the parser gives up before */
 
 struct scanner {
     lua_State *lua;
-    const char *at, *end;        /* a zero byte stands at the end */
-    const char *copied;          /* what is before it is in `copy` */
-    size_t depth;                /* of parentheses */
-    bool is_passed[NESTING_MAX]; /* the call that ends at this depth needs one more */
+    const char *at, *end;         /* a zero byte stands at the end */
+    const char *copied;           /* what is before it is in `copy` */
+    size_t depth;                 /* of parentheses */
+    bool is_wrapped[NESTING_MAX]; /* the call that ends at this depth needs one more */
     luaL_Buffer copy;
 };
 
@@ -37,7 +37,7 @@ static bool is_name_byte(char byte) {
     return isalnum((unsigned char)byte) || byte == '_' || (unsigned char)byte > 127;
 }
 
-static const char *behind_name(const char *at) {
+static const char *skip_name(const char *at) {
     while (is_name_byte(*at))
         at++;
     return at;
@@ -99,7 +99,7 @@ static bool scan_number(struct scanner *scanner) {
 
 /** True before `name(` and `name.field(`, if that is the name of a global. */
 static bool calls_global(lua_State *lua, const char *name) {
-    const char *end = behind_name(name), *call = *end == '.' ? behind_name(end + 1) : end;
+    const char *end = skip_name(name), *call = *end == '.' ? skip_name(end + 1) : end;
     if (call[strspn(call, " \t")] != '(')
         return false;
     lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
@@ -112,23 +112,23 @@ static bool calls_global(lua_State *lua, const char *name) {
 
 static void scan_name(struct scanner *scanner) {
     const char *name = scanner->at;
-    scanner->at = behind_name(name);
+    scanner->at = skip_name(name);
     if (scanner->at - name != 6 || memcmp(name, "return", 6) != 0 || scanner->depth >= NESTING_MAX)
         return;
     scanner->at += strspn(scanner->at, " \t\r\n");
     if (calls_global(scanner->lua, scanner->at)) {
         bool has_one_result = strncmp(scanner->at, "redis.call(", strlen("redis.call(")) == 0;
         replace(scanner, 0, has_one_result ? "(" : "(\"\"):_pass(");
-        scanner->is_passed[scanner->depth] = true;
+        scanner->is_wrapped[scanner->depth] = true;
     }
 }
 
-static void scan_sign(struct scanner *scanner) {
+static void scan_punctuation(struct scanner *scanner) {
     char sign = *scanner->at++;
     scanner->depth += sign == '(';
-    if (sign == ')' && --scanner->depth < NESTING_MAX && scanner->is_passed[scanner->depth]) {
+    if (sign == ')' && --scanner->depth < NESTING_MAX && scanner->is_wrapped[scanner->depth]) {
         replace(scanner, 0, ")");
-        scanner->is_passed[scanner->depth] = false;
+        scanner->is_wrapped[scanner->depth] = false;
     }
 }
 
@@ -138,7 +138,7 @@ static bool scan(struct scanner *scanner) {
     replace(scanner, 0, " "); /* so it begins neither as bytecode nor with a line that LuaJIT skips */
     while (scanner->at < scanner->end) {
         const char *at = scanner->at;
-        bzs_lua_spend(scanner->lua, 1);
+        bzs_lua_count_work(scanner->lua, 1);
         if (*at == '"' || *at == '\'')
             scan_string(scanner);
         else if (at[0] == '-' && at[1] == '-')
@@ -146,7 +146,7 @@ static bool scan(struct scanner *scanner) {
         else if (bracket_size(at, '[') > 0)
             scan_long_string(scanner);
         else if (!is_name_byte(*at))
-            scan_sign(scanner);
+            scan_punctuation(scanner);
         else if (!isdigit((unsigned char)*at))
             scan_name(scanner);
         else if (!scan_number(scanner))
@@ -162,7 +162,7 @@ static const char *read_piece(lua_State *lua, void *context, size_t *size_out) {
     enum { PIECE_BYTES = 1024 };
     struct bzs_slice *rest = context;
     *size_out = rest->size < PIECE_BYTES ? rest->size : PIECE_BYTES;
-    bzs_lua_spend(lua, *size_out);
+    bzs_lua_count_work(lua, *size_out);
     rest->data += *size_out;
     rest->size -= *size_out;
     return rest->data - *size_out;
@@ -183,7 +183,7 @@ bool bzs_lua_compile(lua_State *lua, struct bzs_slice text, const char *name) {
             line += *at == '\n';
         lua_pushfstring(lua, "%s:%d: malformed number near '%s'", name + (*name == '@'), line, pushed.data);
     }
-    bzs_lua_obey(lua, BZS_SCRIPT_CONTINUE);
+    bzs_lua_check_stop(lua, BZS_SCRIPT_CONTINUE);
     lua_replace(lua, result);
     lua_settop(lua, result);
     return is_compiled;

@@ -93,22 +93,22 @@ static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice
         return refuse(call, "ERR The script is larger than script-cache-size");
     if (!compile(lua, call, text, digest))
         return false;
-    return bzs_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max) ||
+    return bzs_script_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max) ||
            refuse(call, BZS_SCRIPT_NO_MEMORY);
 }
 
 /** The same for a text of the cache. */
 static bool compile_cached(lua_State *lua, struct bzs_call *call, struct bzs_slice name) {
-    struct bzs_cache *cache = &call->server->scripts->cache;
+    struct bzs_script_cache *cache = &call->server->scripts->cache;
     char digest[BZS_DIGEST_SIZE + 1];
-    size_t size = bzs_cache_read(cache, name, NULL, 0);
+    size_t size = bzs_script_cache_read(cache, name, NULL, 0);
     char *text = size != SIZE_MAX ? lua_newuserdata(lua, size) : NULL;
-    if (text == NULL || bzs_cache_read(cache, name, text, size) != size)
+    if (text == NULL || bzs_script_cache_read(cache, name, text, size) != size)
         return refuse(call, BZS_NO_SCRIPT);
     return compile(lua, call, (struct bzs_slice){text, size}, digest);
 }
 
-static void follow_epoch(lua_State *lua, uint64_t epoch) {
+static void drop_stale_scripts(lua_State *lua, uint64_t epoch) {
     struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
     if (interpreter->cache_epoch == epoch)
         return;
@@ -120,16 +120,16 @@ static void follow_epoch(lua_State *lua, uint64_t epoch) {
 }
 
 /** A text that comes again is found as it is, which costs far less than its digest. */
-static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_place place,
+static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_key table_key,
                  struct bzs_lua_target *target) {
     struct bzs_slice name = call->argv[1];
-    follow_epoch(lua, call->server->scripts->cache.epoch);
-    lua_rawgeti(lua, LUA_REGISTRYINDEX, place);
+    drop_stale_scripts(lua, call->server->scripts->cache.epoch);
+    lua_rawgeti(lua, LUA_REGISTRYINDEX, table_key);
     lua_pushlstring(lua, name.data, name.size);
     lua_rawget(lua, 1);
     if (lua_isnil(lua, -1)) {
-        if (!(place == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name, false)
-                                       : compile_cached(lua, call, name)))
+        if (!(table_key == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name, false)
+                                           : compile_cached(lua, call, name)))
             return false;
         lua_pushlstring(lua, name.data, name.size);
         lua_pushvalue(lua, -2);
@@ -171,5 +171,5 @@ static bool load(lua_State *lua, struct bzs_call *call, void *context) {
 }
 
 void bzs_script_load(struct bzs_call *call) {
-    bzs_lua_borrow(call, load, NULL);
+    bzs_lua_with_interpreter(call, load, NULL);
 }

@@ -39,7 +39,7 @@ static void take_flags(lua_State *lua) {
         require(lua, flag != 0, "unknown flag given");
         flags |= flag;
         lua_pop(lua, 1);
-        bzs_lua_spend(lua, 10);
+        bzs_lua_count_work(lua, 10);
     }
     lua_pop(lua, 2);
     lua_pushinteger(lua, (lua_Integer)flags);
@@ -75,7 +75,7 @@ static void take_named(lua_State *lua) {
     for (lua_pushnil(lua); lua_next(lua, 2) != 0;) {
         require(lua, lua_isstring(lua, -2), "named argument key given to " REGISTER " is not a string");
         lua_rawseti(lua, 1, (int)slot_of(lua, bzs_lua_check_text(lua, -2)));
-        bzs_lua_spend(lua, 10);
+        bzs_lua_count_work(lua, 10);
     }
     lua_rawgeti(lua, 1, BZS_FUNCTION_NAME);
     require(lua, !lua_isnil(lua, -1), REGISTER " must get a function name argument");
@@ -123,20 +123,20 @@ static void push_globals(lua_State *lua) {
         lua_setfield(lua, -3, shared[i]);
     }
     lua_pop(lua, 1);
-    bzs_lua_freeze_globals(lua);
+    bzs_lua_make_globals_readonly(lua);
     lua_pushvalue(lua, -1);
     lua_setfield(lua, -3, "redis");
     lua_setfield(lua, -2, "server"); /* as Valkey calls it */
-    bzs_lua_freeze_globals(lua);
+    bzs_lua_make_globals_readonly(lua);
 }
 
 /** Puts words in front of the error at the top. Want of memory or time is raised instead. */
-static bool explain(lua_State *lua, const char *words) {
-    bzs_lua_spend(lua, 0);
+static bool prefix_error(lua_State *lua, const char *prefix) {
+    bzs_lua_count_work(lua, 0);
     if (lua_istable(lua, -1))
         lua_getfield(lua, -1, "err");
     const char *error = lua_isstring(lua, -1) ? lua_tostring(lua, -1) : "unknown error";
-    lua_pushfstring(lua, "%s%s", words, error + (strncmp(error, "ERR ", 4) == 0 ? 4 : 0));
+    lua_pushfstring(lua, "%s%s", prefix, error + (strncmp(error, "ERR ", 4) == 0 ? 4 : 0));
     return false;
 }
 
@@ -153,7 +153,7 @@ static bool run_chunk(lua_State *lua, int64_t limit_ms) {
     int status = lua_pcall(lua, 0, 0, 0);
     bzs_lua_limit_time(lua, 0, NULL);
     if (status != 0)
-        return explain(lua, WHILE_RUNNING);
+        return prefix_error(lua, WHILE_RUNNING);
     /* The functions keep the view, which shows the globals of any script from now on. */
     lua_getmetatable(lua, LUA_GLOBALSINDEX);
     lua_setmetatable(lua, globals);
@@ -174,7 +174,7 @@ bool bzs_library_run(lua_State *lua, int64_t limit_ms) {
         return false;
     }
     if (!bzs_lua_compile(lua, (struct bzs_slice){code.data + skipped, code.size - skipped}, "@user_function"))
-        return explain(lua, "Error compiling function: ");
+        return prefix_error(lua, "Error compiling function: ");
     if (!run_chunk(lua, limit_ms))
         return false;
     lua_pushnil(lua);
@@ -194,7 +194,7 @@ bool bzs_library_create(lua_State *lua) {
         bzs_library_head_read(code, lua_newuserdata(lua, bzs_library_head_size(code)));
     if (head.error != NULL) {
         lua_pushstring(lua, head.error);
-        lua_pushlstring(lua, head.odd.data, head.odd.size);
+        lua_pushlstring(lua, head.bad_word.data, head.bad_word.size);
         lua_concat(lua, 2);
         return false;
     }

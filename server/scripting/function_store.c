@@ -4,7 +4,7 @@
 #include "session/shared/shared.h"
 
 /** Never 0, which is "not known". */
-static uint64_t packed(struct bzs_function_counts counts) {
+static uint64_t pack_counts(struct bzs_function_counts counts) {
     return ~((uint64_t)counts.libraries << 32 | counts.functions);
 }
 
@@ -15,7 +15,7 @@ static bool has_none(blitzdb *db) {
     return bzs_rdb_libraries_close(&stored) == BLITZDB_OK && is_absent;
 }
 
-void bzs_function_store_forget(struct bzs_server *server) {
+void bzs_function_store_invalidate(struct bzs_server *server) {
     server->functions_version++;
     server->functions_counted = 0;
 }
@@ -24,7 +24,7 @@ uint64_t bzs_function_store_version(struct bzs_server *server) {
     if (bzs_server_follows(server)) {
         uint64_t position = blitzdb_changes_position(server->db);
         if (position != server->functions_position)
-            bzs_function_store_forget(server);
+            bzs_function_store_invalidate(server);
         server->functions_position = position;
     }
     return server->functions_version;
@@ -41,7 +41,7 @@ static blitzdb_status put(struct bzs_call *call, const void *user) {
         blitzdb_attachment_set(call->db, BZS_LIBRARIES_ATTACHMENT, update->payload.data, size);
     if (status == BLITZDB_OK) {
         server->functions_version++;
-        server->functions_counted = packed(update->counts);
+        server->functions_counted = pack_counts(update->counts);
     }
     return status;
 }
@@ -60,9 +60,9 @@ blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb
     return bzs_rdb_libraries_end(payload_out, is_file) ? status : BLITZDB_NO_MEMORY;
 }
 
-void bzs_function_store_note(struct bzs_server *server, struct bzs_function_counts counts) {
+void bzs_function_store_cache_counts(struct bzs_server *server, struct bzs_function_counts counts) {
     uint64_t unknown = 0;
-    (void)atomic_compare_exchange_strong(&server->functions_counted, &unknown, packed(counts));
+    (void)atomic_compare_exchange_strong(&server->functions_counted, &unknown, pack_counts(counts));
 }
 
 bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out) {
@@ -71,7 +71,7 @@ bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_c
         return true;
     (void)bzs_function_store_version(call->server);
     if (call->server->functions_counted == 0 && has_none(call->db))
-        bzs_function_store_note(call->server, *counts_out);
+        bzs_function_store_cache_counts(call->server, *counts_out);
     uint64_t counted = call->server->functions_counted;
     if (counted != 0)
         *counts_out = (struct bzs_function_counts){(uint32_t)(~counted >> 32), (uint32_t)~counted};

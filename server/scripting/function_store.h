@@ -25,7 +25,7 @@ struct bzs_function_update {
 };
 
 /** The libraries may have changed, and not by this server. */
-void bzs_function_store_forget(struct bzs_server *server);
+void bzs_function_store_invalidate(struct bzs_server *server);
 
 /** The version; on a follower it goes up with whatever was applied. */
 uint64_t bzs_function_store_version(struct bzs_server *server);
@@ -40,6 +40,6 @@ blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb
 bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out);
 
 /** Tells what was found in the database; it counts unless something is known already. */
-void bzs_function_store_note(struct bzs_server *server, struct bzs_function_counts counts);
+void bzs_function_store_cache_counts(struct bzs_server *server, struct bzs_function_counts counts);
 
 #endif

@@ -26,14 +26,14 @@ static int push_new_set(lua_State *lua) {
 }
 
 /** Begins a walk with lua_next(lua, -2) over the table in a slot, which stays on the stack. */
-static void walk(lua_State *lua, int index, int slot) {
+static void begin_iteration(lua_State *lua, int index, int slot) {
     lua_rawgeti(lua, index, slot);
     lua_pushnil(lua);
 }
 
 static uint32_t count(lua_State *lua, int index, int slot) {
     uint32_t found = 0;
-    for (walk(lua, index, slot); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+    for (begin_iteration(lua, index, slot); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         found++;
     lua_pop(lua, 1);
     return found;
@@ -44,15 +44,15 @@ static struct bzs_function_counts counts_of(lua_State *lua, int set) {
 }
 
 /** Pushes the library of a set that is called like the one at the top, or nil. */
-static void push_namesake(lua_State *lua, int set) {
+static void push_same_name(lua_State *lua, int set) {
     lua_rawgeti(lua, set, LIBRARIES);
     lua_rawgeti(lua, -2, BZS_LIBRARY_NAME);
     lua_rawget(lua, -2);
     lua_remove(lua, -2);
 }
 
-static bool has_namesake(lua_State *lua, int set) {
-    push_namesake(lua, set);
+static bool has_same_name(lua_State *lua, int set) {
+    push_same_name(lua, set);
     bool is_there = !lua_isnil(lua, -1);
     lua_pop(lua, 1);
     return is_there;
@@ -63,7 +63,7 @@ static const char *add(lua_State *lua, int set) {
     int library = lua_gettop(lua);
     const char *taken = NULL;
     lua_rawgeti(lua, set, FUNCTIONS);
-    for (walk(lua, library, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0;) {
+    for (begin_iteration(lua, library, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0;) {
         const char *key = lua_tostring(lua, -2);
         lua_getfield(lua, library + 1, key);
         if (!lua_isnil(lua, -1))
@@ -101,7 +101,7 @@ static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_s
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "DUMP payload version or checksum are wrong",
         [BZS_RDB_BAD_DATA] = "Failed loading library payload",
-        [BZS_RDB_CUT_OFF] = "Failed loading library payload",
+        [BZS_RDB_TRUNCATED] = "Failed loading library payload",
         [BZS_RDB_UNKNOWN] = "given type is not a function",
     };
     lua_pushcfunction(lua, collect_codes);
@@ -116,14 +116,14 @@ static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_s
     blitzdb_status status = bzs_rdb_libraries_close(&libraries);
     if (status != BLITZDB_NO_MEMORY)
         return status == BLITZDB_OK || refuse(call, reasons[libraries.cursor.result]);
-    bzs_lua_spend(lua, 0); /* raises if it was the interpreter's limit */
+    bzs_lua_count_work(lua, 0); /* raises if it was the interpreter's limit */
     bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     return false;
 }
 
 /** Replaces the library at the top by the one of a set that has the same code, if there is one. */
 static bool reuse(lua_State *lua, int set) {
-    push_namesake(lua, set);
+    push_same_name(lua, set);
     bool is_same = !lua_isnil(lua, -1) && bzs_library_text(lua, -1, BZS_LIBRARY_CODE).data ==
                                               bzs_library_text(lua, -2, BZS_LIBRARY_CODE).data; /* interned */
     lua_remove(lua, is_same ? -2 : -1);
@@ -145,14 +145,14 @@ static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old) 
 }
 
 /** Replaces the set at the top, and in the registry, by what is stored. */
-static bool catch_up(lua_State *lua, struct bzs_call *call, uint64_t version) {
+static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
     int old = lua_gettop(lua), set = push_new_set(lua);
     if (!push_codes(lua, call, NULL))
         return false;
     for (int i = 1; lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1); i++)
         add_stored(lua, call, set, old);
     lua_settop(lua, set);
-    bzs_function_store_note(call->server, counts_of(lua, set));
+    bzs_function_store_cache_counts(call->server, counts_of(lua, set));
     lua_pushnumber(lua, (lua_Number)version);
     lua_rawseti(lua, set, VERSION);
     lua_pushvalue(lua, set);
@@ -171,11 +171,11 @@ static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     lua_rawgeti(lua, -1, VERSION);
     bool is_current = !lua_isnil(lua, -1) && (uint64_t)lua_tonumber(lua, -1) == version;
     lua_pop(lua, 1);
-    return is_current || catch_up(lua, call, version);
+    return is_current || reload(lua, call, version);
 }
 
 void bzs_functions_compile(struct bzs_call *call) {
-    (void)bzs_lua_borrow(call, push_current, NULL);
+    (void)bzs_lua_with_interpreter(call, push_current, NULL);
 }
 
 /* ---- Changing it ---- */
@@ -193,9 +193,9 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
     if (!bzs_library_create(lua))
         return refuse(call, lua_tostring(lua, -1));
     const char *name = bzs_library_text(lua, -1, BZS_LIBRARY_NAME).data;
-    bool is_twice = has_namesake(lua, INCOMING);
-    const char *quote = is_twice || change->kind == BZS_FUNCTIONS_LOAD ? "'" : "";
-    if (is_twice || (!change->replaces && has_namesake(lua, OLD)))
+    bool is_duplicate = has_same_name(lua, INCOMING);
+    const char *quote = is_duplicate || change->kind == BZS_FUNCTIONS_LOAD ? "'" : "";
+    if (is_duplicate || (!change->replaces && has_same_name(lua, OLD)))
         return refuse(call, lua_pushfstring(lua, "Library %s%s%s already exists", quote, name, quote));
     if (!bzs_library_run(lua, LOAD_LIMIT_MS))
         return refuse(call, lua_tostring(lua, -1));
@@ -205,10 +205,10 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
 /** Fills INCOMING, where false stands for a library that is deleted. */
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
-        bool is_good = push_codes(lua, call, &change->argument);
-        for (int i = 1; is_good && (lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1)); i++)
-            is_good = load(lua, call, change);
-        return is_good;
+        bool is_ok = push_codes(lua, call, &change->argument);
+        for (int i = 1; is_ok && (lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1)); i++)
+            is_ok = load(lua, call, change);
+        return is_ok;
     }
     lua_rawgeti(lua, OLD, LIBRARIES);
     lua_rawgeti(lua, INCOMING, LIBRARIES);
@@ -223,12 +223,12 @@ static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bz
 }
 
 static bool merge(lua_State *lua, struct bzs_call *call) {
-    for (walk(lua, OLD, LIBRARIES); lua_next(lua, -2) != 0;)
-        if (has_namesake(lua, INCOMING))
+    for (begin_iteration(lua, OLD, LIBRARIES); lua_next(lua, -2) != 0;)
+        if (has_same_name(lua, INCOMING))
             lua_pop(lua, 1);
         else
             (void)add(lua, NEW);
-    for (walk(lua, INCOMING, LIBRARIES); lua_next(lua, -2) != 0 && lua_istable(lua, -1);)
+    for (begin_iteration(lua, INCOMING, LIBRARIES); lua_next(lua, -2) != 0 && lua_istable(lua, -1);)
         if (!add_or_refuse(lua, call, NEW))
             return false;
     return true;
@@ -239,7 +239,7 @@ static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_fu
     struct bzs_rdb_payload payload;
     update.counts = counts_of(lua, NEW);
     bzs_rdb_libraries_begin(&payload, false);
-    for (walk(lua, NEW, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+    for (begin_iteration(lua, NEW, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         bzs_rdb_libraries_add(&payload, bzs_library_text(lua, -1, BZS_LIBRARY_CODE));
     if (!bzs_rdb_libraries_end(&payload, false))
         return BLITZDB_NO_MEMORY;
@@ -250,7 +250,7 @@ static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_fu
 }
 
 static void reply_changed(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
-    walk(lua, INCOMING, LIBRARIES);
+    begin_iteration(lua, INCOMING, LIBRARIES);
     if (change->kind == BZS_FUNCTIONS_LOAD && lua_next(lua, -2) != 0)
         bzs_reply_text(call->reply, lua_tostring(lua, -2));
     else
@@ -281,7 +281,7 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
 void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change) {
     do
         change->status = BLITZDB_OK;
-    while (bzs_lua_borrow(call, try_change, change) && change->status == BLITZDB_CONDITION_FAILED);
+    while (bzs_lua_with_interpreter(call, try_change, change) && change->status == BLITZDB_CONDITION_FAILED);
 }
 
 /* ---- Listing and calling ---- */
@@ -320,7 +320,7 @@ static void reply_library(lua_State *lua, struct bzs_reply *reply, bool with_cod
     bzs_reply_text(reply, "LUA");
     bzs_reply_text(reply, "functions");
     bzs_reply_array(reply, count(lua, -1, BZS_LIBRARY_FUNCTIONS));
-    for (walk(lua, -1, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+    for (begin_iteration(lua, -1, BZS_LIBRARY_FUNCTIONS); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         reply_function(lua, reply);
     lua_pop(lua, 1);
     if (with_code)
@@ -343,17 +343,17 @@ static bool list(lua_State *lua, struct bzs_call *call, void *context) {
     size_t found = 0;
     if (!push_current(lua, call, NULL))
         return false;
-    for (walk(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+    for (begin_iteration(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         found += is_listed(lua, listing->pattern);
     bzs_reply_array(call->reply, found);
-    for (walk(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
+    for (begin_iteration(lua, 1, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         if (is_listed(lua, listing->pattern))
             reply_library(lua, call->reply, listing->with_code);
     return true;
 }
 
 void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool with_code) {
-    (void)bzs_lua_borrow(call, list, &(struct listing){pattern, with_code});
+    (void)bzs_lua_with_interpreter(call, list, &(struct listing){pattern, with_code});
 }
 
 static bool check_key_count(struct bzs_call *call) {

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the commands about functions need Lua for; refused unless bzs_scripts_are_on().
+ * @brief What the commands about functions need Lua for; refused unless bzs_scripts_ensure_enabled().
  *
  * Each interpreter has all libraries compiled, as of some version of the store (function_store.h), and
  * catches up before it is used. A change is made up without a lock, and again if another one came between.

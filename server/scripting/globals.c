@@ -55,13 +55,13 @@ static void push_globals(lua_State *lua) {
     push_part(lua, &base);
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         push_part(lua, &parts[i]);
-        bzs_lua_freeze(lua);
+        bzs_lua_make_readonly(lua);
         lua_setfield(lua, -2, parts[i].name);
     }
     for (size_t i = 0; i < sizeof(libraries) / sizeof(libraries[0]); i++) {
         lua_pushcfunction(lua, libraries[i].func);
         lua_call(lua, 0, 1);
-        bzs_lua_freeze(lua);
+        bzs_lua_make_readonly(lua);
         lua_setfield(lua, -2, libraries[i].name);
     }
     lua_getfield(lua, -1, "redis");
@@ -69,14 +69,14 @@ static void push_globals(lua_State *lua) {
 }
 
 /** Strings find their methods in the real table; getmetatable() shows a view with the view of it. */
-static void lock_strings(lua_State *lua, int globals) {
+static void protect_string_metatable(lua_State *lua, int globals) {
     lua_getfield(lua, globals, "string");
     lua_pushliteral(lua, "");
-    bzs_lua_push_viewed(lua, -2);
+    bzs_lua_push_proxied(lua, -2);
     bzs_lua_wrap(lua, "__index");
     lua_pushvalue(lua, -3);
     bzs_lua_wrap(lua, "__index");
-    bzs_lua_freeze(lua);
+    bzs_lua_make_readonly(lua);
     lua_setfield(lua, -2, "__metatable");
     lua_setmetatable(lua, -2);
     lua_pop(lua, 2);
@@ -91,9 +91,9 @@ void bzs_sandbox_open(lua_State *lua) {
     }
     push_globals(lua);
     int globals = lua_gettop(lua);
-    lock_strings(lua, globals);
+    protect_string_metatable(lua, globals);
     lua_pushvalue(lua, globals);
-    bzs_lua_freeze_globals(lua);
+    bzs_lua_make_globals_readonly(lua);
     lua_pushvalue(lua, -1);
     lua_setfield(lua, globals, "_G");
     lua_replace(lua, LUA_GLOBALSINDEX);

@@ -20,7 +20,7 @@ static bool exceeds(const struct bzs_interpreter *interpreter, size_t added_max)
 }
 
 /** Makes the hook come as often as things stand. Allowed at any point, in the allocator too. */
-static void set_pace(struct bzs_interpreter *interpreter) {
+static void update_hook_interval(struct bzs_interpreter *interpreter) {
     int count = interpreter->large_count > 0 ? TICK_WORK_SLOW : TICK_WORK;
     if (interpreter->run.stop != NULL || exceeds(interpreter, interpreter->run.memory_max))
         count = 1;
@@ -31,7 +31,7 @@ static void set_pace(struct bzs_interpreter *interpreter) {
 static void stop(struct bzs_interpreter *interpreter, const char *error) {
     if (interpreter->run.stop == NULL)
         interpreter->run.stop = error;
-    set_pace(interpreter);
+    update_hook_interval(interpreter);
 }
 
 /** The reply of a run that does not count is seen by nobody. */
@@ -40,17 +40,17 @@ static void note_verdict(struct bzs_interpreter *interpreter, enum bzs_script_ac
         stop(interpreter, "ERR Script killed by user with SCRIPT KILL...");
 }
 
-static void step_aside(struct bzs_interpreter *interpreter) {
+static void offload(struct bzs_interpreter *interpreter) {
     if (interpreter->run.execution != NULL)
         note_verdict(interpreter, bzs_execution_yield(interpreter->run.execution));
 }
 
-static void spoil(struct bzs_interpreter *interpreter, const char *error) {
-    interpreter->is_spoiled = true;
+static void poison(struct bzs_interpreter *interpreter, const char *error) {
+    interpreter->is_poisoned = true;
     stop(interpreter, error);
 }
 
-void bzs_lua_obey(lua_State *lua, enum bzs_script_action verdict) {
+void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action verdict) {
     struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
     note_verdict(interpreter, verdict);
     if (interpreter->run.stop != NULL) {
@@ -63,20 +63,21 @@ static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
     const struct bzs_lua_run *run = &interpreter->run;
     interpreter->work = 0;
     if (exceeds(interpreter, run->memory_max)) {
-        step_aside(interpreter);
-        bzs_lua_obey(lua, BZS_SCRIPT_CONTINUE);
+        offload(interpreter);
+        bzs_lua_check_stop(lua, BZS_SCRIPT_CONTINUE);
         lua_gc(lua, LUA_GCCOLLECT, 0);
         /* With less room than this it would do nothing but collect. */
         if (exceeds(interpreter, run->memory_max - run->memory_max / 16))
-            spoil(interpreter, BZS_SCRIPT_TOO_LARGE);
+            poison(interpreter, BZS_SCRIPT_TOO_LARGE);
     }
     if (run->deadline_ms != 0 && bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) > run->deadline_ms)
-        stop(interpreter, run->too_late);
-    set_pace(interpreter);
-    bzs_lua_obey(lua, run->execution != NULL ? bzs_execution_tick(run->execution) : BZS_SCRIPT_CONTINUE);
+        stop(interpreter, run->timeout_error);
+    update_hook_interval(interpreter);
+    bzs_lua_check_stop(lua,
+                       run->execution != NULL ? bzs_execution_tick(run->execution) : BZS_SCRIPT_CONTINUE);
 }
 
-void bzs_lua_spend(lua_State *lua, size_t work) {
+void bzs_lua_count_work(lua_State *lua, size_t work) {
     struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
     if ((uintptr_t)__builtin_frame_address(0) < interpreter->run.stack_end)
         stop(interpreter, "ERR C stack overflow");
@@ -87,7 +88,7 @@ void bzs_lua_spend(lua_State *lua, size_t work) {
 
 static void on_count(lua_State *lua, lua_Debug *where) {
     (void)where;
-    bzs_lua_spend(lua, TICK_WORK);
+    bzs_lua_count_work(lua, TICK_WORK);
 }
 
 uint64_t bzs_lua_run_number(lua_State *lua) {
@@ -97,35 +98,36 @@ uint64_t bzs_lua_run_number(lua_State *lua) {
 void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error) {
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
     run->deadline_ms = limit_ms > 0 ? bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) + limit_ms : 0;
-    run->too_late = error;
+    run->timeout_error = error;
 }
 
 /** Looks at an allocation that is large or beyond the limit, and has been counted already. */
-static __attribute__((cold)) bool admit(struct bzs_interpreter *interpreter, size_t old_size, size_t size) {
+static __attribute__((cold)) bool check_allocation(struct bzs_interpreter *interpreter, size_t old_size,
+                                                   size_t size) {
     if (size > old_size && exceeds(interpreter, 2 * interpreter->run.memory_max)) {
-        spoil(interpreter, BZS_SCRIPT_TOO_LARGE);
+        poison(interpreter, BZS_SCRIPT_TOO_LARGE);
         return false;
     }
     if (size > old_size && size >= HUGE_BYTES)
-        step_aside(interpreter);
+        offload(interpreter);
     interpreter->large_count += size >= LARGE_BYTES;
     interpreter->large_count -= old_size >= LARGE_BYTES;
-    set_pace(interpreter);
+    update_hook_interval(interpreter);
     return true;
 }
 
 static void *allocate(void *context, void *block, size_t old_size, size_t size) {
     struct bzs_interpreter *interpreter = context;
     interpreter->used += size - old_size;
-    bool is_usual = (size | old_size) < LARGE_BYTES && !exceeds(interpreter, interpreter->run.memory_max);
-    void *moved = NULL;
-    if (is_usual || admit(interpreter, old_size, size))
-        moved = interpreter->allocate(interpreter->heap, block, old_size, size);
-    if (moved == NULL && size > 0) {
+    bool is_ordinary = (size | old_size) < LARGE_BYTES && !exceeds(interpreter, interpreter->run.memory_max);
+    void *new_block = NULL;
+    if (is_ordinary || check_allocation(interpreter, old_size, size))
+        new_block = interpreter->allocate(interpreter->heap, block, old_size, size);
+    if (new_block == NULL && size > 0) {
         interpreter->used -= size - old_size;
-        spoil(interpreter, BZS_SCRIPT_NO_MEMORY);
+        poison(interpreter, BZS_SCRIPT_NO_MEMORY);
     }
-    return moved;
+    return new_block;
 }
 
 #ifndef __has_feature
@@ -135,7 +137,7 @@ static void *allocate(void *context, void *block, size_t old_size, size_t size) 
     __has_feature(thread_sanitizer)
 /** Sanitizers know the blocks of malloc() only. Tests make realloc() fail, which lua_newstate() does not
  * survive. */
-static void *allocate_visibly(void *lua, void *block, size_t old_size, size_t size) {
+static void *allocate_with_malloc(void *lua, void *block, size_t old_size, size_t size) {
     (void)old_size;
     if (size > 0)
         return lua != NULL ? realloc(block, size) : reallocarray(block, 1, size);
@@ -143,13 +145,13 @@ static void *allocate_visibly(void *lua, void *block, size_t old_size, size_t si
     return NULL;
 }
 
-static lua_State *new_visible_state(void) {
-    lua_State *lua = lua_newstate(allocate_visibly, NULL);
+static lua_State *new_malloc_state(void) {
+    lua_State *lua = lua_newstate(allocate_with_malloc, NULL);
     if (lua != NULL)
-        lua_setallocf(lua, allocate_visibly, lua);
+        lua_setallocf(lua, allocate_with_malloc, lua);
     return lua;
 }
-#define NEW_STATE() new_visible_state()
+#define NEW_STATE() new_malloc_state()
 #else
 #define NEW_STATE() luaL_newstate()
 #endif
@@ -176,7 +178,7 @@ static struct bzs_interpreter *create(struct bzs_scripts *scripts) {
 }
 
 struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
-    if (!bzs_scripts_are_on(call))
+    if (!bzs_scripts_ensure_enabled(call))
         return NULL;
     struct bzs_idle *idle = &call->server->scripts->idle[call->session->worker->index];
     struct bzs_interpreter *interpreter = NULL;
@@ -195,7 +197,7 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
         .used_before = interpreter->used,
         .memory_max = (size_t)call->server->config->script_memory_max,
     };
-    set_pace(interpreter);
+    update_hook_interval(interpreter);
     return interpreter;
 }
 
@@ -211,7 +213,7 @@ static void report(struct bzs_interpreter *interpreter, struct bzs_scripts *scri
 void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_call *call) {
     struct bzs_scripts *scripts = call->server->scripts;
     struct bzs_idle *idle = &scripts->idle[call->session->worker->index];
-    bool is_kept = !interpreter->is_spoiled && interpreter->used <= KEPT_BYTES_MAX;
+    bool is_kept = !interpreter->is_poisoned && interpreter->used <= KEPT_BYTES_MAX;
     report(interpreter, scripts);
     for (size_t i = 0; is_kept && i < BZS_IDLE_MAX; i++) {
         struct bzs_interpreter *none = NULL;
@@ -219,7 +221,7 @@ void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_cal
             return;
     }
     if (interpreter->used >= HUGE_BYTES)
-        step_aside(interpreter);
+        offload(interpreter);
     scripts->interpreter_bytes -= interpreter->reported;
     destroy(interpreter);
 }

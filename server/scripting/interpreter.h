@@ -16,7 +16,7 @@
 #include "session/dispatch/execution.h"
 
 /** Places in the registry; luaL_ref() uses none below 0. */
-enum bzs_lua_place {
+enum bzs_lua_registry_key {
     BZS_LUA_GLOBALS = -1,   /**< the table behind their view */
     BZS_LUA_BY_DIGEST = -2, /**< compiled scripts */
     BZS_LUA_BY_TEXT = -3,   /**< the same ones */
@@ -26,13 +26,13 @@ enum bzs_lua_place {
 /** What ends with one use of an interpreter. */
 struct bzs_lua_run {
     struct bzs_server *server;
-    void *job;                       /**< of invoke.c */
+    void *task;                      /**< of invoke.c */
     struct bzs_execution *execution; /**< NULL: no command can be called */
     const char *stop;                /**< the error reply with which it is stopped; NULL: it goes on */
     uintptr_t stack_end;             /**< the C stack may grow down to here */
     size_t used_before, memory_max;  /**< bytes at the beginning, and how many may be added */
     int64_t deadline_ms;             /**< in the thread's processor time; 0: none */
-    const char *too_late;
+    const char *timeout_error;
     uint64_t random; /**< 48 bits, and one above them once they are set */
     bool speaks_resp3;
 };
@@ -45,7 +45,7 @@ struct bzs_interpreter {
     size_t used, reported; /**< bytes, and what bzs_scripts knows of them */
     size_t large_count;    /**< blocks with which one instruction may take long */
     size_t work;           /**< of C since the last tick */
-    bool is_spoiled;       /**< ran out of memory */
+    bool is_poisoned;      /**< ran out of memory */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
 };
@@ -62,6 +62,6 @@ static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
 }
 
 /** Raises if the verdict, or anything before it, stops the script. */
-void bzs_lua_obey(lua_State *lua, enum bzs_script_action verdict);
+void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action verdict);
 
 #endif

@@ -8,32 +8,33 @@
 #include "scripting/values.h"
 
 /** One use of an interpreter. */
-struct job {
+struct task {
     struct bzs_call *call;
     bzs_lua_work work;
     void *context;
     bool is_done;
     struct bzs_lua_target target;
-    char place[96]; /* ", on @user_script:1.", once an error was raised there */
+    char location[96]; /* ", on @user_script:1.", once an error was raised there */
 };
 
 /** The error handler: notes the line while the stack is still there. */
 static int locate(lua_State *lua) {
     enum { LEVELS_MAX = 8 };
-    struct job *job = bzs_interpreter_of(lua)->run.job;
+    struct task *task = bzs_interpreter_of(lua)->run.task;
     lua_Debug frame;
     for (int level = 1; level < LEVELS_MAX && lua_getstack(lua, level, &frame); level++) {
         if (lua_getinfo(lua, "Sl", &frame) && frame.currentline > 0) {
-            snprintf(job->place, sizeof(job->place), ", on %.64s:%d.", frame.source, frame.currentline);
+            snprintf(task->location, sizeof(task->location), ", on %.64s:%d.", frame.source,
+                     frame.currentline);
             break;
         }
     }
     return 1;
 }
 
-static int do_job(lua_State *lua) {
-    struct job *job = bzs_interpreter_of(lua)->run.job;
-    job->is_done = job->work(lua, job->call, job->context);
+static int run_task(lua_State *lua) {
+    struct task *task = bzs_interpreter_of(lua)->run.task;
+    task->is_done = task->work(lua, task->call, task->context);
     return 0;
 }
 
@@ -47,10 +48,11 @@ static int describe(lua_State *lua) {
 }
 
 /** These three lie at the bottom of the stack: outside of a protected call nothing may be allocated. */
-enum { LOCATE = 1, DO_JOB, DESCRIBE };
+enum { LOCATE = 1, RUN_TASK, DESCRIBE };
 
-static int furnish(lua_State *lua) {
-    static const lua_CFunction functions[] = {[LOCATE] = locate, [DO_JOB] = do_job, [DESCRIBE] = describe};
+static int init_state(lua_State *lua) {
+    static const lua_CFunction functions[] = {
+        [LOCATE] = locate, [RUN_TASK] = run_task, [DESCRIBE] = describe};
     for (int i = LOCATE; i <= DESCRIBE; i++) {
         lua_pushcfunction(lua, functions[i]);
         lua_rawseti(lua, LUA_REGISTRYINDEX, i);
@@ -62,14 +64,14 @@ static int furnish(lua_State *lua) {
 static bool prepare(lua_State *lua) {
     if (lua_gettop(lua) > 0)
         return true;
-    if (lua_cpcall(lua, furnish, NULL) != 0)
+    if (lua_cpcall(lua, init_state, NULL) != 0)
         return false;
     for (int i = LOCATE; i <= DESCRIBE; i++)
         lua_rawgeti(lua, LUA_REGISTRYINDEX, i);
     return true;
 }
 
-static void reply_raised(struct bzs_interpreter *interpreter, const struct job *job) {
+static void reply_raised(struct bzs_interpreter *interpreter, const struct task *task) {
     lua_State *lua = interpreter->lua;
     const char *text = interpreter->run.stop;
     if (text == NULL) {
@@ -78,37 +80,37 @@ static void reply_raised(struct bzs_interpreter *interpreter, const struct job *
         text = lua_pcall(lua, 1, 1, 0) == 0 ? lua_tostring(lua, -1) : BZS_SCRIPT_NO_MEMORY;
     }
     if (interpreter->run.execution != NULL)
-        bzs_reply_error(job->call->reply, "%s script: %s%s", text, job->target.name, job->place);
+        bzs_reply_error(task->call->reply, "%s script: %s%s", text, task->target.name, task->location);
     else
-        bzs_reply_error(job->call->reply, "%s", text);
+        bzs_reply_error(task->call->reply, "%s", text);
 }
 
-static void work_protected(struct bzs_interpreter *interpreter, struct job *job) {
-    struct bzs_reply *reply = job->call->reply;
+static void work_protected(struct bzs_interpreter *interpreter, struct task *task) {
+    struct bzs_reply *reply = task->call->reply;
     uint64_t begin = bzs_reply_stream_end(reply), errors = reply->errors;
-    interpreter->run.job = job;
-    lua_pushvalue(interpreter->lua, DO_JOB);
+    interpreter->run.task = task;
+    lua_pushvalue(interpreter->lua, RUN_TASK);
     if (lua_pcall(interpreter->lua, 0, 0, LOCATE) == 0)
         return;
     bzs_reply_truncate(reply, begin);
     reply->errors = errors;
-    reply_raised(interpreter, job);
+    reply_raised(interpreter, task);
     lua_settop(interpreter->lua, DESCRIBE);
 }
 
-bool bzs_lua_borrow(struct bzs_call *call, bzs_lua_work work, void *context) {
-    struct job job = {.call = call, .work = work, .context = context};
+bool bzs_lua_with_interpreter(struct bzs_call *call, bzs_lua_work work, void *context) {
+    struct task task = {.call = call, .work = work, .context = context};
     struct bzs_interpreter *interpreter = bzs_interpreter_acquire(call);
     if (interpreter == NULL)
         return false;
     if (prepare(interpreter->lua)) {
-        work_protected(interpreter, &job);
+        work_protected(interpreter, &task);
     } else {
-        interpreter->is_spoiled = true;
+        interpreter->is_poisoned = true;
         bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     }
     bzs_interpreter_release(interpreter, call);
-    return job.is_done;
+    return task.is_done;
 }
 
 static void push_list(lua_State *lua, const struct bzs_slice *words, size_t count) {
@@ -117,7 +119,7 @@ static void push_list(lua_State *lua, const struct bzs_slice *words, size_t coun
         lua_pushlstring(lua, words[i].data, words[i].size);
         lua_rawseti(lua, -2, (int)i + 1);
         if (i % 256 == 255)
-            bzs_lua_spend(lua, 4096);
+            bzs_lua_count_work(lua, 4096);
     }
 }
 
@@ -145,15 +147,15 @@ struct invocation {
 static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     const struct invocation *invocation = context;
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
-    struct job *job = run->job;
+    struct task *task = run->task;
     if (invocation->is_function) { /* it must not see those of the last script */
         lua_settop(lua, 2);
         set_arguments(lua);
     }
-    if (!invocation->find(lua, call, &job->target))
+    if (!invocation->find(lua, call, &task->target))
         return false;
     run->deadline_ms = 0;
-    run->execution = bzs_execution_begin(call, execution_flags(job->target.flags, invocation->is_function));
+    run->execution = bzs_execution_begin(call, execution_flags(task->target.flags, invocation->is_function));
     if (run->execution == NULL)
         return false;
     int64_t key_count = 0;
@@ -168,7 +170,7 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
 }
 
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function) {
-    bzs_lua_borrow(call, invoke, &(struct invocation){find, is_function});
+    bzs_lua_with_interpreter(call, invoke, &(struct invocation){find, is_function});
 }
 
 bool bzs_lua_declares_no_writes(const struct bzs_call *call, bzs_lua_work find) {
@@ -177,7 +179,8 @@ bool bzs_lua_declares_no_writes(const struct bzs_call *call, bzs_lua_work find) 
     bzs_reply_init(&ignored);
     struct bzs_call probe = *call;
     probe.reply = &ignored;
-    (void)bzs_lua_borrow(&probe, find, &target); /* the command reports an error itself when it runs */
+    (void)bzs_lua_with_interpreter(&probe, find,
+                                   &target); /* the command reports an error itself when it runs */
     bzs_reply_deinit(&ignored);
     return (target.flags & BZS_SCRIPT_NO_WRITES) != 0;
 }

@@ -16,7 +16,7 @@ typedef bool (*bzs_lua_work)(lua_State *lua, struct bzs_call *call, void *contex
  * registry is there the next time that this interpreter is met, which may be never.
  * @return false: the error reply is written
  */
-bool bzs_lua_borrow(struct bzs_call *call, bzs_lua_work work, void *context);
+bool bzs_lua_with_interpreter(struct bzs_call *call, bzs_lua_work work, void *context);
 
 /** What is about to run. */
 struct bzs_lua_target {

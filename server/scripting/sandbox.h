@@ -14,13 +14,13 @@
 void bzs_sandbox_open(lua_State *lua);
 
 /** Replaces the table at the top of the stack by a view of it. */
-void bzs_lua_freeze(lua_State *lua);
+void bzs_lua_make_readonly(lua_State *lua);
 
 /** The same for a table of globals: to read a name that it lacks is an error. */
-void bzs_lua_freeze_globals(lua_State *lua);
+void bzs_lua_make_globals_readonly(lua_State *lua);
 
 /** Pushes the table behind the view at `index`; false, and nothing pushed, if that is no view. */
-bool bzs_lua_push_viewed(lua_State *lua, int index);
+bool bzs_lua_push_proxied(lua_State *lua, int index);
 
 /** Raises unless argument `index` is a table, and no view. */
 void bzs_lua_check_writable(lua_State *lua, int index);

@@ -20,7 +20,7 @@ static void destroy(struct bzs_scripts *scripts) {
         for (size_t i = 0; i < BZS_IDLE_MAX; i++)
             if (idle->interpreters[i] != NULL)
                 scripts->destroy_interpreter(idle->interpreters[i]);
-    bzs_cache_deinit(&scripts->cache);
+    bzs_script_cache_deinit(&scripts->cache);
     free(scripts);
 }
 
@@ -29,7 +29,7 @@ static bool create(struct bzs_server *server) {
     if (scripts == NULL)
         return false;
     memset(scripts, 0, sizeof(*scripts));
-    bzs_cache_init(&scripts->cache);
+    bzs_script_cache_init(&scripts->cache);
     if (atomic_compare_exchange_strong(&server->scripts, &none, scripts))
         server->destroy_scripts = destroy;
     else
@@ -37,7 +37,7 @@ static bool create(struct bzs_server *server) {
     return true;
 }
 
-bool bzs_scripts_are_on(struct bzs_call *call) {
+bool bzs_scripts_ensure_enabled(struct bzs_call *call) {
     if (!BZS_HAS_LUA || !call->server->config->runs_scripts) {
         bzs_reply_error(call->reply, "ERR '%s' is not available: %s", call->command->name,
                         BZS_HAS_LUA ? "scripts are turned off by the setting enable-scripts"
@@ -50,11 +50,10 @@ bool bzs_scripts_are_on(struct bzs_call *call) {
     return false;
 }
 
-struct bzs_script_numbers bzs_scripts_numbers(const struct bzs_server *server) {
+struct bzs_script_stats bzs_scripts_stats(const struct bzs_server *server) {
     const struct bzs_scripts *scripts = server->scripts;
     if (scripts == NULL)
-        return (struct bzs_script_numbers){0};
-    const struct bzs_cache *cache = &scripts->cache;
-    return (struct bzs_script_numbers){scripts->interpreter_bytes, cache->bytes, cache->count,
-                                       cache->evicted};
+        return (struct bzs_script_stats){0};
+    const struct bzs_script_cache *cache = &scripts->cache;
+    return (struct bzs_script_stats){scripts->interpreter_bytes, cache->bytes, cache->count, cache->evicted};
 }

@@ -5,7 +5,7 @@
 #ifndef BLITZDB_SERVER_SCRIPTS_H
 #define BLITZDB_SERVER_SCRIPTS_H
 
-#include "scripting/cache.h"
+#include "scripting/script_cache.h"
 #include "session/call.h"
 
 /** Error replies. */
@@ -20,7 +20,7 @@ enum { BZS_IDLE_MAX = 3 };
 
 /** What a server has from its first script on. */
 struct bzs_scripts {
-    struct bzs_cache cache;
+    struct bzs_script_cache cache;
     _Atomic size_t interpreter_bytes; /**< roughly, and as they were after their last scripts */
     /** Set by who makes an interpreter. */
     void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
@@ -47,14 +47,14 @@ unsigned bzs_script_flag(struct bzs_slice name);
 
 /** Sees to it that the server has its `scripts`. False, with the error reply, if the program was built
  * without Lua, scripts are turned off, or there is no memory. */
-bool bzs_scripts_are_on(struct bzs_call *call);
+bool bzs_scripts_ensure_enabled(struct bzs_call *call);
 
 /** What INFO and MEMORY tell. */
-struct bzs_script_numbers {
+struct bzs_script_stats {
     size_t interpreter_bytes, cache_bytes, cached, evicted;
 };
 
-struct bzs_script_numbers bzs_scripts_numbers(const struct bzs_server *server);
+struct bzs_script_stats bzs_scripts_stats(const struct bzs_server *server);
 
 /** Runs and answers EVAL or EVALSHA, whose `numkeys` was checked. */
 void bzs_script_run(struct bzs_call *call, bool is_digest);

@@ -23,7 +23,7 @@ enum { BZS_LUA_VALUES_MAX = 8000 };
  * Says that C has done as much work as so many instructions of Lua. Raises if the script has to stop, or has
  * used up its share of the C stack: for every loop and recursion whose length a script chooses.
  */
-void bzs_lua_spend(lua_State *lua, size_t work);
+void bzs_lua_count_work(lua_State *lua, size_t work);
 
 /** A number that is new for each script: what a library lets a script set ends when it changes. */
 uint64_t bzs_lua_run_number(lua_State *lua);

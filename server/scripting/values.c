@@ -61,7 +61,7 @@ static const char *push_aggregate(lua_State *lua, char kind, int count, const ch
     luaL_checkstack(lua, 4, "reply");
     lua_createtable(lua, kind == '*' ? count : 0, kind == '*' ? 0 : count);
     for (int i = 0; i < count; i++) {
-        bzs_lua_spend(lua, VALUE_WORK);
+        bzs_lua_count_work(lua, VALUE_WORK);
         at = push_reply(lua, at);
         if (kind == '*') {
             lua_rawseti(lua, -2, i + 1);
@@ -123,8 +123,8 @@ static const char *push_reply(lua_State *lua, const char *at) {
     return next;
 }
 
-void bzs_lua_push_answer(lua_State *lua, struct bzs_slice answer) {
-    push_reply(lua, answer.data);
+void bzs_lua_push_reply(lua_State *lua, struct bzs_slice reply_bytes) {
+    push_reply(lua, reply_bytes.data);
 }
 
 /* From Lua to a reply. Each function is about the value at the top, and may leave others above it. */
@@ -185,12 +185,12 @@ static void write_verbatim(struct writer *writer) {
     bzs_reply_raw(writer->reply, "\r\n", 2);
 }
 
-static void write_members(struct writer *writer, bool has_values) {
+static void write_entries(struct writer *writer, bool has_values) {
     lua_State *lua = writer->lua;
     int table = lua_gettop(lua), count = 0;
     lua_newtable(lua); /* a copy: a weak table may lose members once their number is written */
     for (lua_pushnil(lua); lua_next(lua, table) != 0; count += 2) {
-        bzs_lua_spend(lua, VALUE_WORK);
+        bzs_lua_count_work(lua, VALUE_WORK);
         lua_rawseti(lua, table + 1, count + 2);
         lua_pushvalue(lua, -1);
         lua_rawseti(lua, table + 1, count + 1);
@@ -222,10 +222,10 @@ static void write_array(struct writer *writer, int table) {
 
 /** False if a look at a short table shows that it has numbers for keys: cheaper than to ask for each name. */
 static bool may_have_names(lua_State *lua, int table) {
-    enum { LOOKS_MAX = 8 };
+    enum { PROBES_MAX = 8 };
     lua_pushnil(lua);
     for (int i = 0; lua_next(lua, table) != 0; i++) {
-        if (i == LOOKS_MAX || lua_type(lua, -2) != LUA_TNUMBER)
+        if (i == PROBES_MAX || lua_type(lua, -2) != LUA_TNUMBER)
             return true;
         lua_pop(lua, 1);
     }
@@ -246,9 +246,9 @@ static bool write_named(struct writer *writer, int table) {
     else if (push_verbatim(lua, table))
         write_verbatim(writer);
     else if (bzs_lua_push_field(lua, table, "map", LUA_TTABLE))
-        write_members(writer, true);
+        write_entries(writer, true);
     else if (bzs_lua_push_field(lua, table, "set", LUA_TTABLE))
-        write_members(writer, false);
+        write_entries(writer, false);
     else
         return false;
     return true;
@@ -277,7 +277,7 @@ static void write_and_pop(struct writer *writer) {
     lua_State *lua = writer->lua;
     int type = lua_type(lua, -1);
     struct bzs_slice text = type == LUA_TSTRING ? bzs_lua_check_text(lua, -1) : (struct bzs_slice){"", 0};
-    bzs_lua_spend(lua, VALUE_WORK + text.size / 64);
+    bzs_lua_count_work(lua, VALUE_WORK + text.size / 64);
     if (writer->reply->failed || bzs_reply_stream_end(writer->reply) > writer->end_max)
         luaL_error(lua, "The reply is larger than script-memory-limit");
     if (type == LUA_TSTRING)

@@ -9,7 +9,7 @@
 #include "scripting/state.h"
 
 /** Pushes what a command has answered: one whole reply of the server's own making. */
-void bzs_lua_push_answer(lua_State *lua, struct bzs_slice answer);
+void bzs_lua_push_reply(lua_State *lua, struct bzs_slice reply_bytes);
 
 /** Pops a value and writes it as a reply. No metamethod is asked. */
 void bzs_lua_reply(lua_State *lua, struct bzs_reply *reply);

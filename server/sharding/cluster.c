@@ -57,7 +57,7 @@ static bool execute_request(struct bzs_leader *leader, const struct bzs_cluster_
                                              : forget(leader, (unsigned)shard);
 }
 
-bool bzs_cluster_request(struct bzs_cluster *cluster, struct bzs_cluster_request *request) {
+bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request *request) {
     snprintf(request->error, sizeof(request->error), BZS_CLUSTER_BUSY);
     pthread_mutex_lock(&cluster->mutex);
     request->is_over = cluster->request != NULL || cluster->is_stopping;

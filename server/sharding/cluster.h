@@ -30,7 +30,7 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message);
 void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message);
 
 /** Waits until it is carried out, or a move has begun. False: see its error. In no worker. */
-bool bzs_cluster_request(struct bzs_cluster *cluster, struct bzs_cluster_request *request);
+bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request *request);
 
 /** All that clients are told. Too large for a stack. */
 struct bzs_topology {

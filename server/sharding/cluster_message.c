@@ -123,7 +123,7 @@ struct bzs_rdb_payload bzs_cluster_message_encode(const struct bzs_cluster_messa
 
 bool bzs_cluster_message_decode(struct bzs_slice bytes, struct bzs_cluster_message *message_out,
                                 struct bzs_slot_map *map_out) {
-    struct bzs_rdb_cursor from = bzs_rdb_over(bytes);
+    struct bzs_rdb_cursor from = bzs_rdb_cursor_of(bytes);
     (void)take_within(&from, FORMAT, FORMAT);
     map_out->serial = bzs_rdb_take_length(&from);
     message_out->kind = (enum bzs_cluster_message_kind)take_within(&from, 0, BZS_RESPONSE_REFUSED);
@@ -144,7 +144,7 @@ bool bzs_cluster_message_decode(struct bzs_slice bytes, struct bzs_cluster_messa
 }
 
 static uint64_t number_at(struct bzs_slice bytes, unsigned index) {
-    struct bzs_rdb_cursor from = bzs_rdb_over(bytes);
+    struct bzs_rdb_cursor from = bzs_rdb_cursor_of(bytes);
     for (unsigned i = 0; i < index; i++)
         (void)bzs_rdb_take_length(&from);
     return bzs_rdb_take_length(&from);

@@ -127,7 +127,7 @@ static bool check_no_key_lost(struct bzs_leader *leader) {
 }
 
 static bool store(struct bzs_leader *leader, struct bzs_slice records) {
-    for (struct bzs_rdb_cursor body = bzs_rdb_over(records); body.at != body.end;)
+    for (struct bzs_rdb_cursor body = bzs_rdb_cursor_of(records); body.at != body.end;)
         if (!store_next(leader, &body))
             return false;
     return check_no_key_lost(leader) && bzs_leader_await_commit(leader);

@@ -25,20 +25,20 @@ struct bzs_transport;
 /** One stream of bytes in each direction. */
 struct bzs_stream {
     const struct bzs_transport *transport;
-    int fd;                /**< -1 in tests without a socket */
-    uint16_t interest;     /**< the events that the loop waits for, as epoll(7) names them */
-    bool has_ended : 1;    /**< the peer sends no more */
-    bool sends_much : 1;   /**< what was received last did not fit the room for short input */
-    bool is_greeting : 1;  /**< the handshake is not over */
-    bool has_fragment : 1; /**< the way keeps input that it cannot decode yet */
-    bool has_unsent : 1;   /**< the way has bytes of its own: send, be it nothing */
-    bool needs_login : 1;  /**< the handshake has just ended, and `tls-auth-clients-user` is on */
+    int fd;                  /**< -1 in tests without a socket */
+    uint16_t interest;       /**< the events that the loop waits for, as epoll(7) names them */
+    bool has_ended : 1;      /**< the peer sends no more */
+    bool sends_much : 1;     /**< what was received last did not fit the room for short input */
+    bool is_handshaking : 1; /**< the handshake is not over */
+    bool has_fragment : 1;   /**< the way keeps input that it cannot decode yet */
+    bool has_unsent : 1;     /**< the way has bytes of its own: send, be it nothing */
+    bool needs_login : 1;    /**< the handshake has just ended, and `tls-auth-clients-user` is on */
 };
 
 /** One way. */
 struct bzs_transport {
     /** As recv(2): 0 at the end of the stream; -1 with EAGAIN if nothing is there. */
-    ssize_t (*receive)(struct bzs_stream *stream, void *room, size_t size);
+    ssize_t (*receive)(struct bzs_stream *stream, void *buffer, size_t size);
     /** As writev(2): how much was taken; -1 with EAGAIN if there is no room. The rest has to be offered
      * again. */
     ssize_t (*send)(struct bzs_stream *stream, const struct iovec *parts, size_t count);
@@ -67,7 +67,7 @@ extern const struct bzs_transport bzs_transport_plain;
 bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls);
 
 /** The same between members, of which both show certificates. The caller's side has something to send. */
-bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller);
+bool bzs_stream_start_member_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_client);
 
 /** Calls bzs_peer_names_visit() for a stream that has `needs_login` set. */
 bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user);

@@ -3,8 +3,8 @@
 
 #include "transport/transport.h"
 
-static ssize_t receive_plain(struct bzs_stream *stream, void *room, size_t size) {
-    return recv(stream->fd, room, size, 0);
+static ssize_t receive_plain(struct bzs_stream *stream, void *buffer, size_t size) {
+    return recv(stream->fd, buffer, size, 0);
 }
 
 static ssize_t send_plain(struct bzs_stream *stream, const struct iovec *parts, size_t count) {

@@ -34,7 +34,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 
 /* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
-enum { SEALED_MAX = 64 * 1024 }; /* of the caller's bytes, at a time */
+enum { ENCRYPTED_MAX = 64 * 1024 }; /* of the caller's bytes, at a time */
 
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
@@ -44,10 +44,10 @@ struct channel {
     struct bzs_tls_peer peer;
     struct iovec record; /**< what GnuTLS has not yet taken of the one being opened */
     struct bzs_input fragment, unsent;
-    size_t sealed;     /**< the caller's bytes in `unsent`; they count as taken once all of it has left */
+    size_t encrypted;  /**< the caller's bytes in `unsent`; they count as taken once all of it has left */
     int fd;            /**< its own, also if the stream has given it away */
     bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
-    bool is_over;      /**< it has failed or said farewell: nothing more is sealed or opened */
+    bool is_closed;    /**< it has failed or said farewell: nothing more is sealed or opened */
     bool is_canceled;  /**< the peer has sent user_canceled and reads no more, so output is discarded */
     char address[ADDRESS_SIZE]; /**< a socket that was reset no longer tells it */
 };
@@ -64,12 +64,12 @@ static ssize_t with_errno(ssize_t result) {
     return -1;
 }
 
-static ssize_t pull(void *user, void *room, size_t size) {
+static ssize_t pull(void *user, void *buffer, size_t size) {
     struct iovec *record = &((struct channel *)user)->record;
     size = size < record->iov_len ? size : record->iov_len;
     if (size == 0)
         return with_errno(-EAGAIN);
-    memcpy(room, record->iov_base, size);
+    memcpy(buffer, record->iov_base, size);
     *record = (struct iovec){(char *)record->iov_base + size, record->iov_len - size};
     return (ssize_t)size;
 }
@@ -83,7 +83,7 @@ static ssize_t push(void *user, const void *data, size_t size) {
 /** Ends the stream as the peer could, so that the last words reach it. */
 static void fail(struct bzs_stream *stream, const char *why) {
     bzs_tls_note_failure(channel_of(stream)->tls, channel_of(stream)->address, why);
-    channel_of(stream)->is_over = true;
+    channel_of(stream)->is_closed = true;
     stream->has_ended = true;
 }
 
@@ -112,12 +112,12 @@ static void fail_by_code(struct bzs_stream *stream, int code) {
     }
     if (peer->session != NULL)
         bzs_gnutls.alert_send_appropriate(peer->session, code);
-    fail(stream, peer->doubt != NULL ? peer->doubt : bzs_gnutls.strerror(code));
+    fail(stream, peer->verify_error != NULL ? peer->verify_error : bzs_gnutls.strerror(code));
 }
 
 /* ---- Receiving ---- */
 
-static int shake_hands(struct bzs_stream *stream) {
+static int continue_handshake(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);
     struct bzs_tls_peer *peer = &channel->peer;
     int code = peer->session == NULL ? bzs_tls_peer_begin(peer, bzs_tls_acquire(channel->tls)) : 0;
@@ -130,20 +130,20 @@ static int shake_hands(struct bzs_stream *stream) {
         code = bzs_gnutls.handshake(peer->session);
     if (code < 0)
         return code;
-    stream->is_greeting = false;
+    stream->is_handshaking = false;
     stream->needs_login = peer->user_field != BZS_USER_FIELD_OFF;
-    atomic_fetch_sub(&channel->tls->greeting, 1);
+    atomic_fetch_sub(&channel->tls->handshaking, 1);
     atomic_fetch_add(&channel->tls->handshakes, 1);
     atomic_fetch_add(&channel->tls->resumed, bzs_gnutls.session_is_resumed(peer->session) != 0);
     return GNUTLS_E_AGAIN;
 }
 
 /** Returns the size of the content, which is less than that of the record and may take its place. */
-static size_t open_record(struct bzs_stream *stream, struct iovec record, char *content_out) {
+static size_t decrypt_record(struct bzs_stream *stream, struct iovec record, char *content_out) {
     struct channel *channel = channel_of(stream);
     channel->record = record;
-    ssize_t result = stream->is_greeting
-                         ? shake_hands(stream)
+    ssize_t result = stream->is_handshaking
+                         ? continue_handshake(stream)
                          : bzs_gnutls.record_recv(channel->peer.session, content_out, record.iov_len);
     channel->is_canceled = is_user_canceled(channel, result);
     if (channel->lacks_memory)
@@ -155,7 +155,7 @@ static size_t open_record(struct bzs_stream *stream, struct iovec record, char *
     else if (channel->record.iov_len > 0)
         fail_by_code(stream, GNUTLS_E_UNEXPECTED_PACKET);
     channel->record.iov_len = 0;
-    return result > 0 && !channel->is_over ? (size_t)result : 0;
+    return result > 0 && !channel->is_closed ? (size_t)result : 0;
 }
 
 /** The size of the record that these bytes begin with; 0: it is not whole, or it is none. */
@@ -167,22 +167,23 @@ static size_t find_record(struct bzs_stream *stream, const unsigned char *bytes,
         fail(stream, "the client does not speak TLS");
     } else if (needed > RECORD_SIZE_MAX) {
         fail_by_code(stream, GNUTLS_E_RECORD_OVERFLOW);
-    } else if (stream->is_greeting && bytes[0] == ALERT_TYPE && needed == HEAD_SIZE + 2 && needed <= size) {
+    } else if (stream->is_handshaking && bytes[0] == ALERT_TYPE && needed == HEAD_SIZE + 2 &&
+               needed <= size) {
         /* OpenSSL 3.0 refuses a certificate in the clear, which GnuTLS would call a damaged record. */
         fail_by_alert(stream, bytes[HEAD_SIZE + 1]);
     }
     return needed <= size && !stream->has_ended ? needed : 0;
 }
 
-static ssize_t open_records(struct bzs_stream *stream, char *bytes, size_t size) {
+static ssize_t decrypt_records(struct bzs_stream *stream, char *bytes, size_t size) {
     struct channel *channel = channel_of(stream);
     size_t used = 0;
-    size_t opened = 0;
+    size_t decrypted = 0;
     while (used < size && !stream->has_ended) {
         size_t record_size = find_record(stream, (unsigned char *)bytes + used, size - used);
         if (record_size == 0)
             break;
-        opened += open_record(stream, (struct iovec){bytes + used, record_size}, bytes + opened);
+        decrypted += decrypt_record(stream, (struct iovec){bytes + used, record_size}, bytes + decrypted);
         used += record_size;
     }
     bzs_input_deinit(&channel->fragment);
@@ -190,26 +191,27 @@ static ssize_t open_records(struct bzs_stream *stream, char *bytes, size_t size)
         fail_by_code(stream, GNUTLS_E_MEMORY_ERROR);
     stream->has_fragment = bzs_input_size(&channel->fragment) > 0;
     stream->has_unsent = bzs_input_size(&channel->unsent) > 0;
-    return opened > 0 ? (ssize_t)opened : -EAGAIN;
+    return decrypted > 0 ? (ssize_t)decrypted : -EAGAIN;
 }
 
-static ssize_t receive_tls(struct bzs_stream *stream, void *room, size_t size) {
+static ssize_t receive_tls(struct bzs_stream *stream, void *buffer, size_t size) {
     const struct channel *channel = channel_of(stream);
     size_t kept = bzs_input_size(&channel->fragment);
     assert(kept < size);
-    ssize_t received = bzs_transport_plain.receive(stream, (char *)room + kept, size - kept);
-    if (received <= 0 || channel->is_over) /* then it is read only to be thrown away */
+    ssize_t received = bzs_transport_plain.receive(stream, (char *)buffer + kept, size - kept);
+    if (received <= 0 || channel->is_closed) /* then it is read only to be thrown away */
         return received;
     if (kept > 0)
-        memcpy(room, channel->fragment.data, kept);
-    return with_errno(open_records(stream, room, kept + (size_t)received));
+        memcpy(buffer, channel->fragment.data, kept);
+    return with_errno(decrypt_records(stream, buffer, kept + (size_t)received));
 }
 
 /* ---- Sending ---- */
 
-static void seal_part(struct bzs_stream *stream, const struct iovec *part) {
+static void encrypt_part(struct bzs_stream *stream, const struct iovec *part) {
     struct channel *channel = channel_of(stream);
-    for (size_t done = 0; done < part->iov_len && channel->sealed < SEALED_MAX && !channel->is_over;) {
+    for (size_t done = 0;
+         done < part->iov_len && channel->encrypted < ENCRYPTED_MAX && !channel->is_closed;) {
         size_t rest = part->iov_len - done;
         ssize_t size = channel->is_canceled ? (ssize_t)rest
                                             : bzs_gnutls.record_send(channel->peer.session,
@@ -219,33 +221,33 @@ static void seal_part(struct bzs_stream *stream, const struct iovec *part) {
             return;
         }
         done += (size_t)size;
-        channel->sealed += (size_t)size;
+        channel->encrypted += (size_t)size;
     }
 }
 
-static struct iovec seal(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
+static struct iovec encrypt_parts(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
     const struct bzs_input *unsent = &channel_of(stream)->unsent;
-    bool takes_more = channel_of(stream)->sealed == 0 && !stream->is_greeting;
+    bool takes_more = channel_of(stream)->encrypted == 0 && !stream->is_handshaking;
     for (size_t i = 0; takes_more && i < count; i++)
-        seal_part(stream, &parts[i]);
+        encrypt_part(stream, &parts[i]);
     return (struct iovec){unsent->data != NULL ? unsent->data + unsent->begin : NULL, bzs_input_size(unsent)};
 }
 
 static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
     struct channel *channel = channel_of(stream);
-    size_t sealed = channel->sealed;
-    if (size == 0 && channel->is_over)
+    size_t encrypted = channel->encrypted;
+    if (size == 0 && channel->is_closed)
         return -EPIPE;
     bzs_input_consume(&channel->unsent, size);
     stream->has_unsent = bzs_input_size(&channel->unsent) > 0;
     if (stream->has_unsent)
         return -EAGAIN;
-    channel->sealed = 0;
-    return (ssize_t)sealed;
+    channel->encrypted = 0;
+    return (ssize_t)encrypted;
 }
 
 static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
-    const struct iovec bytes = seal(stream, parts, count);
+    const struct iovec bytes = encrypt_parts(stream, parts, count);
     ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
     return sent < 0 ? sent : with_errno(note_sent(stream, (size_t)sent));
 }
@@ -253,24 +255,24 @@ static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, si
 /* ---- Beginning and end ---- */
 
 /** Nobody waits for room for it: replies tell their own length. */
-static void say_farewell(struct bzs_stream *stream) {
+static void send_close_notify(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);
-    if (!channel->is_over && !stream->is_greeting && stream->fd == channel->fd &&
+    if (!channel->is_closed && !stream->is_handshaking && stream->fd == channel->fd &&
         bzs_gnutls.bye(channel->peer.session, GNUTLS_SHUT_WR) >= 0)
         send_tls(stream, NULL, 0);
-    channel->is_over = true;
+    channel->is_closed = true;
 }
 
 static void finish_tls(struct bzs_stream *stream) {
-    say_farewell(stream);
+    send_close_notify(stream);
     bzs_transport_plain.finish(stream);
 }
 
 static void close_tls(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);
-    say_farewell(stream);
-    if (stream->is_greeting)
-        atomic_fetch_sub(&channel->tls->greeting, 1);
+    send_close_notify(stream);
+    if (stream->is_handshaking)
+        atomic_fetch_sub(&channel->tls->handshaking, 1);
     bzs_tls_peer_end(&channel->peer);
     bzs_input_deinit(&channel->fragment);
     bzs_input_deinit(&channel->unsent);
@@ -283,23 +285,23 @@ bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls) {
     struct channel *channel = malloc(sizeof(*channel));
     if (channel == NULL)
         return false;
-    *channel = (struct channel){
-        .transport = {receive_tls, send_tls, finish_tls, close_tls, open_records, seal, note_sent},
-        .tls = tls,
-        .fd = stream->fd};
+    *channel = (struct channel){.transport = {receive_tls, send_tls, finish_tls, close_tls, decrypt_records,
+                                              encrypt_parts, note_sent},
+                                .tls = tls,
+                                .fd = stream->fd};
     bzs_stream_describe(stream->fd, true, channel->address, sizeof(channel->address));
     stream->transport = &channel->transport;
-    stream->is_greeting = true;
-    atomic_fetch_add(&tls->greeting, 1);
+    stream->is_handshaking = true;
+    atomic_fetch_add(&tls->handshaking, 1);
     return true;
 }
 
-bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller) {
+bool bzs_stream_start_member_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_client) {
     if (!bzs_stream_accept_tls(stream, tls))
         return false;
-    channel_of(stream)->peer = (struct bzs_tls_peer){.is_member = true, .is_called = is_caller};
-    stream->has_unsent = is_caller;
-    return !is_caller || shake_hands(stream) == GNUTLS_E_AGAIN;
+    channel_of(stream)->peer = (struct bzs_tls_peer){.is_member = true, .is_client = is_client};
+    stream->has_unsent = is_client;
+    return !is_client || continue_handshake(stream) == GNUTLS_E_AGAIN;
 }
 
 bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user) {
@@ -309,8 +311,8 @@ bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *v
 
 #else
 
-bool bzs_stream_join_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_caller) {
-    (void)is_caller;
+bool bzs_stream_start_member_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_client) {
+    (void)is_client;
     return bzs_stream_accept_tls(stream, tls);
 }
 

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static uint64_t run_number, allocations, refused_allocation;
 
-void bzs_lua_spend(lua_State *lua, size_t work) {
+void bzs_lua_count_work(lua_State *lua, size_t work) {
     (void)lua;
     (void)work;
 }

@@ -51,7 +51,7 @@ void bzs_run_cluster_handover(struct bzs_call *call) {
 
 static void submit(struct bzs_call *call, struct bzs_cluster_request *request, const char *address) {
     const char *failure = bzs_group_complete_address(&call->server->config->group, address, request->address);
-    if (failure == NULL && !bzs_cluster_request(call->server->cluster, request))
+    if (failure == NULL && !bzs_cluster_submit(call->server->cluster, request))
         failure = request->error;
     reply_outcome(call, failure);
 }

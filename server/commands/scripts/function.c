@@ -14,12 +14,12 @@ struct bzs_function_counts bzs_function_count(const struct bzs_call *call) {
     struct bzs_function_counts counts;
     if (bzs_function_store_count(call, &counts))
         return counts;
-    struct bzs_reply unheard;
+    struct bzs_reply ignored;
     struct bzs_call quiet = *call;
-    quiet.reply = &unheard;
-    bzs_reply_init(&unheard);
+    quiet.reply = &ignored;
+    bzs_reply_init(&ignored);
     bzs_functions_compile(&quiet);
-    bzs_reply_deinit(&unheard);
+    bzs_reply_deinit(&ignored);
     (void)bzs_function_store_count(call, &counts);
     return counts;
 }
@@ -170,16 +170,16 @@ static void run_function_help(struct bzs_call *call) {
 }
 
 enum {
-    RUNS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
-    TELLS = BZS_LOADING | BZS_STALE,
-    CHANGES = BZS_NOSCRIPT | BZS_WRITE,
+    RUN_FLAGS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
+    HELP_FLAGS = BZS_LOADING | BZS_STALE,
+    CHANGE_FLAGS = BZS_NOSCRIPT | BZS_WRITE,
 };
 
 static const struct bzs_command function_commands[] = {
     {.name = "function|delete",
      .handler = run_function_delete,
      .arity = 3,
-     .flags = CHANGES,
+     .flags = CHANGE_FLAGS,
      .since = "7.0.0",
      .summary = "Removes a library of functions.",
      .complexity = "O(N) for N bytes of code in all libraries",
@@ -196,7 +196,7 @@ static const struct bzs_command function_commands[] = {
     {.name = "function|flush",
      .handler = run_function_flush,
      .arity = -2,
-     .flags = CHANGES,
+     .flags = CHANGE_FLAGS,
      .since = "7.0.0",
      .summary = "Removes all libraries of functions.",
      .arguments = "?async(async=ASYNC sync=SYNC)",
@@ -204,7 +204,7 @@ static const struct bzs_command function_commands[] = {
     {.name = "function|help",
      .handler = run_function_help,
      .arity = 2,
-     .flags = TELLS,
+     .flags = HELP_FLAGS,
      .since = "7.0.0",
      .summary = "Explains the subcommands."},
     {.name = "function|kill",
@@ -228,7 +228,7 @@ static const struct bzs_command function_commands[] = {
      .handler = run_function_load,
      .is_long = is_always_long,
      .arity = -3,
-     .flags = CHANGES | BZS_DENYOOM,
+     .flags = CHANGE_FLAGS | BZS_DENYOOM,
      .since = "7.0.0",
      .summary = "Adds or replaces a library of functions.",
      .complexity = "O(N) for N bytes of code in all libraries",
@@ -238,7 +238,7 @@ static const struct bzs_command function_commands[] = {
      .handler = run_function_restore,
      .is_long = is_always_long,
      .arity = -3,
-     .flags = CHANGES | BZS_DENYOOM,
+     .flags = CHANGE_FLAGS | BZS_DENYOOM,
      .since = "7.0.0",
      .summary = "Adds the libraries of a payload.",
      .complexity = "O(N) for N bytes of code in all libraries",
@@ -259,7 +259,7 @@ const struct bzs_command bzs_commands_function[] = {
      .handler = bzs_functions_call,
      .declares_no_writes = bzs_functions_declares_no_writes,
      .arity = -3,
-     .flags = RUNS,
+     .flags = RUN_FLAGS,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
@@ -270,7 +270,7 @@ const struct bzs_command bzs_commands_function[] = {
     {.name = "fcall_ro",
      .handler = bzs_functions_call,
      .arity = -3,
-     .flags = RUNS | BZS_READONLY,
+     .flags = RUN_FLAGS | BZS_READONLY,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,

@@ -45,8 +45,9 @@ static void run_script_exists(struct bzs_call *call) {
     struct bzs_scripts *scripts = call->server->scripts;
     bzs_reply_array(call->reply, call->argc - 2);
     for (size_t i = 2; i < call->argc; i++)
-        bzs_reply_integer(call->reply, scripts != NULL && bzs_cache_read(&scripts->cache, call->argv[i], NULL,
-                                                                         0) != SIZE_MAX);
+        bzs_reply_integer(call->reply,
+                          scripts != NULL &&
+                              bzs_script_cache_read(&scripts->cache, call->argv[i], NULL, 0) != SIZE_MAX);
 }
 
 static void run_script_flush(struct bzs_call *call) {
@@ -57,7 +58,7 @@ static void run_script_flush(struct bzs_call *call) {
         return;
     }
     if (call->server->scripts != NULL)
-        bzs_cache_clear(&call->server->scripts->cache);
+        bzs_script_cache_clear(&call->server->scripts->cache);
     bzs_reply_simple(call->reply, "OK");
 }
 
@@ -92,8 +93,8 @@ static void run_script_help(struct bzs_call *call) {
 }
 
 enum {
-    RUNS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
-    TELLS = BZS_LOADING | BZS_STALE,
+    RUN_FLAGS = BZS_NOSCRIPT | BZS_STALE | BZS_SKIP_MONITOR | BZS_NO_MANDATORY_KEYS,
+    HELP_FLAGS = BZS_LOADING | BZS_STALE,
 };
 
 static const struct bzs_command script_commands[] = {
@@ -126,7 +127,7 @@ static const struct bzs_command script_commands[] = {
     {.name = "script|help",
      .handler = run_script_help,
      .arity = 2,
-     .flags = TELLS,
+     .flags = HELP_FLAGS,
      .since = "5.0.0",
      .summary = "Explains the subcommands."},
     {.name = "script|kill",
@@ -153,7 +154,7 @@ const struct bzs_command bzs_commands_script[] = {
      .handler = run_eval,
      .declares_no_writes = text_declares_no_writes,
      .arity = -3,
-     .flags = RUNS,
+     .flags = RUN_FLAGS,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
@@ -164,7 +165,7 @@ const struct bzs_command bzs_commands_script[] = {
     {.name = "eval_ro",
      .handler = run_eval,
      .arity = -3,
-     .flags = RUNS | BZS_READONLY,
+     .flags = RUN_FLAGS | BZS_READONLY,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
@@ -176,7 +177,7 @@ const struct bzs_command bzs_commands_script[] = {
      .handler = run_evalsha,
      .declares_no_writes = digest_declares_no_writes,
      .arity = -3,
-     .flags = RUNS,
+     .flags = RUN_FLAGS,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
@@ -187,7 +188,7 @@ const struct bzs_command bzs_commands_script[] = {
     {.name = "evalsha_ro",
      .handler = run_evalsha,
      .arity = -3,
-     .flags = RUNS | BZS_READONLY,
+     .flags = RUN_FLAGS | BZS_READONLY,
      .traits = BZS_RUNS_SCRIPT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,

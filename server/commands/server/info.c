@@ -189,7 +189,7 @@ static void put_tls(struct report *report) {
         return;
     put_number(report, "tls_handshakes", tls->handshakes);
     put_number(report, "tls_handshakes_resumed", tls->resumed);
-    put_number(report, "tls_handshakes_pending", tls->greeting);
+    put_number(report, "tls_handshakes_pending", tls->handshaking);
     put_number(report, "tls_failures", tls->failures);
     put_number(report, "tls_reload_failures", tls->reload_failures);
 }
@@ -223,7 +223,7 @@ static void put_stats(struct report *report) {
                excess(report->saves.stats.expired_fields, report->server->baseline.expired_fields));
     put_number(report, "expired_keys", excess(report->saves.stats.expired, report->server->baseline.expired));
     put_number(report, "evicted_keys", excess(report->saves.stats.evicted, report->server->baseline.evicted));
-    put_number(report, "evicted_scripts", bzs_scripts_numbers(report->server).evicted);
+    put_number(report, "evicted_scripts", bzs_scripts_stats(report->server).evicted);
     put_number(report, "keyspace_hits", report->totals.hits);
     put_number(report, "keyspace_misses", report->totals.misses);
     put_number(report, "total_error_replies", report->totals.errors);

@@ -28,7 +28,7 @@ static void put_growth(struct bzs_reply *text, const char *name, uint64_t larger
 }
 
 /** Functions run in the interpreters of scripts. */
-static void put_scripts(struct bzs_reply *text, struct bzs_script_numbers scripts) {
+static void put_scripts(struct bzs_reply *text, struct bzs_script_stats scripts) {
     put_size(text, "used_memory_lua", scripts.interpreter_bytes);
     put_size(text, "used_memory_vm_total", scripts.interpreter_bytes);
     bzs_info_put_number(text, "used_memory_vm_eval", scripts.interpreter_bytes);
@@ -83,6 +83,6 @@ void bzs_info_put_memory(struct bzs_server *server, const blitzdb_stats_info *st
     bzs_info_put_number(text, "mem_clients_normal", report.clients);
     bzs_info_put_number(text, "mem_aof_buffer", report.log_buffer);
     bzs_info_put(text, "mem_allocator:blitzdb\r\n");
-    put_scripts(text, bzs_scripts_numbers(server));
+    put_scripts(text, bzs_scripts_stats(server));
     put_absent(text);
 }

@@ -81,7 +81,7 @@ static void run_stats(struct bzs_call *call) {
         {"clients.normal", false, (double)report.clients},
         {"cluster.links", false, 0},
         {"aof.buffer", false, (double)report.log_buffer},
-        {"lua.caches", false, (double)bzs_scripts_numbers(call->server).cache_bytes},
+        {"lua.caches", false, (double)bzs_scripts_stats(call->server).cache_bytes},
         {"functions.caches", false, 0},
         {"overhead.total", false, (double)report.overhead},
         {"keys.count", false, (double)report.keys},

@@ -7,7 +7,7 @@ static const struct bzs_slice nothing = {"", 0};
 
 struct bzs_slice bzs_rdb_take_bytes(struct bzs_rdb_cursor *cursor, uint64_t size) {
     if (size > (uint64_t)(cursor->end - cursor->at))
-        bzs_rdb_fail(cursor, BZS_RDB_CUT_OFF);
+        bzs_rdb_fail(cursor, BZS_RDB_TRUNCATED);
     if (!bzs_rdb_is_good(cursor))
         return nothing;
     cursor->at += size;
@@ -35,15 +35,15 @@ uint64_t bzs_rdb_take_length(struct bzs_rdb_cursor *cursor) {
 }
 
 void bzs_rdb_take_value(struct bzs_rdb_cursor *cursor, unsigned encoding, unsigned version,
-                        blitzdb_element_fn see, void *user) {
+                        blitzdb_element_fn visit, void *user) {
     const blitzdb_rdb_value value = {cursor->at, (size_t)(cursor->end - cursor->at), encoding, version};
     size_t size = 0;
     if (!bzs_rdb_is_good(cursor))
         return;
-    blitzdb_status status = blitzdb_rdb_decode(NULL, &value, see, user, &size);
+    blitzdb_status status = blitzdb_rdb_decode(NULL, &value, visit, user, &size);
     cursor->at += size;
     if (status == BLITZDB_BUFFER_TOO_SMALL)
-        cursor->result = BZS_RDB_CUT_OFF;
+        cursor->result = BZS_RDB_TRUNCATED;
     else if (status == BLITZDB_VERSION)
         cursor->result = BZS_RDB_UNKNOWN;
     else if (status == BLITZDB_NO_MEMORY || status == BLITZDB_CANCELED)
@@ -53,17 +53,17 @@ void bzs_rdb_take_value(struct bzs_rdb_cursor *cursor, unsigned encoding, unsign
 }
 
 static int keep_string(void *user, const blitzdb_element *string) {
-    struct bzs_rdb_room *room = user;
-    free(room->unpacked);
-    *room = (struct bzs_rdb_room){malloc(string->size + 1), string->size};
-    if (room->unpacked != NULL)
-        memcpy(room->unpacked, string->data, string->size);
-    return room->unpacked == NULL;
+    struct bzs_rdb_scratch *scratch = user;
+    free(scratch->unpacked);
+    *scratch = (struct bzs_rdb_scratch){malloc(string->size + 1), string->size};
+    if (scratch->unpacked != NULL)
+        memcpy(scratch->unpacked, string->data, string->size);
+    return scratch->unpacked == NULL;
 }
 
-struct bzs_slice bzs_rdb_take_string(struct bzs_rdb_cursor *cursor, struct bzs_rdb_room *room) {
+struct bzs_slice bzs_rdb_take_string(struct bzs_rdb_cursor *cursor, struct bzs_rdb_scratch *scratch) {
     if (cursor->at == cursor->end || (uint8_t)*cursor->at <= BZS_RDB_LENGTH_64)
         return bzs_rdb_take_bytes(cursor, bzs_rdb_take_length(cursor));
-    bzs_rdb_take_value(cursor, 0, BLITZDB_RDB_REDIS_5, keep_string, room);
-    return bzs_rdb_is_good(cursor) ? (struct bzs_slice){room->unpacked, room->size} : nothing;
+    bzs_rdb_take_value(cursor, 0, BLITZDB_RDB_REDIS_5, keep_string, scratch);
+    return bzs_rdb_is_good(cursor) ? (struct bzs_slice){scratch->unpacked, scratch->size} : nothing;
 }

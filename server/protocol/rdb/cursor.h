@@ -16,7 +16,7 @@ enum bzs_rdb_result {
     BZS_RDB_OK,
     BZS_RDB_BAD_CHECKSUM,
     BZS_RDB_BAD_DATA,
-    BZS_RDB_CUT_OFF,
+    BZS_RDB_TRUNCATED,
     BZS_RDB_UNKNOWN, /**< a version or an encoding that is not supported */
     BZS_RDB_NO_MEMORY,
 };
@@ -31,12 +31,12 @@ struct bzs_rdb_cursor {
 };
 
 /** Holds a string that had to be decoded, until the next one. A zeroed room is empty. */
-struct bzs_rdb_room {
+struct bzs_rdb_scratch {
     char *unpacked; /**< to be released with free() */
     size_t size;
 };
 
-static inline struct bzs_rdb_cursor bzs_rdb_over(struct bzs_slice bytes) {
+static inline struct bzs_rdb_cursor bzs_rdb_cursor_of(struct bzs_slice bytes) {
     return (struct bzs_rdb_cursor){bytes.data, bytes.data + bytes.size, BZS_RDB_OK};
 }
 
@@ -64,9 +64,9 @@ uint64_t bzs_rdb_take_length(struct bzs_rdb_cursor *cursor);
 
 /** Passes the elements of a value to `see`, which may be NULL. It stops only if it runs out of memory. */
 void bzs_rdb_take_value(struct bzs_rdb_cursor *cursor, unsigned encoding, unsigned version,
-                        blitzdb_element_fn see, void *user);
+                        blitzdb_element_fn visit, void *user);
 
 /** Returns a string that is either in the cursor's bytes or in the room. */
-struct bzs_slice bzs_rdb_take_string(struct bzs_rdb_cursor *cursor, struct bzs_rdb_room *room);
+struct bzs_slice bzs_rdb_take_string(struct bzs_rdb_cursor *cursor, struct bzs_rdb_scratch *scratch);
 
 #endif

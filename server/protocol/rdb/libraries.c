@@ -12,7 +12,7 @@ enum { VERSION = 10, END_OF_FILE = 255 };
 static const char file_header[] = "REDIS0010";
 
 void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slice payload) {
-    *libraries = (struct bzs_rdb_libraries){.cursor = bzs_rdb_over(payload)};
+    *libraries = (struct bzs_rdb_libraries){.cursor = bzs_rdb_cursor_of(payload)};
     if (blitzdb_rdb_verify(payload.data, payload.size, &(blitzdb_rdb_value){0}) == BLITZDB_OK)
         libraries->cursor.end -= BLITZDB_RDB_FOOTER_SIZE;
     else
@@ -38,12 +38,12 @@ bool bzs_rdb_libraries_next(struct bzs_rdb_libraries *libraries, struct bzs_slic
         return false;
     if (bzs_rdb_take_number(cursor, 1) != BZS_RDB_LIBRARY)
         bzs_rdb_fail(cursor, BZS_RDB_UNKNOWN);
-    *code_out = bzs_rdb_take_string(cursor, &libraries->room);
+    *code_out = bzs_rdb_take_string(cursor, &libraries->scratch);
     return bzs_rdb_is_good(cursor);
 }
 
 blitzdb_status bzs_rdb_libraries_close(struct bzs_rdb_libraries *libraries) {
-    free(libraries->room.unpacked);
+    free(libraries->scratch.unpacked);
     if (libraries->attachment != NULL)
         blitzdb_free(libraries->db, libraries->attachment);
     if (bzs_rdb_is_good(&libraries->cursor))
@@ -107,7 +107,7 @@ static const char *read_words(struct bzs_library_head *head, char *at, const cha
     (void)strip(&head->engine, "#!");
     while (result == BZS_WORDS_WORD && (result = bzs_words_next(&at, end, &word)) == BZS_WORDS_WORD) {
         if (!strip(&word, "name=")) {
-            head->odd = word;
+            head->bad_word = word;
             return "Invalid metadata value given: ";
         }
         if (head->name.data != NULL)
@@ -119,10 +119,10 @@ static const char *read_words(struct bzs_library_head *head, char *at, const cha
     return head->name.data != NULL ? bzs_library_name_error(head->name) : "Library name was not given";
 }
 
-struct bzs_library_head bzs_library_head_read(struct bzs_slice code, char *room) {
-    struct bzs_library_head head = {.odd = {"", 0}};
+struct bzs_library_head bzs_library_head_read(struct bzs_slice code, char *scratch) {
+    struct bzs_library_head head = {.bad_word = {"", 0}};
     size_t size = bzs_library_head_size(code);
-    memcpy(room, code.data, size);
-    head.error = strip(&code, "#!") ? read_words(&head, room, room + size) : "Missing library metadata";
+    memcpy(scratch, code.data, size);
+    head.error = strip(&code, "#!") ? read_words(&head, scratch, scratch + size) : "Missing library metadata";
     return head;
 }

@@ -18,7 +18,7 @@ enum { BZS_RDB_LIBRARY = 245 };
 /** A walk over the libraries of a payload. Zeroed, it has none. */
 struct bzs_rdb_libraries {
     struct bzs_rdb_cursor cursor; /**< has the failure; ::BZS_RDB_UNKNOWN: something is no library */
-    struct bzs_rdb_room room;
+    struct bzs_rdb_scratch scratch;
     blitzdb *db;
     void *attachment;
 };
@@ -41,13 +41,13 @@ bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file);
 struct bzs_library_head {
     struct bzs_slice engine, name;
     const char *error; /**< in the words of Redis, which `odd` follows; NULL: none */
-    struct bzs_slice odd;
+    struct bzs_slice bad_word;
 };
 
 /** Bytes of the first line with its end; all, if it has none. */
 size_t bzs_library_head_size(struct bzs_slice code);
 /** Reads the first line, which it copies to `room`, of that size. */
-struct bzs_library_head bzs_library_head_read(struct bzs_slice code, char *room);
+struct bzs_library_head bzs_library_head_read(struct bzs_slice code, char *scratch);
 /** What is wrong with the name of a library or of a function; NULL: nothing. */
 const char *bzs_library_name_error(struct bzs_slice name);
 

@@ -26,11 +26,11 @@ enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
  * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; M: what a
  * module wrote; A: an array.
  */
-static const struct passed {
+static const struct skipped {
     unsigned kind;
     const char *shape;
     const char *name; /* NULL: nobody misses it */
-} passed[] = {
+} skipped[] = {
     {ENCODING_MODULE, "LM", "key of a module"},
     {ENCODING_ARRAY, "A", "key of type array"},
     {MARK_MODULE, "LM", "state of a module"},
@@ -42,59 +42,59 @@ static const struct passed {
 };
 
 /** Passes over an L, an S or a digit. */
-static void pass_simple(struct bzs_rdb_file *file, char shape) {
+static void skip_simple(struct bzs_rdb_file *file, char shape) {
     if (shape == 'L')
         (void)bzs_rdb_take_length(&file->cursor);
     else if (shape == 'S')
-        (void)bzs_rdb_take_string(&file->cursor, &file->spare_room);
+        (void)bzs_rdb_take_string(&file->cursor, &file->spare_scratch);
     else
         (void)bzs_rdb_take_bytes(&file->cursor, (uint64_t)(shape - '0'));
 }
 
 /** Passes over a length, which it answers, and the one of these shapes that it chooses. */
-static uint64_t pass_tagged(struct bzs_rdb_file *file, const char *shapes) {
+static uint64_t skip_tagged(struct bzs_rdb_file *file, const char *shapes) {
     uint64_t tag = bzs_rdb_take_length(&file->cursor);
     if (bzs_rdb_require(&file->cursor, tag < strlen(shapes)))
-        pass_simple(file, shapes[tag]);
+        skip_simple(file, shapes[tag]);
     return tag;
 }
 
-static void pass_module(struct bzs_rdb_file *file) {
-    while (pass_tagged(file, "0LL48S") != 0) /* the end, integers, a float, a double, a string */
+static void skip_module(struct bzs_rdb_file *file) {
+    while (skip_tagged(file, "0LL48S") != 0) /* the end, integers, a float, a double, a string */
         continue;
 }
 
-static void pass_array(struct bzs_rdb_file *file) {
+static void skip_array(struct bzs_rdb_file *file) {
     uint64_t count = bzs_rdb_take_length(&file->cursor);
-    (void)pass_tagged(file, "0L"); /* where the next element goes */
+    (void)skip_tagged(file, "0L"); /* where the next element goes */
     for (; count > 0 && bzs_rdb_is_good(&file->cursor); count--) {
-        pass_simple(file, 'L');
-        (void)pass_tagged(file, "S88S");
+        skip_simple(file, 'L');
+        (void)skip_tagged(file, "S88S");
     }
 }
 
-static void pass(struct bzs_rdb_file *file, const char *shape) {
+static void skip(struct bzs_rdb_file *file, const char *shape) {
     for (; *shape != '\0'; shape++)
         if (*shape == 'M')
-            pass_module(file);
+            skip_module(file);
         else if (*shape == 'A')
-            pass_array(file);
+            skip_array(file);
         else
-            pass_simple(file, *shape);
+            skip_simple(file, *shape);
 }
 
-static void pass_record(struct bzs_rdb_file *file, unsigned kind) {
-    for (size_t i = 0; i < sizeof passed / sizeof passed[0]; i++)
-        if (passed[i].kind == kind) {
-            pass(file, passed[i].shape);
-            file->foreign = passed[i].name;
+static void skip_record(struct bzs_rdb_file *file, unsigned kind) {
+    for (size_t i = 0; i < sizeof skipped / sizeof skipped[0]; i++)
+        if (skipped[i].kind == kind) {
+            skip(file, skipped[i].shape);
+            file->foreign = skipped[i].name;
             return;
         }
     bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
 }
 
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
-    *file = (struct bzs_rdb_file){.cursor = bzs_rdb_over(bytes), .begin = bytes.data};
+    *file = (struct bzs_rdb_file){.cursor = bzs_rdb_cursor_of(bytes), .begin = bytes.data};
     struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, HEADER_SIZE);
     if (header.size < HEADER_SIZE)
         return;
@@ -110,10 +110,10 @@ void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
 
 static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
     file->has_key = true;
-    file->key = bzs_rdb_take_string(&file->cursor, &file->key_room);
+    file->key = bzs_rdb_take_string(&file->cursor, &file->key_scratch);
     bzs_rdb_require(&file->cursor, file->key.size <= BLITZDB_SIZE_MAX);
     if (blitzdb_rdb_type(encoding, file->version) == BLITZDB_TYPE_NONE) {
-        pass_record(file, encoding);
+        skip_record(file, encoding);
         return;
     }
     file->encoding = encoding;
@@ -131,18 +131,18 @@ static void take_record(struct bzs_rdb_file *file, unsigned kind) {
                                                  : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
         file->expire_at_ms = time_ms > 0 ? time_ms : 1;
     } else if (kind == BZS_RDB_LIBRARY) {
-        file->library = bzs_rdb_take_string(cursor, &file->spare_room);
+        file->library = bzs_rdb_take_string(cursor, &file->spare_scratch);
     } else if (kind <= ENCODING_ARRAY) {
         take_key(file, kind);
     } else {
-        pass_record(file, kind);
+        skip_record(file, kind);
     }
 }
 
 static void take_checksum(struct bzs_rdb_file *file) {
     file->crc = blitzdb_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
-    uint64_t told = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
-    if (told != 0 && told != file->crc)
+    uint64_t stored = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
+    if (stored != 0 && stored != file->crc)
         bzs_rdb_fail(&file->cursor, BZS_RDB_BAD_CHECKSUM);
 }
 
@@ -166,6 +166,6 @@ bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
 }
 
 void bzs_rdb_file_end(struct bzs_rdb_file *file) {
-    free(file->key_room.unpacked);
-    free(file->spare_room.unpacked);
+    free(file->key_scratch.unpacked);
+    free(file->spare_scratch.unpacked);
 }

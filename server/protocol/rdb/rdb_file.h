@@ -28,7 +28,7 @@ struct bzs_rdb_file {
     int64_t expire_at_ms; /**< 0: never */
     unsigned encoding;    /**< of the value */
     const char *value_at; /**< the value is unread as long as the cursor is here */
-    struct bzs_rdb_room key_room, spare_room;
+    struct bzs_rdb_scratch key_scratch, spare_scratch;
 };
 
 /** Reads the header; the bytes are borrowed. */

@@ -18,7 +18,7 @@ const char *bzs_peer_connection_begin(struct bzs_peer_connection *connection,
     connection->context = context;
     bzs_wire_init(&connection->wire, &context->config->group, is_caller);
     if (context->config->group.speaks_tls &&
-        !bzs_stream_join_tls(&connection->stream, context->tls, is_caller))
+        !bzs_stream_start_member_tls(&connection->stream, context->tls, is_caller))
         return "TLS cannot begin";
     return is_caller ? put(&connection->output, &connection->wire.hello, sizeof(connection->wire.hello))
                      : NULL;
@@ -121,7 +121,7 @@ const char *bzs_peer_connection_receive(struct bzs_peer_connection *connection) 
             return why;
         connection->stream.has_ended |= size == 0;
         if (connection->stream.has_ended)
-            return connection->stream.is_greeting
+            return connection->stream.is_handshaking
                        ? "no TLS came about; see 'group-tls' and the certificates of both"
                        : "it has closed the connection";
     }
@@ -148,7 +148,7 @@ static bool fill_output(struct bzs_peer_connection *connection, struct bzs_send_
 bool bzs_peer_connection_has_output(const struct bzs_peer_connection *connection,
                                     const struct bzs_send_queue *queue) {
     return connection->stream.has_unsent ||
-           (!connection->stream.is_greeting && bzs_input_size(&connection->output) > 0) ||
+           (!connection->stream.is_handshaking && bzs_input_size(&connection->output) > 0) ||
            (connection->is_open && queue->first != NULL);
 }
 

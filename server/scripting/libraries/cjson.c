@@ -4,44 +4,44 @@
 #include "scripting/libraries/json.h"
 #include "scripting/libraries/libraries.h"
 
-static const char *const two_ways[] = {"off", "on", NULL};
-static const char *const three_ways[] = {"off", "on", "null", NULL};
+static const char *const on_off[] = {"off", "on", NULL};
+static const char *const on_off_null[] = {"off", "on", "null", NULL};
 
 static const struct setting {
     const char *function;     /**< NULL: it is a further argument of the one before */
     const char *const *words; /**< NULL: it is a number */
-    int usual, least, most;
+    int fallback, min, max;
 } settings[BZS_JSON_SETTINGS] = {
-    [BZS_JSON_SPARSE_CONVERT] = {"encode_sparse_array", two_ways, BZS_JSON_OFF, 0, 0},
+    [BZS_JSON_SPARSE_CONVERT] = {"encode_sparse_array", on_off, BZS_JSON_OFF, 0, 0},
     [BZS_JSON_SPARSE_RATIO] = {NULL, NULL, 2, 0, INT_MAX},
     [BZS_JSON_SPARSE_SAFE] = {NULL, NULL, 10, 0, INT_MAX},
     [BZS_JSON_ENCODE_DEPTH] = {"encode_max_depth", NULL, 1000, 1, INT_MAX},
     [BZS_JSON_DECODE_DEPTH] = {"decode_max_depth", NULL, 1000, 1, INT_MAX},
     [BZS_JSON_PRECISION] = {"encode_number_precision", NULL, 14, 1, 14},
-    [BZS_JSON_KEEP_BUFFER] = {"encode_keep_buffer", two_ways, BZS_JSON_ON, 0, 0},
-    [BZS_JSON_ENCODE_INVALID] = {"encode_invalid_numbers", three_ways, BZS_JSON_OFF, 0, 0},
-    [BZS_JSON_DECODE_INVALID] = {"decode_invalid_numbers", two_ways, BZS_JSON_ON, 0, 0},
-    [BZS_JSON_MARK_ARRAYS] = {"decode_array_with_array_mt", two_ways, BZS_JSON_OFF, 0, 0},
+    [BZS_JSON_KEEP_BUFFER] = {"encode_keep_buffer", on_off, BZS_JSON_ON, 0, 0},
+    [BZS_JSON_ENCODE_INVALID] = {"encode_invalid_numbers", on_off_null, BZS_JSON_OFF, 0, 0},
+    [BZS_JSON_DECODE_INVALID] = {"decode_invalid_numbers", on_off, BZS_JSON_ON, 0, 0},
+    [BZS_JSON_MARK_ARRAYS] = {"decode_array_with_array_mt", on_off, BZS_JSON_OFF, 0, 0},
 };
 
 /** The first upvalue of every function. */
-struct chosen {
+struct config {
     bool is_shared; /**< not so what cjson.new() made, which a library of functions may keep */
     uint64_t run;
     int values[BZS_JSON_SETTINGS];
 };
 
-static void reset(lua_State *lua, struct chosen *chosen) {
-    chosen->run = bzs_lua_run_number(lua);
+static void reset(lua_State *lua, struct config *config) {
+    config->run = bzs_lua_run_number(lua);
     for (int i = 0; i < BZS_JSON_SETTINGS; i++)
-        chosen->values[i] = settings[i].usual;
+        config->values[i] = settings[i].fallback;
 }
 
 static int *values_of(lua_State *lua) {
-    struct chosen *chosen = lua_touserdata(lua, lua_upvalueindex(1));
-    if (chosen->is_shared && chosen->run != bzs_lua_run_number(lua))
-        reset(lua, chosen);
-    return chosen->values;
+    struct config *config = lua_touserdata(lua, lua_upvalueindex(1));
+    if (config->is_shared && config->run != bzs_lua_run_number(lua))
+        reset(lua, config);
+    return config->values;
 }
 
 static int check_value(lua_State *lua, int index, const struct setting *setting) {
@@ -49,10 +49,9 @@ static int check_value(lua_State *lua, int index, const struct setting *setting)
         return lua_isboolean(lua, index) ? lua_toboolean(lua, index)
                                          : luaL_checkoption(lua, index, NULL, setting->words);
     int value = bzs_lua_check_int(lua, index);
-    if (value < setting->least || value > setting->most) /* Redis blames the first argument for all */
-        luaL_argerror(
-            lua, 1,
-            lua_pushfstring(lua, "expected integer between %d and %d", setting->least, setting->most));
+    if (value < setting->min || value > setting->max) /* Redis blames the first argument for all */
+        luaL_argerror(lua, 1,
+                      lua_pushfstring(lua, "expected integer between %d and %d", setting->min, setting->max));
     return value;
 }
 
@@ -96,9 +95,9 @@ static int push_library(lua_State *lua, bool is_shared) {
     static const luaL_Reg functions[] = {
         {"encode", encode}, {"decode", decode}, {"new", create}, {NULL, NULL}};
     lua_newtable(lua);
-    struct chosen *chosen = lua_newuserdata(lua, sizeof *chosen);
-    chosen->is_shared = is_shared;
-    reset(lua, chosen);
+    struct config *config = lua_newuserdata(lua, sizeof *config);
+    config->is_shared = is_shared;
+    reset(lua, config);
     for (int i = 0; i < BZS_JSON_SETTINGS; i++) {
         if (settings[i].function == NULL)
             continue;

@@ -26,54 +26,54 @@ enum {
 /** A table within so many others is packed as nil, which also ends one that contains itself. */
 enum { PACK_DEPTH_MAX = 16 };
 
-static void pop_value(struct bzs_coded *out, int depth);
+static void pop_value(struct bzs_lua_buffer *out, int depth);
 
 /** Adds `bits` in the first form that is wide enough for `magnitude`, from `tag` with `size` bytes on. */
-static void add_fitting(struct bzs_coded *out, int tag, size_t size, uint64_t bits, uint64_t magnitude) {
+static void add_fitting(struct bzs_lua_buffer *out, int tag, size_t size, uint64_t bits, uint64_t magnitude) {
     for (; size < 8 && magnitude >> (8 * size) != 0; size *= 2)
         tag++;
-    bzs_coded_byte(out, tag);
-    bzs_coded_bits(out, bits, size, true);
+    bzs_lua_buffer_byte(out, tag);
+    bzs_lua_buffer_bits(out, bits, size, true);
 }
 
-static void add_integer(struct bzs_coded *out, int64_t number) {
+static void add_integer(struct bzs_lua_buffer *out, int64_t number) {
     uint64_t bits = (uint64_t)number;
     if (number >= -32 && number < 128)
-        bzs_coded_byte(out, (int)number);
+        bzs_lua_buffer_byte(out, (int)number);
     else if (number > 0)
         add_fitting(out, UNSIGNED_8, 1, bits, bits);
     else
         add_fitting(out, SIGNED_8, 1, bits, ~bits << 1);
 }
 
-static void add_number(struct bzs_coded *out, double number) {
+static void add_number(struct bzs_lua_buffer *out, double number) {
     if (number >= -0x1p63 && number < 0x1p63 && number == (double)(int64_t)number) {
         add_integer(out, (int64_t)number);
         return;
     }
     size_t size = number == (double)(float)number ? 4 : 8;
-    bzs_coded_byte(out, FLOAT_32 + (size == 8));
-    bzs_coded_bits(out, bzs_bits_of_floating(number, size), size, true);
+    bzs_lua_buffer_byte(out, FLOAT_32 + (size == 8));
+    bzs_lua_buffer_bits(out, bzs_bits_of_floating(number, size), size, true);
 }
 
-static void add_string(struct bzs_coded *out) {
+static void add_string(struct bzs_lua_buffer *out) {
     size_t size = 0;
     const char *text = lua_tolstring(out->lua, -1, &size);
     if (size < 32)
-        bzs_coded_byte(out, FIX_STRING + (int)size);
+        bzs_lua_buffer_byte(out, FIX_STRING + (int)size);
     else
         add_fitting(out, STRING_8, 1, size, size);
-    bzs_coded_add(out, text, size);
+    bzs_lua_buffer_add(out, text, size);
 }
 
-static void add_count(struct bzs_coded *out, int fix, int tag, int count) {
+static void add_count(struct bzs_lua_buffer *out, int fix, int tag, int count) {
     if (count < 16)
-        bzs_coded_byte(out, fix + count);
+        bzs_lua_buffer_byte(out, fix + count);
     else
         add_fitting(out, tag, 2, (uint64_t)count, (uint64_t)count);
 }
 
-static void add_table(struct bzs_coded *out, int depth) {
+static void add_table(struct bzs_lua_buffer *out, int depth) {
     int last = 0;
     int count = 0;
     if (bzs_table_is_array(out->lua, &last, &count) && last == count) {
@@ -84,27 +84,27 @@ static void add_table(struct bzs_coded *out, int depth) {
         }
         return;
     }
-    struct bzs_members members;
-    bzs_members_begin(&members, out->lua);
-    add_count(out, FIX_MAP, MAP_16, members.count);
-    while (bzs_members_next(&members)) {
+    struct bzs_table_iterator iterator;
+    bzs_table_iterator_begin(&iterator, out->lua);
+    add_count(out, FIX_MAP, MAP_16, iterator.count);
+    while (bzs_table_iterator_next(&iterator)) {
         pop_value(out, depth);
         pop_value(out, depth);
     }
 }
 
-static void pop_value(struct bzs_coded *out, int depth) {
+static void pop_value(struct bzs_lua_buffer *out, int depth) {
     lua_State *lua = out->lua;
     int type = lua_type(lua, -1);
-    bzs_lua_spend(lua, 8);
+    bzs_lua_count_work(lua, 8);
     if (type == LUA_TSTRING)
         add_string(out);
     else if (type == LUA_TNUMBER)
         add_number(out, lua_tonumber(lua, -1));
     else if (type == LUA_TBOOLEAN)
-        bzs_coded_byte(out, lua_toboolean(lua, -1) ? YES : NO);
+        bzs_lua_buffer_byte(out, lua_toboolean(lua, -1) ? YES : NO);
     else if (type != LUA_TTABLE || depth == PACK_DEPTH_MAX)
-        bzs_coded_byte(out, NIL);
+        bzs_lua_buffer_byte(out, NIL);
     else if (bzs_coding_has_room(lua, depth))
         add_table(out, depth + 1);
     else
@@ -114,14 +114,14 @@ static void pop_value(struct bzs_coded *out, int depth) {
 
 static int pack(lua_State *lua) {
     int count = lua_gettop(lua);
-    struct bzs_coded out;
+    struct bzs_lua_buffer out;
     luaL_argcheck(lua, count > 0, 0, "MessagePack pack needs input.");
-    bzs_coded_init(&out, lua);
+    bzs_lua_buffer_init(&out, lua);
     for (int i = 1; i <= count; i++) {
         lua_pushvalue(lua, i);
         pop_value(&out, 0);
     }
-    return bzs_coded_push(&out);
+    return bzs_lua_buffer_push(&out);
 }
 
 struct reader {
@@ -136,7 +136,7 @@ static void push_value(struct reader *reader);
 static const char *take(struct reader *reader, size_t size) {
     if (size > reader->left)
         luaL_error(reader->lua, "Missing bytes in input.");
-    bzs_lua_spend(reader->lua, 4 + size / 8);
+    bzs_lua_count_work(reader->lua, 4 + size / 8);
     reader->left -= size;
     reader->at += size;
     return reader->at - size;

@@ -3,7 +3,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
-void bzs_coded_init(struct bzs_coded *out, lua_State *lua) {
+void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua) {
     lua_pushnil(lua);
     out->lua = lua;
     out->data = out->first;
@@ -13,21 +13,21 @@ void bzs_coded_init(struct bzs_coded *out, lua_State *lua) {
 }
 
 /* Lua refuses strings and blocks of 2 GiB, so that the sum cannot overflow. */
-void bzs_coded_grow(struct bzs_coded *out, size_t more) {
-    bzs_lua_spend(out->lua, out->size / 8);
+void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more) {
+    bzs_lua_count_work(out->lua, out->size / 8);
     out->capacity += more > out->capacity ? more : out->capacity;
     out->data = memcpy(lua_newuserdata(out->lua, out->capacity), out->data, out->size);
     lua_replace(out->lua, out->slot);
 }
 
-void bzs_coded_bits(struct bzs_coded *out, uint64_t bits, size_t size, bool is_big_endian) {
-    char *to = bzs_coded_extend(out, size);
+void bzs_lua_buffer_bits(struct bzs_lua_buffer *out, uint64_t bits, size_t size, bool is_big_endian) {
+    char *to = bzs_lua_buffer_extend(out, size);
     for (size_t i = 0; i < size; i++, bits >>= 8)
         to[is_big_endian ? size - 1 - i : i] = (char)bits;
 }
 
-int bzs_coded_push(const struct bzs_coded *out) {
-    bzs_lua_spend(out->lua, out->size / 8);
+int bzs_lua_buffer_push(const struct bzs_lua_buffer *out) {
+    bzs_lua_count_work(out->lua, out->size / 8);
     lua_pushlstring(out->lua, out->data, out->size);
     return 1;
 }
@@ -66,7 +66,7 @@ uint64_t bzs_bits_of_floating(double number, size_t size) {
 bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
     *last_out = *count_out = 0;
     for (lua_pushnil(lua); lua_next(lua, -2); lua_pop(lua, 1)) {
-        bzs_lua_spend(lua, 4);
+        bzs_lua_count_work(lua, 4);
         double key = lua_type(lua, -2) == LUA_TNUMBER ? lua_tonumber(lua, -2) : 0;
         if (key < 1 || key > INT_MAX || key != (int)key) {
             lua_pop(lua, 2);
@@ -88,18 +88,18 @@ struct bzs_sort_key {
     size_t size;
 };
 
-static struct bzs_sort_key member_of(lua_State *lua, int index) {
-    struct bzs_sort_key member = {.index = index, .text = ""};
+static struct bzs_sort_key sort_key_of(lua_State *lua, int index) {
+    struct bzs_sort_key key = {.index = index, .text = ""};
     int type = lua_type(lua, -1);
-    member.rank = type == LUA_TNUMBER ? NUMBER : type == LUA_TSTRING ? STRING : OTHER;
-    if (member.rank == STRING)
-        member.text = lua_tolstring(lua, -1, &member.size);
+    key.rank = type == LUA_TNUMBER ? NUMBER : type == LUA_TSTRING ? STRING : OTHER;
+    if (key.rank == STRING)
+        key.text = lua_tolstring(lua, -1, &key.size);
     else
-        member.number = member.rank == NUMBER ? lua_tonumber(lua, -1) : lua_toboolean(lua, -1);
-    return member;
+        key.number = key.rank == NUMBER ? lua_tonumber(lua, -1) : lua_toboolean(lua, -1);
+    return key;
 }
 
-static int compare_members(const void *left, const void *right) {
+static int compare_keys(const void *left, const void *right) {
     const struct bzs_sort_key *a = left;
     const struct bzs_sort_key *b = right;
     if (a->rank != b->rank)
@@ -110,33 +110,33 @@ static int compare_members(const void *left, const void *right) {
     return order != 0 ? order : (a->size > b->size) - (a->size < b->size);
 }
 
-void bzs_members_begin(struct bzs_members *members, lua_State *lua) {
+void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lua) {
     int table = lua_gettop(lua);
     int count = 0;
     lua_createtable(lua, 8, 0);
     for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
-        bzs_lua_spend(lua, 32); /* with its share of the sorting */
+        bzs_lua_count_work(lua, 32); /* with its share of the sorting */
         lua_pushvalue(lua, -2);
         lua_rawseti(lua, table + 1, ++count);
     }
     struct bzs_sort_key *sorted = lua_newuserdata(lua, (size_t)count * sizeof *sorted);
     for (int i = 0; i < count; i++) {
         lua_rawgeti(lua, table + 1, i + 1);
-        sorted[i] = member_of(lua, i + 1);
+        sorted[i] = sort_key_of(lua, i + 1);
         lua_pop(lua, 1);
     }
-    qsort(sorted, (size_t)count, sizeof *sorted, compare_members);
-    *members = (struct bzs_members){.lua = lua, .sorted = sorted, .table = table, .count = count};
+    qsort(sorted, (size_t)count, sizeof *sorted, compare_keys);
+    *iterator = (struct bzs_table_iterator){.lua = lua, .sorted = sorted, .table = table, .count = count};
 }
 
-bool bzs_members_next(struct bzs_members *members) {
-    if (members->done == members->count) {
-        lua_settop(members->lua, members->table);
+bool bzs_table_iterator_next(struct bzs_table_iterator *iterator) {
+    if (iterator->done == iterator->count) {
+        lua_settop(iterator->lua, iterator->table);
         return false;
     }
-    int index = members->sorted[members->done++].index;
-    lua_rawgeti(members->lua, members->table + 1, index);
-    lua_rawget(members->lua, members->table);
-    lua_rawgeti(members->lua, members->table + 1, index);
+    int index = iterator->sorted[iterator->done++].index;
+    lua_rawgeti(iterator->lua, iterator->table + 1, index);
+    lua_rawget(iterator->lua, iterator->table);
+    lua_rawgeti(iterator->lua, iterator->table + 1, index);
     return true;
 }

@@ -23,7 +23,7 @@ static inline bool bzs_coding_has_room(lua_State *lua, int depth) {
 }
 
 /** Bytes being written. Unlike luaL_Buffer it leaves the top of Lua's stack to its user. */
-struct bzs_coded {
+struct bzs_lua_buffer {
     lua_State *lua;
     char *data;
     size_t size;
@@ -33,32 +33,32 @@ struct bzs_coded {
 };
 
 /** Pushes a nil, whose place is `slot`. */
-void bzs_coded_init(struct bzs_coded *out, lua_State *lua);
+void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua);
 
-/** For bzs_coded_extend(). */
-void bzs_coded_grow(struct bzs_coded *out, size_t more);
+/** For bzs_lua_buffer_extend(). */
+void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more);
 
 /** Adds so many bytes, for the caller to fill. */
-static inline char *bzs_coded_extend(struct bzs_coded *out, size_t size) {
+static inline char *bzs_lua_buffer_extend(struct bzs_lua_buffer *out, size_t size) {
     if (size > out->capacity - out->size)
-        bzs_coded_grow(out, size);
+        bzs_lua_buffer_grow(out, size);
     out->size += size;
     return out->data + out->size - size;
 }
 
-static inline void bzs_coded_add(struct bzs_coded *out, const void *data, size_t size) {
-    memcpy(bzs_coded_extend(out, size), data, size);
+static inline void bzs_lua_buffer_add(struct bzs_lua_buffer *out, const void *data, size_t size) {
+    memcpy(bzs_lua_buffer_extend(out, size), data, size);
 }
 
-static inline void bzs_coded_byte(struct bzs_coded *out, int byte) {
-    *bzs_coded_extend(out, 1) = (char)byte;
+static inline void bzs_lua_buffer_byte(struct bzs_lua_buffer *out, int byte) {
+    *bzs_lua_buffer_extend(out, 1) = (char)byte;
 }
 
 /** Adds the lowest `size` bytes of a number; those beyond the eighth are zero. */
-void bzs_coded_bits(struct bzs_coded *out, uint64_t bits, size_t size, bool is_big_endian);
+void bzs_lua_buffer_bits(struct bzs_lua_buffer *out, uint64_t bits, size_t size, bool is_big_endian);
 
 /** Pushes the bytes as a string; returns 1, as a function with this result does. */
-int bzs_coded_push(const struct bzs_coded *out);
+int bzs_lua_buffer_push(const struct bzs_lua_buffer *out);
 
 /** The lowest 64 bits of a number of `size` bytes. */
 uint64_t bzs_bits_of_bytes(const char *data, size_t size, bool is_big_endian);
@@ -81,7 +81,7 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out);
  * LuaJIT's own order differs from state to state. But scripts keep what they have encoded in sets, and rely
  * on finding it there by encoding it again.
  */
-struct bzs_members {
+struct bzs_table_iterator {
     lua_State *lua;
     const struct bzs_sort_key *sorted;
     int table;
@@ -90,9 +90,9 @@ struct bzs_members {
 };
 
 /** Begins with the table on top. */
-void bzs_members_begin(struct bzs_members *members, lua_State *lua);
+void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lua);
 
 /** Pushes the next value, and its key above it. At the end it is false, and the table is on top again. */
-bool bzs_members_next(struct bzs_members *members);
+bool bzs_table_iterator_next(struct bzs_table_iterator *iterator);
 
 #endif

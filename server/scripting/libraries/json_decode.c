@@ -53,7 +53,7 @@ struct decoder {
     const char *token_at;
     enum token token; /**< the last one read */
     int depth;
-    struct bzs_coded unescaped;
+    struct bzs_lua_buffer unescaped;
 };
 
 static void push_value(struct decoder *decoder);
@@ -67,7 +67,7 @@ static enum token read_escape(struct decoder *decoder) {
     size_t size = bzs_utf8_unescape((const uint8_t *)escape, left, &end);
     if (size == 0)
         return *escape == 'u' ? BAD_UNICODE : BAD_ESCAPE;
-    bzs_coded_add(&decoder->unescaped, character, (size_t)(end - character));
+    bzs_lua_buffer_add(&decoder->unescaped, character, (size_t)(end - character));
     decoder->at = escape + size;
     return STRING;
 }
@@ -78,11 +78,11 @@ static enum token read_string(struct decoder *decoder) {
     decoder->at++;
     while (token == STRING) {
         size_t size = strcspn(decoder->at, "\"\\");
-        bzs_coded_add(&decoder->unescaped, decoder->at, size);
+        bzs_lua_buffer_add(&decoder->unescaped, decoder->at, size);
         decoder->at += size;
         if (*decoder->at == '"') {
             decoder->at++;
-            bzs_coded_push(&decoder->unescaped);
+            bzs_lua_buffer_push(&decoder->unescaped);
             return STRING;
         }
         token = *decoder->at == '\0' ? BAD_END : read_escape(decoder);
@@ -173,7 +173,7 @@ static void expect(const struct decoder *decoder, bool is_there, const char *wha
 }
 
 /** Behind an element: true if another follows, whose first token has then been read. */
-static bool goes_on(struct decoder *decoder, enum token end, const char *expected) {
+static bool has_next_element(struct decoder *decoder, enum token end, const char *expected) {
     if (next(decoder) == end)
         return false;
     expect(decoder, decoder->token == COMMA, expected);
@@ -191,7 +191,7 @@ static void push_object(struct decoder *decoder) {
         next(decoder);
         push_value(decoder);
         lua_rawset(decoder->lua, -3);
-    } while (goes_on(decoder, OBJECT_END, "comma or object end"));
+    } while (has_next_element(decoder, OBJECT_END, "comma or object end"));
 }
 
 static void push_array(struct decoder *decoder) {
@@ -209,12 +209,12 @@ static void push_array(struct decoder *decoder) {
     do {
         push_value(decoder);
         lua_rawseti(lua, -2, ++count);
-    } while (goes_on(decoder, ARRAY_END, "comma or array end"));
+    } while (has_next_element(decoder, ARRAY_END, "comma or array end"));
 }
 
 /** Completes the value that the last token has begun. */
 static void push_value(struct decoder *decoder) {
-    bzs_lua_spend(decoder->lua, 8);
+    bzs_lua_count_work(decoder->lua, 8);
     if (decoder->token < SCALARS)
         return;
     expect(decoder, decoder->token == OBJECT_BEGIN || decoder->token == ARRAY_BEGIN, "value");
@@ -234,8 +234,8 @@ int bzs_json_decode(lua_State *lua, const int settings[]) {
     decoder.at = decoder.text.data = luaL_checklstring(lua, 1, &decoder.text.size);
     if (decoder.text.size >= 2 && memchr(decoder.at, 0, 2) != NULL)
         return luaL_error(lua, "JSON parser does not support UTF-16 or UTF-32");
-    bzs_lua_spend(lua, decoder.text.size / 8);
-    bzs_coded_init(&decoder.unescaped, lua);
+    bzs_lua_count_work(lua, decoder.text.size / 8);
+    bzs_lua_buffer_init(&decoder.unescaped, lua);
     next(&decoder);
     push_value(&decoder);
     expect(&decoder, next(&decoder) == END, "the end");

@@ -10,7 +10,7 @@ struct encoder {
     lua_State *lua;
     const int *settings;
     int depth;
-    struct bzs_coded out;
+    struct bzs_lua_buffer out;
 };
 
 static void pop_value(struct encoder *encoder);
@@ -19,35 +19,35 @@ static void refuse(lua_State *lua, const char *why) {
     luaL_error(lua, "Cannot serialise %s: %s", luaL_typename(lua, -1), why);
 }
 
-static void add_word(struct bzs_coded *out, const char *word) {
-    bzs_coded_add(out, word, strlen(word));
+static void add_word(struct bzs_lua_buffer *out, const char *word) {
+    bzs_lua_buffer_add(out, word, strlen(word));
 }
 
-static void add_escaped(struct bzs_coded *out, uint8_t byte) {
+static void add_escaped(struct bzs_lua_buffer *out, uint8_t byte) {
     static const char letters[128] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['\b'] = 'b',
                                       ['\f'] = 'f', ['\n'] = 'n',  ['\r'] = 'r', ['\t'] = 't'};
     static const char digits[] = "0123456789abcdef";
     if (letters[byte] != '\0')
-        bzs_coded_add(out, (char[]){'\\', letters[byte]}, 2);
+        bzs_lua_buffer_add(out, (char[]){'\\', letters[byte]}, 2);
     else
-        bzs_coded_add(out, (char[]){'\\', 'u', '0', '0', digits[byte >> 4], digits[byte & 15]}, 6);
+        bzs_lua_buffer_add(out, (char[]){'\\', 'u', '0', '0', digits[byte >> 4], digits[byte & 15]}, 6);
 }
 
-static void add_string(struct bzs_coded *out) {
+static void add_string(struct bzs_lua_buffer *out) {
     size_t size = 0;
     const char *text = lua_tolstring(out->lua, -1, &size);
     size_t done = 0;
-    bzs_coded_byte(out, '"');
+    bzs_lua_buffer_byte(out, '"');
     for (size_t at = 0; at < size; at++) {
         uint8_t byte = (uint8_t)text[at];
         if (byte >= ' ' && byte != '"' && byte != '\\' && byte != '/' && byte != 0x7f)
             continue;
-        bzs_coded_add(out, text + done, at - done);
+        bzs_lua_buffer_add(out, text + done, at - done);
         add_escaped(out, byte);
         done = at + 1;
     }
-    bzs_coded_add(out, text + done, size - done);
-    bzs_coded_byte(out, '"');
+    bzs_lua_buffer_add(out, text + done, size - done);
+    bzs_lua_buffer_byte(out, '"');
 }
 
 static size_t format_number(double number, int precision, char text_out[BZS_DOUBLE_SIZE]) {
@@ -67,8 +67,8 @@ static void add_number(struct encoder *encoder) {
     int invalid = encoder->settings[BZS_JSON_ENCODE_INVALID];
     char text[BZS_DOUBLE_SIZE];
     if (isfinite(number))
-        bzs_coded_add(&encoder->out, text,
-                      format_number(number, encoder->settings[BZS_JSON_PRECISION], text));
+        bzs_lua_buffer_add(&encoder->out, text,
+                           format_number(number, encoder->settings[BZS_JSON_PRECISION], text));
     else if (invalid == BZS_JSON_ON)
         add_word(&encoder->out, isnan(number) ? "nan" : number < 0 ? "-inf" : "inf");
     else if (invalid == BZS_JSON_NULL)
@@ -82,9 +82,9 @@ static void pop_key(struct encoder *encoder) {
     if (type == LUA_TSTRING) {
         add_string(&encoder->out);
     } else if (type == LUA_TNUMBER) {
-        bzs_coded_byte(&encoder->out, '"');
+        bzs_lua_buffer_byte(&encoder->out, '"');
         add_number(encoder);
-        bzs_coded_byte(&encoder->out, '"');
+        bzs_lua_buffer_byte(&encoder->out, '"');
     } else {
         refuse(encoder->lua, "table key must be a number or string");
     }
@@ -92,27 +92,27 @@ static void pop_key(struct encoder *encoder) {
 }
 
 static void add_object(struct encoder *encoder) {
-    struct bzs_members members;
-    bzs_coded_byte(&encoder->out, '{');
-    for (bzs_members_begin(&members, encoder->lua); bzs_members_next(&members);) {
-        if (members.done > 1)
-            bzs_coded_byte(&encoder->out, ',');
+    struct bzs_table_iterator iterator;
+    bzs_lua_buffer_byte(&encoder->out, '{');
+    for (bzs_table_iterator_begin(&iterator, encoder->lua); bzs_table_iterator_next(&iterator);) {
+        if (iterator.done > 1)
+            bzs_lua_buffer_byte(&encoder->out, ',');
         pop_key(encoder);
-        bzs_coded_byte(&encoder->out, ':');
+        bzs_lua_buffer_byte(&encoder->out, ':');
         pop_value(encoder);
     }
-    bzs_coded_byte(&encoder->out, '}');
+    bzs_lua_buffer_byte(&encoder->out, '}');
 }
 
 static void add_array(struct encoder *encoder, int length) {
-    bzs_coded_byte(&encoder->out, '[');
+    bzs_lua_buffer_byte(&encoder->out, '[');
     for (int i = 0; i < length; i++) {
         if (i > 0)
-            bzs_coded_byte(&encoder->out, ',');
+            bzs_lua_buffer_byte(&encoder->out, ',');
         lua_rawgeti(encoder->lua, -1, i + 1);
         pop_value(encoder);
     }
-    bzs_coded_byte(&encoder->out, ']');
+    bzs_lua_buffer_byte(&encoder->out, ']');
 }
 
 static bool is_marked(lua_State *lua) {
@@ -154,7 +154,7 @@ static void add_table(struct encoder *encoder) {
 static void pop_value(struct encoder *encoder) {
     lua_State *lua = encoder->lua;
     int type = lua_type(lua, -1);
-    bzs_lua_spend(lua, 8);
+    bzs_lua_count_work(lua, 8);
     if (type == LUA_TSTRING)
         add_string(&encoder->out);
     else if (type == LUA_TNUMBER)
@@ -172,8 +172,8 @@ static void pop_value(struct encoder *encoder) {
 
 int bzs_json_encode(lua_State *lua, const int settings[]) {
     struct encoder encoder = {.lua = lua, .settings = settings};
-    bzs_coded_init(&encoder.out, lua);
+    bzs_lua_buffer_init(&encoder.out, lua);
     lua_pushvalue(lua, 1);
     pop_value(&encoder);
-    return bzs_coded_push(&encoder.out);
+    return bzs_lua_buffer_push(&encoder.out);
 }

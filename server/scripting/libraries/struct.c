@@ -38,20 +38,20 @@ static struct format format_of(lua_State *lua) {
     return (struct format){.lua = lua, .at = luaL_checkstring(lua, 1), .alignment = 1};
 }
 
-static size_t take_size(struct format *format, size_t usual) {
+static size_t take_size(struct format *format, size_t fallback) {
     const char *begin = format->at;
     uint64_t size = 0;
     for (; *format->at >= '0' && *format->at <= '9'; format->at++) {
-        bzs_lua_spend(format->lua, 1);
+        bzs_lua_count_work(format->lua, 1);
         size = 10 * size + (uint64_t)(*format->at - '0');
         if (size > INT_MAX)
             luaL_error(format->lua, "integral size overflow");
     }
-    return format->at > begin ? size : usual;
+    return format->at > begin ? size : fallback;
 }
 
 static bool next_field(struct format *format) {
-    bzs_lua_spend(format->lua, 8);
+    bzs_lua_count_work(format->lua, 8);
     char letter = format->letter = *format->at++;
     format->kind = options[(uint8_t)letter].kind;
     format->size = options[(uint8_t)letter].size;
@@ -89,7 +89,7 @@ static uint64_t integer_bits(double number) {
     return (uint64_t)bzs_lua_truncate(number);
 }
 
-static void add_field(struct bzs_coded *out, const struct format *format, int argument) {
+static void add_field(struct bzs_lua_buffer *out, const struct format *format, int argument) {
     bool is_string = format->kind == CHARACTERS || format->kind == TERMINATED;
     if (argument == out->slot)
         luaL_argerror(out->lua, argument,
@@ -98,29 +98,29 @@ static void add_field(struct bzs_coded *out, const struct format *format, int ar
         size_t size = 0;
         const char *text = luaL_checklstring(out->lua, argument, &size);
         luaL_argcheck(out->lua, size >= format->size, argument + 1, "string too short"); /* as Redis counts */
-        bzs_coded_add(out, text, format->size > 0 ? format->size : size + (format->kind == TERMINATED));
+        bzs_lua_buffer_add(out, text, format->size > 0 ? format->size : size + (format->kind == TERMINATED));
         return;
     }
     double number = luaL_checknumber(out->lua, argument);
     uint64_t bits =
         format->kind == FLOATING ? bzs_bits_of_floating(number, format->size) : integer_bits(number);
-    bzs_coded_bits(out, bits, format->size, format->is_big_endian);
+    bzs_lua_buffer_bits(out, bits, format->size, format->is_big_endian);
 }
 
 static int pack(lua_State *lua) {
     struct format format = format_of(lua);
-    struct bzs_coded out;
-    bzs_coded_init(&out, lua);
+    struct bzs_lua_buffer out;
+    bzs_lua_buffer_init(&out, lua);
     for (int argument = 2; next_field(&format);) {
-        bzs_coded_bits(&out, 0, padding(&format, out.size), false);
+        bzs_lua_buffer_bits(&out, 0, padding(&format, out.size), false);
         if (format.kind == UNKNOWN)
             refuse_option(&format);
         else if (format.kind == NO_VALUE)
-            bzs_coded_bits(&out, 0, format.size, false);
+            bzs_lua_buffer_bits(&out, 0, format.size, false);
         else
             add_field(&out, &format, argument++);
     }
-    return bzs_coded_push(&out);
+    return bzs_lua_buffer_push(&out);
 }
 
 /** The results of unpack lie on the stack above so many arguments. */
@@ -160,7 +160,7 @@ static size_t push_field(const struct format *format, const char *data, size_t l
     } else if (format->kind != NO_VALUE) {
         lua_pushnumber(lua, read_number(format, data));
     }
-    bzs_lua_spend(lua, size / 8);
+    bzs_lua_count_work(lua, size / 8);
     return size;
 }
 

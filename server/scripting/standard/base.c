@@ -13,9 +13,9 @@ enum { ERROR_WORK = 1000 };
 
 /** Calls the function at index 2 with what is above it. Index 1 becomes whether that went well. */
 static bool call_protected(lua_State *lua, int handler) {
-    bzs_lua_spend(lua, 1);
+    bzs_lua_count_work(lua, 1);
     bool is_fine = lua_pcall(lua, lua_gettop(lua) - 2, LUA_MULTRET, handler) == 0;
-    bzs_lua_spend(lua, is_fine ? 0 : ERROR_WORK);
+    bzs_lua_count_work(lua, is_fine ? 0 : ERROR_WORK);
     lua_pushboolean(lua, is_fine);
     lua_replace(lua, 1);
     return is_fine;
@@ -60,7 +60,7 @@ static int join_pieces(lua_State *lua) {
     luaL_Buffer text;
     luaL_buffinit(lua, &text);
     for (;;) {
-        bzs_lua_spend(lua, 8);
+        bzs_lua_count_work(lua, 8);
         lua_pushvalue(lua, 1);
         lua_call(lua, 0, 1);
         if (!lua_isnil(lua, -1) && !lua_isstring(lua, -1))
@@ -85,7 +85,7 @@ static int base_load(lua_State *lua) {
 
 static int base_tostring(lua_State *lua) {
     luaL_checkany(lua, 1);
-    bzs_lua_spend(lua, 8);
+    bzs_lua_count_work(lua, 8);
     if (!lua_istable(lua, 1) || !luaL_callmeta(lua, 1, "__tostring"))
         bzs_lua_push_text_of(lua, 1);
     return 1;
@@ -146,7 +146,7 @@ static int base_unpack(lua_State *lua) {
     int64_t count = first <= last ? (int64_t)last - first + 1 : 0;
     if (count > BZS_LUA_VALUES_MAX || !lua_checkstack(lua, (int)count))
         return luaL_error(lua, "too many results to unpack");
-    bzs_lua_spend(lua, (size_t)count);
+    bzs_lua_count_work(lua, (size_t)count);
     for (int i = 0; i < count; i++)
         lua_rawgeti(lua, 1, first + i);
     return (int)count;
@@ -156,7 +156,7 @@ static int base_unpack(lua_State *lua) {
 static int base_pairs(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
     lua_settop(lua, 1);
-    if (bzs_lua_push_viewed(lua, 1)) {
+    if (bzs_lua_push_proxied(lua, 1)) {
         lua_newtable(lua);
         lua_replace(lua, 1);
         for (lua_pushnil(lua); lua_next(lua, 2) != 0; lua_rawset(lua, 1)) {
@@ -174,7 +174,7 @@ static int base_rawget(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
     luaL_checkany(lua, 2);
     lua_settop(lua, 2);
-    if (bzs_lua_push_viewed(lua, 1))
+    if (bzs_lua_push_proxied(lua, 1))
         lua_replace(lua, 1);
     lua_rawget(lua, 1);
     return 1;

@@ -8,7 +8,7 @@
 #define IS_SEEDED (UINT64_C(1) << 48)
 
 /** From 0 up to, but without, 1. A script that sets no seed gets one of its own. */
-static lua_Number draw(struct bzs_interpreter *interpreter) {
+static lua_Number next_random(struct bzs_interpreter *interpreter) {
     struct bzs_lua_run *run = &interpreter->run;
     if (run->random == 0) {
         uint64_t unique[] = {(uintptr_t)interpreter, interpreter->run_number,
@@ -21,14 +21,14 @@ static lua_Number draw(struct bzs_interpreter *interpreter) {
 }
 
 static int math_random(lua_State *lua) {
-    lua_Number number = draw(bzs_interpreter_of(lua));
+    lua_Number number = next_random(bzs_interpreter_of(lua));
     int count = lua_gettop(lua);
     if (count > 2)
         return luaL_error(lua, "wrong number of arguments");
     if (count > 0) {
-        lua_Number least = count == 2 ? bzs_lua_check_int(lua, 1) : 1, most = bzs_lua_check_int(lua, count);
-        luaL_argcheck(lua, least <= most, count, "interval is empty");
-        number = floor(number * (most - least + 1)) + least;
+        lua_Number min = count == 2 ? bzs_lua_check_int(lua, 1) : 1, max = bzs_lua_check_int(lua, count);
+        luaL_argcheck(lua, min <= max, count, "interval is empty");
+        number = floor(number * (max - min + 1)) + min;
     }
     lua_pushnumber(lua, number);
     return 1;

@@ -7,7 +7,7 @@ static void step(struct bzs_pattern *pattern, size_t steps) {
     enum { STEPS_MAX = 128 }; /* few, as each may be a frame on the C stack */
     pattern->steps += steps;
     if (pattern->steps >= STEPS_MAX) {
-        bzs_lua_spend(pattern->lua, pattern->steps);
+        bzs_lua_count_work(pattern->lua, pattern->steps);
         pattern->steps = 0;
     }
 }
@@ -51,7 +51,7 @@ static struct bzs_slice read_class(struct bzs_pattern *pattern, const char *item
     return (struct bzs_slice){items, at + 1};
 }
 
-static inline bool fits(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
+static inline bool matches_class(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
     step(pattern, class.size);
     if (at == pattern->end)
         return false;
@@ -69,12 +69,12 @@ static const char *match(struct bzs_pattern *pattern, const char *items, const c
 static const char *match_repeated(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
     char mark = class.data[class.size];
     const char *rest = class.data + class.size + 1;
-    ptrdiff_t count = 0, most = mark == '-' ? 0 : mark == '?' ? 1 : PTRDIFF_MAX;
-    while (count < most && fits(pattern, class, at + count))
+    ptrdiff_t count = 0, max = mark == '-' ? 0 : mark == '?' ? 1 : PTRDIFF_MAX;
+    while (count < max && matches_class(pattern, class, at + count))
         count++;
     for (; count >= (mark == '+'); count += mark == '-' ? 1 : -1) {
         const char *end = match(pattern, rest, at + count);
-        if (end != NULL || (mark == '-' && !fits(pattern, class, at + count)))
+        if (end != NULL || (mark == '-' && !matches_class(pattern, class, at + count)))
             return end;
     }
     return NULL;
@@ -107,7 +107,7 @@ static const char *match_closed(struct bzs_pattern *pattern, const char *items, 
 }
 
 /** `%bxy`. */
-static const char *pass_balanced(struct bzs_pattern *pattern, const char **items, const char *at) {
+static const char *match_balanced(struct bzs_pattern *pattern, const char **items, const char *at) {
     const char *pair = *items + 2;
     if (pair[0] == '\0' || pair[1] == '\0')
         luaL_error(pattern->lua, "unbalanced pattern");
@@ -123,7 +123,7 @@ static const char *pass_balanced(struct bzs_pattern *pattern, const char **items
 }
 
 /** `%f[set]`. */
-static const char *pass_frontier(struct bzs_pattern *pattern, const char **items, const char *at) {
+static const char *match_frontier(struct bzs_pattern *pattern, const char **items, const char *at) {
     if ((*items)[2] != '[')
         luaL_error(pattern->lua, "missing '[' after '%%f' in pattern");
     struct bzs_slice set = read_class(pattern, *items + 2);
@@ -134,7 +134,7 @@ static const char *pass_frontier(struct bzs_pattern *pattern, const char **items
 }
 
 /** `%1`. */
-static const char *pass_captured(struct bzs_pattern *pattern, const char **items, const char *at) {
+static const char *match_back_reference(struct bzs_pattern *pattern, const char **items, const char *at) {
     int index = (*items)[1] - '1';
     if (index < 0 || index >= pattern->capture_count || pattern->captures[index].to == NULL) {
         luaL_error(pattern->lua, "invalid capture index");
@@ -156,17 +156,17 @@ static const char *match(struct bzs_pattern *pattern, const char *items, const c
         if (items[0] == '$' && items[1] == '\0')
             return at == pattern->end ? at : NULL;
         if (items[0] == '%' && items[1] == 'b') {
-            at = pass_balanced(pattern, &items, at);
+            at = match_balanced(pattern, &items, at);
         } else if (items[0] == '%' && items[1] == 'f') {
-            at = pass_frontier(pattern, &items, at);
+            at = match_frontier(pattern, &items, at);
         } else if (items[0] == '%' && items[1] >= '0' && items[1] <= '9') {
-            at = pass_captured(pattern, &items, at);
+            at = match_back_reference(pattern, &items, at);
         } else {
             struct bzs_slice class = read_class(pattern, items);
             items += class.size;
             if (*items == '*' || *items == '+' || *items == '?' || *items == '-')
                 return match_repeated(pattern, class, at);
-            at = fits(pattern, class, at) ? at + 1 : NULL;
+            at = matches_class(pattern, class, at) ? at + 1 : NULL;
         }
     }
     return at;

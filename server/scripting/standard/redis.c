@@ -29,7 +29,7 @@ static int raise_error(lua_State *lua, const char *error) {
 /** The run of a script that may go on and call commands. */
 static struct bzs_lua_run *check_run(lua_State *lua) {
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
-    bzs_lua_spend(lua, 0);
+    bzs_lua_count_work(lua, 0);
     if (run->execution == NULL)
         raise_error(lua, "ERR This can only be called inside a script invocation");
     return run;
@@ -45,50 +45,52 @@ static struct bzs_slice format_argument(lua_Number number, char text[BZS_DOUBLE_
     return (struct bzs_slice){text, bzs_format_double(number, text)};
 }
 
-enum { FEW = 16 };
+enum { INLINE_MAX = 16 };
 
 /** The arguments of a command. */
-struct words {
+struct arguments {
     size_t argc;
     struct bzs_slice *argv;
-    struct bzs_slice few[FEW];
-    char few_numbers[FEW * BZS_DOUBLE_SIZE];
+    struct bzs_slice inline_argv[INLINE_MAX];
+    char inline_numbers[INLINE_MAX * BZS_DOUBLE_SIZE];
 };
 
 /** Takes all that is on the stack; NULL, or the error. */
-static const char *read_words(lua_State *lua, struct words *words) {
-    char *numbers = words->few_numbers;
-    words->argc = (size_t)lua_gettop(lua);
-    words->argv = words->few;
-    if (words->argc > FEW) {
-        words->argv = lua_newuserdata(lua, words->argc * (sizeof(*words->argv) + BZS_DOUBLE_SIZE));
-        numbers = (char *)(words->argv + words->argc);
+static const char *read_arguments(lua_State *lua, struct arguments *arguments) {
+    char *numbers = arguments->inline_numbers;
+    arguments->argc = (size_t)lua_gettop(lua);
+    arguments->argv = arguments->inline_argv;
+    if (arguments->argc > INLINE_MAX) {
+        arguments->argv =
+            lua_newuserdata(lua, arguments->argc * (sizeof(*arguments->argv) + BZS_DOUBLE_SIZE));
+        numbers = (char *)(arguments->argv + arguments->argc);
     }
-    for (size_t i = 0; i < words->argc; i++) {
+    for (size_t i = 0; i < arguments->argc; i++) {
         int index = (int)i + 1, type = lua_type(lua, index);
         if (type == LUA_TSTRING)
-            words->argv[i] = bzs_lua_check_text(lua, index);
+            arguments->argv[i] = bzs_lua_check_text(lua, index);
         else if (type == LUA_TNUMBER)
-            words->argv[i] = format_argument(lua_tonumber(lua, index), numbers + i * BZS_DOUBLE_SIZE);
+            arguments->argv[i] = format_argument(lua_tonumber(lua, index), numbers + i * BZS_DOUBLE_SIZE);
         else
             return "ERR Lua redis lib command arguments must be strings or integers";
     }
-    return words->argc > 0 ? NULL : "ERR Please specify at least one argument for this redis lib call";
+    return arguments->argc > 0 ? NULL : "ERR Please specify at least one argument for this redis lib call";
 }
 
 /** Pushes the answer of a command; false if that is an error. */
 static bool call_command(lua_State *lua) {
-    struct words words;
-    struct bzs_slice answer;
-    const char *error = read_words(lua, &words);
+    struct arguments arguments;
+    struct bzs_slice reply_bytes;
+    const char *error = read_arguments(lua, &arguments);
     if (error != NULL) {
         return_error(lua, error);
         return false;
     }
-    bzs_lua_obey(lua, bzs_execution_call(check_run(lua)->execution, words.argv, words.argc, &answer));
+    bzs_lua_check_stop(
+        lua, bzs_execution_call(check_run(lua)->execution, arguments.argv, arguments.argc, &reply_bytes));
     lua_settop(lua, 0);
-    bzs_lua_push_answer(lua, answer);
-    return answer.data[0] != '-';
+    bzs_lua_push_reply(lua, reply_bytes);
+    return reply_bytes.data[0] != '-';
 }
 
 static int redis_call(lua_State *lua) {
@@ -101,16 +103,17 @@ static int redis_pcall(lua_State *lua) {
 }
 
 static int redis_acl_check_cmd(lua_State *lua) {
-    struct words words;
-    const char *error = read_words(lua, &words);
+    struct arguments arguments;
+    const char *error = read_arguments(lua, &arguments);
     if (error != NULL)
         return raise_error(lua, error);
-    const struct bzs_command *command = bzs_command_of_call(words.argv, words.argc);
+    const struct bzs_command *command = bzs_command_of_call(arguments.argv, arguments.argc);
     if (command == NULL)
         return raise_error(lua, "ERR Invalid command passed to redis.acl_check_cmd()");
     const struct bzs_user *user = check_run(lua)->execution->session.user;
-    size_t argc = bzs_command_fits_arity(command, words.argc) ? words.argc : 1; /* else no key can be told */
-    lua_pushboolean(lua, bzs_check_call(user, command, words.argv, argc).denied == BZS_DENIED_NOTHING);
+    size_t argc =
+        bzs_command_fits_arity(command, arguments.argc) ? arguments.argc : 1; /* else no key can be told */
+    lua_pushboolean(lua, bzs_check_call(user, command, arguments.argv, argc).denied == BZS_DENIED_NOTHING);
     return 1;
 }
 
@@ -157,7 +160,7 @@ static int redis_sha1hex(lua_State *lua) {
     SHA1Init(&sum);
     for (size_t at = 0; at < size; at += PIECE_BYTES) {
         size_t piece = size - at < PIECE_BYTES ? size - at : PIECE_BYTES;
-        bzs_lua_spend(lua, piece);
+        bzs_lua_count_work(lua, piece);
         SHA1Update(&sum, text + at, piece);
     }
     lua_pushstring(lua, SHA1End(&sum, digest));

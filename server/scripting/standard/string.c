@@ -66,7 +66,7 @@ static bool find_plain(struct bzs_pattern *pattern, struct bzs_slice wanted, siz
     pattern->from = memmem(pattern->begin + offset, size, wanted.data, wanted.size);
     pattern->to = pattern->from != NULL ? pattern->from + wanted.size : pattern->end;
     pattern->capture_count = 0;
-    bzs_lua_spend(pattern->lua, ((size_t)(pattern->to - pattern->begin) - offset) / 16);
+    bzs_lua_count_work(pattern->lua, ((size_t)(pattern->to - pattern->begin) - offset) / 16);
     return pattern->from != NULL;
 }
 
@@ -92,7 +92,7 @@ static int string_match(lua_State *lua) {
     return 1;
 }
 
-static size_t offset_behind(const struct bzs_pattern *pattern) {
+static size_t next_offset(const struct bzs_pattern *pattern) {
     return (size_t)(pattern->to - pattern->begin) + (pattern->to == pattern->from);
 }
 
@@ -103,7 +103,7 @@ static int next_match(lua_State *lua) {
                      lua_tostring(lua, lua_upvalueindex(2)), false);
     if (!bzs_pattern_find(&pattern, (size_t)lua_tointeger(lua, lua_upvalueindex(3))))
         return 0;
-    lua_pushinteger(lua, (lua_Integer)offset_behind(&pattern));
+    lua_pushinteger(lua, (lua_Integer)next_offset(&pattern));
     lua_replace(lua, lua_upvalueindex(3));
     return bzs_pattern_push_all(&pattern);
 }
@@ -118,14 +118,14 @@ static int string_gmatch(lua_State *lua) {
 }
 
 static void add_between(luaL_Buffer *result, const char *from, const char *to) {
-    bzs_lua_spend(result->L, 8 + (size_t)(to - from) / 16);
+    bzs_lua_count_work(result->L, 8 + (size_t)(to - from) / 16);
     luaL_addlstring(result, from, (size_t)(to - from));
 }
 
 /** Adds argument 3 of gsub(), a text in which `%1` is a capture. */
 static void add_template(luaL_Buffer *result, const struct bzs_pattern *pattern) {
     struct bzs_slice template = bzs_lua_check_text(pattern->lua, 3);
-    bzs_lua_spend(pattern->lua, template.size);
+    bzs_lua_count_work(pattern->lua, template.size);
     for (size_t i = 0; i < template.size; i++) {
         bool is_escaped = template.data[i] == '%';
         i += is_escaped;
@@ -165,20 +165,20 @@ static int string_gsub(lua_State *lua) {
     struct bzs_pattern pattern;
     struct bzs_slice text = bzs_lua_check_text(lua, 1);
     bzs_pattern_init(&pattern, lua, text, luaL_checkstring(lua, 2), true);
-    int count = 0, most = bzs_lua_opt_int(lua, 4, INT32_MAX);
+    int count = 0, max = bzs_lua_opt_int(lua, 4, INT32_MAX);
     bool is_template = lua_isstring(lua, 3);
     luaL_argcheck(lua, is_template || lua_istable(lua, 3) || lua_isfunction(lua, 3), 3,
                   "string/function/table expected");
-    if (pattern.is_anchored && most > 1)
-        most = 1;
+    if (pattern.is_anchored && max > 1)
+        max = 1;
     luaL_Buffer result;
     luaL_buffinit(lua, &result);
     const char *done = text.data;
-    for (size_t offset = 0; count < most && bzs_pattern_find(&pattern, offset); count++) {
+    for (size_t offset = 0; count < max && bzs_pattern_find(&pattern, offset); count++) {
         add_between(&result, done, pattern.from);
         (is_template ? add_template : add_computed)(&result, &pattern);
         done = pattern.to;
-        offset = offset_behind(&pattern);
+        offset = next_offset(&pattern);
     }
     add_between(&result, done, pattern.end);
     luaL_pushresult(&result);
@@ -191,7 +191,7 @@ static int string_rep(lua_State *lua) {
     size_t size = bzs_lua_check_text(lua, 1).size;
     int count = bzs_lua_check_int(lua, 2);
     count = size > 0 && count > 0 ? count : 0;
-    bzs_lua_spend(lua, size * (size_t)count / 4);
+    bzs_lua_count_work(lua, size * (size_t)count / 4);
     lua_pushinteger(lua, count);
     lua_replace(lua, 2);
     return bzs_lua_forward(lua, 2);
@@ -203,7 +203,7 @@ static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
     luaL_addchar(result, '"');
     for (size_t i = 0; i < text.size; i++) {
         const char *escape = escapes[(unsigned char)text.data[i]];
-        bzs_lua_spend(result->L, 1);
+        bzs_lua_count_work(result->L, 1);
         luaL_addlstring(result, escape != NULL ? escape : text.data + i, escape != NULL ? strlen(escape) : 1);
     }
     luaL_addchar(result, '"');
@@ -271,7 +271,7 @@ static int character_of(lua_Number number) {
 static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int index) {
     lua_State *lua = result->L;
     const char letter[] = {options.data[options.size], '\0'};
-    bzs_lua_spend(lua, 32);
+    bzs_lua_count_work(lua, 32);
     if (letter[0] == 's')
         add_text(result, options, index);
     else if (strspn(letter, "diouxX") > 0)
@@ -292,7 +292,7 @@ static int string_format(lua_State *lua) {
     int index = 1, count = lua_gettop(lua);
     luaL_Buffer result;
     luaL_buffinit(lua, &result);
-    bzs_lua_spend(lua, format.size);
+    bzs_lua_count_work(lua, format.size);
     for (const char *at = format.data; at < format.data + format.size; at++) {
         if (*at != '%' || *++at == '%') {
             luaL_addchar(&result, *at);

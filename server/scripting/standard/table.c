@@ -11,26 +11,26 @@ static int table_insert(lua_State *lua) {
     if (count != 2 && count != 3)
         return luaL_error(lua, "wrong number of arguments to 'insert'");
     luaL_argcheck(lua, length < INT_MAX, 1, "table overflow");
-    int place = count == 3 ? bzs_lua_check_int(lua, 2) : (int)length + 1;
-    for (int i = (int)length + 1; i > place; i--) {
+    int position = count == 3 ? bzs_lua_check_int(lua, 2) : (int)length + 1;
+    for (int i = (int)length + 1; i > position; i--) {
         if (i % 64 == 0)
-            bzs_lua_spend(lua, 256);
+            bzs_lua_count_work(lua, 256);
         lua_rawgeti(lua, 1, i - 1);
         lua_rawseti(lua, 1, i);
     }
-    lua_rawseti(lua, 1, place);
+    lua_rawseti(lua, 1, position);
     return 0;
 }
 
 static int table_remove(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
-    int length = (int)lua_objlen(lua, 1), place = bzs_lua_opt_int(lua, 2, length);
-    if (place < 1 || place > length)
+    int length = (int)lua_objlen(lua, 1), position = bzs_lua_opt_int(lua, 2, length);
+    if (position < 1 || position > length)
         return 0;
-    lua_rawgeti(lua, 1, place);
-    for (int i = place; i < length; i++) {
+    lua_rawgeti(lua, 1, position);
+    for (int i = position; i < length; i++) {
         if (i % 64 == 0)
-            bzs_lua_spend(lua, 256);
+            bzs_lua_count_work(lua, 256);
         lua_rawgeti(lua, 1, i + 1);
         lua_rawseti(lua, 1, i);
     }
@@ -47,7 +47,7 @@ static int table_concat(lua_State *lua) {
     lua_settop(lua, 2);
     for (int64_t i = first; i <= last; i++) {
         if (i % 64 == 0)
-            bzs_lua_spend(lua, 256);
+            bzs_lua_count_work(lua, 256);
         lua_rawgeti(lua, 1, (int)i);
         if (!lua_isstring(lua, -1))
             return luaL_error(lua, "invalid value (%s) at index %d in table for 'concat'",
@@ -61,7 +61,7 @@ static int table_concat(lua_State *lua) {
 
 /** Compares by its upvalue, or by `<` if that is nil. */
 static int compare_counted(lua_State *lua) {
-    bzs_lua_spend(lua, 16);
+    bzs_lua_count_work(lua, 16);
     if (!lua_isnil(lua, lua_upvalueindex(1)))
         return bzs_lua_forward(lua, 2);
     lua_pushboolean(lua, lua_lessthan(lua, 1, 2));
@@ -78,7 +78,7 @@ static int table_sort(lua_State *lua) {
         luaL_checktype(lua, 2, LUA_TFUNCTION);
     if (lua_iscfunction(lua, 2) || (lua_isnil(lua, 2) && length > SHORT_MAX))
         lua_pushcclosure(lua, compare_counted, 1);
-    bzs_lua_spend(lua, 16 * length);
+    bzs_lua_count_work(lua, 16 * length);
     bzs_lua_forward(lua, 2);
     return 0;
 }

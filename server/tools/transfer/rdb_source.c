@@ -15,7 +15,7 @@ static bool is_good(const struct bzx_rdb_reader *reader, struct bzx_failure *fai
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "the checksum of the RDB does not fit",
         [BZS_RDB_BAD_DATA] = "not well-formed RDB",
-        [BZS_RDB_CUT_OFF] = "the RDB is cut off behind this place",
+        [BZS_RDB_TRUNCATED] = "the RDB is cut off behind this place",
         [BZS_RDB_UNKNOWN] = "an unknown version or record of RDB; if a server loads it, use import --from",
     };
     enum bzs_rdb_result result = reader->file.cursor.result;

@@ -334,7 +334,7 @@ static bool unpack(struct server_source *self, struct bzx_entry *entry, struct b
     blitzdb_rdb_value value;
     if (blitzdb_rdb_verify(entry->value, entry->value_size, &value) != BLITZDB_OK)
         return fail_answer(self, "DUMP", failure);
-    struct bzs_rdb_cursor payload = bzs_rdb_over((struct bzs_slice){value.data, value.size});
+    struct bzs_rdb_cursor payload = bzs_rdb_cursor_of((struct bzs_slice){value.data, value.size});
     bool is_unpacked = bzx_packing_of_rdb(&self->elements, &payload, value.encoding, value.version, entry);
     if (payload.result == BZS_RDB_UNKNOWN)
         bzx_tally_skip(self->source.tally, "key in an unknown encoding", 1);

@@ -8,7 +8,7 @@
 enum { AES_256, CHACHA, AES_128, CIPHERS, ALL = (1 << CIPHERS) - 1 };
 
 static const struct {
-    const char *priority, *of_1_3, *with_ecdsa, *with_rsa, *groups;
+    const char *priority, *of_1_3, *with_ecdsa, *with_rsa, *aliases;
 } ciphers[CIPHERS] = {
     {":+AES-256-GCM", "TLS_AES_256_GCM_SHA384", "ECDHE-ECDSA-AES256-GCM-SHA384",
      "ECDHE-RSA-AES256-GCM-SHA384", "AES AESGCM AES256"},
@@ -34,11 +34,11 @@ static bool take(struct bzs_slice *rest, const char *separators, struct bzs_slic
     const char *begin = rest->data;
     while (begin < end && strchr(separators, *begin) != NULL)
         begin++;
-    const char *behind = begin;
-    while (behind < end && strchr(separators, *behind) == NULL)
-        behind++;
-    *word_out = (struct bzs_slice){begin, (size_t)(behind - begin)};
-    *rest = (struct bzs_slice){behind, (size_t)(end - behind)};
+    const char *word_end = begin;
+    while (word_end < end && strchr(separators, *word_end) == NULL)
+        word_end++;
+    *word_out = (struct bzs_slice){begin, (size_t)(word_end - begin)};
+    *rest = (struct bzs_slice){word_end, (size_t)(end - word_end)};
     return word_out->size > 0;
 }
 
@@ -55,7 +55,7 @@ static unsigned named_by(struct bzs_slice word, bool has_rsa_key) {
         return ALL;
     unsigned set = 0;
     for (unsigned i = 0; i < CIPHERS; i++)
-        if (is_among(word, ciphers[i].groups) ||
+        if (is_among(word, ciphers[i].aliases) ||
             is_among(word, has_rsa_key ? ciphers[i].with_rsa : ciphers[i].with_ecdsa))
             set |= 1U << i;
     return set;
@@ -76,7 +76,7 @@ static void add(struct choice *choice, unsigned set) {
 }
 
 /** One rule, such as `!ECDHE+AES128`. What it does not know names nothing, as in OpenSSL. */
-static void follow(struct choice *choice, struct bzs_slice rule, bool has_rsa_key) {
+static void apply_rule(struct choice *choice, struct bzs_slice rule, bool has_rsa_key) {
     char sign = rule.data[0];
     size_t skipped = sign == '!' || sign == '-';
     unsigned set = ALL;
@@ -102,7 +102,7 @@ static struct choice choose(const char *list, enum bzs_tls_version version, bool
     struct choice choice = {{AES_256, CHACHA, AES_128}, list == NULL ? ALL : 0, 0};
     for (struct bzs_slice rule, rest = whole(list != NULL ? list : ""); take(&rest, ":,; ", &rule);) {
         if (version == BZS_TLS_1_2)
-            follow(&choice, rule, has_rsa_key);
+            apply_rule(&choice, rule, has_rsa_key);
         for (unsigned i = 0; version == BZS_TLS_1_3 && i < CIPHERS; i++)
             if (is_among(rule, ciphers[i].of_1_3))
                 add(&choice, 1U << i);
@@ -117,8 +117,8 @@ static bool are_protocols(const char *words) {
     return true;
 }
 
-static const char *at_place(const struct choice *choice, size_t place) {
-    unsigned cipher = choice->order[place];
+static const char *priority_at(const struct choice *choice, size_t index) {
+    unsigned cipher = choice->order[index];
     return (choice->chosen >> cipher & 1) != 0 ? ciphers[cipher].priority : "";
 }
 
@@ -151,7 +151,7 @@ const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_r
              "-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1:+GROUP-SECP521R1:"
              "-VERS-ALL%s%s:-CIPHER-ALL%s%s%s%s",
              profile_of(settings->ciphers), speaks[BZS_TLS_1_3] ? ":+VERS-TLS1.3" : "",
-             speaks[BZS_TLS_1_2] ? ":+VERS-TLS1.2" : "", at_place(&choice, 0), at_place(&choice, 1),
-             at_place(&choice, 2), settings->prefers_own_ciphers ? ":%SERVER_PRECEDENCE" : "");
+             speaks[BZS_TLS_1_2] ? ":+VERS-TLS1.2" : "", priority_at(&choice, 0), priority_at(&choice, 1),
+             priority_at(&choice, 2), settings->prefers_own_ciphers ? ":%SERVER_PRECEDENCE" : "");
     return NULL;
 }

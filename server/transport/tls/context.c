@@ -9,7 +9,7 @@
 #include "transport/tls/trust.h"
 
 struct bzs_tls_context {
-    _Atomic size_t holders;
+    _Atomic size_t ref_count;
     struct bzs_credentials credentials;
     struct bzs_trust trust;
     gnutls_priority_t priorities[BZS_TLS_VERSIONS];
@@ -23,9 +23,9 @@ static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_s
                          enum bzs_tls_version version, const struct bzs_config_place *place) {
     char text[BZS_TLS_PRIORITY_SIZE];
     gnutls_priority_t priority;
-    const char *mistake = bzs_tls_priority(settings, context->credentials.has_rsa_key, version, text);
-    if (mistake != NULL)
-        return bzs_config_refuse(place, "%s", mistake);
+    const char *error = bzs_tls_priority(settings, context->credentials.has_rsa_key, version, text);
+    if (error != NULL)
+        return bzs_config_refuse(place, "%s", error);
     int code = bzs_gnutls.priority_init(&priority, text, NULL);
     if (code < 0)
         return bzs_config_refuse(place, "GnuTLS refuses the protocols and ciphers: %s",
@@ -35,9 +35,10 @@ static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_s
 }
 
 /** There is one, whatever the peer wishes for. */
-static int show_identity(gnutls_session_t session, const gnutls_datum_t *authorities, int authority_count,
-                         const gnutls_pk_algorithm_t *kinds, int kind_count, gnutls_pcert_st **chain_out,
-                         unsigned *chain_count_out, gnutls_privkey_t *signer_out) {
+static int retrieve_certificate(gnutls_session_t session, const gnutls_datum_t *authorities,
+                                int authority_count, const gnutls_pk_algorithm_t *kinds, int kind_count,
+                                gnutls_pcert_st **chain_out, unsigned *chain_count_out,
+                                gnutls_privkey_t *signer_out) {
     (void)authorities;
     (void)authority_count;
     (void)kinds;
@@ -51,9 +52,9 @@ static int show_identity(gnutls_session_t session, const gnutls_datum_t *authori
 
 static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settings *settings,
                     const struct bzs_config_place *place) {
-    const char *trouble = bzs_gnutls_load();
-    if (trouble != NULL)
-        return bzs_config_refuse(place, "TLS needs GnuTLS (libgnutls30): %s", trouble);
+    const char *load_error = bzs_gnutls_load();
+    if (load_error != NULL)
+        return bzs_config_refuse(place, "TLS needs GnuTLS (libgnutls30): %s", load_error);
     context->request = settings->auth_clients == BZS_AUTH_CLIENTS_NO         ? GNUTLS_CERT_IGNORE
                        : settings->auth_clients == BZS_AUTH_CLIENTS_OPTIONAL ? GNUTLS_CERT_REQUEST
                                                                              : GNUTLS_CERT_REQUIRE;
@@ -67,7 +68,7 @@ static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settin
     }
     if (!bzs_credentials_read(&context->credentials, settings, place))
         return false;
-    bzs_gnutls.certificate_set_retrieve_function2(context->credentials.all, show_identity);
+    bzs_gnutls.certificate_set_retrieve_function2(context->credentials.all, retrieve_certificate);
     return set_priority(context, settings, BZS_TLS_1_2, place) &&
            set_priority(context, settings, BZS_TLS_1_3, place);
 }
@@ -80,7 +81,7 @@ struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *se
         bzs_config_refuse(&place, "out of memory");
         return NULL;
     }
-    context->holders = 1;
+    context->ref_count = 1;
     bzs_trust_init(&context->trust);
     if (fill_in(context, settings, &place))
         return context;
@@ -89,7 +90,7 @@ struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *se
 }
 
 void bzs_tls_context_release(struct bzs_tls_context *context) {
-    if (context == NULL || atomic_fetch_sub(&context->holders, 1) > 1)
+    if (context == NULL || atomic_fetch_sub(&context->ref_count, 1) > 1)
         return;
     for (size_t i = 0; i < BZS_TLS_VERSIONS; i++)
         if (context->priorities[i] != NULL)
@@ -101,7 +102,7 @@ void bzs_tls_context_release(struct bzs_tls_context *context) {
 }
 
 struct bzs_tls_context *bzs_tls_context_acquire(struct bzs_tls_context *context) {
-    atomic_fetch_add(&context->holders, 1);
+    atomic_fetch_add(&context->ref_count, 1);
     return context;
 }
 
@@ -114,7 +115,7 @@ uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
 }
 
 /** GnuTLS has one list of ciphers for all versions, the settings have two. */
-static int follow_version(gnutls_session_t session) {
+static int select_priorities(gnutls_session_t session) {
     const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
     if (bzs_gnutls.protocol_get_version(session) == GNUTLS_TLS1_3)
         return 0;
@@ -126,25 +127,25 @@ static int verify(gnutls_session_t session) {
     unsigned count = 0;
     if (peer->is_member || peer->context->request == GNUTLS_CERT_REQUIRE ||
         bzs_gnutls.certificate_get_peers(session, &count) != NULL)
-        peer->doubt = bzs_trust_doubt(&peer->context->trust, session, peer->is_called);
-    return peer->doubt != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
+        peer->verify_error = bzs_trust_verify(&peer->context->trust, session, peer->is_client);
+    return peer->verify_error != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
 }
 
 /** By itself GnuTLS writes the keys to the file that the variable SSLKEYLOGFILE names. */
-static int keep_secret(gnutls_session_t session, const char *label, const gnutls_datum_t *secret) {
+static int discard_key_log(gnutls_session_t session, const char *label, const gnutls_datum_t *secret) {
     (void)session;
     (void)label;
     (void)secret;
     return 0;
 }
 
-static int follow_context(gnutls_session_t session, const struct bzs_tls_peer *peer) {
+static int configure_session(gnutls_session_t session, const struct bzs_tls_peer *peer) {
     const struct bzs_tls_context *context = peer->context;
-    bzs_gnutls.session_set_keylog_function(session, keep_secret);
+    bzs_gnutls.session_set_keylog_function(session, discard_key_log);
     bzs_gnutls.session_set_verify_function(session, verify);
-    bzs_gnutls.handshake_set_post_client_hello_function(session, follow_version);
+    bzs_gnutls.handshake_set_post_client_hello_function(session, select_priorities);
     bzs_gnutls.handshake_set_timeout(session, 0); /* the loop watches the time */
-    if (!peer->is_called)
+    if (!peer->is_client)
         bzs_gnutls.certificate_server_set_request(session,
                                                   peer->is_member ? GNUTLS_CERT_REQUIRE : context->request);
     bzs_gnutls.certificate_send_x509_rdn_sequence(session, 1); /* 1: strangers are not told the authorities */
@@ -160,13 +161,13 @@ int bzs_tls_peer_begin(struct bzs_tls_peer *peer, struct bzs_tls_context *contex
     peer->context = context;
     peer->user_field = context->user_field;
     gnutls_session_t session;
-    unsigned side = peer->is_called ? GNUTLS_CLIENT : GNUTLS_SERVER;
+    unsigned side = peer->is_client ? GNUTLS_CLIENT : GNUTLS_SERVER;
     int code = bzs_gnutls.init(&session, side | GNUTLS_NONBLOCK);
     if (code < 0)
         return code;
     peer->session = session;
     bzs_gnutls.session_set_ptr(session, peer);
-    return follow_context(session, peer);
+    return configure_session(session, peer);
 }
 
 void bzs_tls_peer_end(struct bzs_tls_peer *peer) {

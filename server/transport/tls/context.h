@@ -29,10 +29,10 @@ uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context);
 struct bzs_tls_peer {
     struct gnutls_session_int *session; /**< NULL: not begun */
     struct bzs_tls_context *context;
-    const char *doubt; /**< why its certificate was refused */
+    const char *verify_error; /**< why its certificate was refused */
     enum bzs_user_field user_field;
     bool is_member; /**< of a group: it shows a certificate, and resumes nothing */
-    bool is_called; /**< this side is the client of TLS */
+    bool is_client; /**< this side is the client of TLS */
 };
 
 /** Prepares a handshake; a code of GnuTLS. Whatever that is, it has to be ended, which

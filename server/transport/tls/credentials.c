@@ -96,9 +96,9 @@ static const char *prepare(struct bzs_credentials *credentials, bool owns_proces
                     bzs_gnutls.x509_crt_init(&own) >= 0 &&
                     bzs_gnutls.x509_crt_import(own, &credentials->chain[0].cert, GNUTLS_X509_FMT_DER) >= 0 &&
                     (credentials->chain_count > 1 || complete_chain(credentials, own));
-    const char *flaw = is_ready ? examine(credentials, own) : "cannot be examined";
+    const char *error = is_ready ? examine(credentials, own) : "cannot be examined";
     bzs_gnutls.x509_crt_deinit(own);
-    return flaw;
+    return error;
 }
 
 static bool read_authorities(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
@@ -127,8 +127,8 @@ bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_
     credentials->all = all;
     if (!read_identity(credentials, settings, place) || !read_authorities(credentials, settings, place))
         return false;
-    const char *flaw = prepare(credentials, settings->owns_process);
-    return flaw == NULL || bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, flaw);
+    const char *error = prepare(credentials, settings->owns_process);
+    return error == NULL || bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, error);
 }
 
 void bzs_credentials_deinit(struct bzs_credentials *credentials) {

@@ -11,9 +11,9 @@ static bool is_loaded;
 /** The library must not clean up at exit, when a thread may still be signing. */
 static void load(void) {
 #define NAME(name) #name "\0"
-    char trouble[BZS_LOADER_TROUBLE_SIZE];
+    char load_error[BZS_LOADER_TROUBLE_SIZE];
     is_loaded =
-        bzs_shared_library_load("libcrypto.so.3", BZS_LIBCRYPTO_NAMES(NAME), &bzs_libcrypto, trouble) &&
+        bzs_shared_library_load("libcrypto.so.3", BZS_LIBCRYPTO_NAMES(NAME), &bzs_libcrypto, load_error) &&
         bzs_libcrypto.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) == 1;
 }
 

@@ -6,15 +6,15 @@
 
 struct bzs_gnutls bzs_gnutls;
 
-static char trouble[BZS_LOADER_TROUBLE_SIZE];
+static char load_error[BZS_LOADER_TROUBLE_SIZE];
 
 static void load(void) {
 #define NAME(name) "gnutls_" #name "\0"
-    bzs_shared_library_load("libgnutls.so.30", BZS_GNUTLS_NAMES(NAME), &bzs_gnutls, trouble);
+    bzs_shared_library_load("libgnutls.so.30", BZS_GNUTLS_NAMES(NAME), &bzs_gnutls, load_error);
 }
 
 const char *bzs_gnutls_load(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, load);
-    return trouble[0] != '\0' ? trouble : NULL;
+    return load_error[0] != '\0' ? load_error : NULL;
 }

@@ -4,7 +4,7 @@
 #include <string.h>
 
 enum {
-    PLACES_MAX = 1024 * 1024,
+    BUCKETS_MAX = 1024 * 1024,
     SESSION_SIZE_MAX = 16 * 1024,     /* it holds the certificates that the client has sent */
     TIMEOUT_MAX_S = 7 * 24 * 60 * 60, /* RFC 8446, 4.6.1 */
 };
@@ -17,17 +17,17 @@ struct cached {
 struct bzs_resumption {
     gnutls_datum_t ticket_key;
     int timeout_s;
-    size_t place_count;
-    pthread_mutex_t mutex;   /**< a leaf */
-    struct cached *places[]; /**< a session takes the place of the one that was there */
+    size_t bucket_count;
+    pthread_mutex_t mutex;    /**< a leaf */
+    struct cached *buckets[]; /**< a session takes the place of the one that was there */
 };
 
 /** The server draws the IDs by chance: they are their own hashes. */
-static struct cached **place_of(struct bzs_resumption *resumption, gnutls_datum_t id) {
+static struct cached **bucket_of(struct bzs_resumption *resumption, gnutls_datum_t id) {
     uint32_t hash = 0;
     if (id.size >= sizeof(hash))
         memcpy(&hash, id.data, sizeof(hash));
-    return &resumption->places[hash % resumption->place_count];
+    return &resumption->buckets[hash % resumption->bucket_count];
 }
 
 static void discard(struct cached *cached) {
@@ -37,10 +37,10 @@ static void discard(struct cached *cached) {
 }
 
 static int replace(struct bzs_resumption *resumption, gnutls_datum_t id, struct cached *cached) {
-    struct cached **place = place_of(resumption, id);
+    struct cached **bucket = bucket_of(resumption, id);
     pthread_mutex_lock(&resumption->mutex);
-    discard(*place);
-    *place = cached;
+    discard(*bucket);
+    *bucket = cached;
     pthread_mutex_unlock(&resumption->mutex);
     return 0;
 }
@@ -64,7 +64,7 @@ static gnutls_datum_t retrieve(void *user, gnutls_datum_t id) {
     struct bzs_resumption *resumption = user;
     gnutls_datum_t copy = {NULL, 0};
     pthread_mutex_lock(&resumption->mutex);
-    const struct cached *cached = *place_of(resumption, id);
+    const struct cached *cached = *bucket_of(resumption, id);
     if (cached != NULL && cached->id_size == id.size && memcmp(cached->bytes, id.data, id.size) == 0)
         copy.data = (*bzs_gnutls.malloc)(cached->size);
     if (copy.data != NULL) {
@@ -76,9 +76,9 @@ static gnutls_datum_t retrieve(void *user, gnutls_datum_t id) {
 }
 
 struct bzs_resumption *bzs_resumption_create(const struct bzs_tls_settings *settings) {
-    size_t count = settings->cache_size > 0 && settings->cache_size < PLACES_MAX
+    size_t count = settings->cache_size > 0 && settings->cache_size < BUCKETS_MAX
                        ? (size_t)settings->cache_size
-                       : PLACES_MAX;
+                       : BUCKETS_MAX;
     struct bzs_resumption *resumption = calloc(1, sizeof(*resumption) + count * sizeof(struct cached *));
     if (resumption == NULL || bzs_gnutls.session_ticket_key_generate(&resumption->ticket_key) < 0) {
         free(resumption);
@@ -86,7 +86,7 @@ struct bzs_resumption *bzs_resumption_create(const struct bzs_tls_settings *sett
     }
     resumption->timeout_s =
         settings->cache_timeout_s < TIMEOUT_MAX_S ? (int)settings->cache_timeout_s : TIMEOUT_MAX_S;
-    resumption->place_count = count;
+    resumption->bucket_count = count;
     pthread_mutex_init(&resumption->mutex, NULL);
     return resumption;
 }
@@ -94,8 +94,8 @@ struct bzs_resumption *bzs_resumption_create(const struct bzs_tls_settings *sett
 void bzs_resumption_destroy(struct bzs_resumption *resumption) {
     if (resumption == NULL)
         return;
-    for (size_t i = 0; i < resumption->place_count; i++)
-        discard(resumption->places[i]);
+    for (size_t i = 0; i < resumption->bucket_count; i++)
+        discard(resumption->buckets[i]);
     explicit_bzero(resumption->ticket_key.data, resumption->ticket_key.size);
     (*bzs_gnutls.free)(resumption->ticket_key.data);
     pthread_mutex_destroy(&resumption->mutex);

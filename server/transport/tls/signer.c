@@ -38,15 +38,15 @@ static int sign(gnutls_privkey_t signer, gnutls_sign_algorithm_t scheme, void *k
     return 0;
 }
 
-static int describe(gnutls_privkey_t signer, unsigned asked, void *key) {
+static int describe(gnutls_privkey_t signer, unsigned query, void *key) {
     (void)signer;
     gnutls_pk_algorithm_t kind =
         bzs_libcrypto.EVP_PKEY_get_base_id(key) == EVP_PKEY_RSA ? GNUTLS_PK_RSA : GNUTLS_PK_ECDSA;
-    if ((asked & GNUTLS_PRIVKEY_INFO_HAVE_SIGN_ALGO) != 0)
-        return bzs_gnutls.sign_supports_pk_algorithm(GNUTLS_FLAGS_TO_SIGN_ALGO(asked), kind) != 0;
-    if (asked == GNUTLS_PRIVKEY_INFO_PK_ALGO_BITS)
+    if ((query & GNUTLS_PRIVKEY_INFO_HAVE_SIGN_ALGO) != 0)
+        return bzs_gnutls.sign_supports_pk_algorithm(GNUTLS_FLAGS_TO_SIGN_ALGO(query), kind) != 0;
+    if (query == GNUTLS_PRIVKEY_INFO_PK_ALGO_BITS)
         return bzs_libcrypto.EVP_PKEY_get_bits(key);
-    return asked == GNUTLS_PRIVKEY_INFO_PK_ALGO ? (int)kind : -1;
+    return query == GNUTLS_PRIVKEY_INFO_PK_ALGO ? (int)kind : -1;
 }
 
 static void release(gnutls_privkey_t signer, void *key) {
@@ -54,7 +54,7 @@ static void release(gnutls_privkey_t signer, void *key) {
     bzs_libcrypto.EVP_PKEY_free(key);
 }
 
-static EVP_PKEY *translate(gnutls_x509_privkey_t key) {
+static EVP_PKEY *to_libcrypto_key(gnutls_x509_privkey_t key) {
     gnutls_datum_t bytes;
     if (bzs_gnutls.x509_privkey_export2_pkcs8(key, GNUTLS_X509_FMT_DER, NULL, GNUTLS_PKCS_PLAIN, &bytes) < 0)
         return NULL;
@@ -80,7 +80,7 @@ static bool import_by_libcrypto(gnutls_privkey_t signer, gnutls_x509_privkey_t k
     int kind = bzs_gnutls.x509_privkey_get_pk_algorithm2(key, &bits);
     if (kind != GNUTLS_PK_RSA && (kind != GNUTLS_PK_ECDSA || bits != 256))
         return false;
-    EVP_PKEY *copy = bzs_libcrypto_load() ? translate(key) : NULL;
+    EVP_PKEY *copy = bzs_libcrypto_load() ? to_libcrypto_key(key) : NULL;
     if (copy == NULL)
         return false;
     if (can_sign(copy, kind == GNUTLS_PK_RSA) &&

@@ -22,7 +22,7 @@ struct bzs_tls {
     uint64_t checked_fingerprint;
 
     /* Atomic */
-    _Atomic unsigned greeting; /**< connections that are not through their handshake */
+    _Atomic unsigned handshaking; /**< connections that are not through their handshake */
     _Atomic uint64_t handshakes, resumed, failures, reload_failures;
     _Atomic int64_t expires_s; /**< Unix time at which the certificate does */
     _Atomic int64_t quiet_ms;  /**< from when on the warnings so far count no more */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 void bzs_trust_init(struct bzs_trust *trust) {
-    memset(trust->believed, 0, sizeof(trust->believed));
+    memset(trust->verified, 0, sizeof(trust->verified));
     pthread_mutex_init(&trust->mutex, NULL);
 }
 
@@ -12,11 +12,11 @@ void bzs_trust_deinit(struct bzs_trust *trust) {
     pthread_mutex_destroy(&trust->mutex);
 }
 
-static const char *judge(gnutls_session_t session, bool is_server) {
+static const char *verify_chain(gnutls_session_t session, bool is_server) {
     const struct {
         unsigned status;
         const char *text;
-    } doubts[] = {{GNUTLS_CERT_SIGNER_NOT_FOUND, "its certificate is from an unknown authority"},
+    } errors[] = {{GNUTLS_CERT_SIGNER_NOT_FOUND, "its certificate is from an unknown authority"},
                   {GNUTLS_CERT_EXPIRED, "its certificate has expired"},
                   {GNUTLS_CERT_NOT_ACTIVATED, "its certificate is not valid yet"},
                   {GNUTLS_CERT_PURPOSE_MISMATCH, is_server ? "its certificate is not meant for a server"
@@ -29,13 +29,13 @@ static const char *judge(gnutls_session_t session, bool is_server) {
     int code = bzs_gnutls.certificate_verify_peers(session, &purpose, 1, &status);
     if (code < 0)
         return bzs_gnutls.strerror(code);
-    for (size_t i = 0; i < sizeof(doubts) / sizeof(doubts[0]); i++)
-        if ((status & doubts[i].status) != 0)
-            return doubts[i].text;
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
+        if ((status & errors[i].status) != 0)
+            return errors[i].text;
     return NULL;
 }
 
-static void digest_case(gnutls_session_t session, unsigned char digest_out[BZS_TRUST_DIGEST_SIZE]) {
+static void hash_chain_and_time(gnutls_session_t session, unsigned char digest_out[BZS_TRUST_DIGEST_SIZE]) {
     unsigned count = 0;
     const gnutls_datum_t *chain = bzs_gnutls.certificate_get_peers(session, &count);
     const time_t now_s = time(NULL);
@@ -49,20 +49,20 @@ static void digest_case(gnutls_session_t session, unsigned char digest_out[BZS_T
     crypto_generichash_final(&state, digest_out, BZS_TRUST_DIGEST_SIZE);
 }
 
-const char *bzs_trust_doubt(struct bzs_trust *trust, gnutls_session_t session, bool is_server) {
+const char *bzs_trust_verify(struct bzs_trust *trust, gnutls_session_t session, bool is_server) {
     if (is_server)
-        return judge(session, true);
+        return verify_chain(session, true);
     unsigned char digest[BZS_TRUST_DIGEST_SIZE];
-    digest_case(session, digest);
-    unsigned char *place = trust->believed[digest[0] % BZS_TRUST_PLACES];
+    hash_chain_and_time(session, digest);
+    unsigned char *entry = trust->verified[digest[0] % BZS_TRUST_CACHE_ENTRIES];
     pthread_mutex_lock(&trust->mutex);
-    bool is_known = memcmp(place, digest, sizeof(digest)) == 0;
+    bool is_known = memcmp(entry, digest, sizeof(digest)) == 0;
     pthread_mutex_unlock(&trust->mutex);
-    const char *doubt = is_known ? NULL : judge(session, false);
-    if (doubt != NULL)
-        return doubt;
+    const char *verify_error = is_known ? NULL : verify_chain(session, false);
+    if (verify_error != NULL)
+        return verify_error;
     pthread_mutex_lock(&trust->mutex);
-    memcpy(place, digest, sizeof(digest));
+    memcpy(entry, digest, sizeof(digest));
     pthread_mutex_unlock(&trust->mutex);
     return NULL;
 }

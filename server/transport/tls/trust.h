@@ -15,18 +15,18 @@
 #include "transport/tls/library.h"
 
 /** Sizes of what is remembered. */
-enum { BZS_TRUST_PLACES = 64, BZS_TRUST_DIGEST_SIZE = 32 };
+enum { BZS_TRUST_CACHE_ENTRIES = 64, BZS_TRUST_DIGEST_SIZE = 32 };
 
 /** The good verdicts under one set of authorities. Any thread may ask. */
 struct bzs_trust {
     pthread_mutex_t mutex; /**< a leaf */
-    unsigned char believed[BZS_TRUST_PLACES][BZS_TRUST_DIGEST_SIZE];
+    unsigned char verified[BZS_TRUST_CACHE_ENTRIES][BZS_TRUST_DIGEST_SIZE];
 };
 
 void bzs_trust_init(struct bzs_trust *trust);
 void bzs_trust_deinit(struct bzs_trust *trust);
 
 /** Why the certificate that a client or server has shown is not believed; NULL: it is. */
-const char *bzs_trust_doubt(struct bzs_trust *trust, gnutls_session_t session, bool is_server);
+const char *bzs_trust_verify(struct bzs_trust *trust, gnutls_session_t session, bool is_server);
 
 #endif

@@ -27,13 +27,14 @@ static void sweep(const char *command, const char *wanted) {
     begin_talk(&talk);
     for (long count = 0;; count++) {
         prepare_refusal(&talk, count);
-        const char *answer = ask(&talk, command);
+        const char *reply_bytes = ask(&talk, command);
         if (granted >= 0) {
-            cr_assert_str_eq(answer, wanted);
+            cr_assert_str_eq(reply_bytes, wanted);
             break;
         }
-        cr_assert_eq(strstr(answer, BZS_SCRIPT_NO_MEMORY), answer + 1, "%ld: %s", count, answer);
-        cr_assert_str_eq(strchr(answer, '\r'), "\r\n", "%ld: more than one reply", count);
+        cr_assert_eq(strstr(reply_bytes, BZS_SCRIPT_NO_MEMORY), reply_bytes + 1, "%ld: %s", count,
+                     reply_bytes);
+        cr_assert_str_eq(strchr(reply_bytes, '\r'), "\r\n", "%ld: more than one reply", count);
     }
     end_talk(&talk);
 }

@@ -41,7 +41,7 @@ static void write_identity(FILE *file) {
 /** One turn of a server that sends back what it gets. */
 static void echo(struct bzs_stream *stream) {
     static int turns;
-    cr_assert_lt(turns++, 10000, "no progress; greeting: %d, allocations left: %d", stream->is_greeting,
+    cr_assert_lt(turns++, 10000, "no progress; greeting: %d, allocations left: %d", stream->is_handshaking,
                  allocations_left);
     char room[BZS_STREAM_ROOM_MIN];
     ssize_t size = stream->transport->receive(stream, room, stream->has_fragment ? sizeof(room) : 3);
@@ -92,7 +92,7 @@ static bool serves(const struct bzs_tls_settings *settings, const char *priority
                   is_echoed(&stream, fds[1], priority);
 
     stream.transport->close(&stream);
-    cr_assert_eq(tls.greeting, 0);
+    cr_assert_eq(tls.handshaking, 0);
     bzs_tls_deinit(&tls);
     close(fds[1]);
     return served;

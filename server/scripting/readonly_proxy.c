@@ -15,7 +15,7 @@ static int refuse_global(lua_State *lua) {
                       lua_tostring(lua, 2));
 }
 
-void bzs_lua_freeze(lua_State *lua) {
+void bzs_lua_make_readonly(lua_State *lua) {
     lua_newtable(lua);
     lua_createtable(lua, 0, 3);
     lua_pushvalue(lua, -3);
@@ -28,15 +28,15 @@ void bzs_lua_freeze(lua_State *lua) {
     lua_replace(lua, -2);
 }
 
-void bzs_lua_freeze_globals(lua_State *lua) {
+void bzs_lua_make_globals_readonly(lua_State *lua) {
     lua_createtable(lua, 0, 1);
     lua_pushcfunction(lua, refuse_global);
     lua_setfield(lua, -2, "__index");
     lua_setmetatable(lua, -2);
-    bzs_lua_freeze(lua);
+    bzs_lua_make_readonly(lua);
 }
 
-bool bzs_lua_push_viewed(lua_State *lua, int index) {
+bool bzs_lua_push_proxied(lua_State *lua, int index) {
     if (!luaL_getmetafield(lua, index, "__newindex"))
         return false;
     bool is_view = lua_tocfunction(lua, -1) == refuse_write;
@@ -46,7 +46,7 @@ bool bzs_lua_push_viewed(lua_State *lua, int index) {
 
 void bzs_lua_check_writable(lua_State *lua, int index) {
     luaL_checktype(lua, index, LUA_TTABLE);
-    if (bzs_lua_push_viewed(lua, index)) {
+    if (bzs_lua_push_proxied(lua, index)) {
         lua_pushliteral(lua, READONLY);
         lua_error(lua);
     }

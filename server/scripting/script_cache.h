@@ -6,8 +6,8 @@
  * an epoch: that is also how the cache learns what is in use. What EVAL brought is evicted before what SCRIPT
  * LOAD did.
  */
-#ifndef BLITZDB_SERVER_CACHE_H
-#define BLITZDB_SERVER_CACHE_H
+#ifndef BLITZDB_SERVER_SCRIPT_CACHE_H
+#define BLITZDB_SERVER_SCRIPT_CACHE_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -21,7 +21,7 @@
 enum { BZS_DIGEST_SIZE = 40 };
 
 /** The cache. */
-struct bzs_cache {
+struct bzs_script_cache {
     struct bzs_hash_key key;
     pthread_mutex_t mutex; /**< guards all below; what is atomic may be read without it */
     struct bzs_map texts;
@@ -31,17 +31,18 @@ struct bzs_cache {
     _Atomic size_t count, bytes, evicted;
 };
 
-void bzs_cache_init(struct bzs_cache *cache);
-void bzs_cache_deinit(struct bzs_cache *cache);
+void bzs_script_cache_init(struct bzs_script_cache *cache);
+void bzs_script_cache_deinit(struct bzs_script_cache *cache);
 
 /** Adds a script, and evicts others as `bytes_max` demands; false: no memory. */
-bool bzs_cache_add(struct bzs_cache *cache, const char *digest, struct bzs_slice text, bool is_loaded,
-                   size_t bytes_max);
+bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, struct bzs_slice text,
+                          bool is_loaded, size_t bytes_max);
 
 /** The size of a script, SIZE_MAX if it is not there. Its text is copied if `capacity` suffices. */
-size_t bzs_cache_read(struct bzs_cache *cache, struct bzs_slice digest, char *text_out, size_t capacity);
+size_t bzs_script_cache_read(struct bzs_script_cache *cache, struct bzs_slice digest, char *text_out,
+                             size_t capacity);
 
 /** Removes all scripts. */
-void bzs_cache_clear(struct bzs_cache *cache);
+void bzs_script_cache_clear(struct bzs_script_cache *cache);
 
 #endif

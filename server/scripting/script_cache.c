@@ -1,4 +1,4 @@
-#include "scripting/cache.h"
+#include "scripting/script_cache.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,28 +15,28 @@ struct script {
     char text[];
 };
 
-void bzs_cache_init(struct bzs_cache *cache) {
-    *cache = (struct bzs_cache){.epoch = 1};
+void bzs_script_cache_init(struct bzs_script_cache *cache) {
+    *cache = (struct bzs_script_cache){.epoch = 1};
     bzs_hash_key_init(&cache->key);
     pthread_mutex_init(&cache->mutex, NULL);
     bzs_link_init(&cache->evaluated);
     bzs_link_init(&cache->loaded);
 }
 
-void bzs_cache_deinit(struct bzs_cache *cache) {
-    bzs_cache_clear(cache);
+void bzs_script_cache_deinit(struct bzs_script_cache *cache) {
+    bzs_script_cache_clear(cache);
     bzs_map_deinit(&cache->texts);
     pthread_mutex_destroy(&cache->mutex);
 }
 
-static uint64_t hash_of(const struct bzs_cache *cache, const char *digest) {
+static uint64_t hash_of(const struct bzs_script_cache *cache, const char *digest) {
     char lower[BZS_DIGEST_SIZE];
     for (size_t i = 0; i < sizeof(lower); i++)
         lower[i] = bzs_lower(digest[i]);
     return bzs_hash(&cache->key, lower, sizeof(lower));
 }
 
-static struct script *find(const struct bzs_cache *cache, const char *digest) {
+static struct script *find(const struct bzs_script_cache *cache, const char *digest) {
     struct bzs_node *node = bzs_map_first(&cache->texts, hash_of(cache, digest));
     for (; node != NULL; node = bzs_map_next(node)) {
         struct script *script = BZS_NODE_OWNER(node, struct script, node);
@@ -46,11 +46,11 @@ static struct script *find(const struct bzs_cache *cache, const char *digest) {
     return NULL;
 }
 
-static void touch(struct bzs_cache *cache, struct script *script) {
+static void touch(struct bzs_script_cache *cache, struct script *script) {
     bzs_link_append(script->is_loaded ? &cache->loaded : &cache->evaluated, &script->age);
 }
 
-static void remove_oldest(struct bzs_cache *cache, struct bzs_link *list, size_t bytes_max) {
+static void remove_oldest(struct bzs_script_cache *cache, struct bzs_link *list, size_t bytes_max) {
     for (struct bzs_link *link = list->next; link != list && cache->bytes > bytes_max;) {
         struct script *script = BZS_LINK_OWNER(link, struct script, age);
         link = link->next;
@@ -63,7 +63,7 @@ static void remove_oldest(struct bzs_cache *cache, struct bzs_link *list, size_t
 }
 
 /** Begins an epoch with so many bytes at most; returns how many scripts had to go. */
-static size_t begin_epoch(struct bzs_cache *cache, size_t bytes_max) {
+static size_t begin_epoch(struct bzs_script_cache *cache, size_t bytes_max) {
     size_t count = cache->count;
     cache->epoch++;
     cache->added_bytes = 0;
@@ -72,7 +72,7 @@ static size_t begin_epoch(struct bzs_cache *cache, size_t bytes_max) {
     return count - cache->count;
 }
 
-static struct script *insert(struct bzs_cache *cache, const char *digest, struct bzs_slice text) {
+static struct script *insert(struct bzs_script_cache *cache, const char *digest, struct bzs_slice text) {
     struct script *script = calloc(1, sizeof(*script) + text.size);
     if (script == NULL || !bzs_map_add(&cache->texts, &script->node, hash_of(cache, digest))) {
         free(script);
@@ -88,8 +88,8 @@ static struct script *insert(struct bzs_cache *cache, const char *digest, struct
     return script;
 }
 
-bool bzs_cache_add(struct bzs_cache *cache, const char *digest, struct bzs_slice text, bool is_loaded,
-                   size_t bytes_max) {
+bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, struct bzs_slice text,
+                          bool is_loaded, size_t bytes_max) {
     size_t epoch_bytes = bytes_max / 16;
     pthread_mutex_lock(&cache->mutex);
     struct script *script = find(cache, digest);
@@ -106,7 +106,8 @@ bool bzs_cache_add(struct bzs_cache *cache, const char *digest, struct bzs_slice
     return script != NULL;
 }
 
-size_t bzs_cache_read(struct bzs_cache *cache, struct bzs_slice digest, char *text_out, size_t capacity) {
+size_t bzs_script_cache_read(struct bzs_script_cache *cache, struct bzs_slice digest, char *text_out,
+                             size_t capacity) {
     pthread_mutex_lock(&cache->mutex);
     struct script *script = digest.size == BZS_DIGEST_SIZE ? find(cache, digest.data) : NULL;
     size_t size = SIZE_MAX;
@@ -120,7 +121,7 @@ size_t bzs_cache_read(struct bzs_cache *cache, struct bzs_slice digest, char *te
     return size;
 }
 
-void bzs_cache_clear(struct bzs_cache *cache) {
+void bzs_script_cache_clear(struct bzs_script_cache *cache) {
     pthread_mutex_lock(&cache->mutex);
     begin_epoch(cache, 0);
     pthread_mutex_unlock(&cache->mutex);
