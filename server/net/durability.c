@@ -4,7 +4,7 @@
 #include "raft/group/group.h"
 #include "session/dispatch/modes.h"
 #include "session/routing.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 #include "sharding/router.h"
 
@@ -41,7 +41,7 @@ static void note_data_access(struct bzs_loop *loop, struct bzs_connection *conne
     struct bzs_server *server = loop->worker.server;
     struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
     role_epoch->saw_data = false;
-    bzs_publish_queue_assign_position(server);
+    bzs_deferred_assign_position(server);
     uint64_t position = blitzdb_log_position(server->db);
     if (connection->session.wrote)
         connection->session.wrote_up_to = position;
@@ -193,14 +193,14 @@ static void follow_raft(struct bzs_loop *loop) {
 static void update_member(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
-    bzs_publish_queue_assign_position(server);
-    if (!awaits_nothing(loop) || server->publish_queue.size_bytes > 0)
+    bzs_deferred_assign_position(server);
+    if (!awaits_nothing(loop) || server->commit_queue.size_bytes > 0)
         atomic_store(&worker->awaits_sync, true);
     bool has_advanced = server->raft_notifications != loop->advances_seen ||
                         server->raft_status_changes != worker->role_epoch.status_changes_seen;
     if (has_advanced)
         follow_raft(loop);
-    bzs_publish_queue_release(server);
+    bzs_deferred_release_committed(server);
     if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
         end_waits(loop, worker->role_epoch.committed, false);
     if (loop->must_sync)

@@ -4,7 +4,7 @@
 #include "pubsub/peer.h"
 #include "scripting/function_store.h"
 #include "session/background.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 #include "sharding/router.h"
 
@@ -104,7 +104,7 @@ void bzs_role_epoch_renew(struct bzs_loop *loop) {
     role_epoch->committed = role_epoch->leads ? raft_status->committed : 0;
     pthread_mutex_unlock(&raft_status->mutex);
     role_epoch->in_doubt = false;
-    bzs_publish_queue_set_epoch(role_epoch->leads ? role_epoch->number : 0);
+    bzs_deferred_set_epoch(role_epoch->leads ? role_epoch->number : 0);
     bzs_function_store_invalidate(loop->worker.server);
 }
 

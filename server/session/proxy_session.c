@@ -1,7 +1,7 @@
 #include "session/proxy_session.h"
 
 #include "pubsub/broadcast.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 
 struct bzs_background *bzs_background_of_call(const struct bzs_call *call) {
@@ -60,12 +60,12 @@ void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler h
     session.created_ms = worker.tick_ms;
     atomic_init(&session.last_ms, worker.tick_ms);
     background->log_begin = bzs_server_log_position(worker.server);
-    uint64_t role_epoch = bzs_publish_queue_set_epoch(background->leader_epoch);
+    uint64_t role_epoch = bzs_deferred_set_epoch(background->leader_epoch);
     bzs_broadcast_begin();
     handler(&call);
     bzs_broadcast_end(&worker.server->hub);
-    bzs_publish_queue_assign_position(worker.server);
-    bzs_publish_queue_set_epoch(role_epoch);
+    bzs_deferred_assign_position(worker.server);
+    bzs_deferred_set_epoch(role_epoch);
     background->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
     background->hits = worker.counters.hits;
     background->misses = worker.counters.misses;

@@ -80,7 +80,7 @@ static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) 
 
 static bool has_room(const struct bzs_worker *worker) {
     const struct bzs_server *server = worker->server;
-    return blitzdb_log_position(server->db) + server->publish_queue.size_bytes <
+    return blitzdb_log_position(server->db) + server->commit_queue.size_bytes <
            worker->role_epoch.committed + UNCOMMITTED_BYTES_MAX;
 }
 

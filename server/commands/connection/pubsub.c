@@ -10,8 +10,7 @@
 #include "pubsub/pubsub.h"
 #include "session/dispatch/modes.h"
 #include "session/session.h"
-#include "session/shared/deferred.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/publish.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
@@ -153,29 +152,17 @@ static void run_sunsubscribe(struct bzs_call *call) {
     unsubscribe(call, &by_shard);
 }
 
-static size_t publish_now(struct bzs_server *server, const struct bzs_slice parts[2], bool is_shard) {
-    return bzs_publish_queue_post(server, is_shard ? BZS_PUBLISH_SHARD : BZS_PUBLISH_GLOBAL, parts[0],
-                                  parts[1]);
-}
-
-static void publish_kept(struct bzs_server *server, const struct bzs_action *action) {
-    publish_now(server, action->parts, action->numbers[0] != 0);
-}
-
-static void publish(struct bzs_call *call, bool is_shard) {
-    bool is_kept =
-        bzs_deferred_add(&(struct bzs_action){publish_kept, {is_shard}, &call->argv[1], .part_count = 2});
-    size_t count = is_kept ? bzs_publish_count(&call->server->hub, call->argv[1], is_shard)
-                           : publish_now(call->server, &call->argv[1], is_shard);
-    bzs_reply_integer(call->reply, (int64_t)count);
+static void publish(struct bzs_call *call, enum bzs_publish_kind kind) {
+    bzs_reply_integer(call->reply,
+                      (int64_t)bzs_publish_post(call->server, kind, call->argv[1], call->argv[2]));
 }
 
 static void run_publish(struct bzs_call *call) {
-    publish(call, false);
+    publish(call, BZS_PUBLISH_GLOBAL);
 }
 
 static void run_spublish(struct bzs_call *call) {
-    publish(call, true);
+    publish(call, BZS_PUBLISH_SHARD);
 }
 
 /** The names that match a pattern, gathered: how many there are is announced first. */

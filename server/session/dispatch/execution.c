@@ -31,8 +31,8 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     session->address = execution->call->session->address;
     if (session->keyspace != keyspace)
         bzs_session_select(session, keyspace);
-    if (call->reply->errors != errors && script->error_end == execution->buffers->effects.size)
-        execution->buffers->effects.size = script->error_begin; /* it is counted as that of the script */
+    if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes)
+        bzs_deferred_truncate(&execution->run.actions, script->error_begin); /* The script counts it. */
     if (script->is_cut) {
         bzs_reply_truncate(call->reply, output);
         bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
@@ -155,9 +155,9 @@ static void handle(struct bzs_execution *execution, struct bzs_call *call) {
 }
 
 static bool note_error(struct bzs_execution *execution, const struct bzs_call *call, uint64_t output) {
-    execution->script.error_begin = execution->buffers->effects.size;
+    execution->script.error_begin = execution->run.actions.size_bytes;
     bool is_error = bzs_account_error_in(call->server, call->reply, output);
-    execution->script.error_end = execution->buffers->effects.size;
+    execution->script.error_end = execution->run.actions.size_bytes;
     return is_error;
 }
 
@@ -198,7 +198,7 @@ static const char *charge(struct bzs_execution *execution, const struct bzs_call
         for (size_t i = 1; i < call->argc; i++)
             run->written_bytes += call->argv[i].size;
     }
-    if (run->written_bytes + execution->buffers->effects.size <= limit &&
+    if (run->written_bytes + execution->run.actions.size_bytes <= limit &&
         blitzdb_section_overhead(run->section) / 2 <= limit)
         return NULL;
     run->error = "OOM the script has read, written or published more than script-memory-limit allows";

@@ -36,7 +36,6 @@ static void handle(struct bzs_call *call) {
     background->keyspace = call->session->keyspace;
     background->tally = buffers->tally;
     bzs_reply_deinit(&buffers->answer);
-    bzs_reply_deinit(&buffers->effects);
 }
 
 static void destroy(struct journey *journey) {

@@ -19,6 +19,7 @@ static void empty(struct bzs_reply *buffer) {
 static void begin_run(struct bzs_execution *execution) {
     const struct bzs_session *caller = execution->call->session;
     execution->run = (struct bzs_execution_run){.section = execution->borrowed};
+    bzs_link_init(&execution->run.actions.entries);
     execution->worker.server = execution->call->server;
     execution->worker.owner = &bzs_worker_owner_none;
     execution->worker.index = caller->worker->index;
@@ -66,12 +67,12 @@ static blitzdb_status commit(struct bzs_execution *execution) {
     struct bzs_server *server = execution->call->server;
     struct bzs_counters *counters = &execution->call->session->worker->counters;
     blitzdb_status status = BLITZDB_OK;
-    bzs_deferred_release(server, &execution->buffers->effects, false);
+    bzs_deferred_release(server, &execution->run.actions, false);
     if (execution->run.wrote_untracked) /* somebody may have begun to track, and have read, in a pause */
         bzs_events_flushed(server);
     if (execution->run.section != execution->borrowed)
         status = blitzdb_section_end(execution->run.section, BLITZDB_DURABILITY_DEFAULT);
-    bzs_deferred_release(server, &execution->buffers->effects, true);
+    bzs_deferred_release(server, &execution->run.actions, true);
     if (execution->run.wrote_unnoted && execution->borrowed == NULL)
         bzs_execution_serve_all_blocked(server);
     bzs_counter_add(&counters->hits, execution->worker.counters.hits);
@@ -98,7 +99,7 @@ static void run(struct bzs_execution *execution) {
     uint64_t output = bzs_reply_stream_end(call.reply);
     uint64_t errors = call.reply->errors;
     call.session = &execution->session;
-    bzs_deferred_capture(&execution->buffers->effects);
+    bzs_deferred_capture(&execution->run.actions);
     if (execution->queue != NULL)
         run_queue(execution, &call);
     else
@@ -122,7 +123,7 @@ bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
     for (;;) {
         begin_run(execution);
         run(execution);
-        empty(&execution->buffers->effects);
+        bzs_deferred_truncate(&execution->run.actions, 0);
         empty(&execution->buffers->answer);
         if (execution->run.outcome != BZS_RUN_CONFLICT)
             return execution->run.outcome != BZS_RUN_OFFLOAD;

@@ -17,7 +17,7 @@ bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outco
     bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
     bool is_gone =
         execution->run.section == NULL || blitzdb_section_abort(execution->run.section) == BLITZDB_OK;
-    bzs_deferred_capture(&execution->buffers->effects);
+    bzs_deferred_capture(&execution->run.actions);
     if (!is_gone)
         return false;
     execution->run.section = NULL;
@@ -69,7 +69,7 @@ bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_sco
     struct bzs_worker *worker = execution->call->session->worker;
     bzs_deferred_capture(NULL);
     blitzdb_status status = execution->borrowed == NULL ? begin_section(execution, scope, flags) : BLITZDB_OK;
-    bzs_deferred_capture(&execution->buffers->effects);
+    bzs_deferred_capture(&execution->run.actions);
     run->begin_ns = run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
     run->due_ns = run->begin_ns + SHORT_NS;
     bzs_worker_move_time(worker, run->now_ns);
@@ -211,7 +211,7 @@ void bzs_execution_validate(struct bzs_execution *execution) {
     if (execution->run.section != NULL)
         sit_out_pause(execution);
     if (execution->run.section == execution->borrowed ||
-        (execution->buffers->effects.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
+        (execution->run.actions.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
         return;
     blitzdb_status status = blitzdb_section_confirm(execution->run.section);
     if (status == BLITZDB_CONDITION_FAILED)

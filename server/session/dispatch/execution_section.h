@@ -8,6 +8,7 @@
 #include <blitzdb/tentative.h>
 
 #include "session/dispatch/scope.h"
+#include "session/shared/deferred.h"
 #include "session/shared/offloaded_scripts.h"
 
 /** What is known of a script before it runs. */
@@ -53,6 +54,7 @@ struct bzs_execution {
 
     struct bzs_execution_run {
         blitzdb_section *section;
+        struct bzs_deferred_queue actions; /**< These wait for the commit of the section. */
         enum bzs_run_outcome outcome;
         const char *error;
         blitzdb_status status;
@@ -72,7 +74,7 @@ struct bzs_execution {
         unsigned flags; /**< ::bzs_execution_flags */
         bool runs, wrote;
         bool is_cut;                   /**< ends here, but cannot be taken back */
-        size_t error_begin, error_end; /**< among the effects: the count of the error of its last call */
+        size_t error_begin, error_end; /**< among the actions: the count of the error of its last call */
     } script;
 };
 

@@ -3,7 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE offloaded_scripts.c
             deferred.c
-            publish_queue.c
+            publish.c
             replication.c
             events.c
             worker.c

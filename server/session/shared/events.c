@@ -6,7 +6,7 @@
 
 #include "pubsub/tracking.h"
 #include "session/shared/deferred.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/publish.h"
 #include "session/shared/shared.h"
 #include "settings/config_events.h"
 #include "sharding/router.h"
@@ -24,8 +24,7 @@ static void tell_on(struct bzs_server *server, const char *head, struct bzs_slic
     memcpy(name, head, head_size);
     if (topic.size > 0)
         memcpy(name + head_size, topic.data, topic.size);
-    bzs_publish_queue_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head_size + topic.size},
-                           payload);
+    bzs_publish_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head_size + topic.size}, payload);
     if (name != inline_name)
         free(name);
 }

@@ -4,7 +4,7 @@
 
 #include "raft/group/group.h"
 #include "session/shared/events.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/publish.h"
 #include "session/shared/worker.h"
 #include "sharding/cluster.h"
 
@@ -27,7 +27,7 @@ static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, st
     struct bzs_server *server = user;
     (void)from;
     if (kind == BZS_BUS_PUBLISH)
-        bzs_publish_queue_receive(server, message);
+        bzs_publish_receive(server, message);
     else if (kind == BZS_BUS_SLOTS)
         bzs_cluster_receive(server->cluster, message);
 }

@@ -12,7 +12,6 @@
 #include "base/clock.h"
 #include "session/shared/events.h"
 #include "session/shared/offloaded_scripts.h"
-#include "session/shared/publish_queue.h"
 #include "session/shared/replication.h"
 #include "session/shared/totals.h"
 #include "session/shared/worker.h"
@@ -133,7 +132,8 @@ static void begin_parts(struct bzs_server *server) {
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &place);
-    bzs_publish_queue_init(&server->publish_queue);
+    pthread_mutex_init(&server->commit_queue_mutex, NULL);
+    bzs_link_init(&server->commit_queue.entries);
     bzs_cursors_init(&server->cursors);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
@@ -328,7 +328,8 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_blocked_clients_deinit(&server->blocked_clients);
     bzs_key_watcher_deinit(&server->blocked_clients.watcher);
     bzs_cluster_destroy(server->cluster);
-    bzs_publish_queue_deinit(&server->publish_queue);
+    bzs_deferred_truncate(&server->commit_queue, 0);
+    pthread_mutex_destroy(&server->commit_queue_mutex);
     bzs_cursors_deinit(&server->cursors);
     if (server->raft_status != NULL)
         bzs_raft_status_deinit(server->raft_status);

@@ -40,6 +40,7 @@
 #include "jobs/syncer.h"
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
+#include "session/shared/deferred.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 #include "telemetry/messages.h"
@@ -58,13 +59,6 @@ struct bzs_offloaded_scripts {
     pthread_cond_t has_left;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
-};
-
-/** What a leader has yet to publish; see publish_queue.h. */
-struct bzs_publish_queue {
-    pthread_mutex_t mutex; /**< after the locks of keys, before those of topics */
-    struct bzs_link queue;
-    _Atomic size_t size_bytes;
 };
 
 /** The server. */
@@ -103,7 +97,8 @@ struct bzs_server {
     struct bzs_blocked_clients blocked_clients; /**< who is blocked on which key */
     struct bzs_hub hub;                         /**< what clients want to hear of */
     pthread_mutex_t change_mutex;               /**< one CONFIG SET or CONFIG REWRITE at a time */
-    struct bzs_publish_queue publish_queue;
+    pthread_mutex_t commit_queue_mutex;     /**< Taken after the locks of keys and before those of topics. */
+    struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;
     struct bzs_baseline baseline;
     struct bzs_rates rates;

@@ -41,7 +41,6 @@ void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struc
 
 void bzs_worker_deinit(struct bzs_worker *worker) {
     bzs_reply_deinit(&worker->script_buffers.answer);
-    bzs_reply_deinit(&worker->script_buffers.effects);
     bzs_reply_deinit(&worker->script_buffers.tally);
     bzs_mailbox_deinit(&worker->mailbox);
     pthread_mutex_destroy(&worker->sessions_mutex);

@@ -60,9 +60,8 @@ extern const struct bzs_worker_owner bzs_worker_owner_none;
 
 /** Memory that one script after the other uses; see session/dispatch/execution.h. */
 struct bzs_script_buffers {
-    struct bzs_reply answer;  /**< of the command that it calls */
-    struct bzs_reply effects; /**< see deferred.h */
-    struct bzs_reply tally;   /**< see session/dispatch/accounting.h */
+    struct bzs_reply answer; /**< of the command that it calls */
+    struct bzs_reply tally;  /**< see session/dispatch/accounting.h */
 };
 
 /**

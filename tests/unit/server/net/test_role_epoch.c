@@ -4,7 +4,7 @@
 #include "net/durability.h"
 #include "refuse_allocations.h"
 #include "server_fixture.h"
-#include "session/shared/publish_queue.h"
+#include "session/shared/publish.h"
 #include "session/shared/replication.h"
 #include "sharding/cluster.h"
 
@@ -152,7 +152,7 @@ Test(role_epoch, a_publish_is_dropped_when_its_epoch_ends) {
     begin_role_epoch(BZS_ROLE_NONE);
     end();
     expect_sent(listener, "");
-    cr_assert_eq(server->publish_queue.size_bytes, 0);
+    cr_assert_eq(server->commit_queue.size_bytes, 0);
     bzs_connection_destroy(listener);
 }
 
@@ -160,13 +160,44 @@ Test(role_epoch, malformed_or_unallocated_publishes_reach_nobody) {
     static const char encoded[] = "\0\1\0\0\0cm";
     run(client, "SUBSCRIBE c\r\n");
     for (size_t size = 0; size <= 5; size++)
-        bzs_publish_queue_receive(server, (struct bzs_slice){encoded, size});
+        bzs_publish_receive(server, (struct bzs_slice){encoded, size});
     allocations_left = 0;
-    size_t count = bzs_publish_queue_post(server, BZS_PUBLISH_GLOBAL, (struct bzs_slice){"c", 1},
-                                          (struct bzs_slice){"x", 1});
+    size_t count =
+        bzs_publish_post(server, BZS_PUBLISH_GLOBAL, (struct bzs_slice){"c", 1}, (struct bzs_slice){"x", 1});
     allocations_left = -1;
     cr_assert_eq(count, 0);
-    bzs_publish_queue_receive(server, (struct bzs_slice){encoded, sizeof(encoded) - 1});
+    bzs_publish_receive(server, (struct bzs_slice){encoded, sizeof(encoded) - 1});
     notify();
     expect_sent(client, "*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\nm\r\n");
+}
+
+static void post(const char *payload) {
+    cr_assert_eq(bzs_publish_post(server, BZS_PUBLISH_GLOBAL, (struct bzs_slice){"c", 1},
+                                  (struct bzs_slice){payload, strlen(payload)}),
+                 1);
+}
+
+Test(role_epoch, a_publish_of_a_script_waits_for_both_commits) {
+    struct bzs_connection *listener = connect_client();
+    struct bzs_deferred_queue script = {.failed = false};
+    bzs_link_init(&script.entries);
+    run(listener, "SUBSCRIBE c\r\n");
+    begin("INCR k\r\n");
+    bzs_deferred_capture(&script);
+    post("m");
+    size_t size_bytes = script.size_bytes;
+    post("dropped");
+    bzs_deferred_truncate(&script, size_bytes);
+    bzs_deferred_capture(NULL);
+    cr_assert_eq(server->commit_queue.size_bytes, 0);
+
+    bzs_deferred_release(server, &script, false);
+    bzs_deferred_truncate(&script, 0);
+    end();
+    expect_sent(listener, "");
+
+    commit();
+    notify();
+    expect_sent(listener, "*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\nm\r\n");
+    bzs_connection_destroy(listener);
 }
