@@ -1,8 +1,8 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch tentative collections streams strings blocking questions
-                         many_readers expiry packages warm_copy)
+foreach(example IN ITEMS hello tour counter notes batch optimistic collections streams strings blocking queries
+                         many_readers expiry packages replica)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -49,7 +49,7 @@ string(CONCAT tour_output "apple is red\ncherry: not found\npear is green\napple
               "first: OK, second: CONDITION_FAILED\n3 visits\norder:1 = 3 pears\n6 keys, 0 evicted\n")
 blitzdb_expect_output(tour "${tour_output}")
 blitzdb_add_example_test(batch batch)
-blitzdb_add_example_test(tentative tentative)
+blitzdb_add_example_test(optimistic optimistic)
 blitzdb_add_example_test(collections collections)
 string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\nbest: bob 30 eve 20\n"
               "before: bob 30 eve 20\nnow: ann 35 bob 30\n$")
@@ -58,8 +58,8 @@ blitzdb_add_example_test(streams streams)
 blitzdb_expect_output(streams "^resize: cat.png\nresize: cat.png\nresize: cat.png\n0 pending\n$")
 blitzdb_add_example_test(blocking blocking)
 blitzdb_expect_output(blocking "^job: resize\nthe worker ends: CANCELED\n$")
-blitzdb_add_example_test(questions questions)
-blitzdb_expect_output(questions "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\norder:2 150\n$")
+blitzdb_add_example_test(queries queries)
+blitzdb_expect_output(queries "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\norder:2 150\n$")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
 blitzdb_add_example_test(strings strings)
@@ -88,8 +88,8 @@ blitzdb_expect_output(notes_second "^4 notes\n")
 
 # The second process counts on where the first one ended.
 blitzdb_add_example_test(
-    warm_copy sh -c "rm -rf first.db second.db && \"$0\" source first.db | \"$0\" copy second.db" $<TARGET_FILE:warm_copy>)
-blitzdb_expect_output(warm_copy "order 3\ntaken over\norder 4\n$")
+    replica sh -c "rm -rf first.db second.db && \"$0\" primary first.db | \"$0\" standby second.db" $<TARGET_FILE:replica>)
+blitzdb_expect_output(replica "order 3\npromoted\norder 4\n$")
 
 # A package index of 500 stanzas, of which one stands twice.
 foreach(number RANGE 1 500)

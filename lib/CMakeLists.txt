@@ -21,7 +21,7 @@ set(folders
     strings
     waiting
     index
-    questions
+    query
     query_text
     api
     geo

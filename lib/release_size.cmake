@@ -5,7 +5,7 @@ set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
 set(writing "^write/txn|^store/shard|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
     "check"
-    "^api/db_(agreed|changes|copy|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
+    "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
     "^base/(error|logger|status)"
     "^index/(build|declaration|indexes|unique)"
     "^log/(agreement|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
@@ -22,7 +22,7 @@ list(JOIN rare "|" rare)
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
-set(unwound "^(questions|order|geo|sort|dump)/|^api/db_(combine|index|order|pop|query|read|stream_cursors|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
+set(unwound "^(query|order|geo|sort|dump)/|^api/db_(combine|index|order|pop|search|aliases|read|stream_cursors|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
 
 get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)

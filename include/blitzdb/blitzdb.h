@@ -69,22 +69,22 @@
 #include <blitzdb/expiry.h>       /* keys that end by themselves */
 #include <blitzdb/index.h>        /* indexes over structs and hashes */
 #include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
+#include <blitzdb/optimistic.h>   /* sections that pause, and can be taken back */
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
-#include <blitzdb/query.h>        /* queries as text, in the language of FT.SEARCH */
-#include <blitzdb/question.h>     /* filters, orders, groups and sums */
+#include <blitzdb/query.h>        /* filters, orders, groups and sums */
 #include <blitzdb/rename.h>       /* give a key another name or keyspace */
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */
+#include <blitzdb/search.h>       /* queries as text, in the language of FT.SEARCH */
 #include <blitzdb/section.h>      /* many calls as one, watched keys */
 #include <blitzdb/string_range.h> /* read and write a part of a string */
-#include <blitzdb/tentative.h>    /* sections that pause, and can be taken back */
 #include <blitzdb/transaction.h>  /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */
-#include <blitzdb/agreed.h>     /* a log that several machines agree on */
 #include <blitzdb/changes.h>    /* a copy that follows a running database */
 #include <blitzdb/check.h>      /* verify and salvage a directory */
 #include <blitzdb/checksum.h>   /* CRC-32C and SipHash */
+#include <blitzdb/consensus.h>  /* a log that several machines agree on */
 #include <blitzdb/durability.h> /* when a write is safe, sync, pump */
 #include <blitzdb/env.h>        /* your own allocator, clock or files */
 #include <blitzdb/events.h>     /* be told of created, expired and evicted keys */

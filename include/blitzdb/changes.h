@@ -3,7 +3,7 @@
  * @brief Replication: a database as a stream of bytes, and a copy that follows it.
  *
  * The source, a database with a log, gives a snapshot and then its durable changes. You carry the bytes, in
- * their order, to a database that was opened with ::BLITZDB_OPEN_COPY. See docs/changes.md.
+ * their order, to a database that was opened with ::BLITZDB_OPEN_REPLICA. See docs/changes.md.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
@@ -86,7 +86,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * After a failure the rest of the bytes is dropped. Go on from blitzdb_changes_position(), or with a
  * snapshot if that is 0: a copy that cannot finish a change empties itself.
  *
- * @param[in] db handle of a copy, or of an agreed database that follows (agreed.h).
+ * @param[in] db handle of a copy, or of an agreed database that follows (consensus.h).
  * @param[in] bytes,size cut anywhere; what is incomplete is kept for the next call. NULL with 0 drops that:
  * say so when a connection has broken.
  * @retval BLITZDB_OK taken.
@@ -97,7 +97,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @retval BLITZDB_LOG_FAILED an agreed database has emptied itself; with any other status it has not.
  * @retval BLITZDB_UNSUPPORTED the database is no copy.
  * @retval BLITZDB_BUSY another thread applies or takes over; nothing was taken or dropped. Or a frame has
- * to wait for the end of blitzdb_agreed_snapshot(): this call's bytes of it, and those behind, were not
+ * to wait for the end of blitzdb_consensus_snapshot(): this call's bytes of it, and those behind, were not
  * taken.
  * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
@@ -139,7 +139,7 @@ BLITZDB_API uint64_t blitzdb_changes_position(blitzdb *db);
  * with a directory that of blitzdb_snapshot(), otherwise constant.
  * @since 0.1.1
  */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_take_over(blitzdb *db);
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_replica_promote(blitzdb *db);
 
 #ifdef __cplusplus
 }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Short ways to write the data and filters of question.h, in C and C++.
+ * @brief Short ways to write the data and filters of query.h, in C and C++.
  *
  * blitzdb.h does not include this header, as generators of bindings cannot read functions with bodies.
  *
@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-#include <blitzdb/question.h>
+#include <blitzdb/query.h>
 
 /**
  * @brief Makes the open end of a range.
@@ -55,7 +55,7 @@ static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
 
 /**
  * @brief Makes a double.
- * @param[in] number no question takes a NaN.
+ * @param[in] number no query takes a NaN.
  * @return the datum.
  * @par Complexity
  * constant.

@@ -28,7 +28,7 @@ enum blitzdb_format {
  * @brief Sets the newest format that the database may log from now on.
  *
  * The limit is not stored. A database starts with ::BLITZDB_FORMAT_PARTIAL_WRITES. One that was opened with
- * ::BLITZDB_OPEN_AGREED starts with ::BLITZDB_FORMAT_WHOLE_VALUES, because its peers may be older.
+ * ::BLITZDB_OPEN_CONSENSUS starts with ::BLITZDB_FORMAT_WHOLE_VALUES, because its peers may be older.
  * The limit does not affect what the database reads, or applies as a replica.
  *
  * @param[in] db handle; not that of a section.

@@ -4,7 +4,7 @@
  *
  * An index goes with its data when keyspaces are exchanged, and a flush leaves it declared. Its memory counts
  * against the limit, at which a struct in an index cannot be written over. If the system refuses an index
- * memory, the write succeeds, and the upkeep or the next question builds the index again.
+ * memory, the write succeeds, and the upkeep or the next query builds the index again.
  *
  * A unique field is checked on what a call, batch or transaction leads to; in a section, call by call. What
  * has expired does not count, and a copy refuses no change of its source. A tentative section that reaches
@@ -55,12 +55,12 @@ enum blitzdb_metric {
 enum blitzdb_field_flags {
     BLITZDB_FIELD_UNIQUE = 1, /**< a write that gives two keys one word or number is ::BLITZDB_DUPLICATE */
     BLITZDB_FIELD_IGNORE_CASE = 2, /**< of a word */
-    BLITZDB_FIELD_UNSORTED = 4,    /**< costs no memory and no write; questions read it from the values */
+    BLITZDB_FIELD_UNSORTED = 4,    /**< costs no memory and no write; queries read it from the values */
 };
 
 /** A field. A value in which it is missing, or is not what it should be, is in the index without it. */
 typedef struct blitzdb_field {
-    const char *name;   /**< by which questions know it */
+    const char *name;   /**< by which queries know it */
     uint32_t kind;      /**< ::blitzdb_field_kind */
     uint32_t format;    /**< ::blitzdb_number_format in a struct, or ::blitzdb_metric */
     uint32_t offset;    /**< in a struct */
@@ -137,7 +137,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_create(blitzdb *db, c
                                                                   blitzdb_error *error);
 
 /**
- * @brief Drops an index. Its keys stay, and questions that have begun are answered.
+ * @brief Drops an index. Its keys stay, and queries that have begun are answered.
  *
  * @param[in] db any handle of the database. A section must be `whole`; a tentative one becomes ordinary.
  * @param[in] name a text; used during the call only.

@@ -36,9 +36,10 @@ enum blitzdb_open_flags {
     /** Follows another database (changes.h): writes and snapshots are ::BLITZDB_UNSUPPORTED until it takes
      * over. A directory gets the data only then; ::BLITZDB_CONDITION_FAILED if it has any before. Not with
      * NO_LOG or DETACHED. */
-    BLITZDB_OPEN_COPY = 32,
-    /** Its log is kept by several machines (agreed.h). Without a path; not with NO_LOG, DETACHED or COPY. */
-    BLITZDB_OPEN_AGREED = 64,
+    BLITZDB_OPEN_REPLICA = 32,
+    /** Its log is kept by several machines (consensus.h). Without a path; not with NO_LOG, DETACHED or COPY.
+     */
+    BLITZDB_OPEN_CONSENSUS = 64,
     /** Counts the keys of each hash slot, for blitzdb_count_slot(). That takes 64 KiB for each keyspace in
      * use, and a checksum of each key that is added or removed. Since 0.1.2 */
     BLITZDB_OPEN_COUNT_SLOTS = 128,

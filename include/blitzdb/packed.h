@@ -25,7 +25,7 @@
 #include <blitzdb/batch.h>
 #include <blitzdb/collection.h>
 #include <blitzdb/geo.h>
-#include <blitzdb/question.h>
+#include <blitzdb/query.h>
 #include <blitzdb/scan.h>
 #include <blitzdb/stream.h>
 #include <blitzdb/types.h>

@@ -1,169 +1,153 @@
 /**
  * @file
- * @brief Queries as text, in the language of FT.SEARCH: `@city:{Paris} @age:[30 40] hello`.
+ * @brief Queries to an index: which keys, in which order, and what they add up to, as of one moment.
  *
- * docs/search.md describes the language. It works on every index, whether blitzdb_index_create() or FT.CREATE
- * declared it. TAG is ::BLITZDB_FIELD_WORD, NUMERIC is ::BLITZDB_FIELD_NUMBER, and GEO is
- * ::BLITZDB_FIELD_POINT. Numbers are read in the same way in every locale.
- *
- * A query has at most 1 MiB, including a parameter each time it is used, 16,384 terms and 60 levels.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
 #ifndef BLITZDB_QUERY_H
 #define BLITZDB_QUERY_H
 
-#include <blitzdb/question.h>
+#include <blitzdb/index.h>
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
-/** The value of `$name` in a query. A value is never read as syntax, so it may come from an untrusted user.
- */
-typedef struct blitzdb_query_parameter {
-    blitzdb_bytes name;  /**< without the dollar sign */
-    blitzdb_bytes value; /**< a word, a tag, a number as text, or the floats of a vector */
-} blitzdb_query_parameter;
-
-/** A condition that is added to the text, like FILTER and GEOFILTER of FT.SEARCH. */
-typedef struct blitzdb_query_condition {
-    blitzdb_bytes field;    /**< the name of a number or point field */
-    blitzdb_bytes words[4]; /**< as text: minimum and maximum, or longitude, latitude, radius and unit */
-    size_t word_count;      /**< 2 or 4 */
-} blitzdb_query_condition;
-
-/** Flags of a query, combined with `|`. */
-enum blitzdb_query_flags {
-    BLITZDB_QUERY_KEEP_STOP_WORDS = 1, /**< stop words are searched for too (NOSTOPWORDS) */
-    BLITZDB_QUERY_SHORT_ERRORS = 2,    /**< messages have the wording of FT.SEARCH, without added hints */
+/** What a datum is. */
+enum blitzdb_datum_kind {
+    BLITZDB_DATUM_NONE = 0,     /**< absent; as an end of a range: open */
+    BLITZDB_DATUM_INTEGER = 1,  /**< `integer` */
+    BLITZDB_DATUM_UNSIGNED = 2, /**< the bits of `integer`; given out only above INT64_MAX */
+    BLITZDB_DATUM_REAL = 3,     /**< `real` */
+    BLITZDB_DATUM_BYTES = 4,    /**< `bytes` */
 };
 
-/** How a query text is read. Zero is the default everywhere. */
-typedef struct blitzdb_query_options {
-    size_t struct_size;                        /**< sizeof(blitzdb_query_options) */
-    const blitzdb_query_parameter *parameters; /**< they need dialect 2 or later */
-    size_t parameter_count;                    /**< their number */
-    uint32_t dialect;                          /**< 1 to 4; default: 2, whereas that of FT.SEARCH is 1 */
-    uint32_t flags;                            /**< ::blitzdb_query_flags */
-    size_t *error_offset_out;       /**< gets the byte offset at which the text was refused; may be NULL */
-    const char *const *text_fields; /**< where words without a field are searched (INFIELDS) */
-    size_t text_field_count;        /**< their number; default: all sorted text fields */
-    const blitzdb_query_condition *conditions; /**< a key has to meet these as well */
-    size_t condition_count;                    /**< their number */
-    const blitzdb_index *declaration;          /**< is used instead of looking the index up; may be NULL */
-} blitzdb_query_options;
+/** What a field holds, or is compared with. Numbers of all kinds compare exactly. */
+typedef struct blitzdb_datum {
+    uint32_t kind;       /**< ::blitzdb_datum_kind */
+    int64_t integer;     /**< see there */
+    double real;         /**< given out for every number, rounded if need be */
+    blitzdb_bytes bytes; /**< given out for a number in a hash too, which is REAL; never need be aligned */
+} blitzdb_datum;
 
-/** Initializer for blitzdb_query_options. */
-#define BLITZDB_QUERY_OPTIONS_INIT BLITZDB_INIT(blitzdb_query_options)
+/** What a filter asks. Of several words in a field one has to pass. */
+enum blitzdb_test {
+    BLITZDB_TEST_EQUAL = 1,   /**< is `value`; a text has the words of `value` in a row */
+    BLITZDB_TEST_RANGE = 2,   /**< a number or word from `value` to `upper` */
+    BLITZDB_TEST_PREFIX = 3,  /**< a word begins with `value` */
+    BLITZDB_TEST_WITHIN = 4,  /**< at most `upper` from `value`: a vector, or two doubles and metres */
+    BLITZDB_TEST_PRESENT = 5, /**< the field is there */
+    BLITZDB_TEST_AND = 6,     /**< all parts pass; true of no parts */
+    BLITZDB_TEST_OR = 7,      /**< one does; false of no parts */
+    BLITZDB_TEST_NOT = 8,     /**< none does */
+};
 
-/** A parsed query. Copy `filter`, `near`, `near_field` and `nearest` into a ::blitzdb_question. */
+/** Flags of a range. */
+enum blitzdb_filter_flags {
+    BLITZDB_FILTER_ABOVE = 1, /**< without `value` itself */
+    BLITZDB_FILTER_BELOW = 2, /**< without `upper` itself */
+};
+
+/** Which keys are meant; 64 levels deep at most. filters.h has short ways to write one. */
+typedef struct blitzdb_filter {
+    uint32_t test;                      /**< ::blitzdb_test */
+    uint32_t flags;                     /**< ::blitzdb_filter_flags */
+    const char *field;                  /**< of the index */
+    blitzdb_datum value;                /**< see the test */
+    blitzdb_datum upper;                /**< the same */
+    const struct blitzdb_filter *parts; /**< of AND, OR and NOT */
+    size_t part_count;                  /**< their number */
+} blitzdb_filter;
+
+/** What a column holds. With one from GROUP on, all are such, and a row is a group. */
+enum blitzdb_column_kind {
+    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or else any of the hash */
+    BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct */
+    BLITZDB_COLUMN_DISTANCE = 2, /**< of the field from the query's `near` */
+    BLITZDB_COLUMN_GROUP =
+        3, /**< keys in which these fields are equal are a group; without any there is one row */
+    BLITZDB_COLUMN_COUNT = 4, /**< keys of the group; with a field, those that have it */
+    BLITZDB_COLUMN_SUM = 5,   /**< exact for integers while it fits 64 bits; 0 of no keys */
+    BLITZDB_COLUMN_MIN = 6,   /**< none if no key has the field */
+    BLITZDB_COLUMN_MAX = 7,   /**< the same */
+    BLITZDB_COLUMN_AVG = 8,   /**< the same */
+};
+
+/** A column of the answer. */
+typedef struct blitzdb_column {
+    const char *field; /**< what it is made of */
+    uint32_t kind;     /**< ::blitzdb_column_kind */
+    int32_t order; /**< 1: rows rise by it, -1: they fall; 2 and -2 decide ties, and so on. Absent is last */
+} blitzdb_column;
+
+/** Flags of a query. */
+enum blitzdb_query_flags {
+    BLITZDB_QUERY_WHOLE_HASH = 1, /**< behind the columns come name and value of each field of the hash */
+};
+
+/** Asked by the thread of a query every few hundred keys; anything but 0 ends it. No lock is held. */
+typedef int (*blitzdb_cancel_fn)(void *user);
+
+/** A query; zero is the default everywhere. */
 typedef struct blitzdb_query {
-    const blitzdb_filter *filter; /**< NULL: all keys of the index */
-    blitzdb_bytes near;           /**< the vector of KNN, or of a VECTOR_RANGE that yields its distance */
-    const char *near_field;       /**< the field that it is compared with; NULL: there is no such vector */
-    uint64_t nearest;             /**< the count of KNN; 0: there is none */
-    const char *distance_name;    /**< the name that the query gives to the distance; NULL likewise */
+    size_t struct_size;            /**< sizeof(blitzdb_query) */
+    const char *index;             /**< its name */
+    const blitzdb_filter *filter;  /**< NULL: all keys of the index */
+    const blitzdb_column *columns; /**< none: only keys */
+    size_t column_count;           /**< their number */
+    uint64_t offset;               /**< rows to pass over */
+    uint64_t limit;                /**< most rows; 0: all */
+    blitzdb_bytes near;            /**< a vector, or two doubles */
+    const char *near_field;        /**< with `nearest` */
+    uint64_t nearest;     /**< only so many keys count, the nearest that pass the filter, in this order */
+    uint32_t timeout_ms;  /**< then ::BLITZDB_CANCELED; 0: never */
+    uint32_t flags;       /**< ::blitzdb_query_flags */
+    uint64_t effort;      /**< most keys to look at, or else ::BLITZDB_TOO_LARGE before any row; 0: any */
+    uint64_t *total_out;  /**< gets the number of rows without offset and limit; NULL saves counting */
+    blitzdb_error *error; /**< says what is wrong with the query; may be NULL */
+    uint64_t max_memory_bytes; /**< most that it allocates, or else ::BLITZDB_TOO_LARGE; 0: any */
+    blitzdb_cancel_fn cancel;  /**< may end it with ::BLITZDB_CANCELED; may be NULL */
+    void *cancel_user;         /**< for `cancel` */
 } blitzdb_query;
 
+/** Initializer for blitzdb_query. */
+#define BLITZDB_QUERY_INIT BLITZDB_INIT(blitzdb_query)
+
+/** A row of the answer; valid during the callback. */
+typedef struct blitzdb_row {
+    blitzdb_bytes key;            /**< a group has none */
+    const blitzdb_datum *columns; /**< as asked */
+    size_t column_count;          /**< their number */
+} blitzdb_row;
+
+/** Takes a row; anything but 0 wants no more. No lock is held: it may use the database. */
+typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
+
 /**
- * @brief Parses a query text and runs it, as blitzdb_ask() runs a filter.
+ * @brief Answers a query as of one moment, while writers go on.
  *
- * The question names the index, and gives the columns, the order and the limits. If it has a filter, a key
- * has to pass both that filter and the text. A column whose field is the name that the text gives to a
- * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance.
+ * Rows come in the order of the columns. Ties are decided by the bytes of the key, or of the columns GROUP,
+ * rising. Without an order, keys come as they are found. `*total_out` is set before the first row. An index
+ * that is being built is finished first, with this thread's help.
  *
- * @param[in] db the keyspace of the index; a section must be `whole`.
- * @param[in] question borrowed for the call. Its `error` also gets the errors of the text.
- * @param[in] text,text_size the query.
- * @param[in] options NULL: the defaults.
- * @param[in] fn,user called for each row; NULL: the rows are only counted.
- * @retval BLITZDB_OK the query was run, also if there was no row.
- * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
- * NULL or out of range.
- * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
- * @retval BLITZDB_NOT_FOUND there is no such index.
- * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header, or the query those of the question.
- * @retval BLITZDB_CANCELED, BLITZDB_NO_MEMORY as for blitzdb_ask().
+ * @param[in] db the keyspace of the index; a section must be `whole`
+ * @param[in] query borrowed, with all that it points to, until the call returns
+ * @param[in] fn gets each row; NULL: only check the query, and count
+ * @param[in] user for `fn`
+ * @retval BLITZDB_OK also if there is no row, or `fn` wanted no more
+ * @retval BLITZDB_NOT_FOUND there is no such index
+ * @retval BLITZDB_TOO_LARGE `effort` does not suffice, or is set while the index is built; no row was shown.
+ * Or `max_memory_bytes` do not; the first rows may have been shown
+ * @retval BLITZDB_CANCELED `timeout_ms` have passed, or `cancel` said so; the first rows may have been shown
+ * @retval BLITZDB_NO_MEMORY the first rows may have been shown
+ * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
- * @par Threads
- * safe from any thread.
  * @par Complexity
- * that of blitzdb_query_parse() and of blitzdb_ask().
- * @since 0.1.2
+ * logarithmic for each test, then linear in the keys that are looked at; docs/queries.md says which.
+ * @since 0.1.1
  */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_run(blitzdb *db, const blitzdb_question *question,
-                                                               const char *text, size_t text_size,
-                                                               const blitzdb_query_options *options,
-                                                               blitzdb_row_fn fn, void *user);
-
-/**
- * @brief Turns a query text into a filter.
- *
- * @param[in] db the keyspace of the index.
- * @param[in] index the name of the index; it may be NULL if the options have a `declaration`.
- * @param[in] text,text_size the query.
- * @param[in] options NULL: the defaults.
- * @param[out] query_out the query. It has its own copies of the text, the parameters and the field names.
- * @param[out] error says what is wrong, and at which offset; may be NULL.
- * @retval BLITZDB_OK the text was parsed.
- * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
- * NULL or out of range.
- * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
- * @retval BLITZDB_NOT_FOUND there is no such index.
- * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header.
- * @retval BLITZDB_NO_MEMORY try again later.
- * @retval BLITZDB_FORKED the handle belongs to the parent process.
- * @par Ownership
- * release the query with blitzdb_query_destroy(), before or after the database is closed.
- * @par Threads
- * safe from any thread. Several threads may use one query at the same time.
- * @par Complexity
- * linear in the text; a field or parameter is searched for in a list each time the text names it.
- * @since 0.1.2
- */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_parse(blitzdb *db, const char *index,
-                                                                 const char *text, size_t text_size,
-                                                                 const blitzdb_query_options *options,
-                                                                 blitzdb_query **query_out,
-                                                                 blitzdb_error *error);
-
-/**
- * @brief Releases a query and its filter.
- *
- * @param[in] query a result of blitzdb_query_parse(); NULL is allowed.
- * @par Threads
- * any thread, when no other thread uses the query.
- * @par Complexity
- * linear in the text.
- * @since 0.1.2
- */
-BLITZDB_API void blitzdb_query_destroy(blitzdb_query *query);
-
-/** The first four bytes of a ::blitzdb_search_note. */
-#define BLITZDB_SEARCH_NOTE_MAGIC "FT.1"
-
-/** The start of the `note` of an index that FT.CREATE has declared. The index's own stop words follow it,
- * with a space after each. The server treats every index with such a note as one of FT.CREATE. */
-typedef struct blitzdb_search_note {
-    char magic[4];                           /**< ::BLITZDB_SEARCH_NOTE_MAGIC */
-    uint8_t has_stop_words;                  /**< 0: the index has the default stop words */
-    uint8_t marks[BLITZDB_INDEX_FIELDS_MAX]; /**< options of each field that only FT.INFO reports */
-} blitzdb_search_note;
-
-/**
- * @brief Returns the words that are left out of the queries on an index.
- *
- * An index of FT.CREATE has its own stop words or 33 English ones. Any other index has none.
- *
- * @param[in] index a declaration; NULL has no stop words.
- * @param[out] size_out the size of the result, which does not end with a zero byte; may be NULL.
- * @return the words, with a space after each; never NULL. They are valid as long as the declaration is.
- * @par Threads
- * safe from any thread.
- * @par Complexity
- * constant.
- * @since 0.1.2
- */
-BLITZDB_API const char *blitzdb_query_stop_words(const blitzdb_index *index, size_t *size_out);
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query,
+                                                                   blitzdb_row_fn fn, void *user);
 
 #ifdef __cplusplus
 }

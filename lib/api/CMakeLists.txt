@@ -33,11 +33,11 @@ target_sources(
             db_order.c
             db_keyspace.c
             db_index.c
-            db_query.c
+            db_search.c
             db_upkeep.c
             db_format.c
             db_changes.c
-            db_copy.c
-            db_agreed.c
+            db_replica.c
+            db_consensus.c
             db_key_events.c
             db_check.c)

@@ -178,8 +178,8 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
 }
 
 static void choose_role(struct bzd_core *core, uint32_t flags) {
-    bzd_core_set_copy(core, (flags & BLITZDB_OPEN_COPY) != 0);
-    if ((flags & BLITZDB_OPEN_AGREED) == 0)
+    bzd_core_set_copy(core, (flags & BLITZDB_OPEN_REPLICA) != 0);
+    if ((flags & BLITZDB_OPEN_CONSENSUS) == 0)
         return;
     core->is_copy = core->is_agreed = core->has_log = core->logging = true;
     core->logs_whole_values = true;
@@ -305,7 +305,7 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     blitzdb_status status = bzd_options_read(given, &options);
     if (status != BLITZDB_OK)
         return status;
-    if (path != NULL && (options.flags & BLITZDB_OPEN_AGREED) != 0)
+    if (path != NULL && (options.flags & BLITZDB_OPEN_CONSENSUS) != 0)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0, "an agreed database has no path");
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,

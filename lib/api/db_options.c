@@ -50,15 +50,15 @@ static uint32_t default_threads(const blitzdb_options *options) {
 /** Refuses what is out of range and puts the defaults in. */
 static blitzdb_status complete_options(blitzdb_options *options) {
     uint32_t flags = BLITZDB_OPEN_MUST_EXIST | BLITZDB_OPEN_MUST_CREATE | BLITZDB_OPEN_NO_LOG |
-                     BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_WITH_THREAD | BLITZDB_OPEN_COPY |
+                     BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_WITH_THREAD | BLITZDB_OPEN_REPLICA |
                      BLITZDB_OPEN_COUNT_SLOTS;
     uint32_t shards = (uint32_t)or_default(options->shard_count, BZD_SHARDS_DEFAULT);
     uint32_t existing = BLITZDB_OPEN_MUST_EXIST | BLITZDB_OPEN_DETACHED;
     bool contradicts = (options->flags & existing) != 0 && (options->flags & BLITZDB_OPEN_MUST_CREATE) != 0;
-    if ((options->flags & BLITZDB_OPEN_COPY) != 0)
+    if ((options->flags & BLITZDB_OPEN_REPLICA) != 0)
         flags &= ~(uint32_t)(BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_DETACHED);
-    if ((options->flags & (BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_COPY)) == 0)
-        flags |= BLITZDB_OPEN_AGREED;
+    if ((options->flags & (BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_REPLICA)) == 0)
+        flags |= BLITZDB_OPEN_CONSENSUS;
     if ((options->flags & ~flags) != 0 || contradicts)
         return invalid(options, "flags has unknown or contradictory bits");
     if (options->reserved != 0 || options->reserved2 != 0 || options->reserved3 != 0 ||

@@ -263,8 +263,8 @@ blitzdb_status blitzdb_section_begin(blitzdb *db, const blitzdb_section_options 
     return create(db, options, false, section_out);
 }
 
-blitzdb_status blitzdb_section_begin_tentative(blitzdb *db, const blitzdb_section_options *options,
-                                               blitzdb_section **section_out) {
+blitzdb_status blitzdb_section_begin_optimistic(blitzdb *db, const blitzdb_section_options *options,
+                                                blitzdb_section **section_out) {
     return create(db, options, true, section_out);
 }
 
@@ -281,7 +281,7 @@ static blitzdb_status enter(const blitzdb_section *section) {
     return section != NULL ? bzd_enter(section->section.handles) : BLITZDB_INVALID;
 }
 
-blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key *keys, size_t count) {
+blitzdb_status blitzdb_section_add_keys(blitzdb_section *section, const blitzdb_key *keys, size_t count) {
     blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
         status = check_keys(section->section.core, keys, count);
@@ -315,7 +315,7 @@ size_t blitzdb_section_overhead(const blitzdb_section *section) {
 
 /* ---- Ending it ---- */
 
-blitzdb_status blitzdb_section_confirm(blitzdb_section *section) {
+blitzdb_status blitzdb_section_commit(blitzdb_section *section) {
     blitzdb_status status = enter(section);
     if (status != BLITZDB_OK || section->section.tentative == NULL)
         return status;
@@ -323,7 +323,7 @@ blitzdb_status blitzdb_section_confirm(blitzdb_section *section) {
     return bzd_tentative_confirm(&section->section);
 }
 
-blitzdb_status blitzdb_section_abort(blitzdb_section *section) {
+blitzdb_status blitzdb_section_rollback(blitzdb_section *section) {
     blitzdb_status status = blitzdb_section_pause(section);
     if (status != BLITZDB_OK)
         return status;

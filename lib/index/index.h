@@ -7,7 +7,7 @@
  * expire.
  *
  * A long word that is added is compared with one that has its code. So a code stands for one word unless it
- * is noted as *mixed*, and questions need not look at each entry.
+ * is noted as *mixed*, and queries need not look at each entry.
  *
  * Adding what is there and removing what is not do nothing, so writers need not know how far an index is
  * built. Following cannot fail: an index that is refused memory empties itself, and is built again.

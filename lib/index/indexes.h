@@ -23,7 +23,7 @@ void bzd_indexes_drop(struct bzd_index *index);
 void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name);
 /** Follows an ATTACH record that comes from elsewhere. NO_MEMORY. */
 blitzdb_status bzd_indexes_attach(struct bzd_core *core, const struct bzd_record *record);
-/** Lets questions wait until the shards are given back: the keyspace map is about to change. */
+/** Lets queries wait until the shards are given back: the keyspace map is about to change. */
 void bzd_indexes_hold_up(struct bzd_core *core);
 
 #endif

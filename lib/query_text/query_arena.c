@@ -8,21 +8,21 @@ struct query_piece {
 };
 
 struct owned_query {
-    blitzdb_query query; /**< is first, so that the two have the same address */
-    blitzdb_env env;     /**< a copy, because the query may outlive the database */
+    blitzdb_search search; /**< is first, so that the two have the same address */
+    blitzdb_env env;       /**< a copy, because the query may outlive the database */
     struct query_piece *pieces;
 };
 
-blitzdb_query *bzd_query_create(const blitzdb_env *env) {
+blitzdb_search *bzd_query_create(const blitzdb_env *env) {
     struct owned_query *owned = bzd_alloc_zeroed(env, sizeof *owned);
     if (owned == NULL)
         return NULL;
     owned->env = *env;
-    return &owned->query;
+    return &owned->search;
 }
 
-void *bzd_query_alloc(blitzdb_query *query, size_t size) {
-    struct owned_query *owned = (struct owned_query *)query;
+void *bzd_query_alloc(blitzdb_search *search, size_t size) {
+    struct owned_query *owned = (struct owned_query *)search;
     struct query_piece *piece = bzd_alloc_zeroed(&owned->env, sizeof *piece + size);
     if (piece == NULL)
         return NULL;
@@ -31,10 +31,10 @@ void *bzd_query_alloc(blitzdb_query *query, size_t size) {
     return piece->bytes;
 }
 
-void blitzdb_query_destroy(blitzdb_query *query) {
-    if (query == NULL)
+void blitzdb_search_destroy(blitzdb_search *search) {
+    if (search == NULL)
         return;
-    struct owned_query *owned = (struct owned_query *)query;
+    struct owned_query *owned = (struct owned_query *)search;
     const blitzdb_env env = owned->env;
     while (owned->pieces != NULL) {
         struct query_piece *piece = owned->pieces;

@@ -1,17 +1,17 @@
 /**
  * @file
- * @brief The memory of a parsed query: it is taken piece by piece, and blitzdb_query_destroy() frees it all.
+ * @brief The memory of a parsed query: it is taken piece by piece, and blitzdb_search_destroy() frees it all.
  */
 #ifndef BZD_QUERY_ARENA_H
 #define BZD_QUERY_ARENA_H
 
 #include <blitzdb/env.h>
-#include <blitzdb/query.h>
+#include <blitzdb/search.h>
 
 /** Returns an empty query, or NULL if there is no memory. */
-blitzdb_query *bzd_query_create(const blitzdb_env *env);
+blitzdb_search *bzd_query_create(const blitzdb_env *env);
 
 /** Returns zeroed memory that lives as long as the query, or NULL. */
-void *bzd_query_alloc(blitzdb_query *query, size_t size);
+void *bzd_query_alloc(blitzdb_search *search, size_t size);
 
 #endif

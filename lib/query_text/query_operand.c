@@ -145,7 +145,7 @@ static void push_circle(struct bzd_reader *reader, const blitzdb_field *field,
     push_within(reader, field, (blitzdb_bytes){numbers, 2 * sizeof(double)}, numbers[2] * metres);
 }
 
-void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_query_condition *condition) {
+void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condition *condition) {
     const blitzdb_field *field = bzd_reader_field(reader, bzd_token_of_bytes(condition->field));
     struct bzd_token words[4];
     for (size_t i = 0; i < 4; i++)
@@ -201,8 +201,8 @@ static blitzdb_bytes vector(struct bzd_reader *reader, const blitzdb_field *fiel
 
 static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field, blitzdb_bytes near,
                            struct bzd_token name) {
-    blitzdb_query *query = reader->query;
-    if (query->near_field != NULL)
+    blitzdb_search *search = reader->search;
+    if (search->near_field != NULL)
         bzd_reader_lack(reader, bzd_token_of("More than one distance in a query"));
     if (bzd_reader_find_field(reader, name) != NULL)
         bzd_reader_fail(reader, BLITZDB_INVALID, "Property `%.*s` already exists in schema", (int)name.size,
@@ -213,9 +213,9 @@ static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field
         memcpy(text, name.data, name.size);
     else if (text != NULL)
         snprintf(text, size, "__%s_score", field->name);
-    query->distance_name = text;
-    query->near_field = field->name;
-    query->near = near;
+    search->distance_name = text;
+    search->near_field = field->name;
+    search->near = near;
 }
 
 static void vector_range(struct bzd_reader *reader, const blitzdb_field *field) {
@@ -247,7 +247,7 @@ void bzd_operand_nearest(struct bzd_reader *reader) {
     }
     struct bzd_token later_name = bzd_operand_attributes(reader);
     yield_distance(reader, field, near, later_name.size > 0 ? later_name : name);
-    reader->query->nearest = (uint64_t)count;
+    reader->search->nearest = (uint64_t)count;
     if (count == 0)
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
 }

@@ -17,7 +17,7 @@ void bzd_operand_bracket(struct bzd_reader *reader, const blitzdb_field *field);
 void bzd_operand_comparison(struct bzd_reader *reader, const blitzdb_field *field);
 
 /** Pushes a condition that stands outside of the text. */
-void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_query_condition *condition);
+void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condition *condition);
 
 /** Reads `KNN 10 @field $vector]` and what belongs to it, into the query. */
 void bzd_operand_nearest(struct bzd_reader *reader);

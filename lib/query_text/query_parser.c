@@ -48,8 +48,8 @@ static void push_text(struct bzd_reader *reader, uint32_t test, struct bzd_token
 
 static bool is_stop_word(const struct bzd_reader *reader, struct bzd_token text) {
     struct bzd_token list;
-    list.data = blitzdb_query_stop_words(reader->index, &list.size);
-    return (reader->options->flags & BLITZDB_QUERY_KEEP_STOP_WORDS) == 0 && bzd_token_is_in(text, list);
+    list.data = blitzdb_search_stop_words(reader->index, &list.size);
+    return (reader->options->flags & BLITZDB_SEARCH_KEEP_STOP_WORDS) == 0 && bzd_token_is_in(text, list);
 }
 
 static void word(struct bzd_reader *reader) {
@@ -224,7 +224,7 @@ static void expression(struct bzd_reader *reader) {
 
 /** Returns the fields in which a word without a field is searched. */
 static uint64_t default_fields(struct bzd_reader *reader) {
-    const blitzdb_query_options *options = reader->options;
+    const blitzdb_search_options *options = reader->options;
     uint64_t sorted_texts = 0;
     uint64_t named = options->text_field_count > 0 ? 0 : UINT64_MAX;
     for (size_t i = 0; i < reader->index->field_count; i++) {
@@ -275,7 +275,7 @@ static void finish(struct bzd_reader *reader) {
     if (!fits_depth(root, BZD_QUERY_DEPTH_MAX))
         bzd_reader_fail(reader, BLITZDB_TOO_LARGE, too_deep);
     else if (root->test != BLITZDB_TEST_AND || root->part_count > 0)
-        reader->query->filter = root;
+        reader->search->filter = root;
 }
 
 static void whole_query(struct bzd_reader *reader) {
@@ -294,26 +294,26 @@ static void whole_query(struct bzd_reader *reader) {
 }
 
 blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
-                               blitzdb_query **query_out) {
+                               blitzdb_search **search_out) {
     const char *nothing = "";
     blitzdb_index own_index = *index;
     struct bzd_reader reader = {.env = source->env,
                                 .options = source->options,
                                 .error = source->error,
                                 .index = &own_index,
-                                .query = bzd_query_create(source->env),
+                                .search = bzd_query_create(source->env),
                                 .begin = nothing,
                                 .at = nothing,
                                 .end = nothing,
                                 .size_bytes = source->text.size};
-    if (reader.query == NULL)
+    if (reader.search == NULL)
         return BLITZDB_NO_MEMORY;
     if (copy_input(&reader, source->text, &own_index))
         whole_query(&reader);
     bzd_free(source->env, reader.stack);
     if (reader.status == BLITZDB_OK)
-        *query_out = reader.query;
+        *search_out = reader.search;
     else
-        blitzdb_query_destroy(reader.query);
+        blitzdb_search_destroy(reader.search);
     return reader.status;
 }

@@ -8,18 +8,18 @@
 #define BZD_QUERY_PARSER_H
 
 #include <blitzdb/env.h>
-#include <blitzdb/query.h>
+#include <blitzdb/search.h>
 
 /** A text and its options, which were checked and have their defaults filled in. */
 struct bzd_query_source {
     const blitzdb_env *env;
     blitzdb_bytes text;
-    const blitzdb_query_options *options;
+    const blitzdb_search_options *options;
     blitzdb_error *error; /**< is empty; may be NULL */
 };
 
 /** Parses a text for a valid declaration. The result points into neither of them. */
 blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
-                               blitzdb_query **query_out);
+                               blitzdb_search **search_out);
 
 #endif

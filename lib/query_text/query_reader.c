@@ -20,9 +20,9 @@ static size_t offset_of(const struct bzd_reader *reader) {
 /** Notes the first failure. The hint is left out of a short error. */
 static void note_failure(struct bzd_reader *reader, blitzdb_status status, const char *message,
                          const char *hint) {
-    const blitzdb_query_options *options = reader->options;
+    const blitzdb_search_options *options = reader->options;
     if (reader->status == BLITZDB_OK) {
-        bool is_short = (options->flags & BLITZDB_QUERY_SHORT_ERRORS) != 0;
+        bool is_short = (options->flags & BLITZDB_SEARCH_SHORT_ERRORS) != 0;
         reader->status = bzd_error_set(reader->error, status, 0, "%s%s", message, is_short ? "" : hint);
         if (options->error_offset_out != NULL)
             *options->error_offset_out = offset_of(reader);
@@ -82,7 +82,7 @@ static void *allocated(struct bzd_reader *reader, void *memory) {
 }
 
 void *bzd_reader_take(struct bzd_reader *reader, size_t size) {
-    return reader->status != BLITZDB_OK ? NULL : allocated(reader, bzd_query_alloc(reader->query, size));
+    return reader->status != BLITZDB_OK ? NULL : allocated(reader, bzd_query_alloc(reader->search, size));
 }
 
 struct bzd_token bzd_reader_copy(struct bzd_reader *reader, struct bzd_token token) {
@@ -181,7 +181,7 @@ struct bzd_token bzd_reader_value(struct bzd_reader *reader, struct bzd_token wr
         return bzd_reader_unescape(reader, written);
     const struct bzd_token name = {written.data + 1, written.size - 1};
     for (size_t i = 0; i < reader->options->parameter_count; i++) {
-        const blitzdb_query_parameter *parameter = &reader->options->parameters[i];
+        const blitzdb_search_parameter *parameter = &reader->options->parameters[i];
         if (!bzd_token_equals(bzd_token_of_bytes(parameter->name), name))
             continue;
         reader->size_bytes += parameter->value.size;

@@ -21,10 +21,10 @@ enum {
 /** The state of bzd_query_parse(). */
 struct bzd_reader {
     const blitzdb_env *env;
-    const blitzdb_query_options *options;
+    const blitzdb_search_options *options;
     blitzdb_error *error;
     const blitzdb_index *index; /**< the names of its fields belong to the query */
-    blitzdb_query *query;
+    blitzdb_search *search;
     const char *begin, *at, *end; /**< in the query's copy of the text */
     blitzdb_filter *stack;
     size_t count, capacity;

@@ -15,7 +15,7 @@ static struct bzd_token stop_words_of(const blitzdb_index *index) {
         "then there these they this to was will with ");
 }
 
-const char *blitzdb_query_stop_words(const blitzdb_index *index, size_t *size_out) {
+const char *blitzdb_search_stop_words(const blitzdb_index *index, size_t *size_out) {
     const struct bzd_token words = stop_words_of(index);
     if (size_out != NULL)
         *size_out = words.size;

@@ -5,7 +5,7 @@
 #ifndef BZD_TOKEN_H
 #define BZD_TOKEN_H
 
-#include <blitzdb/query.h>
+#include <blitzdb/search.h>
 
 #include "base/bytes.h"
 

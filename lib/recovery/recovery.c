@@ -272,7 +272,8 @@ static blitzdb_status open_existing(const struct bzd_recovery_request *request, 
     blitzdb_status status = load(request, store, result, &tail);
     if (status != BLITZDB_OK)
         return status;
-    if ((request->flags & BLITZDB_OPEN_COPY) != 0 && (result->manifest.has_snapshot || result->records > 0))
+    if ((request->flags & BLITZDB_OPEN_REPLICA) != 0 &&
+        (result->manifest.has_snapshot || result->records > 0))
         return bzd_error_set(request->error, BLITZDB_CONDITION_FAILED, 0, "%s holds a database already",
                              request->dir);
     status = sync_names(request);

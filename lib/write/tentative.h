@@ -36,7 +36,7 @@ struct bzd_tentative {
     uint32_t unique_indexes_made;
 };
 
-/** See blitzdb_section_reach(). A zeroed structure with `due_ms` set is paused, and has no keys. */
+/** See blitzdb_section_add_keys(). A zeroed structure with `due_ms` set is paused, and has no keys. */
 blitzdb_status bzd_tentative_reach(struct bzd_section *section, const blitzdb_key *keys, size_t count);
 /** See blitzdb_section_pause(). */
 blitzdb_status bzd_tentative_pause(struct bzd_section *section);

@@ -113,7 +113,7 @@ static void open_database(struct bzs_loader *loader) {
     bzs_compact_limits_fill(config, &options);
     bool is_member = config->group.address != NULL;
     if (is_member) {
-        options.flags = BLITZDB_OPEN_AGREED | BLITZDB_OPEN_COUNT_SLOTS;
+        options.flags = BLITZDB_OPEN_CONSENSUS | BLITZDB_OPEN_COUNT_SLOTS;
         options.durability = BLITZDB_DURABILITY_NONE;
     }
     loader->status = blitzdb_open(is_member ? NULL : config->dir, &options, &db);

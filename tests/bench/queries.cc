@@ -141,10 +141,10 @@ void Database::put(const Key &key, const Item &item) const {
     must(blitzdb_collection_add(*this, key.data(), key.size(), type_, std::size(fields), fields, 0, nullptr));
 }
 
-uint64_t Database::ask(blitzdb_question question, bool is_ordered) const {
+uint64_t Database::ask(blitzdb_query question, bool is_ordered) const {
     Answer answer = {is_ordered};
     question.index = "items";
-    must(blitzdb_ask(*this, &question, take_row, &answer));
+    must(blitzdb_query_execute(*this, &question, take_row, &answer));
     return answer.rows;
 }
 

@@ -7,7 +7,7 @@
 #include <functional>
 
 #include <blitzdb/blitzdb.h>
-#include <blitzdb/question.h>
+#include <blitzdb/query.h>
 
 #include "store.h"
 
@@ -96,7 +96,7 @@ class Database {
     void index(std::vector<blitzdb_field> fields) const {
         create_index(*this, type_, std::move(fields));
     }
-    uint64_t ask(blitzdb_question question, bool is_ordered) const; // the digest
+    uint64_t ask(blitzdb_query question, bool is_ordered) const; // the digest
     double memory_bytes() const;
 
   private:

@@ -106,7 +106,7 @@ const Question AGGREGATES[] = {
 
 uint64_t ask(const Database &db, const Question &asked, const Item &item) {
     const blitzdb_filter filter = asked.filter != nullptr ? asked.filter(item) : blitzdb_filter();
-    blitzdb_question question = BLITZDB_QUESTION_INIT;
+    blitzdb_query question = BLITZDB_QUERY_INIT;
     question.filter = asked.filter != nullptr ? &filter : nullptr;
     question.columns = asked.columns.data();
     question.column_count = asked.columns.size();

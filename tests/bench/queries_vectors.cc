@@ -80,7 +80,7 @@ Database store(uint32_t type, const Vectors &vectors) {
 }
 
 uint64_t ask(const Database &db, const Vector &origin) {
-    blitzdb_question question = BLITZDB_QUESTION_INIT;
+    blitzdb_query question = BLITZDB_QUERY_INIT;
     question.near = {&origin, sizeof origin};
     question.near_field = "vector";
     question.nearest = NEAREST;

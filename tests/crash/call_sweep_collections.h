@@ -139,15 +139,14 @@ static int apply_changes(void *copy, const void *bytes, size_t size) {
 /** The source's allocations fail here, those of a copy in test_db_changes.c. */
 static blitzdb_status make_copy(blitzdb *db) {
     const blitzdb_options options = {
-        .struct_size = sizeof options, .flags = BLITZDB_OPEN_COPY, .shard_count = 1};
+        .struct_size = sizeof options, .flags = BLITZDB_OPEN_REPLICA, .shard_count = 1};
     blitzdb *copy = NULL;
     uint64_t position = 0;
     blitzdb_status status = blitzdb_open(NULL, &options, &copy);
     status = status == BLITZDB_OK ? blitzdb_changes_snapshot(db, apply_changes, copy, &position) : status;
     status = status == BLITZDB_OK ? blitzdb_changes_read(db, &position, 0, apply_changes, copy) : status;
     if (status == BLITZDB_OK)
-        status =
-            blitzdb_changes_position(copy) == position ? blitzdb_changes_take_over(copy) : BLITZDB_CORRUPT;
+        status = blitzdb_changes_position(copy) == position ? blitzdb_replica_promote(copy) : BLITZDB_CORRUPT;
     blitzdb_status closed = blitzdb_close(copy);
     return status == BLITZDB_OK || (status == BLITZDB_UNSUPPORTED && blitzdb_log_position(db) == 0) ? closed
                                                                                                     : status;
@@ -158,10 +157,10 @@ static bool refuses_agreement(blitzdb *db) {
     uint8_t byte;
     size_t size;
     uint64_t position;
-    return blitzdb_agreed_lead(db) != BLITZDB_OK && blitzdb_agreed_follow(db) != BLITZDB_OK &&
-           blitzdb_agreed_clear(db) != BLITZDB_OK && blitzdb_agreed_commit(db, 0) != BLITZDB_OK &&
-           blitzdb_agreed_propose(db, &byte, 1, &size, &position) != BLITZDB_OK &&
-           blitzdb_agreed_snapshot(db, apply_changes, NULL, &position, &position) != BLITZDB_OK;
+    return blitzdb_consensus_lead(db) != BLITZDB_OK && blitzdb_consensus_follow(db) != BLITZDB_OK &&
+           blitzdb_consensus_clear(db) != BLITZDB_OK && blitzdb_consensus_commit(db, 0) != BLITZDB_OK &&
+           blitzdb_consensus_propose(db, &byte, 1, &size, &position) != BLITZDB_OK &&
+           blitzdb_consensus_snapshot(db, apply_changes, NULL, &position, &position) != BLITZDB_OK;
 }
 
 static blitzdb_status add_beyond_limit(blitzdb *db) {
@@ -186,9 +185,9 @@ static blitzdb_status use_index(blitzdb *db) {
     const blitzdb_column column = {"1", BLITZDB_COLUMN_GROUP, -1};
     uint64_t groups = 0;
     blitzdb_packed_elements packed = {.db = db};
-    const blitzdb_question question = {sizeof question, "i", &filter, &column, 1, .total_out = &groups};
+    const blitzdb_query query = {sizeof query, "i", &filter, &column, 1, .total_out = &groups};
     blitzdb_status status = blitzdb_index_create(db, &index, NULL);
-    status = status == BLITZDB_OK ? blitzdb_ask(db, &question, blitzdb_pack_row, &packed) : status;
+    status = status == BLITZDB_OK ? blitzdb_query_execute(db, &query, blitzdb_pack_row, &packed) : status;
     status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, blitzdb_pack_index, &packed) : status;
     status = status == BLITZDB_OK ? blitzdb_index_drop(db, "i") : status;
     status = status == BLITZDB_OK ? packed.status : status;

@@ -16,17 +16,18 @@ static blitzdb_status do_query_text(struct probe *probe) {
         {.name = "v", .kind = BLITZDB_FIELD_VECTOR, .format = BLITZDB_METRIC_L2, .size = 4}};
     const blitzdb_index index = {sizeof index, "absent", BLITZDB_TYPE_HASH, .fields = fields,
                                  .field_count = 3};
-    const blitzdb_query_parameter vector = {{"v", 1}, {"AAAA", 4}};
-    const blitzdb_query_options options = {sizeof options, &vector, 1, .declaration = &index};
+    const blitzdb_search_parameter vector = {{"v", 1}, {"AAAA", 4}};
+    const blitzdb_search_options options = {sizeof options, &vector, 1, .declaration = &index};
     const blitzdb_column distance = {.field = "__v_score"};
-    const blitzdb_question question = {sizeof question, "absent", .columns = &distance, .column_count = 1};
-    blitzdb_query *query = NULL;
-    blitzdb_status status = blitzdb_query_parse(probe->db, NULL, text, strlen(text), &options, &query, NULL);
-    if ((status == BLITZDB_OK) != (query != NULL) || *blitzdb_query_stop_words(&index, NULL) != '\0')
+    const blitzdb_query query = {sizeof query, "absent", .columns = &distance, .column_count = 1};
+    blitzdb_search *search = NULL;
+    blitzdb_status status =
+        blitzdb_search_parse(probe->db, NULL, text, strlen(text), &options, &search, NULL);
+    if ((status == BLITZDB_OK) != (search != NULL) || *blitzdb_search_stop_words(&index, NULL) != '\0')
         return BLITZDB_CORRUPT;
-    blitzdb_query_destroy(query);
+    blitzdb_search_destroy(search);
     if (status == BLITZDB_OK)
-        status = blitzdb_query_run(probe->db, &question, text, strlen(text), &options, NULL, NULL);
+        status = blitzdb_search_run(probe->db, &query, text, strlen(text), &options, NULL, NULL);
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 

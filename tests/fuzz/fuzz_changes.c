@@ -31,7 +31,7 @@ static void apply_mended(blitzdb *copy, bool is_agreed, const uint8_t *data, siz
 static void take(bool is_agreed, const uint8_t *data, size_t size) {
     struct mem_env *env = mem_env_create(1);
     const blitzdb_options options = {.struct_size = sizeof options,
-                                     .flags = is_agreed ? BLITZDB_OPEN_AGREED : BLITZDB_OPEN_COPY,
+                                     .flags = is_agreed ? BLITZDB_OPEN_CONSENSUS : BLITZDB_OPEN_REPLICA,
                                      .shard_count = 2,
                                      .env = mem_env_table(env)};
     struct model model = {0};
@@ -45,8 +45,8 @@ static void take(bool is_agreed, const uint8_t *data, size_t size) {
     (void)model_read_database(&model, copy);
     model_deinit(&model);
     bool is_complete = blitzdb_changes_position(copy) != 0;
-    bool is_right = is_agreed ? blitzdb_agreed_lead(copy) == BLITZDB_OK || !is_complete
-                              : (blitzdb_changes_take_over(copy) == BLITZDB_OK) == is_complete;
+    bool is_right = is_agreed ? blitzdb_consensus_lead(copy) == BLITZDB_OK || !is_complete
+                              : (blitzdb_replica_promote(copy) == BLITZDB_OK) == is_complete;
     if (!is_right || blitzdb_close(copy) != BLITZDB_OK || mem_env_live_memory(env) != 0)
         abort();
     mem_env_destroy(env);

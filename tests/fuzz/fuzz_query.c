@@ -58,37 +58,37 @@ static blitzdb *database(void) {
 
 static uint64_t count(const blitzdb_filter *filter) {
     uint64_t total = 0;
-    const blitzdb_question question = {
-        .struct_size = sizeof(question), .index = "i", .filter = filter, .total_out = &total};
-    require(blitzdb_ask(database(), &question, NULL, NULL) == BLITZDB_OK);
+    const blitzdb_query query = {
+        .struct_size = sizeof(query), .index = "i", .filter = filter, .total_out = &total};
+    require(blitzdb_query_execute(database(), &query, NULL, NULL) == BLITZDB_OK);
     return total;
 }
 
-static void check(const blitzdb_query *query) {
-    const blitzdb_filter negation = {.test = BLITZDB_TEST_NOT, .parts = query->filter, .part_count = 1};
+static void check(const blitzdb_search *search) {
+    const blitzdb_filter negation = {.test = BLITZDB_TEST_NOT, .parts = search->filter, .part_count = 1};
 #ifdef HAS_EXPLAIN
     struct bzs_reply text = {0};
-    bzs_explain_query(query, &declared, &text);
+    bzs_explain_query(search, &declared, &text);
     bzs_reply_deinit(&text);
 #endif
-    require(query->filter == NULL || count(query->filter) + count(&negation) == 2);
-    require(query->near_field == NULL || query->near.size == sizeof(items->vector));
+    require(search->filter == NULL || count(search->filter) + count(&negation) == 2);
+    require(search->near_field == NULL || search->near.size == sizeof(items->vector));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    static const blitzdb_query_parameter parameters[] = {
+    static const blitzdb_search_parameter parameters[] = {
         {{"v", 1}, {"AAAAAAAA", 8}}, {{"n", 1}, {"2", 1}}, {{"e", 1}, {NULL, 0}}};
     size_t offset;
-    blitzdb_query_options options = {sizeof(options), parameters, 3, .error_offset_out = &offset};
+    blitzdb_search_options options = {sizeof(options), parameters, 3, .error_offset_out = &offset};
     for (options.dialect = 1; options.dialect <= 2; options.dialect++) {
-        blitzdb_query *query = NULL;
+        blitzdb_search *search = NULL;
         blitzdb_error error;
         blitzdb_status status =
-            blitzdb_query_parse(database(), "i", (const char *)data, size, &options, &query, &error);
+            blitzdb_search_parse(database(), "i", (const char *)data, size, &options, &search, &error);
         require((status == BLITZDB_OK) == (error.text[0] == '\0') && offset <= size);
         if (status == BLITZDB_OK)
-            check(query);
-        blitzdb_query_destroy(query);
+            check(search);
+        blitzdb_search_destroy(search);
     }
     return 0;
 }

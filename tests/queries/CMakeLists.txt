@@ -3,7 +3,7 @@ if(NOT thread_sanitizer_at EQUAL -1)
     return()
 endif()
 
-add_library(blitzdb_things STATIC answers.c questions.c things.c writes.c)
+add_library(blitzdb_things STATIC queries.c results.c things.c writes.c)
 target_link_libraries(blitzdb_things PRIVATE blitzdb_test_support blitzdb_warnings m)
 blitzdb_add_program(crash 900 index_model)
 target_link_libraries(index_model PRIVATE blitzdb_things -Wl,--wrap=bzd_arena_alloc)

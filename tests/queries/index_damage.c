@@ -12,16 +12,16 @@ enum { KEYS = 6 };
 static unsigned accepted, tried;
 
 /** Those that have a field and those that lack it are all. */
-static void question_fields(void *db, const blitzdb_index_info *info) {
+static void query_fields(void *db, const blitzdb_index_info *info) {
     for (size_t i = 0; i < info->index->field_count; i++) {
         const blitzdb_column column = {info->index->fields[i].name, .order = 1};
         const blitzdb_filter filters[] = {{BLITZDB_TEST_PRESENT, .field = column.field},
                                           {BLITZDB_TEST_NOT, .parts = filters, .part_count = 1}};
         uint64_t totals[3];
         for (size_t k = 0; k < COUNT(totals); k++) {
-            const blitzdb_question question = {sizeof question, "i", k < 2 ? &filters[k] : NULL,
-                                               &column,         1,   .total_out = &totals[k]};
-            OK(blitzdb_ask(db, &question, NULL, NULL));
+            const blitzdb_query query = {sizeof query, "i", k < 2 ? &filters[k] : NULL,
+                                         &column,      1,   .total_out = &totals[k]};
+            OK(blitzdb_query_execute(db, &query, NULL, NULL));
         }
         expect(totals[0] + totals[1] == totals[2] && totals[2] <= KEYS, "the answers fit together");
     }
@@ -58,7 +58,7 @@ static void try_declaration(struct schema *schema, const void *bytes, size_t siz
         blitzdb_status status = write_thing(&writer, db, i);
         expect(operation_is_answer(status) || status == BLITZDB_DUPLICATE, "a write");
     }
-    OK(blitzdb_index_describe(db, NULL, question_fields, db));
+    OK(blitzdb_index_describe(db, NULL, query_fields, db));
     OK(blitzdb_index_create(db, &schema->index, NULL));
     struct things things = things_read(db, schema, KEYS);
     OK(ask_and_compare(&writer.rng, db, &things, NULL));

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief An index never disagrees with the data: random questions beside everything that changes a database.
+ * @brief An index never disagrees with the data: random queries beside everything that changes a database.
  *
  * The answers are compared with what plain reads show. A twin without indexes gets the same writes: it shows
  * that indexes change no write, and that a refused duplicate would have been one. In the worlds with faults a
@@ -21,7 +21,7 @@ enum { NAMES = 3, BALLAST_SPACE = SPACES, FAULTS_PER_SEED = 40 };
 static const char *const names[NAMES] = {"i", "i2", "an index: \xff"};
 
 static const struct world *world;
-static uint64_t seed, questions, faults;
+static uint64_t seed, queries, faults;
 
 static struct run {
     struct rng rng;
@@ -151,7 +151,7 @@ static void declare(void) {
     compare_declared(run.db);
 }
 
-/* Questions */
+/* Queries */
 
 static void act_meanwhile(void) {
     run.depth++;
@@ -162,7 +162,7 @@ static void act_meanwhile(void) {
     run.depth--;
 }
 
-static void question_index(blitzdb *db, unsigned space, uint64_t name, void (*meanwhile)(void)) {
+static void query_index(blitzdb *db, unsigned space, uint64_t name, void (*meanwhile)(void)) {
     struct schema schema;
     if (run.declared[space][name] == 0)
         return;
@@ -171,29 +171,29 @@ static void question_index(blitzdb *db, unsigned space, uint64_t name, void (*me
 
     struct things things = read_things(db, &schema);
     for (unsigned left = 4; left > 0; left--)
-        questions += !has_failed(ask_and_compare(&run.rng, db, &things, left == 1 ? meanwhile : NULL));
+        queries += !has_failed(ask_and_compare(&run.rng, db, &things, left == 1 ? meanwhile : NULL));
     things_free(&things);
 }
 
-static void question_all(blitzdb *db) {
+static void query_all(blitzdb *db) {
     compare_declared(db);
     for (unsigned i = 0; i < SPACES * NAMES; i++)
-        question_index(db, i / NAMES, i % NAMES, NULL);
+        query_index(db, i / NAMES, i % NAMES, NULL);
 }
 
-static void question_follower(void) {
-    question_all(run.follower);
-    question_index(run.follower, 0, below(NAMES), run.depth == 0 ? act_meanwhile : NULL);
+static void query_follower(void) {
+    query_all(run.follower);
+    query_index(run.follower, 0, below(NAMES), run.depth == 0 ? act_meanwhile : NULL);
 }
 
-static void question_quietly(void) {
-    question_index(run.db, 0, below(NAMES), NULL);
+static void query_quietly(void) {
+    query_index(run.db, 0, below(NAMES), NULL);
 }
 
-static void question(void) {
+static void query(void) {
     unsigned space = below(4) == 0;
     bool may_act = run.depth < 2 && below(3) == 0;
-    question_index(run.db, space, below(NAMES), may_act ? act_meanwhile : NULL);
+    query_index(run.db, space, below(NAMES), may_act ? act_meanwhile : NULL);
 }
 
 /* Writes */
@@ -219,7 +219,7 @@ static bool concerns_twin(blitzdb_status status) {
 static blitzdb_section *begin_whole(blitzdb *db) {
     const blitzdb_section_options whole = {sizeof whole, .whole = 1};
     blitzdb_section *section;
-    if (has_failed(blitzdb_section_begin_tentative(db, &whole, &section)))
+    if (has_failed(blitzdb_section_begin_optimistic(db, &whole, &section)))
         return NULL;
     for (unsigned space = 0; space < SPACES; space++)
         OK(blitzdb_section_handle(section, space, &run.inside[space]));
@@ -230,7 +230,7 @@ static void confirm_duplicate(struct writer *writer) {
     blitzdb_section *section = begin_whole(run.twin);
     OK(write_atom(writer, run.inside));
     expect(violates_any(run.inside), "what was refused makes a duplicate");
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
 }
 
 static void change_inside(void) {
@@ -240,13 +240,13 @@ static void change_inside(void) {
 }
 
 /** It sees its own writes, which are then taken back. */
-static void question_in_section(void) {
+static void query_in_section(void) {
     blitzdb_section *section = begin_whole(run.db);
     if (section == NULL)
         return;
     change_inside();
-    question_index(run.inside[0], 0, below(NAMES), change_inside);
-    if (has_failed(blitzdb_section_abort(section)))
+    query_index(run.inside[0], 0, below(NAMES), change_inside);
+    if (has_failed(blitzdb_section_rollback(section)))
         (void)has_failed(blitzdb_section_end(section, 0));
 }
 
@@ -263,8 +263,8 @@ static void change(void) {
 static void change_in_section(void) {
     struct writer writer = new_writer(), again = writer;
     unsigned atoms = run.twin != NULL && world->traits & UNIQUE ? 1 : 1 + (unsigned)below(5);
-    blitzdb_status status = write_section(
-        &writer, run.db, atoms, run.twin != NULL || run.depth > 1 ? question_quietly : act_meanwhile);
+    blitzdb_status status = write_section(&writer, run.db, atoms,
+                                          run.twin != NULL || run.depth > 1 ? query_quietly : act_meanwhile);
     if (concerns_twin(status))
         expect(write_section(&again, run.twin, atoms, NULL) == status, "the twin's section answers the same");
 }
@@ -290,7 +290,7 @@ static void empty_and_fill(void) {
         change_all(remove_thing);
     else if (concerns_twin(flush(run.db)))
         OK(flush(run.twin));
-    question_quietly();
+    query_quietly();
     change_all(write_thing);
 }
 
@@ -341,26 +341,26 @@ static void feed_copy(void) {
     if (status == BLITZDB_OK)
         status = position ? blitzdb_changes_read(run.db, &position, 0, deliver, &applied) : BLITZDB_NOT_FOUND;
     if (status == BLITZDB_NOT_FOUND && run.depth > 0)
-        return; /* a question to the copy may be under way */
+        return; /* a query to the copy may be under way */
     if (status == BLITZDB_NOT_FOUND) {
         OK(blitzdb_close(run.follower));
-        run.follower = open_database(NULL, BLITZDB_OPEN_COPY);
+        run.follower = open_database(NULL, BLITZDB_OPEN_REPLICA);
         status = blitzdb_changes_snapshot(run.db, deliver, &applied, &position);
     }
     if (has_failed(applied) || has_failed(status)) {
         OK(blitzdb_changes_apply(run.follower, NULL, 0));
         return;
     }
-    question_follower();
+    query_follower();
 }
 
 static void propose_all(bool arrives) {
     char piece[4096];
     uint64_t position;
     for (size_t size = 1; size > 0;) {
-        OK(blitzdb_agreed_propose(run.db, piece, sizeof piece, &size, &position));
+        OK(blitzdb_consensus_propose(run.db, piece, sizeof piece, &size, &position));
         OK(blitzdb_changes_apply(run.follower, piece, arrives ? size : 0));
-        OK(blitzdb_agreed_commit(run.db, position));
+        OK(blitzdb_consensus_commit(run.db, position));
     }
 }
 
@@ -369,18 +369,18 @@ static void feed_follower(void) {
     bool has_fallen_behind = below(3) == 0;
     propose_all(!has_fallen_behind);
     if (has_fallen_behind) {
-        OK(blitzdb_agreed_clear(run.follower));
-        OK(blitzdb_agreed_snapshot(run.db, deliver, &(blitzdb_status){0}, &begin, &end));
+        OK(blitzdb_consensus_clear(run.follower));
+        OK(blitzdb_consensus_snapshot(run.db, deliver, &(blitzdb_status){0}, &begin, &end));
         propose_all(true);
     }
-    question_follower();
+    query_follower();
 }
 
 static void change_leader(void) {
     blitzdb *resigned = run.db;
     propose_all(true);
-    OK(blitzdb_agreed_follow(resigned));
-    OK(blitzdb_agreed_lead(run.follower));
+    OK(blitzdb_consensus_follow(resigned));
+    OK(blitzdb_consensus_lead(run.follower));
     run.db = run.follower;
     run.follower = resigned;
 }
@@ -413,10 +413,8 @@ static void act(void) {
     static const struct {
         unsigned share;
         void (*run)(void);
-    } acts[] = {{116, change},           {4, question_in_section},
-                {16, change_in_section}, {30, question},
-                {18, pass_time},         {7, declare},
-                {7, act_for_world},      {1, swap},
+    } acts[] = {{116, change},      {4, query_in_section}, {16, change_in_section}, {30, query},
+                {18, pass_time},    {7, declare},          {7, act_for_world},      {1, swap},
                 {1, empty_and_fill}};
     size_t i = 0;
     for (uint64_t lot = below(200); lot >= acts[i].share; i++)
@@ -452,7 +450,7 @@ static void reopen(void) {
     if (!is_synced)
         read_declared(run.db, run.declared);
     if (below(2)) /* or else writes come first */
-        question_all(run.db);
+        query_all(run.db);
 }
 
 /** Closing gives whole arenas back, and would hide an entry that some view still keeps. */
@@ -479,12 +477,12 @@ static void give_all_back(void) {
 
 static void begin_run(uint64_t run_seed) {
     run = (struct run){{run_seed}, .env = mem_env_create(run_seed)};
-    run.db =
-        open_database(world->traits & FILES ? "db" : NULL, world->traits & AGREED ? BLITZDB_OPEN_AGREED : 0);
+    run.db = open_database(world->traits & FILES ? "db" : NULL,
+                           world->traits & AGREED ? BLITZDB_OPEN_CONSENSUS : 0);
     run.twin = world->traits & TWIN ? open_database(NULL, 0) : NULL;
     if (world->traits & AGREED) {
-        run.follower = open_database(NULL, BLITZDB_OPEN_AGREED);
-        OK(blitzdb_agreed_lead(run.db));
+        run.follower = open_database(NULL, BLITZDB_OPEN_CONSENSUS);
+        OK(blitzdb_consensus_lead(run.db));
     }
 }
 
@@ -494,7 +492,7 @@ static void end_run(void) {
     run.may_fail = false;
     allow_faults(false);
     OK(blitzdb_set_memory_limit(run.db, 0, BLITZDB_EVICTION_NONE));
-    question_all(run.db);
+    query_all(run.db);
     if (world->traits & FILES) /* repairs the log */
         OK(blitzdb_snapshot(run.db, NULL));
     give_all_back();
@@ -516,7 +514,7 @@ static void run_once(uint64_t run_seed, const struct mem_env_fault *fault) {
         declare();
     }
     if (world->traits & GAPS)
-        question_index(run.db, 0, below(NAMES), settle);
+        query_index(run.db, 0, below(NAMES), settle);
     for (; run.step < world->steps; run.step++) {
         act();
         if (world->traits & (FILES | AGREED) && below(50) == 0)
@@ -558,6 +556,6 @@ int main(int argc, char **argv) {
                 run_world();
         seed++;
     } while (time(NULL) < end);
-    printf("%" PRIu64 " questions, %" PRIu64 " runs with a fault\n", questions, faults);
-    return questions == 0;
+    printf("%" PRIu64 " queries, %" PRIu64 " runs with a fault\n", queries, faults);
+    return queries == 0;
 }

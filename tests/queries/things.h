@@ -4,8 +4,8 @@
  *
  *     things.c     awkward values, random declarations, reading the copy without an index
  *     writes.c     every way to change a thing
- *     answers.c    what a question must answer, by going through the copy
- *     questions.c  random questions, and the comparison
+ *     answers.c    what a query must answer, by going through the copy
+ *     queries.c  random queries, and the comparison
  */
 #ifndef BLITZDB_TESTS_THINGS_H
 #define BLITZDB_TESTS_THINGS_H
@@ -72,7 +72,7 @@ struct row {
 
 /** All rows, without offset and limit. */
 struct answer {
-    const blitzdb_question *question;
+    const blitzdb_query *query;
     struct row *rows; /**< by key or group */
     const struct row **ordered;
     size_t count;
@@ -123,12 +123,12 @@ struct cell cell_of(const blitzdb_datum *datum);
 bool cells_agree(const struct cell *expected, const struct cell *found, double slack);
 bool things_have_duplicate(const struct things *things);
 /** Raises `nearest` until no tie decides which keys count. */
-struct answer answer_of(const struct things *things, blitzdb_question *question);
+struct answer answer_of(const struct things *things, blitzdb_query *query);
 struct row *answer_find(const struct answer *answer, const struct row *row);
 /** Whether a row may stand at a place; rows that differ by rounding may change places. */
 bool answer_has_at(const struct answer *answer, const struct row *row, size_t place);
 
-/** Asks a random question, and ends the program at a wrong row. `meanwhile`, or NULL, runs between rows. */
+/** Asks a random query, and ends the program at a wrong row. `meanwhile`, or NULL, runs between rows. */
 blitzdb_status ask_and_compare(struct rng *rng, blitzdb *db, const struct things *things,
                                void (*meanwhile)(void));
 

@@ -226,10 +226,10 @@ blitzdb_status write_section(struct writer *writer, blitzdb *db, unsigned atoms,
     blitzdb_section *section;
     bool is_tentative = !one_in(&writer->rng, 3);
     blitzdb_status status =
-        (is_tentative ? blitzdb_section_begin_tentative : blitzdb_section_begin)(db, &options, &section);
+        (is_tentative ? blitzdb_section_begin_optimistic : blitzdb_section_begin)(db, &options, &section);
     if (status != BLITZDB_OK)
         return status;
-    while (atoms-- > 0 && (status = blitzdb_section_reach(section, keys, 3)) == BLITZDB_OK) {
+    while (atoms-- > 0 && (status = blitzdb_section_add_keys(section, keys, 3)) == BLITZDB_OK) {
         const blitzdb_key *first = &keys[rng_below(&writer->rng, 3)];
         OK(blitzdb_section_handle(section, first->keyspace, &db));
         status = write_keys(writer, db, first);
@@ -237,7 +237,7 @@ blitzdb_status write_section(struct writer *writer, blitzdb *db, unsigned atoms,
             blitzdb_section_pause(section) == BLITZDB_OK && meanwhile != NULL)
             meanwhile();
     }
-    if (is_tentative && one_in(&writer->rng, 2) && blitzdb_section_abort(section) == BLITZDB_OK)
+    if (is_tentative && one_in(&writer->rng, 2) && blitzdb_section_rollback(section) == BLITZDB_OK)
         return status;
     blitzdb_status ended = blitzdb_section_end(section, 0);
     return ended == BLITZDB_OK ? status : ended;

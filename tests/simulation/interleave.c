@@ -3,7 +3,7 @@
  * @brief Lets the other simulated threads run around a member's calls to its database, using the linker's
  * --wrap.
  */
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 
 #include "machine.h"
 #include "raft/storage/raft_log.h"
@@ -11,10 +11,10 @@
 
 #define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
 
-WRAPPED(blitzdb_agreed_lead);
-WRAPPED(blitzdb_agreed_follow);
-WRAPPED(blitzdb_agreed_clear);
-WRAPPED(blitzdb_agreed_snapshot);
+WRAPPED(blitzdb_consensus_lead);
+WRAPPED(blitzdb_consensus_follow);
+WRAPPED(blitzdb_consensus_clear);
+WRAPPED(blitzdb_consensus_snapshot);
 WRAPPED(blitzdb_changes_apply);
 WRAPPED(bzd_pace_step);
 WRAPPED(bzs_raft_log_reset);
@@ -26,22 +26,22 @@ static blitzdb_status interleave(blitzdb_status (*call)(blitzdb *), blitzdb *db)
     return status;
 }
 
-blitzdb_status __wrap_blitzdb_agreed_lead(blitzdb *db) {
-    return interleave(__real_blitzdb_agreed_lead, db);
+blitzdb_status __wrap_blitzdb_consensus_lead(blitzdb *db) {
+    return interleave(__real_blitzdb_consensus_lead, db);
 }
 
-blitzdb_status __wrap_blitzdb_agreed_follow(blitzdb *db) {
-    return interleave(__real_blitzdb_agreed_follow, db);
+blitzdb_status __wrap_blitzdb_consensus_follow(blitzdb *db) {
+    return interleave(__real_blitzdb_consensus_follow, db);
 }
 
-blitzdb_status __wrap_blitzdb_agreed_clear(blitzdb *db) {
-    return interleave(__real_blitzdb_agreed_clear, db);
+blitzdb_status __wrap_blitzdb_consensus_clear(blitzdb *db) {
+    return interleave(__real_blitzdb_consensus_clear, db);
 }
 
-blitzdb_status __wrap_blitzdb_agreed_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,
-                                              uint64_t *begin_out, uint64_t *end_out) {
+blitzdb_status __wrap_blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,
+                                                 uint64_t *begin_out, uint64_t *end_out) {
     uint64_t before = blitzdb_log_position(db);
-    blitzdb_status status = __real_blitzdb_agreed_snapshot(db, fn, user, begin_out, end_out);
+    blitzdb_status status = __real_blitzdb_consensus_snapshot(db, fn, user, begin_out, end_out);
     counts.fuzzy_snapshots += status == BLITZDB_OK && *end_out > before;
     return status;
 }

@@ -77,7 +77,7 @@ static void start(struct machine *machine) {
     struct process *process = &machine->process;
     blitzdb_error error = {0};
     blitzdb_options options = {.struct_size = sizeof(options),
-                               .flags = BLITZDB_OPEN_AGREED,
+                               .flags = BLITZDB_OPEN_CONSENSUS,
                                .shard_count = 1u << below(3),
                                .env = &machine->env,
                                .error = &error};

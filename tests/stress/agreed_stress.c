@@ -47,8 +47,8 @@ static int deliver(void *to, const void *bytes, size_t size) {
 /** Gives a third database snapshots. */
 static void *look_on(void *third) {
     for (uint64_t turn = 0, begin, end; !is_over; turn++) {
-        OK(blitzdb_agreed_clear(third));
-        blitzdb_status status = blitzdb_agreed_snapshot(dbs[turn % 2], deliver, third, &begin, &end);
+        OK(blitzdb_consensus_clear(third));
+        blitzdb_status status = blitzdb_consensus_snapshot(dbs[turn % 2], deliver, third, &begin, &end);
         expect(status == BLITZDB_OK ? begin <= end : status == BLITZDB_BUSY || status == BLITZDB_CANCELED,
                "a snapshot");
         OK(blitzdb_pump(dbs[turn % 2], NULL));
@@ -59,21 +59,21 @@ static void *look_on(void *third) {
 
 static void reign(blitzdb *leader, blitzdb *follower) {
     static uint8_t piece[8192];
-    OK(blitzdb_agreed_lead(leader));
+    OK(blitzdb_consensus_lead(leader));
     for (unsigned frames = 0; frames < FRAMES;) {
         size_t size;
         uint64_t position;
         blitzdb_status status;
-        OK(blitzdb_agreed_propose(leader, piece, sizeof piece, &size, &position));
+        OK(blitzdb_consensus_propose(leader, piece, sizeof piece, &size, &position));
         while ((status = deliver(follower, piece, size)) == BLITZDB_BUSY)
             (void)sched_yield();
         OK(status);
-        OK(blitzdb_agreed_commit(leader, position));
+        OK(blitzdb_consensus_commit(leader, position));
         frames += position != 0;
         if (size == 0)
             (void)sched_yield();
     }
-    OK(blitzdb_agreed_follow(leader));
+    OK(blitzdb_consensus_follow(leader));
 }
 
 static void compare(blitzdb *resigned, blitzdb *other) {
@@ -85,8 +85,8 @@ static void compare(blitzdb *resigned, blitzdb *other) {
     expect(blitzdb_log_position(resigned) == position && model_matches(&model, resigned, 1),
            "it stands still");
     while (blitzdb_changes_position(other) != position) { /* the other gets what was not proposed */
-        OK(blitzdb_agreed_clear(other));
-        if (blitzdb_agreed_snapshot(resigned, deliver, other, &begin, &end) != BLITZDB_OK)
+        OK(blitzdb_consensus_clear(other));
+        if (blitzdb_consensus_snapshot(resigned, deliver, other, &begin, &end) != BLITZDB_OK)
             (void)sched_yield();
     }
     expect(model_matches(&model, other, 1), "both are equal");
@@ -97,7 +97,7 @@ int main(void) {
     struct mem_env *env = mem_env_create(1);
     blitzdb_env table = *mem_env_table(env);
     const blitzdb_options options = {.struct_size = sizeof options,
-                                     .flags = BLITZDB_OPEN_AGREED,
+                                     .flags = BLITZDB_OPEN_CONSENSUS,
                                      .shard_count = 4,
                                      .memory_limit_bytes = 100000,
                                      .eviction = BLITZDB_EVICTION_ALLKEYS_RANDOM,

@@ -69,7 +69,7 @@ static bool follow_to_the_end(void) {
     while (status == BLITZDB_OK && blitzdb_exists(copy, "the end", 7) != BLITZDB_OK)
         status = blitzdb_changes_read(db, &position, UINT32_MAX, deliver, copy);
     if (status == BLITZDB_OK)
-        OK(blitzdb_changes_take_over(copy));
+        OK(blitzdb_replica_promote(copy));
     is_over = true;
     REQUIRE(pthread_join(reader, NULL) == 0);
     REQUIRE(status == BLITZDB_OK || status == BLITZDB_NOT_FOUND || status == BLITZDB_BUSY);
@@ -86,7 +86,7 @@ int main(void) {
     pthread_t writer;
     OK(blitzdb_open("db", &options, &db));
     REQUIRE(pthread_create(&writer, NULL, write_on, NULL) == 0);
-    options.flags = BLITZDB_OPEN_COPY;
+    options.flags = BLITZDB_OPEN_REPLICA;
     do {
         OK(blitzdb_close(copy));
         OK(blitzdb_open(NULL, &options, &copy));

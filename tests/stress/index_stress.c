@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include <blitzdb/question.h>
+#include <blitzdb/query.h>
 
 #include "crowd.h"
 #include "tmpdir.h"
@@ -86,7 +86,7 @@ static void move_in_section(struct rng *rng, const blitzdb_key keys[2], int64_t 
     uint64_t way = rng_below(rng, 4);
     blitzdb_section *section;
     blitzdb *handle;
-    OK((way == 0 ? blitzdb_section_begin : blitzdb_section_begin_tentative)(db, &options, &section));
+    OK((way == 0 ? blitzdb_section_begin : blitzdb_section_begin_optimistic)(db, &options, &section));
     OK(blitzdb_section_handle(section, 0, &handle));
     blitzdb_section_lift_limit(section);
     OK(add(handle, keys[0].data, delta));
@@ -94,8 +94,8 @@ static void move_in_section(struct rng *rng, const blitzdb_key keys[2], int64_t 
         OK(blitzdb_section_pause(section));
     if (rng_below(rng, 8) == 0)
         (void)sched_yield();
-    if (way == 2 || blitzdb_section_reach(section, keys, 2) != BLITZDB_OK) {
-        OK(blitzdb_section_abort(section));
+    if (way == 2 || blitzdb_section_add_keys(section, keys, 2) != BLITZDB_OK) {
+        OK(blitzdb_section_rollback(section));
         return;
     }
     OK(add(handle, keys[1].data, -delta));
@@ -166,13 +166,13 @@ static void compete(struct rng *rng) {
     take_slowly(rng, key);
     if (rng_below(rng, 8) != 0)
         return;
-    OK(blitzdb_section_begin_tentative(db, &options, &section));
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
     OK(blitzdb_section_handle(section, 0, &handle));
     set_ticket(rng, handle, key);
     if (rng_below(rng, 2))
         OK(blitzdb_section_pause(section));
     (void)sched_yield();
-    allow(rng_below(rng, 2) ? blitzdb_section_abort(section) : blitzdb_section_end(section, 0),
+    allow(rng_below(rng, 2) ? blitzdb_section_rollback(section) : blitzdb_section_end(section, 0),
           BLITZDB_CONDITION_FAILED, "end");
 }
 
@@ -228,12 +228,12 @@ static void audit_index(struct rng *rng, const char *name) {
     static const blitzdb_column rows[] = {{"n", .order = 1}, {.kind = BLITZDB_COLUMN_VALUE}};
     static const blitzdb_column sums[] = {{.kind = BLITZDB_COLUMN_COUNT}, {"n", BLITZDB_COLUMN_SUM, 0}};
     bool has_accounts = *name == STRUCTS || *name == HASHES, adds_up = has_accounts && rng_below(rng, 2);
-    const blitzdb_question question = {sizeof question, name, NULL, adds_up ? sums : rows,
-                                       .column_count =
-                                           adds_up || (*name != HASHES && *name != HASH_TICKETS) ? 2 : 1};
+    const blitzdb_query query = {sizeof query, name, NULL, adds_up ? sums : rows,
+                                 .column_count =
+                                     adds_up || (*name != HASHES && *name != HASH_TICKETS) ? 2 : 1};
     struct tally tally = {.last = -1e300, .yield_at = (unsigned)rng_below(rng, 4 * ACCOUNTS)};
     blitzdb_status status =
-        blitzdb_ask(space_for(rng, name), &question, adds_up ? take_sums : count_row, &tally);
+        blitzdb_query_execute(space_for(rng, name), &query, adds_up ? take_sums : count_row, &tally);
     if (status == BLITZDB_NOT_FOUND && name[1] != 0)
         return;
     check(status, "ask");
@@ -285,7 +285,7 @@ static void *work(void *rng) {
     return NULL;
 }
 
-/** The pages of the hashes lie far apart, so that the upkeep moves them together beside the questions. */
+/** The pages of the hashes lie far apart, so that the upkeep moves them together beside the queries. */
 static void leave_gaps(void) {
     enum { BETWEEN = 40 };
     static const char padding[1000];

@@ -68,8 +68,8 @@ static int note_row(void *call, const blitzdb_row *row) {
 static void read_by_query(struct linear_call *call) {
     const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
     const blitzdb_filter any = blitzdb_filter_range("first", blitzdb_datum_integer(0), blitzdb_datum_none());
-    const blitzdb_question question = {sizeof question, "slots", &any, &value, .column_count = 1};
-    check(blitzdb_ask(db, &question, note_row, call), "query");
+    const blitzdb_query question = {sizeof question, "slots", &any, &value, .column_count = 1};
+    check(blitzdb_query_execute(db, &question, note_row, call), "query");
     expect(call->step_count == SLOTS, "the index has the string");
 }
 
@@ -120,18 +120,18 @@ static void write_tentatively(struct linear_call *call, struct rng *rng, bool ab
     blitzdb_section *section;
     blitzdb *inside;
     const struct linear_step *step = add_write(call, rng);
-    check(
-        blitzdb_section_begin_tentative(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT, &section),
-        "begin");
+    check(blitzdb_section_begin_optimistic(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT,
+                                           &section),
+          "begin");
     check(blitzdb_section_handle(section, 0, &inside), "get the handle");
-    check(blitzdb_section_reach(section, &string, 1), "reach");
+    check(blitzdb_section_add_keys(section, &string, 1), "reach");
     check(blitzdb_set_range(inside, "k", 1, step->key * sizeof(int64_t), &step->argument, sizeof(int64_t),
                             NULL),
           "write");
     check(blitzdb_section_pause(section), "pause");
     sched_yield();
     blitzdb_status status =
-        aborts ? blitzdb_section_abort(section) : blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+        aborts ? blitzdb_section_rollback(section) : blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
     check(status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status, "end");
     if (aborts || status != BLITZDB_OK)
         read_range(call, "k");

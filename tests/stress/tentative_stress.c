@@ -33,8 +33,8 @@ static struct attempt begin(struct rng *rng, bool is_tentative) {
     struct attempt attempt = {rng, .is_tentative = is_tentative};
     const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES,
                                              .whole = !attempt.is_tentative};
-    check((attempt.is_tentative ? blitzdb_section_begin_tentative : blitzdb_section_begin)(db, &options,
-                                                                                           &attempt.section),
+    check((attempt.is_tentative ? blitzdb_section_begin_optimistic : blitzdb_section_begin)(db, &options,
+                                                                                            &attempt.section),
           "begin");
     check(blitzdb_section_handle(attempt.section, BANK, &attempt.bank), "handle");
     return attempt;
@@ -59,16 +59,16 @@ static bool stands(blitzdb_status status) {
 static bool reach(const struct attempt *attempt, const blitzdb_key *keys, size_t count) {
     linger(attempt);
     bool is_all = rng_below(attempt->rng, 64) == 0;
-    return stands(blitzdb_section_reach(attempt->section, is_all ? NULL : keys, is_all ? 0 : count));
+    return stands(blitzdb_section_add_keys(attempt->section, is_all ? NULL : keys, is_all ? 0 : count));
 }
 
 /** Answers whether it has taken place. */
 static bool end(const struct attempt *attempt, bool commits) {
     linger(attempt);
     if (commits && rng_below(attempt->rng, 2) == 0)
-        commits = stands(blitzdb_section_confirm(attempt->section));
+        commits = stands(blitzdb_section_commit(attempt->section));
     if (!commits) {
-        check(blitzdb_section_abort(attempt->section), "abort");
+        check(blitzdb_section_rollback(attempt->section), "abort");
         return false;
     }
     return stands(blitzdb_section_end(attempt->section, 0));

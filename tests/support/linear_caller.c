@@ -390,17 +390,17 @@ static bool try_tentative(struct linear_caller *caller, struct linear_call *call
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     struct linear_caller inside = {.rng = {rng_next(&caller->rng)}};
     blitzdb_section *section;
-    check(blitzdb_section_begin_tentative(caller->db, &options, &section), "begin");
+    check(blitzdb_section_begin_optimistic(caller->db, &options, &section), "begin");
     check(blitzdb_section_handle(section, 0, &inside.db), "handle");
     for (unsigned i = 0; i < call->step_count; i++) {
         struct linear_call one = {.step_count = 1, .steps = {call->steps[i]}};
         char key = key_name(one.steps->key);
-        bool stands = blitzdb_section_reach(section, &(blitzdb_key){&key, 1, 0}, 1) == BLITZDB_OK;
+        bool stands = blitzdb_section_add_keys(section, &(blitzdb_key){&key, 1, 0}, 1) == BLITZDB_OK;
         if (stands)
             call_one(&inside, &one);
         call->steps[i] = one.steps[0];
         if (!stands || (call->rolls_back && one.steps->outcome == LINEAR_REFUSED)) {
-            check(blitzdb_section_abort(section), "abort");
+            check(blitzdb_section_rollback(section), "abort");
             return stands;
         }
         if (chance(caller, 2))

@@ -224,23 +224,23 @@ static blitzdb_status run_inside(blitzdb *inside, const struct step *step) {
 static blitzdb_status try_tentative(blitzdb *db, const struct operation *operation) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     blitzdb_section *section = NULL;
-    blitzdb_status status = blitzdb_section_begin_tentative(db, &options, &section);
+    blitzdb_status status = blitzdb_section_begin_optimistic(db, &options, &section);
     if (status != BLITZDB_OK)
         return status;
     status = blitzdb_section_handle(section, 0, &db);
     for (size_t i = 0; status == BLITZDB_OK && i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];
-        status = blitzdb_section_reach(section, (blitzdb_key[]){step_key(step), step_other(step)},
-                                       step->kind >= STEP_MOVE ? 2 : 1);
+        status = blitzdb_section_add_keys(section, (blitzdb_key[]){step_key(step), step_other(step)},
+                                          step->kind >= STEP_MOVE ? 2 : 1);
         status = status == BLITZDB_OK ? run_inside(db, step) : status;
         if (status == BLITZDB_OK && (operation->pauses >> i & 1) != 0 &&
             blitzdb_section_pause(section) == BLITZDB_INVALID)
             status = BLITZDB_INVALID; /* without memory it goes on */
     }
     if (status == BLITZDB_OK && operation->kind == OPERATION_SECTION && operation->step_count % 2 == 1)
-        status = blitzdb_section_confirm(section);
+        status = blitzdb_section_commit(section);
     if ((status != BLITZDB_OK || operation->kind == OPERATION_ABORTED_TXN) &&
-        blitzdb_section_abort(section) == BLITZDB_OK)
+        blitzdb_section_rollback(section) == BLITZDB_OK)
         return status;
     blitzdb_status ended = blitzdb_section_end(section, operation->durability);
     return status == BLITZDB_OK ? ended : status;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Indexes and questions, in the manner of blitzdb.hpp. Names are not copied: they must live until the
+ * @brief Indexes and queries, in the manner of blitzdb.hpp. Names are not copied: they must live until the
  * call.
  */
 #ifndef BLITZDB_QUERIES_HPP
@@ -141,78 +141,78 @@ class filter {
     std::vector<std::shared_ptr<const void>> kept_; /**< all that it points to, its own parts first */
 };
 
-/** The fields of blitzdb_question, and words for those that need memory. */
-class question : public blitzdb_question {
+/** The fields of blitzdb_query, and words for those that need memory. */
+class query : public blitzdb_query {
   public:
     struct row {
         std::string key; /**< empty for a group */
         std::vector<datum> columns;
     };
 
-    explicit question(const char *name) noexcept : blitzdb_question() {
-        struct_size = sizeof(blitzdb_question);
+    explicit query(const char *name) noexcept : blitzdb_query() {
+        struct_size = sizeof(blitzdb_query);
         index = name;
     }
-    question &where(blitzdbpp::filter which) {
+    query &where(blitzdbpp::filter which) {
         where_ = where_ ? *where_ && which : std::move(which);
         return *this;
     }
     /** A query in the language of FT.SEARCH, such as "@city:{$city}". A key must pass it and every where().
      */
-    question &matching(std::string_view query, std::uint32_t dialect = 0) {
-        text_ = query;
+    query &matching(std::string_view text, std::uint32_t dialect = 0) {
+        text_ = text;
         dialect_ = dialect;
         return *this;
     }
     /** Sets the value of `$name` in that query; it is never read as syntax. Both are copied. */
-    question &parameter(std::string_view name, std::string_view value) {
+    query &parameter(std::string_view name, std::string_view value) {
         parameters_[std::string(name)] = value;
         return *this;
     }
-    question &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD,
+    query &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD,
                      std::int32_t order = 0) {
         columns_.push_back({name, kind, order});
         return *this;
     }
-    question &page(std::uint64_t passed, std::uint64_t most) noexcept {
+    query &page(std::uint64_t passed, std::uint64_t most) noexcept {
         offset = passed;
         limit = most;
         wants_none_ = most == 0;
         return *this;
     }
     /** The position must live until the call. */
-    question &nearest_to(const char *name, std::string_view position, std::uint64_t count) noexcept {
+    query &nearest_to(const char *name, std::string_view position, std::uint64_t count) noexcept {
         near = {position.data(), position.size()};
         near_field = name;
         nearest = count;
         return *this;
     }
     /** Answers as of one moment. */
-    result<std::vector<row>> ask(const keyspace &db) const {
-        blitzdb_question whole = *this;
+    result<std::vector<row>> execute(const keyspace &db) const {
+        blitzdb_query whole = *this;
         whole.filter = where_ ? where_->get() : nullptr;
         whole.columns = columns_.data();
         whole.column_count = columns_.size();
         std::vector<row> rows;
         const blitzdb_row_fn see = wants_none_ ? nullptr : take;
         const status done =
-            text_ ? run_text(db, whole, see, &rows) : blitzdb_ask(db.handle(), &whole, see, &rows);
+            text_ ? run_text(db, whole, see, &rows) : blitzdb_query_execute(db.handle(), &whole, see, &rows);
         return detail::given(done, std::move(rows));
     }
 
   private:
-    using blitzdb_question::column_count, blitzdb_question::columns, blitzdb_question::filter;
+    using blitzdb_query::column_count, blitzdb_query::columns, blitzdb_query::filter;
 
-    blitzdb_status run_text(const keyspace &db, const blitzdb_question &whole, blitzdb_row_fn see,
+    blitzdb_status run_text(const keyspace &db, const blitzdb_query &whole, blitzdb_row_fn see,
                             void *user) const {
-        std::vector<blitzdb_query_parameter> given;
+        std::vector<blitzdb_search_parameter> given;
         for (const auto &[name, value] : parameters_)
             given.push_back({{name.data(), name.size()}, {value.data(), value.size()}});
-        blitzdb_query_options how = BLITZDB_QUERY_OPTIONS_INIT;
+        blitzdb_search_options how = BLITZDB_SEARCH_OPTIONS_INIT;
         how.parameters = given.data();
         how.parameter_count = given.size();
         how.dialect = dialect_;
-        return blitzdb_query_run(db.handle(), &whole, text_->data(), text_->size(), &how, see, user);
+        return blitzdb_search_run(db.handle(), &whole, text_->data(), text_->size(), &how, see, user);
     }
     static std::string copy(blitzdb_bytes bytes) {
         return std::string(std::string_view(static_cast<const char *>(bytes.data), bytes.size));

@@ -55,9 +55,9 @@ int main() {
     };
     status = create_index(*db, "items", BLITZDB_TYPE_STRING, {BLITZDBPP_MEMBER(item, stock)}, {"item:"});
     status = db->set("item:tea", blitzdbpp::bytes_of(item{3}));
-    if (auto scarce = blitzdbpp::question("items").where(blitzdbpp::filter::range("stock", {}, 5)).ask(*db))
+    if (auto scarce = blitzdbpp::query("items").where(blitzdbpp::filter::range("stock", {}, 5)).execute(*db))
         std::cout << scarce->at(0).key << "\n";
-    if (auto scarce = blitzdbpp::question("items").matching("@stock:[0 5]").ask(*db))
+    if (auto scarce = blitzdbpp::query("items").matching("@stock:[0 5]").execute(*db))
         std::cout << scarce->size() << "\n";
 
     // Positions, and a pop that waits for a member.

@@ -160,7 +160,7 @@ struct item {
 static void filters(const keyspace &db) {
     const auto keys = [&](const filter &which) {
         std::string all;
-        const auto rows = question("items").where(which).column("id", BLITZDB_COLUMN_FIELD, 1).ask(db);
+        const auto rows = query("items").where(which).column("id", BLITZDB_COLUMN_FIELD, 1).execute(db);
         EXPECT(rows);
         for (const auto &row : *rows)
             all += row.key;
@@ -177,7 +177,7 @@ static void filters(const keyspace &db) {
     EXPECT(keys(filter::within("place", bytes_of(place), 200)) == "a");
 }
 
-static void questions(database db) {
+static void queries(database db) {
     const item tea{1, -2, "tea", {1, 0}, 1.5, {13, 52}}, jam{UINT64_MAX, 5, "jam", {0, 1}, 2, {}};
     const std::vector<blitzdb_field> fields{
         BLITZDBPP_MEMBER(item, id).unique(), BLITZDBPP_MEMBER(item, stock), BLITZDBPP_MEMBER(item, name),
@@ -190,13 +190,13 @@ static void questions(database db) {
     EXPECT(info.keys == 2 && info.fields.at("look") == BLITZDB_FIELD_VECTOR);
     filters(db);
 
-    question all = question("items").column("id").column("stock").column("name").column("price");
-    EXPECT(all.page(0, 0).ask(db)->empty() && all.page(1, 5).ask(db)->size() == 1);
+    query all = query("items").column("id").column("stock").column("name").column("price");
+    EXPECT(all.page(0, 0).execute(db)->empty() && all.page(1, 5).execute(db)->size() == 1);
     const std::vector<datum> wanted{UINT64_MAX, std::int64_t{5}, "jam", 2.0};
-    EXPECT(all.page(0, 5).nearest_to("look", bytes_of(jam.look), 1).ask(db)->at(0).columns == wanted);
-    EXPECT(question("items").column("price", BLITZDB_COLUMN_SUM).ask(db)->at(0).columns[0] == datum(3.5));
+    EXPECT(all.page(0, 5).nearest_to("look", bytes_of(jam.look), 1).execute(db)->at(0).columns == wanted);
+    EXPECT(query("items").column("price", BLITZDB_COLUMN_SUM).execute(db)->at(0).columns[0] == datum(3.5));
     EXPECT(drop_index(db, "items").ok() && indexes(db)->empty());
-    EXPECT_STATUS(all.ask(db).status(), BLITZDB_NOT_FOUND);
+    EXPECT_STATUS(all.execute(db).status(), BLITZDB_NOT_FOUND);
 }
 
 int main() {
@@ -208,6 +208,6 @@ int main() {
     }
     durable_and_closed();
     keys_in_order(in_memory());
-    questions(in_memory());
+    queries(in_memory());
     return 0;
 }

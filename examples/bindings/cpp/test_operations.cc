@@ -105,12 +105,12 @@ static void query_text(keyspace db) {
                .ok());
     EXPECT(hash(db, "ann").mset({{"city", "Bern"}, {"age", "31"}}) &&
            hash(db, "bob").mset({{"city", "Bern"}, {"age", "17"}}));
-    question people = question("people").matching("@city:{$city}").parameter("city", "Bern");
-    EXPECT(people.ask(db)->size() == 2 &&
-           people.where(filter::range("age", 18, {})).ask(db)->at(0).key == "ann");
+    query people = query("people").matching("@city:{$city}").parameter("city", "Bern");
+    EXPECT(people.execute(db)->size() == 2 &&
+           people.where(filter::range("age", 18, {})).execute(db)->at(0).key == "ann");
     blitzdb_error error{};
     people.error = &error;
-    EXPECT_STATUS(people.matching("@age:[18").ask(db).status(), BLITZDB_INVALID);
+    EXPECT_STATUS(people.matching("@age:[18").execute(db).status(), BLITZDB_INVALID);
     EXPECT(std::strstr(error.text, "offset") != nullptr);
 }
 

@@ -44,9 +44,9 @@ for name, score in board:pairs { score = { 15, math.huge }, reverse = true } do 
 -- Keys by what they hold.
 db:create_index("users", { name = "word", age = "number" }, { prefixes = { "user:" } })
 user:set("age", "31")
-local adults = db:ask("users", { where = { field = "age", min = 18 }, columns = { "name" } })
+local adults = db:query("users", { where = { field = "age", min = 18 }, columns = { "name" } })
 print(adults[1].key, adults[1][1])
-print(db:ask("users", { where = "@age:[$least +inf]", parameters = { least = 18 } })[1].key)
+print(db:query("users", { where = "@age:[$least +inf]", parameters = { least = 18 } })[1].key)
 
 -- Bitmaps, HyperLogLogs and positions.
 local active, visitors, towns = db:as_bitmap("active"), db:as_hyperloglog("visitors"), db:as_geo("towns")

@@ -218,16 +218,16 @@ on_memory("indexes of hashes", function(db)
   raises("DUPLICATE", function() db:as_hash("ud"):set("mail", "ann") end)
 
   local function keys(where)
-    local rows = db:ask("users", { where = where })
+    local rows = db:query("users", { where = where })
     for i, row in ipairs(rows) do rows[i] = row.key end
     return sorted(rows)
   end
   equal(text(keys { field = "age", above = 30 }, keys { field = "age", min = 30, below = 40.5 }), "{ub} {ua uc}")
   local parts = { { field = "tag", equal = "blue" }, { field = "mail", prefix = "b" } }
   equal(text(keys { any = parts }, keys { all = parts }, keys { none = { { field = "mail", present = true } } }), "{ua ub} {} {uc}")
-  equal(text(db:ask("users", { columns = { { field = "mail", order = 1 }, "age" }, offset = 1, total = true })), "{{bob 40.5} {nil 30}} 3")
-  local groups = db:ask("users", { columns = { { kind = "group", field = "age" }, { kind = "count", order = -1 } }, limit = 1 })
-  equal(text(groups, groups[1].key, db:ask("users", { limit = 0, total = true })), "{{30 2}} nil {} 3")
+  equal(text(db:query("users", { columns = { { field = "mail", order = 1 }, "age" }, offset = 1, total = true })), "{{bob 40.5} {nil 30}} 3")
+  local groups = db:query("users", { columns = { { kind = "group", field = "age" }, { kind = "count", order = -1 } }, limit = 1 })
+  equal(text(groups, groups[1].key, db:query("users", { limit = 0, total = true })), "{{30 2}} nil {} 3")
 
   assert(raises("INVALID", keys, { field = "agee", equal = 1 }).detail:find "agee")
   for _, wrong in ipairs { { field = "age" }, { field = "age", equals = 1 }, { field = "age", min = 1, above = 1 }, { none = parts[1] } } do
@@ -250,8 +250,8 @@ on_memory("indexes of structs", function(db)
   db:create_index("s", { i = at(0, "signed"), u = at(8, "unsigned"), v = at(16, "l2", "vector") })
   local where = { any = { { field = "i", equal = low }, { field = "u", min = high } } }
   for _ = 1, 500 do -- until it is compiled, and the collector has run in between
-    equal(text((db:ask("s", { where = where, columns = { "i", "u" } }))), text { { low, high } })
+    equal(text((db:query("s", { where = where, columns = { "i", "u" } }))), text { { low, high } })
   end
-  equal(db:ask("s", { near = near, near_field = "v", nearest = 1, columns = { { kind = "distance", field = "v" } } })[1][1], 4)
-  equal(db:ask("s", { where = { field = "v", near = near, within = 5 } })[1].key, "b")
+  equal(db:query("s", { near = near, near_field = "v", nearest = 1, columns = { { kind = "distance", field = "v" } } })[1][1], 4)
+  equal(db:query("s", { where = { field = "v", near = near, within = 5 } })[1].key, "b")
 end)

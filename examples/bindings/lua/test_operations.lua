@@ -97,11 +97,11 @@ on_memory("query text", function(db)
   db:create_index("people", { city = "word", age = "number", at = "point" })
   db:as_hash("ann"):mset { city = "Basel", age = "31", at = "7.59,47.56" }
   db:as_hash("bob"):mset { city = "Bern", age = "17", at = "7.45,46.95" }
-  equal(text((db:ask("people", { where = "@age:[18 +inf]", columns = { "city" } }))), "{{Basel}}")
-  equal(db:ask("people", { where = "@city:{$city} @age:[$min $max]", parameters = { city = "Bern", min = 16.5, max = 20LL } })[1].key, "bob")
-  equal(db:ask("people", { where = { field = "at", near = { 7.4, 47 }, within = 20000 } })[1].key, "bob")
-  says("offset", db.ask, db, "people", { where = "@age:[18" })
-  says("given as text", db.ask, db, "people", { parameters = {} })
+  equal(text((db:query("people", { where = "@age:[18 +inf]", columns = { "city" } }))), "{{Basel}}")
+  equal(db:query("people", { where = "@city:{$city} @age:[$min $max]", parameters = { city = "Bern", min = 16.5, max = 20LL } })[1].key, "bob")
+  equal(db:query("people", { where = { field = "at", near = { 7.4, 47 }, within = 20000 } })[1].key, "bob")
+  says("offset", db.query, db, "people", { where = "@age:[18" })
+  says("given as text", db.query, db, "people", { parameters = {} })
 end)
 
 on_memory("waits", function(db)

@@ -43,8 +43,8 @@ console.log(`${[...user]} ${jobs.shift()} ${board.range({ score: [15, Infinity],
 // Keys by what they hold.
 db.createIndex('users', { name: 'word', age: 'number' }, { prefixes: ['user:'] });
 user.set('age', '31');
-console.log(`${db.ask('users', { where: { field: 'age', min: 18 }, columns: ['name'] })}`);
-console.log(`${db.ask('users', { where: '@age:[$least +inf]', parameters: { least: 18 } })}`);
+console.log(`${db.query('users', { where: { field: 'age', min: 18 }, columns: ['name'] })}`);
+console.log(`${db.query('users', { where: '@age:[$least +inf]', parameters: { least: 18 } })}`);
 
 // Bitmaps, HyperLogLogs and positions.
 const [active, visitors, towns] = [db.asBitmap('active'), db.asHyperLogLog('visitors'), db.asGeo('towns')];

@@ -113,8 +113,8 @@ int blitzdb_order_scan(void *db, void *range, void *scan, void *user, void *coun
 int blitzdb_index_create(void *db, void *index, void *error);
 int blitzdb_index_drop(void *db, void *name);
 int blitzdb_index_describe(void *db, void *name, void *fn, void *user);
-int blitzdb_ask(void *db, void *question, void *fn, void *user);
-int blitzdb_query_run(void *db, void *question, void *text, size_t text_size, void *options, void *fn, void *user);
+int blitzdb_query_execute(void *db, void *query, void *fn, void *user);
+int blitzdb_search_run(void *db, void *query, void *text, size_t text_size, void *options, void *fn, void *user);
 const char *blitzdb_handle_error(void *handle);
 int blitzdb_del_if(void *db, void *key, size_t key_size, uint32_t condition, void *expected, size_t expected_size);
 int blitzdb_increment_decimal(void *db, void *key, size_t key_size, void *delta, size_t delta_size, void *sum_out, void *sum_size_out);
@@ -198,7 +198,7 @@ const STRUCTURES = {
     value_bytes_size:u64 upper_kind:u32 upper_integer:i64 upper_real:f64 upper_bytes_data:ptr upper_bytes_size:u64
     parts:ptr part_count:u64`,
   blitzdb_column: 'field:ptr kind:u32 order:i32',
-  blitzdb_question: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
+  blitzdb_query: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
     near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
     error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr`,
   blitzdb_bitmap_range: 'struct_size:u64 first:i64 last:i64 flags:u32 reserved:u32',
@@ -213,8 +213,8 @@ const STRUCTURES = {
   blitzdb_lcs_result: 'text:ptr size:u64 matches:ptr match_count:u64',
   blitzdb_sort_options: `struct_size:u64 flags:u32 reserved:u32 by:ptr by_size:u64 get:ptr get_count:u64 offset:u64
     limit:u64 target:ptr intset_length_max:u64 key_read:ptr`,
-  blitzdb_query_parameter: 'name_data:ptr name_size:u64 value_data:ptr value_size:u64',
-  blitzdb_query_options: `struct_size:u64 parameters:ptr parameter_count:u64 dialect:u32 flags:u32 error_offset_out:ptr
+  blitzdb_search_parameter: 'name_data:ptr name_size:u64 value_data:ptr value_size:u64',
+  blitzdb_search_options: `struct_size:u64 parameters:ptr parameter_count:u64 dialect:u32 flags:u32 error_offset_out:ptr
     text_fields:ptr text_field_count:u64 conditions:ptr condition_count:u64 declaration:ptr`,
   blitzdb_pop_outcome: 'key_index:u64 removed:u64 length:u64',
   blitzdb_stream_cursor: `key:ptr key_size:u64 start:u32 status:i32 after_ms:u64 after_sequence:u64 count:u64

@@ -1,5 +1,5 @@
 'use strict';
-/** Keys in order, indexes, and questions to these; queries.d.ts says what each method does. */
+/** Keys in order, indexes, and queries to these; queries.d.ts says what each method does. */
 
 const { PLACE, TYPES, WALK_STEP, errorOf, flagsOf, position, shownBy, sized, slice } = require('./collections.cjs');
 const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
@@ -19,7 +19,7 @@ const FILTER_FLAGS = { above: 1, below: 2 };
 const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, least: 6, greatest: 7, mean: 8 };
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
-const QUESTION_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
+const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
   'parameters', 'dialect'];
 
 /** An array of structures that point to the Buffers of their rows, and keep them. What is undefined is zero. */
@@ -88,7 +88,7 @@ function columnOf(given) {
 function textOptionsOf({ parameters = {}, dialect }) {
   const valueOfParameter = (given) => (typeof given === 'number' || typeof given === 'bigint' ? String(given) : given);
   const rows = pairsOf(parameters).map(([name, given]) => ({ ...bytesOf(name, 'name_'), ...bytesOf(valueOfParameter(given), 'value_') }));
-  return linked('blitzdb_query_options', [{ parameters: linked('blitzdb_query_parameter', rows), parameter_count: rows.length, dialect }]);
+  return linked('blitzdb_search_options', [{ parameters: linked('blitzdb_search_parameter', rows), parameter_count: rows.length, dialect }]);
 }
 
 /** Of a column, by its kind: see blitzdb_pack_row(). */
@@ -160,22 +160,22 @@ class Queries extends Waits {
     }));
   }
 
-  ask(index, options = {}) {
-    checkOptions(options, QUESTION_OPTIONS);
+  query(index, options = {}) {
+    checkOptions(options, QUERY_OPTIONS);
     const { where, offset, limit = Infinity, total, near = '', nearField, nearest, timeoutMs, effort } = options;
     const isText = typeof where === 'string';
     if (!isText && (options.parameters ?? options.dialect) !== undefined)
       throw new TypeError('parameters and dialect are for a query that is given as text');
     const columns = (options.columns ?? []).map(columnOf);
     const [error, counted] = [Buffer.alloc(ERROR_BYTES), Buffer.alloc(8)];
-    const question = linked('blitzdb_question', [{
+    const query = linked('blitzdb_query', [{
       index: nameOf(index), filter: where === undefined || isText ? 0 : linked('blitzdb_filter', [filterOf(where)]),
       columns: linked('blitzdb_column', columns), column_count: columns.length, offset,
       limit: limit === Infinity ? 0 : position(limit), ...bytesOf(near, 'near_'), near_field: nameOf(nearField), nearest,
       timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error,
     }]);
     const text = isText ? [...sized(where), textOptionsOf(options)] : [];
-    const [status, shown] = shownBy(this, isText ? 'query_run' : 'ask', [question, ...text, limit === 0 ? null : this.#library.packRow]);
+    const [status, shown] = shownBy(this, isText ? 'search_run' : 'query_execute', [query, ...text, limit === 0 ? null : this.#library.packRow]);
     this.#isDone(status, OK, error);
     const first = columns[0]?.kind >= COLUMN_KINDS.group ? 1 : 0;
     const rows = Array.from(shown, (head) => [head.data, ...partsOf(head, shown).map(valueOf)].slice(first));

@@ -1,4 +1,4 @@
-/** Keys in order, indexes, and questions to these. The members are those of the structures of C. */
+/** Keys in order, indexes, and queries to these. The members are those of the structures of C. */
 
 import type { Point } from './geo';
 import type { Bytes } from './index';
@@ -67,7 +67,7 @@ export interface Column {
   order?: number;
 }
 
-export interface Question {
+export interface Query {
   /** A filter, or a query in the language of FT.SEARCH, such as '@city:{$city} @age:[18 +inf]'. */
   where?: Filter | string;
   /** The value of each `$name` in the text. They are never read as syntax. */
@@ -100,5 +100,5 @@ export interface Queries {
   dropIndex(name: string): boolean;
   indexes(): Map<string, IndexInfo>;
   /** Answers as of one moment. The event loop waits meanwhile: see `timeoutMs`. */
-  ask<R extends Row = Row>(index: string, question?: Question): R[] & { total?: number };
+  query<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };
 }

@@ -200,18 +200,18 @@ onMemory('indexes of hashes', (db) => {
   same([info.fields, info.keys, info.percent], [{ age: 'number', mail: 'word', tag: 'word' }, 3, 100]);
   fails('DUPLICATE', () => db.asHash('ud').set('mail', 'ann'));
 
-  const keys = (where) => db.ask('users', { where }).sort().join();
+  const keys = (where) => db.query('users', { where }).sort().join();
   same([{ field: 'age', above: 30 }, { field: 'age', min: 30, below: 40.5 }, { none: [{ field: 'mail' }] }].map(keys), ['ub', 'ua,uc', 'uc']);
   const parts = [{ field: 'tag', equal: 'blue' }, { field: 'mail', prefix: 'b' }];
-  same([keys({ any: parts }), keys({ all: parts }), db.ask('users', { limit: 0 })], ['ua,ub', '', []]);
-  const rows = db.ask('users', { columns: [{ field: 'mail', order: 1 }, 'age'], offset: 1, total: true });
+  same([keys({ any: parts }), keys({ all: parts }), db.query('users', { limit: 0 })], ['ua,ub', '', []]);
+  const rows = db.query('users', { columns: [{ field: 'mail', order: 1 }, 'age'], offset: 1, total: true });
   same([rows, rows.total], [[['ub', 'bob', 40.5], ['uc', undefined, 30]], 3]);
-  same(db.ask('users', { columns: [{ kind: 'group', field: 'age' }, { kind: 'count', order: -1 }], limit: 1 }), [[30, 2]]);
+  same(db.query('users', { columns: [{ kind: 'group', field: 'age' }, { kind: 'count', order: -1 }], limit: 1 }), [[30, 2]]);
 
   fails(/agee/, () => keys({ field: 'agee' }));
   fails('INVALID', () => keys({ field: 'age', equal: undefined }), () => db.transaction(['a'], () => keys()));
   fails(TypeError, () => keys({ field: 'age', equals: 1 }), () => keys({ field: 'age', min: 1, above: 1 }),
-    () => db.ask('users', { filter: {} }), () => db.dropIndex('users\0'), () => db.createIndex('x', fields, { prefixes: 'u:' }));
+    () => db.query('users', { filter: {} }), () => db.dropIndex('users\0'), () => db.createIndex('x', fields, { prefixes: 'u:' }));
   same([db.dropIndex('users'), db.dropIndex('users'), db.indexes().size], [true, false, 0]);
   fails('NOT_FOUND', keys);
   db.close();
@@ -225,8 +225,8 @@ onMemory('indexes of structs', (db) => {
   db.set('b', struct(BigInt64Array.of(low + 1n, high - 1n), Float32Array.of(5, 5)));
   const at = (offset, format, kind = 'number') => ({ kind, offset, format, size: 8 });
   db.createIndex('s', { i: at(0, 'signed'), u: at(8, 'unsigned'), v: at(16, 'l2', 'vector') });
-  same(db.ask('s', { where: { any: [{ field: 'i', equal: low }, { field: 'u', min: high }] }, columns: ['i', 'u'] }), [['a', low, high]]);
+  same(db.query('s', { where: { any: [{ field: 'i', equal: low }, { field: 'u', min: high }] }, columns: ['i', 'u'] }), [['a', low, high]]);
   const near = Float32Array.of(0, 5, 3).subarray(1);
-  same(db.ask('s', { near, nearField: 'v', nearest: 1, columns: [{ kind: 'distance', field: 'v' }] }), [['b', 4]]);
-  same(db.ask('s', { where: { field: 'v', near, within: 5 } }), [['b']]);
+  same(db.query('s', { near, nearField: 'v', nearest: 1, columns: [{ kind: 'distance', field: 'v' }] }), [['b', 4]]);
+  same(db.query('s', { where: { field: 'v', near, within: 5 } }), [['b']]);
 });

@@ -88,11 +88,11 @@ onMemory('query text', (db) => {
   db.createIndex('people', { city: 'word', age: 'number', at: 'point' });
   db.asHash('ann').mset({ city: 'Basel', age: '31', at: '7.59,47.56' });
   db.asHash('bob').mset({ city: 'Bern', age: '17', at: '7.45,46.95' });
-  same(db.ask('people', { where: '@age:[18 +inf]', columns: ['city'] }), [['ann', 'Basel']]);
-  same(db.ask('people', { where: '@city:{$city} @age:[$min 20]', parameters: { city: 'Bern', min: 16.5 } }), [['bob']]);
-  same(db.ask('people', { where: { field: 'at', near: [7.4, 47], within: 20000 } }), [['bob']]);
-  fails({ code: 'INVALID', detail: /offset/ }, () => db.ask('people', { where: '@age:[18' }));
-  fails(TypeError, () => db.ask('people', { parameters: { a: 1 } }));
+  same(db.query('people', { where: '@age:[18 +inf]', columns: ['city'] }), [['ann', 'Basel']]);
+  same(db.query('people', { where: '@city:{$city} @age:[$min 20]', parameters: { city: 'Bern', min: 16.5 } }), [['bob']]);
+  same(db.query('people', { where: { field: 'at', near: [7.4, 47], within: 20000 } }), [['bob']]);
+  fails({ code: 'INVALID', detail: /offset/ }, () => db.query('people', { where: '@age:[18' }));
+  fails(TypeError, () => db.query('people', { parameters: { a: 1 } }));
 });
 
 const KEYS = ['sorted', 'a', 'b', 'c', 'bits', 'not', 'hll', 'geo', 'near'];
@@ -131,7 +131,7 @@ onMemory('a transaction takes the calls of a database', (db) => {
     expectWritten(step);
     same([step.set('b', 'x', { condition: 'absent' }), step.swap('c', '1'), step.getAndDelete('c')], [false, undefined, '1']);
     fails({ code: 'INVALID', detail: /transaction/ }, () => step.increment('other'), () => step.asBitmap('other').get(0));
-    fails(/concerns the whole database/, () => step.clear(), () => step.ask('index'));
+    fails(/concerns the whole database/, () => step.clear(), () => step.query('index'));
   });
   expectWritten(db);
 });

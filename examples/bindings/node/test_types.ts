@@ -22,9 +22,9 @@ db.asSortedSet('z').store('union', [db.asSet('s'), 'other'], { weights: [1, 2] }
 db.transaction(['l'], (step) => step.asList('l').forEach((item, index) => item.length + index));
 db.batch((batch) => batch.asHash('h').set('f', 'v', { only: 'new' }));
 db.createIndex('users', { age: 'number', mail: { kind: 'word', unique: true } }, { prefixes: ['user:'] });
-for (const [key, age] of db.ask<[Buffer, number]>('users', { where: { none: [{ field: 'mail' }] }, columns: ['age'] })) key.length + age;
+for (const [key, age] of db.query<[Buffer, number]>('users', { where: { none: [{ field: 'mail' }] }, columns: ['age'] })) key.length + age;
 for (const [key] of db.ordered({ prefix: 'user:', reverse: true })) key.length;
-db.ask('users', { where: '@age:[$min +inf]', parameters: { min: 18 }, near: [7, 46] });
+db.query('users', { where: '@age:[$min +inf]', parameters: { min: 18 }, near: [7, 46] });
 const bit: boolean = db.asBitmap('b').set(7);
 db.asBitmap('b').fields([{ type: 'u8', offset: 0, increment: 1, overflow: 'fail' }]);
 db.asHyperLogLog('h').count([db.asHyperLogLog('other'), 'third']).toFixed();
@@ -61,6 +61,6 @@ db.asList('l').range({ score: [1, 2] });
 // @ts-expect-error no such kind
 db.createIndex('users', { age: 'integer' });
 // @ts-expect-error no such test
-db.ask('users', { where: { field: 'age', equals: 1 } });
+db.query('users', { where: { field: 'age', equals: 1 } });
 
 export { value, isSet, sum, many, length, count, done };

@@ -43,8 +43,8 @@ with blitzdb.open("data", background=True) as db:
     # Keys by what they hold.
     db.create_index("users", {"name": "word", "age": "number"}, prefixes=[b"user:"])
     user[b"age"] = b"31"
-    print(db.ask("users", blitzdb.where("age", min=18), columns=["name"]))
-    print(db.ask("users", "@age:[$least +inf]", parameters={"least": 18}))
+    print(db.query("users", blitzdb.where("age", min=18), columns=["name"]))
+    print(db.query("users", "@age:[$least +inf]", parameters={"least": 18}))
 
     # Bitmaps, HyperLogLogs and positions. Text stands for its UTF-8.
     active, visitors, towns = db.as_bitmap("active"), db.as_hyperloglog("visitors"), db.as_geo("towns")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Order, indexes and questions in the Python binding. BLITZDB_LIBRARY names the shared library."""
+"""Order, indexes and queries in the Python binding. BLITZDB_LIBRARY names the shared library."""
 
 import functools
 import operator
@@ -50,7 +50,7 @@ class Queries(Memory):
         with tempfile.TemporaryDirectory() as folder:
             with blitzdb.open(folder) as db:
                 self.assertEqual((fill(db), fill(db), db.keyspace(1).indexes()), (True, False, {}))
-            for call in (db.indexes, db.keep_order, lambda: db.ask("users"), lambda: db.drop_index("users")):
+            for call in (db.indexes, db.keep_order, lambda: db.query("users"), lambda: db.drop_index("users")):
                 self.assertRaises(blitzdb.ClosedError, call)
             with blitzdb.open(folder) as db:
                 self.assertRaises(blitzdb.DuplicateError, db.as_hash(b"ud").update, {b"mail": b"ANN@x"})
@@ -58,7 +58,7 @@ class Queries(Memory):
                 self.assertEqual((list(info.fields), info.fields["home"], info.keys, info.percent), (list(FIELDS), "point", 3, 100))
                 self.assertRaises(blitzdb.DuplicateError, db.create_index, "ages", {"age": Field("number", unique=True)})
                 self.assertTrue(db.create_index("users", {"age": "number"}, replace=True, background=True))
-                self.assertEqual((len(db.ask("users")), db.drop_index("users"), db.drop_index("users")), (4, True, False))
+                self.assertEqual((len(db.query("users")), db.drop_index("users"), db.drop_index("users")), (4, True, False))
 
     def test_filters(self):
         fill(self.db)
@@ -69,11 +69,11 @@ class Queries(Memory):
             (where("home", near=array("d", [13, 52.001]), within=200), b"a"),
             (functools.reduce(operator.or_, (where("age", equal=age) for age in range(100))), b"ac"),
         ):
-            self.assertEqual(bytes(sorted(key[1] for key, in self.db.ask("users", which))), wanted)
+            self.assertEqual(bytes(sorted(key[1] for key, in self.db.query("users", which))), wanted)
 
     def test_columns(self):
         fill(self.db)
-        ask = functools.partial(self.db.ask, "users")
+        ask = functools.partial(self.db.query, "users")
         rows = ask(columns=[Column("field", "mail", 1), "age"], offset=1, total=True)
         self.assertEqual((rows, rows.total), ([(b"ub", b"bob@x", 40.5), (b"uc", None, 30)], 3))
         self.assertEqual(ask(columns=[Column("group", "age"), Column("count", order=-1)], limit=1), [(30, 2)])
@@ -84,21 +84,21 @@ class Queries(Memory):
         self.db.mset({b"": struct.pack("qQff", low, high, 1, 2), b"b": struct.pack("qQff", low + 1, high - 1, 5, 5)})
         fields = {"i": Field("number", 0, 8, "signed"), "u": Field("number", 8, 8, "unsigned"), "v": Field("vector", 16, 8, "l2")}
         self.db.create_index("s", fields)
-        self.assertEqual(self.db.ask("s", where("i", equal=low) | where("u", min=high), columns=["i", "u"]), [(b"", low, high)])
-        rows = self.db.ask("s", columns=[Column("distance", "v"), Column("value")], near=array("f", [5, 3]), near_field="v", nearest=1)
+        self.assertEqual(self.db.query("s", where("i", equal=low) | where("u", min=high), columns=["i", "u"]), [(b"", low, high)])
+        rows = self.db.query("s", columns=[Column("distance", "v"), Column("value")], near=array("f", [5, 3]), near_field="v", nearest=1)
         self.assertEqual(rows, [(b"b", 4, self.db[b"b"])])
 
     def test_mistakes(self):
         fill(self.db)
-        self.assertRaises(blitzdb.NotFoundError, self.db.ask, "nobody")
-        self.assertRaisesRegex(blitzdb.InvalidError, "agee", self.db.ask, "users", where("agee"))
-        self.assertRaises(blitzdb.InvalidError, self.db.ask, "users", where("age", equal=None))
-        self.assertRaises(blitzdb.TooLargeError, self.db.ask, "users", effort=1)
+        self.assertRaises(blitzdb.NotFoundError, self.db.query, "nobody")
+        self.assertRaisesRegex(blitzdb.InvalidError, "agee", self.db.query, "users", where("agee"))
+        self.assertRaises(blitzdb.InvalidError, self.db.query, "users", where("age", equal=None))
+        self.assertRaises(blitzdb.TooLargeError, self.db.query, "users", effort=1)
         for test in ({"equals": 1}, {"equal": 1, "min": 1}, {"min": 1, "above": 1}, {"equal": [1]}):
             self.assertRaises(TypeError, where, "age", **test)
         self.assertRaises(OverflowError, where, "age", equal=1 << 64)
         self.assertRaises(TypeError, lambda: where("age") and where("mail"))
-        self.assertRaises(TypeError, self.db.ask, "users", columns="age")
+        self.assertRaises(TypeError, self.db.query, "users", columns="age")
         self.assertRaises(TypeError, self.db.drop_index, "users\0")
         self.assertRaises(ValueError, self.db.create_index, "x", {"age": "integer"})
 

@@ -80,9 +80,9 @@ class Text(Memory):
         db.create_index("towns", {"name": "word", "at": "point"}, prefixes=["t:"])
         db.as_hash("t:1").update({"name": "Zürich", "at": "8.54,47.37"})
         db.as_hash("t:2").update({"name": "Bern", "at": "7.45,46.95"})
-        self.assertEqual(db.ask("towns", blitzdb.where("name", equal="Zürich")), [(b"t:1",)])
-        self.assertEqual(db.ask("towns", blitzdb.where("at", near=(7.4, 47), within=20_000)), [(b"t:2",)])
-        self.assertEqual(db.ask("towns", near=(9, 47), near_field="at", nearest=1), [(b"t:1",)])
+        self.assertEqual(db.query("towns", blitzdb.where("name", equal="Zürich")), [(b"t:1",)])
+        self.assertEqual(db.query("towns", blitzdb.where("at", near=(7.4, 47), within=20_000)), [(b"t:2",)])
+        self.assertEqual(db.query("towns", near=(9, 47), near_field="at", nearest=1), [(b"t:1",)])
         self.assertRaisesRegex(TypeError, "longitude, latitude", blitzdb.where, "at", near=(1, 2, 3), within=1)
 
     def test_query_text(self):
@@ -90,15 +90,15 @@ class Text(Memory):
         db.create_index("people", {"city": "word", "age": "number", "look": blitzdb.Field("vector", size=8, format="l2")})
         db.as_hash("ann").update({"city": "Zürich", "age": "31", "look": array("f", [0, 0]).tobytes()})
         db.as_hash("bob").update({"city": "Bern", "age": "17", "look": array("f", [3, 4]).tobytes()})
-        self.assertEqual(db.ask("people", "@age:[18 +inf]", columns=["city"]), [(b"ann", "Zürich".encode())])
-        self.assertEqual(db.ask("people", "@city:{$city} @age:[$min 20]", parameters={"city": "Bern", "min": 16.5}), [(b"bob",)])
-        self.assertEqual(db.ask("people", "@city:{$city}", parameters={"city": "Bern | Zürich"}), [])
-        nearest = db.ask("people", "*=>[KNN 1 @look $v AS far]", parameters={"v": array("f", [3, 2])}, columns=["far"])
-        self.assertEqual((nearest, db.ask("people", "*", limit=0, total=True).total), ([(b"bob", 4)], 2))
-        self.assertRaisesRegex(blitzdb.InvalidError, "offset", db.ask, "people", "@age:[18")
-        self.assertRaisesRegex(blitzdb.InvalidError, "min", db.ask, "people", "@age:[$min 20]")
-        self.assertRaises(blitzdb.InvalidError, db.ask, "people", "*", dialect=9)
-        self.assertRaisesRegex(TypeError, "given as text", db.ask, "people", parameters={"a": 1})
+        self.assertEqual(db.query("people", "@age:[18 +inf]", columns=["city"]), [(b"ann", "Zürich".encode())])
+        self.assertEqual(db.query("people", "@city:{$city} @age:[$min 20]", parameters={"city": "Bern", "min": 16.5}), [(b"bob",)])
+        self.assertEqual(db.query("people", "@city:{$city}", parameters={"city": "Bern | Zürich"}), [])
+        nearest = db.query("people", "*=>[KNN 1 @look $v AS far]", parameters={"v": array("f", [3, 2])}, columns=["far"])
+        self.assertEqual((nearest, db.query("people", "*", limit=0, total=True).total), ([(b"bob", 4)], 2))
+        self.assertRaisesRegex(blitzdb.InvalidError, "offset", db.query, "people", "@age:[18")
+        self.assertRaisesRegex(blitzdb.InvalidError, "min", db.query, "people", "@age:[$min 20]")
+        self.assertRaises(blitzdb.InvalidError, db.query, "people", "*", dialect=9)
+        self.assertRaisesRegex(TypeError, "given as text", db.query, "people", parameters={"a": 1})
 
 
 if __name__ == "__main__":

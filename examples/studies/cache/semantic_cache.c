@@ -59,11 +59,11 @@ static void expect_answer(blitzdb *db, uint32_t tenant, const char *prompt, cons
     embed(prompt, vector);
     const blitzdb_filter own = blitzdb_filter_equal("tenant", blitzdb_datum_integer(tenant));
     const blitzdb_column columns[] = {{"vector", BLITZDB_COLUMN_DISTANCE, 0}, {.kind = BLITZDB_COLUMN_VALUE}};
-    blitzdb_question question = {sizeof question, "cache", &own, columns, .column_count = 2};
-    question.near = (blitzdb_bytes){vector, sizeof vector};
-    question.near_field = "vector";
-    question.nearest = 1;
-    check(blitzdb_ask(db, &question, take_if_near, &found), "looking for an answer");
+    blitzdb_query query = {sizeof query, "cache", &own, columns, .column_count = 2};
+    query.near = (blitzdb_bytes){vector, sizeof vector};
+    query.near_field = "vector";
+    query.nearest = 1;
+    check(blitzdb_query_execute(db, &query, take_if_near, &found), "looking for an answer");
     printf("%u: %-36s %s\n", (unsigned)tenant, prompt, found.answer);
     study_expect(strcmp(found.answer, answer) == 0, "the answer is the expected one");
 }

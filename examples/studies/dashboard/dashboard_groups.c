@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The dashboard without counters: the orders themselves are kept, and its numbers are questions.
+ * @brief The dashboard without counters: the orders themselves are kept, and its numbers are queries.
  */
 #include <inttypes.h>
 
@@ -47,9 +47,8 @@ static void show_best(blitzdb *db, const char *field, uint64_t limit, struct tal
     const blitzdb_column columns[] = {{.kind = BLITZDB_COLUMN_GROUP, .field = field},
                                       {.kind = BLITZDB_COLUMN_COUNT},
                                       {.kind = BLITZDB_COLUMN_SUM, .field = "cents", .order = -1}};
-    const blitzdb_question best = {sizeof best, "orders", .columns = columns, .column_count = 3,
-                                   .limit = limit};
-    check(blitzdb_ask(db, &best, show, tally), "asking for groups");
+    const blitzdb_query best = {sizeof best, "orders", .columns = columns, .column_count = 3, .limit = limit};
+    check(blitzdb_query_execute(db, &best, show, tally), "asking for groups");
     study_expect(tally->rows == limit, "no group is missing");
 }
 

@@ -62,8 +62,8 @@ static uint64_t count_hot(blitzdb *db) {
         blitzdb_filter_range("degrees", blitzdb_datum_real(HOT), blitzdb_datum_none())};
     const blitzdb_filter both = blitzdb_filter_of(BLITZDB_TEST_AND, parts, 2);
     uint64_t count;
-    const blitzdb_question question = {sizeof question, "readings", &both, .total_out = &count};
-    check(blitzdb_ask(db, &question, NULL, NULL), "counting hot readings");
+    const blitzdb_query query = {sizeof query, "readings", &both, .total_out = &count};
+    check(blitzdb_query_execute(db, &query, NULL, NULL), "counting hot readings");
     return count;
 }
 

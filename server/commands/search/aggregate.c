@@ -10,9 +10,9 @@ struct gathering {
 
 static void put_value(struct gathering *self, const blitzdb_column *column, const blitzdb_datum *datum) {
     static const char *const of_no_numbers[] = {[BLITZDB_COLUMN_SUM] = "0",
-                                                [BLITZDB_COLUMN_LEAST] = "inf",
-                                                [BLITZDB_COLUMN_GREATEST] = "-inf",
-                                                [BLITZDB_COLUMN_MEAN] = "nan"};
+                                                [BLITZDB_COLUMN_MIN] = "inf",
+                                                [BLITZDB_COLUMN_MAX] = "-inf",
+                                                [BLITZDB_COLUMN_AVG] = "nan"};
     struct bzs_asking *asking = self->steps.asking;
     bool is_stored = column->kind == BLITZDB_COLUMN_FIELD || column->kind == BLITZDB_COLUMN_GROUP;
     const blitzdb_field *field =

@@ -68,10 +68,10 @@ static bool read_load(struct bzs_steps *steps) {
 static uint32_t kind_of(struct bzs_slice function) {
     static const char *const names[] = {[BLITZDB_COLUMN_COUNT] = "COUNT",
                                         [BLITZDB_COLUMN_SUM] = "SUM",
-                                        [BLITZDB_COLUMN_LEAST] = "MIN",
-                                        [BLITZDB_COLUMN_GREATEST] = "MAX",
-                                        [BLITZDB_COLUMN_MEAN] = "AVG"};
-    for (uint32_t kind = BLITZDB_COLUMN_COUNT; kind <= BLITZDB_COLUMN_MEAN; kind++)
+                                        [BLITZDB_COLUMN_MIN] = "MIN",
+                                        [BLITZDB_COLUMN_MAX] = "MAX",
+                                        [BLITZDB_COLUMN_AVG] = "AVG"};
+    for (uint32_t kind = BLITZDB_COLUMN_COUNT; kind <= BLITZDB_COLUMN_AVG; kind++)
         if (bzs_arg_is(function, names[kind]))
             return kind;
     return 0;
@@ -181,7 +181,7 @@ static bool resolve_keys(struct bzs_steps *steps) {
     for (size_t i = 0; is_good && loads_struct && i < index->field_count; i++)
         is_good = load(steps, bzs_slice_of(index->fields[i].name));
     if (steps->loads_all && !loads_struct && !steps->groups)
-        steps->asking->question.flags |= BLITZDB_QUESTION_WHOLE_HASH;
+        steps->asking->question.flags |= BLITZDB_QUERY_WHOLE_HASH;
     return is_good && (distance == NULL || load(steps, bzs_slice_of(distance)));
 }
 

@@ -57,8 +57,8 @@ void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct b
     struct visit visit = {
         {.call = call,
          .at = name_at + 1,
-         .options = {sizeof(blitzdb_query_options), .dialect = 1, .flags = BLITZDB_QUERY_SHORT_ERRORS},
-         .question = BLITZDB_QUESTION_INIT},
+         .options = {sizeof(blitzdb_search_options), .dialect = 1, .flags = BLITZDB_SEARCH_SHORT_ERRORS},
+         .question = BLITZDB_QUERY_INIT},
         work};
     struct bzs_asking *asking = &visit.asking;
     asking->reply_size_max = (size_t)call->server->config->search_reply_max;
@@ -73,7 +73,7 @@ void bzs_asking_run(struct bzs_call *call, size_t name_at, void (*work)(struct b
     if (asking->question.index != NULL)
         bzs_asking_succeeded(
             call, blitzdb_index_describe(call->db, asking->question.index, visit_index, &visit), NULL);
-    blitzdb_query_destroy(asking->query);
+    blitzdb_search_destroy(asking->query);
     bzs_pile_deinit(&asking->pile);
 }
 
@@ -158,10 +158,10 @@ static bool read_parameters(struct bzs_asking *asking) {
         return false;
     if (count % 2 != 0)
         return bzs_asking_refuse(asking, "Expected names and values in pairs");
-    blitzdb_query_parameter *parameters = bzs_asking_take(asking, count / 2, sizeof(*parameters));
+    blitzdb_search_parameter *parameters = bzs_asking_take(asking, count / 2, sizeof(*parameters));
     for (size_t i = 0; parameters != NULL && i < count; i += 2)
         parameters[i / 2] =
-            (blitzdb_query_parameter){bzs_bytes_of_slice(words[i]), bzs_bytes_of_slice(words[i + 1])};
+            (blitzdb_search_parameter){bzs_bytes_of_slice(words[i]), bzs_bytes_of_slice(words[i + 1])};
     asking->options.parameters = parameters;
     asking->options.parameter_count = count / 2;
     return parameters != NULL;
@@ -181,7 +181,7 @@ bool bzs_asking_option(struct bzs_asking *asking) {
         if (number != 0 && (asking->question.timeout_ms == 0 || number < asking->question.timeout_ms))
             asking->question.timeout_ms = (uint32_t)number;
     } else if (bzs_asking_accept(asking, "nostopwords")) {
-        asking->options.flags |= BLITZDB_QUERY_KEEP_STOP_WORDS;
+        asking->options.flags |= BLITZDB_SEARCH_KEEP_STOP_WORDS;
     } else if (bzs_asking_accept(asking, "language")) {
         return bzs_asking_language(asking);
     } else if (!bzs_asking_accept(asking, "verbatim withcount withoutcount")) {
@@ -224,10 +224,10 @@ static bool refuse_query(struct bzs_call *call, const blitzdb_error *error) {
 bool bzs_asking_parse(struct bzs_asking *asking) {
     struct bzs_call *call = asking->call;
     blitzdb_error error;
-    if (blitzdb_query_parse(call->db, NULL, call->argv[2].data, call->argv[2].size, &asking->options,
-                            &asking->query, &error) != BLITZDB_OK)
+    if (blitzdb_search_parse(call->db, NULL, call->argv[2].data, call->argv[2].size, &asking->options,
+                             &asking->query, &error) != BLITZDB_OK)
         return refuse_query(call, &error);
-    const blitzdb_query *query = asking->query;
+    const blitzdb_search *query = asking->query;
     asking->question.filter = query->filter;
     asking->question.near = query->near;
     asking->question.near_field = query->near_field;
@@ -245,7 +245,7 @@ static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_
 }
 
 bool bzs_asking_column(struct bzs_asking *asking, struct bzs_slice name, blitzdb_column *column_out) {
-    const blitzdb_query *query = asking->query;
+    const blitzdb_search *query = asking->query;
     const blitzdb_field *field = field_called(asking->info->index, name);
     if (query->distance_name != NULL && bzs_slice_equals(name, bzs_slice_of(query->distance_name)))
         *column_out = (blitzdb_column){.field = query->near_field, .kind = BLITZDB_COLUMN_DISTANCE};
@@ -302,7 +302,7 @@ static int is_patience_over(void *user) {
 
 bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
     blitzdb_error error = {0};
-    blitzdb_question question = asking->question;
+    blitzdb_query question = asking->question;
     const struct bzs_background *background = asking->call->session->background;
     struct patience patience = {asking->call->server, background, .timeout_ms = question.timeout_ms};
     question.error = &error;
@@ -315,7 +315,7 @@ bool bzs_asking_ask(struct bzs_asking *asking, blitzdb_row_fn fn, void *user) {
         question.cancel = is_patience_over;
         question.cancel_user = &patience;
     }
-    blitzdb_status status = blitzdb_ask(asking->call->db, &question, fn, user);
+    blitzdb_status status = blitzdb_query_execute(asking->call->db, &question, fn, user);
     if (asking->is_trial && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
         return begin_again_aside(asking);
     if (patience.error != NULL)

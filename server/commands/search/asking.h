@@ -28,9 +28,9 @@ struct bzs_asking {
     size_t reply_size_max;
     bool is_trial;        /**< it runs in the loop, and could run aside */
     struct bzs_pile pile; /**< given back when the command ends */
-    blitzdb_query_options options;
-    blitzdb_query *query;      /**< is set by bzs_asking_parse() */
-    blitzdb_question question; /**< columns, offset, limit, flags and total are the command's to fill in */
+    blitzdb_search_options options;
+    blitzdb_search *query;  /**< is set by bzs_asking_parse() */
+    blitzdb_query question; /**< columns, offset, limit, flags and total are the command's to fill in */
 };
 
 /** Finds the index that an argument names and, if the user may read all its keys, has `work` answer. */

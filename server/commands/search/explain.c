@@ -77,7 +77,7 @@ static void put_filter(struct bzs_reply *text, const blitzdb_filter *filter, con
     put(text, "\n");
 }
 
-void bzs_explain_query(const blitzdb_query *query, const blitzdb_index *index, struct bzs_reply *text) {
+void bzs_explain_query(const blitzdb_search *query, const blitzdb_index *index, struct bzs_reply *text) {
     put_filter(text, query->filter, index, 0);
     if (query->nearest == 0)
         return;

@@ -5,13 +5,13 @@
 #ifndef BLITZDB_SERVER_EXPLAIN_H
 #define BLITZDB_SERVER_EXPLAIN_H
 
-#include <blitzdb/query.h>
+#include <blitzdb/search.h>
 
 #include "base/floating.h"
 #include "protocol/reply.h"
 
 /** Appends plain text, a line a test. */
-void bzs_explain_query(const blitzdb_query *query, const blitzdb_index *index, struct bzs_reply *text);
+void bzs_explain_query(const blitzdb_search *query, const blitzdb_index *index, struct bzs_reply *text);
 
 /** Room for a number, or for a point. */
 enum { BZS_EXPLAIN_DATUM_SIZE = 2 * BZS_DOUBLE_SIZE + 1 };

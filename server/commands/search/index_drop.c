@@ -48,7 +48,7 @@ static bool delete_keys(struct bzs_asking *asking) {
     struct deletion deletion = {.asking = asking};
     if (!bzs_asking_has_all_keys(asking->call))
         return false;
-    blitzdb_status status = blitzdb_ask(asking->call->db, &asking->question, delete_row, &deletion);
+    blitzdb_status status = blitzdb_query_execute(asking->call->db, &asking->question, delete_row, &deletion);
     return !deletion.is_answered && bzs_asking_succeeded(asking->call, status, NULL);
 }
 

@@ -97,7 +97,7 @@ static void put_definition(struct bzs_reply *reply, const blitzdb_index *index) 
 
 static void put_stop_words(struct bzs_reply *reply, const blitzdb_index *index) {
     struct bzs_slice words;
-    words.data = blitzdb_query_stop_words(index, &words.size);
+    words.data = blitzdb_search_stop_words(index, &words.size);
     struct bzs_slice word;
     size_t count = 0;
     for (struct bzs_slice rest = words; bzs_slice_next_word(&rest, &word);)

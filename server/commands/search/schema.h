@@ -7,7 +7,7 @@
 #ifndef BLITZDB_SERVER_SCHEMA_H
 #define BLITZDB_SERVER_SCHEMA_H
 
-#include <blitzdb/query.h>
+#include <blitzdb/search.h>
 
 #include "base/slice.h"
 

@@ -19,8 +19,8 @@ struct search {
     bool is_keys_only, is_falling;
     const struct bzs_slice *sort_by, *returns; /**< NULL: not given */
     size_t return_count;
-    blitzdb_query_condition *conditions; /**< the one that was read last, and is first in their array */
-    blitzdb_column *columns;             /**< those with a label, then the one to sort by */
+    blitzdb_search_condition *conditions; /**< the one that was read last, and is first in their array */
+    blitzdb_column *columns;              /**< those with a label, then the one to sort by */
     struct label *labels;
     size_t label_count;
     struct bzs_reply rows;
@@ -44,12 +44,12 @@ static bool read_condition(struct search *search, size_t word_count) {
         return false;
     if (search->conditions == NULL) {
         size_t most = asking->call->argc / 4;
-        blitzdb_query_condition *all = bzs_asking_take(asking, most, sizeof(*all));
+        blitzdb_search_condition *all = bzs_asking_take(asking, most, sizeof(*all));
         if (all == NULL)
             return false;
         search->conditions = all + most;
     }
-    blitzdb_query_condition *added = --search->conditions;
+    blitzdb_search_condition *added = --search->conditions;
     added->field = bzs_bytes_of_slice(words[0]);
     added->word_count = word_count;
     for (size_t i = 0; i < word_count; i++)
@@ -131,7 +131,7 @@ static bool show(struct search *search, struct bzs_slice name, struct bzs_slice 
         return false;
     const char *source = source_of(index, column);
     if (source != NULL)
-        search->asking->question.flags = BLITZDB_QUESTION_WHOLE_HASH;
+        search->asking->question.flags = BLITZDB_QUERY_WHOLE_HASH;
     if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
         search->labels[search->label_count++] = (struct label){label, field, source};
     return true;
@@ -154,7 +154,7 @@ static bool show_all(struct search *search) {
     const char *distance = asking->query->distance_name;
     bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
     if (index->type == BLITZDB_TYPE_HASH)
-        asking->question.flags = BLITZDB_QUESTION_WHOLE_HASH;
+        asking->question.flags = BLITZDB_QUERY_WHOLE_HASH;
     else
         for (size_t i = 0; is_fine && i < index->field_count; i++)
             is_fine = show(search, bzs_slice_of(index->fields[i].name), bzs_slice_of(index->fields[i].name));

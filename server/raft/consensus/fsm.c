@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <errno.h>
 
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 
 enum { CHUNKS_AT_ONCE = 8, ENTRY_COST_BYTES = 256 };
 
@@ -45,7 +45,7 @@ void bzs_fsm_reload(struct bzs_member *member) {
     member->view.reloads++;
     member->fsm =
         (struct bzs_fsm){.is_loading = member->snapshot.size > 0, .applied = member->snapshot.metadata.index};
-    (void)check(member, "dropping the data", blitzdb_agreed_clear(member->setup.db));
+    (void)check(member, "dropping the data", blitzdb_consensus_clear(member->setup.db));
 }
 
 static void drop_own_changes(struct bzs_member *member) {
@@ -61,7 +61,7 @@ void bzs_fsm_step_down(struct bzs_member *member) {
         return;
     begin_role_epoch(member, BZS_ROLE_NONE);
     bzs_member_say(member, false, "this member leads no more");
-    if (check(member, "ending the writes", blitzdb_agreed_follow(db)) &&
+    if (check(member, "ending the writes", blitzdb_consensus_follow(db)) &&
         blitzdb_log_position(db) != member->fsm.proposed)
         drop_own_changes(member);
 }
@@ -70,7 +70,7 @@ void bzs_fsm_lead(struct bzs_member *member) {
     assert(bzs_member_is_elected(member));
     assert(!bzs_member_leads(member));
     assert(!member->fsm.is_loading);
-    if (!check(member, "beginning to lead", blitzdb_agreed_lead(member->setup.db)))
+    if (!check(member, "beginning to lead", blitzdb_consensus_lead(member->setup.db)))
         return;
     member->fsm.own_term = raft_current_term(&member->raft);
     member->fsm.proposed = bzs_member_entry(member, member->fsm.applied).position;
@@ -158,8 +158,9 @@ bool bzs_fsm_advance(struct bzs_member *member) {
     if (fsm->applied >= fsm->next_commit_index)
         fsm->current_ms = fsm->next_current_ms;
     if (bzs_member_leads(member) && fsm->applied > before)
-        (void)check(member, "noting an agreement",
-                    blitzdb_agreed_commit(member->setup.db, bzs_member_entry(member, fsm->applied).position));
+        (void)check(
+            member, "noting an agreement",
+            blitzdb_consensus_commit(member->setup.db, bzs_member_entry(member, fsm->applied).position));
     if (raft_status->role == BZS_ROLE_NONE && !member->has_failed && fsm->current_ms != 0 &&
         fsm->applied >= fsm->own_last)
         begin_role_epoch(member, BZS_ROLE_FOLLOWER);

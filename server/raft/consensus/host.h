@@ -50,7 +50,7 @@ struct bzs_member_host {
 struct bzs_member_setup {
     const blitzdb_env *env; /**< Every function must be set. */
     const char *dir;
-    blitzdb *db; /**< Newly opened with ::BLITZDB_OPEN_AGREED. */
+    blitzdb *db; /**< Newly opened with ::BLITZDB_OPEN_CONSENSUS. */
     struct bzs_raft_status *raft_status;
     const struct bzs_member_host *host;
     void *user;

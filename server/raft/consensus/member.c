@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 
 #include "raft/consensus/admin_request.h"
 #include "raft/consensus/fsm.h"
@@ -200,8 +200,8 @@ static void propose(struct bzs_member *member) {
     while (bzs_member_may_propose(member)) {
         size_t size = 0;
         uint64_t position = 0;
-        blitzdb_status status = blitzdb_agreed_propose(member->setup.db, member->body,
-                                                       member->setup.chunk_bytes, &size, &position);
+        blitzdb_status status = blitzdb_consensus_propose(member->setup.db, member->body,
+                                                          member->setup.chunk_bytes, &size, &position);
         if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
             (void)bzs_member_fail(member, "proposing changes", blitzdb_status_text(status));
         if (size == 0)

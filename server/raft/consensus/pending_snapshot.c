@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <errno.h>
 
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 #include <blitzdb/stats.h>
 
 #include "raft/consensus/fsm.h"
@@ -31,7 +31,7 @@ static void write_snapshot(struct bzs_pending_snapshot *pending, const struct bz
     if (pending->error != 0)
         return;
     blitzdb_status status =
-        blitzdb_agreed_snapshot(setup->db, append_snapshot_bytes, pending, &pending->begin, &pending->end);
+        blitzdb_consensus_snapshot(setup->db, append_snapshot_bytes, pending, &pending->begin, &pending->end);
     if (status != BLITZDB_OK && pending->error == 0)
         pending->error = status == BLITZDB_NO_MEMORY ? ENOMEM : ECANCELED;
 }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 #include <blitzdb/env.h>
 #include <blitzdb/snapshot.h>
 
@@ -392,7 +392,8 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
     struct bzs_raft_status raft_status;
     const struct bzs_group_context context = {
         .config = config, .messages = messages, .raft_status = &raft_status};
-    blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .error = error};
+    blitzdb_options options = {
+        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS, .error = error};
     blitzdb *db = NULL;
     bzs_compact_limits_fill(config, &options);
     messages->to_terminal = config->logfile != NULL;

@@ -2,7 +2,7 @@
  * @file
  * @brief Attempts: how a script runs, in whatever language.
  *
- *     on its worker -- lost: again          in a tentative section (blitzdb/tentative.h) that reaches for
+ *     on its worker -- lost: again          in a tentative section (blitzdb/optimistic.h) that reaches for
  *          | too long                       the keys of each command; what others would see is kept back
  *     in a side thread -- lost: again       pauses all the time, and so holds neither locks nor a worker
  *

@@ -16,7 +16,7 @@ static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
 bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome) {
     bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
     bool is_gone =
-        execution->run.section == NULL || blitzdb_section_abort(execution->run.section) == BLITZDB_OK;
+        execution->run.section == NULL || blitzdb_section_rollback(execution->run.section) == BLITZDB_OK;
     bzs_deferred_capture(&execution->run.actions);
     if (!is_gone)
         return false;
@@ -55,13 +55,13 @@ static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_
     if (execution->queue == NULL)
         options.kind = kind_of(flags);
     blitzdb_status status =
-        blitzdb_section_begin_tentative(execution->session.db, &options, &execution->run.section);
+        blitzdb_section_begin_optimistic(execution->session.db, &options, &execution->run.section);
     bool is_of_log = status == BLITZDB_LOG_FAILED || status == BLITZDB_IO || status == BLITZDB_NO_SPACE;
     if (!is_of_log || execution->queue != NULL || (flags & BZS_EXECUTION_DECLARED) != 0)
         return status;
     execution->run.log_status = status;
     options.kind = BLITZDB_SECTION_READS;
-    return blitzdb_section_begin_tentative(execution->session.db, &options, &execution->run.section);
+    return blitzdb_section_begin_optimistic(execution->session.db, &options, &execution->run.section);
 }
 
 bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_scope *scope, unsigned flags) {
@@ -187,8 +187,8 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
     if (run->outcome != BZS_RUN_VALID)
         return BLITZDB_CONDITION_FAILED;
     meet(execution, scope);
-    blitzdb_status status = scope->whole ? blitzdb_section_reach(run->section, NULL, 0)
-                                         : blitzdb_section_reach(run->section, scope->keys, scope->count);
+    blitzdb_status status = scope->whole ? blitzdb_section_add_keys(run->section, NULL, 0)
+                                         : blitzdb_section_add_keys(run->section, scope->keys, scope->count);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
     if (run->is_paused)
@@ -213,7 +213,7 @@ void bzs_execution_validate(struct bzs_execution *execution) {
     if (execution->run.section == execution->borrowed ||
         (execution->run.actions.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
         return;
-    blitzdb_status status = blitzdb_section_confirm(execution->run.section);
+    blitzdb_status status = blitzdb_section_commit(execution->run.section);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
     else if (status != BLITZDB_OK)

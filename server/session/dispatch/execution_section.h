@@ -5,7 +5,7 @@
 #ifndef BLITZDB_SERVER_EXECUTION_SECTION_H
 #define BLITZDB_SERVER_EXECUTION_SECTION_H
 
-#include <blitzdb/tentative.h>
+#include <blitzdb/optimistic.h>
 
 #include "session/dispatch/scope.h"
 #include "session/shared/deferred.h"

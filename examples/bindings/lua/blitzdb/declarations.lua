@@ -245,10 +245,10 @@ typedef struct blitzdb_datum { uint32_t kind; int64_t integer; double real; blit
 typedef struct blitzdb_filter { uint32_t test; uint32_t flags; const char *field; blitzdb_datum value;
     blitzdb_datum upper; const struct blitzdb_filter *parts; size_t part_count; } blitzdb_filter;
 typedef struct blitzdb_column { const char *field; uint32_t kind; int32_t order; } blitzdb_column;
-typedef struct blitzdb_question { size_t struct_size; const char *index; const blitzdb_filter *filter; const
+typedef struct blitzdb_query { size_t struct_size; const char *index; const blitzdb_filter *filter; const
     blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
     *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
-    blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; } blitzdb_question;
+    blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; } blitzdb_query;
 void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 int blitzdb_pack_row(void *user, const blitzdb_row *row);
@@ -258,7 +258,7 @@ blitzdb_status blitzdb_order_scan(blitzdb *db, const blitzdb_key_range *range, b
 blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, blitzdb_error *error);
 blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name);
 blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user);
-blitzdb_status blitzdb_ask(blitzdb *db, const blitzdb_question *question, blitzdb_row_fn fn, void *user);
+blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user);
 typedef struct blitzdb_bitmap_range { size_t struct_size; int64_t first; int64_t last; uint32_t flags; uint32_t
     reserved; } blitzdb_bitmap_range;
 typedef struct blitzdb_bitfield { uint32_t operation; uint32_t overflow; uint32_t width; uint32_t is_signed; uint64_t
@@ -284,13 +284,13 @@ typedef void (*blitzdb_sort_key_fn)(void *user, const void *key, size_t key_size
 typedef struct blitzdb_sort_options { size_t struct_size; uint32_t flags; uint32_t reserved; const void *by; size_t
     by_size; const blitzdb_element *get; size_t get_count; uint64_t offset; uint64_t limit; const blitzdb_key *target;
     uint64_t intset_length_max; blitzdb_sort_key_fn key_read; } blitzdb_sort_options;
-typedef struct blitzdb_query_parameter { blitzdb_bytes name; blitzdb_bytes value; } blitzdb_query_parameter;
-typedef struct blitzdb_query_condition { blitzdb_bytes field; blitzdb_bytes words[4]; size_t word_count; }
-    blitzdb_query_condition;
-typedef struct blitzdb_query_options { size_t struct_size; const blitzdb_query_parameter *parameters; size_t
+typedef struct blitzdb_search_parameter { blitzdb_bytes name; blitzdb_bytes value; } blitzdb_search_parameter;
+typedef struct blitzdb_search_condition { blitzdb_bytes field; blitzdb_bytes words[4]; size_t word_count; }
+    blitzdb_search_condition;
+typedef struct blitzdb_search_options { size_t struct_size; const blitzdb_search_parameter *parameters; size_t
     parameter_count; uint32_t dialect; uint32_t flags; size_t *error_offset_out; const char *const *text_fields; size_t
-    text_field_count; const blitzdb_query_condition *conditions; size_t condition_count; const blitzdb_index
-    *declaration; } blitzdb_query_options;
+    text_field_count; const blitzdb_search_condition *conditions; size_t condition_count; const blitzdb_index
+    *declaration; } blitzdb_search_options;
 typedef struct blitzdb_cancel_token blitzdb_cancel_token;
 typedef struct blitzdb_wait { size_t struct_size; uint64_t timeout_ms; blitzdb_cancel_token *token; uint32_t flags;
     uint32_t reserved; } blitzdb_wait;
@@ -299,8 +299,8 @@ typedef struct blitzdb_stream_cursor { const void *key; size_t key_size; uint32_
     blitzdb_stream_id after; uint64_t count; uint64_t new_consumers; } blitzdb_stream_cursor;
 typedef struct blitzdb_stream_read_options { size_t struct_size; uint64_t limit; const blitzdb_stream_reader *reader;
     uint32_t flags; uint32_t reserved; } blitzdb_stream_read_options;
-blitzdb_status blitzdb_query_run(blitzdb *db, const blitzdb_question *question, const char *text, size_t text_size,
-    const blitzdb_query_options *options, blitzdb_row_fn fn, void *user);
+blitzdb_status blitzdb_search_run(blitzdb *db, const blitzdb_query *query, const char *text, size_t text_size,
+    const blitzdb_search_options *options, blitzdb_row_fn fn, void *user);
 const char *blitzdb_handle_error(blitzdb *handle);
 blitzdb_status blitzdb_del_if(blitzdb *db, const void *key, size_t key_size, uint32_t condition, const void *expected,
     size_t expected_size);

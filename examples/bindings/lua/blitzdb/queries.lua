@@ -1,4 +1,4 @@
--- The methods of a database for keys in order, indexes, and questions to these.
+-- The methods of a database for keys in order, indexes, and queries to these.
 local ffi = require "ffi"
 local Holder = require "blitzdb.collections"
 local terms = require "blitzdb.terms"
@@ -26,7 +26,7 @@ for name, number in pairs(FIELD_KINDS) do KIND_NAMES[number] = name end
 local RANGE_OPTIONS = option_names "prefix low high after without_low without_high reverse limit keys_only"
 local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case unsorted separator source"
 local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
-local QUESTION_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort parameters dialect"
+local QUERY_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort parameters dialect"
 
 -- An array of structures, their number, and the tables of members that convert() makes of a list. The array points to
 -- what these hold: keep them in the table of its parent, where the FFI passes over names that are no members.
@@ -102,7 +102,7 @@ local function column_of(given)
   return { field = name_of(it.field), kind = number_of(COLUMN_KINDS, it.kind, "kind"), order = order }
 end
 
-local function question_of(index, options)
+local function query_of(index, options)
   local it = {
     index = name_of(index), near = options.near and slice(options.near), near_field = name_of(options.near_field),
     timeout_ms = in_range("timeout_ms", options.timeout_ms or 0, "uint32_t"), error = ffi.new("blitzdb_error"),
@@ -120,14 +120,14 @@ local function question_of(index, options)
   return it
 end
 
--- Returns a blitzdb_query_options, and stores what it points to in the table of the question.
+-- Returns a blitzdb_search_options, and stores what it points to in the table of the query.
 local function text_options_of(it, options)
   local rows = {}
   for name, value in pairs(options.parameters or {}) do
     rows[#rows + 1] = { name = slice(name), value = slice(terms.number_as_text(value)) }
   end
-  it.parameters, it.parameter_count, it.parameter_rows = linked("blitzdb_query_parameter", rows)
-  return terms.structure("blitzdb_query_options", {
+  it.parameters, it.parameter_count, it.parameter_rows = linked("blitzdb_search_parameter", rows)
+  return terms.structure("blitzdb_search_options", {
     parameters = it.parameters, parameter_count = it.parameter_count, dialect = in_range("dialect", options.dialect or 0, "uint32_t"),
   })
 end
@@ -222,14 +222,14 @@ end
 -- A list of rows as of one moment, each a list of its columns with a `key`, which a group has not; with the option
 -- `total` also their number without offset and limit. `where` is a filter, or a query in the language of FT.SEARCH, in
 -- which the option `parameters` gives the value of each $name.
-function Queries:ask(index, options)
-  options = checked(options, QUESTION_OPTIONS)
-  local it = question_of(index, options)
+function Queries:query(index, options)
+  options = checked(options, QUERY_OPTIONS)
+  local it = query_of(index, options)
   local lib, handle = self:enter()
   local status, shown = shown_by(lib, handle, function(user)
     local text, see = options.where, options.limit ~= 0 and lib.blitzdb_pack_row or nil
-    if type(text) ~= "string" then return call_with(lib.blitzdb_ask, handle, "blitzdb_question", it, see, user) end
-    return call_with(lib.blitzdb_query_run, handle, "blitzdb_question", it, text, #text, text_options_of(it, options), see, user)
+    if type(text) ~= "string" then return call_with(lib.blitzdb_query_execute, handle, "blitzdb_query", it, see, user) end
+    return call_with(lib.blitzdb_search_run, handle, "blitzdb_query", it, text, #text, text_options_of(it, options), see, user)
   end)
   if status ~= OK then terms.fail(lib, status, it.error) end
   local rows, has_keys = {}, it.column_count == 0 or it.columns[0].kind < COLUMN_KINDS.group

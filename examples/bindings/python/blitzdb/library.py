@@ -322,7 +322,7 @@ class Column(ctypes.Structure):
     _fields_ = [("field", c_char_p), ("kind", c_uint32), ("order", c_int32)]
 
 
-class Question(ctypes.Structure):
+class Query(ctypes.Structure):
     _fields_ = [
         ("struct_size", c_size_t),
         ("index", c_char_p),
@@ -374,7 +374,7 @@ STRUCTURES: dict[str, Any] = {
     "blitzdb_datum": Datum,
     "blitzdb_filter": Filter,
     "blitzdb_column": Column,
-    "blitzdb_question": Question,
+    "blitzdb_query": Query,
 }
 
 
@@ -505,8 +505,8 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("index_create", c_int, (c_void_p, POINTER(Index), POINTER(ErrorDetail))),
     ("index_drop", c_int, (c_void_p, c_char_p)),
     ("index_describe", c_int, (c_void_p, c_char_p, *_SEE)),
-    ("ask", c_int, (c_void_p, POINTER(Question), *_SEE)),
-    ("query_run", c_int, (c_void_p, POINTER(Question), *_BYTES, _REF, *_SEE)),
+    ("query_execute", c_int, (c_void_p, POINTER(Query), *_SEE)),
+    ("search_run", c_int, (c_void_p, POINTER(Query), *_BYTES, _REF, *_SEE)),
     ("handle_error", c_char_p, (c_void_p,)),
     ("del_if", c_int, (*_KEY, c_uint32, *_BYTES)),
     ("increment_decimal", c_int, (*_KEY, *_BYTES, _REF, _SIZE_OUT)),

@@ -1,4 +1,4 @@
-"""Keys in order, indexes, and questions to these. Names are text; keys and words are returned as bytes."""
+"""Keys in order, indexes, and queries to these. Names are text; keys and words are returned as bytes."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ Datum = Union[int, float, Bytes, array, Point, None]
 Parameter = Union[int, float, Bytes, array]
 
 
-@lib.declared_as("blitzdb_query_parameter")
+@lib.declared_as("blitzdb_search_parameter")
 class _Parameter(ctypes.Structure):
     _fields_ = [("name", lib.Slice), ("value", lib.Slice)]
 
 
-@lib.declared_as("blitzdb_query_options")
+@lib.declared_as("blitzdb_search_options")
 class _TextOptions(ctypes.Structure):
     _fields_ = [
         ("struct_size", c_size_t),
@@ -247,13 +247,13 @@ class Queries(Place):
             found[_text(head)] = IndexInfo(fields, *struct.unpack("4Q", head.value))
         return found
 
-    def ask(
+    def query(
         self, index: str, where: Filter | str | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
         limit: int | None = None, total: bool = False, near: Bytes | array | Point = b"", near_field: str | None = None,
         nearest: int = 0, timeout_ms: int = 0, effort: int = 0, parameters: Mapping[str, Parameter] | None = None,
         dialect: int = 0,
     ) -> Rows:
-        """Answers a blitzdb_question, as of one moment. A column may be given by the name of its field alone.
+        """Answers a blitzdb_query, as of one moment. A column may be given by the name of its field alone.
 
         `where` is a Filter, or a query in the language of FT.SEARCH, such as "@city:{$city} @age:[18 +inf]". The
         `parameters` give the value of each `$name` in that text; they are never read as syntax.
@@ -264,15 +264,15 @@ class Queries(Place):
             raise TypeError("columns are a list")
         asked, count = _array(lib.Column, map(_column, columns))
         detail, counted = lib.ErrorDetail(), ctypes.c_uint64()
-        question = lib.Question(
-            ctypes.sizeof(lib.Question), _name(index), None if where is None or isinstance(where, str) else ctypes.pointer(where._encode()), asked,
+        query = lib.Query(
+            ctypes.sizeof(lib.Query), _name(index), None if where is None or isinstance(where, str) else ctypes.pointer(where._encode()), asked,
             count, in_bits(offset, 64), in_bits(limit or 0, 64), _slice(near), _name(near_field), in_bits(nearest, 64),
             timeout_ms=in_bits(timeout_ms, 32), effort=in_bits(effort, 64),
             total_out=ctypes.pointer(counted) if total else None, error=ctypes.pointer(detail),
         )
         text = (*sized(where), _text_options(parameters or {}, dialect)) if isinstance(where, str) else ()
-        function = self._lib.query_run if text else self._lib.ask
-        status, shown = gather(self, function, (question, *text, None if limit == 0 else self._lib.pack_row))
+        function = self._lib.search_run if text else self._lib.query_execute
+        status, shown = gather(self, function, (query, *text, None if limit == 0 else self._lib.pack_row))
         self._check(status, detail=detail)
         first = 1 if count and asked[0].kind >= COLUMN_KINDS["group"] else 0
         rows = Rows((head.data, *map(_value, islice(shown, count)))[first:] for head in shown)

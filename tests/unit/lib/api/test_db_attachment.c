@@ -33,7 +33,7 @@ static blitzdb *begin(uint32_t whole, blitzdb_section **section_out) {
     options.keys = &(blitzdb_key){"k", 1, 0};
     options.key_count = 1;
     options.whole = whole;
-    cr_assert_eq(blitzdb_section_begin_tentative(db, &options, section_out), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, section_out), BLITZDB_OK);
     cr_assert_eq(blitzdb_section_handle(*section_out, 0, &handle), BLITZDB_OK);
     return handle;
 }
@@ -82,7 +82,7 @@ Test(db_attachment, in_every_copy) {
 Test(db_attachment, in_sections) {
     blitzdb_section *section;
     cr_assert_eq(attach(begin(1, &section), "a", "1"), BLITZDB_OK);
-    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_section_rollback(section), BLITZDB_INVALID);
     cr_assert_eq(blitzdb_section_end(section, 0), BLITZDB_OK);
 
     blitzdb *handle = begin(0, &section);
@@ -90,7 +90,7 @@ Test(db_attachment, in_sections) {
     cr_assert(holds(handle, "a", "1"));
     cr_assert_eq(blitzdb_section_pause(section), BLITZDB_OK);
     cr_assert(holds(handle, "a", "1"));
-    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_rollback(section), BLITZDB_OK);
 }
 
 static void check_images(void *is_acknowledged, enum mem_env_call call, const char *path) {

@@ -41,7 +41,7 @@ static void begin(void) {
     disk = mem_env_create(1);
     other_disk = mem_env_create(2);
     OK(reopen(&db, disk, "db", 0));
-    OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_COPY));
+    OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_REPLICA));
 }
 
 static void end(void) {
@@ -69,7 +69,7 @@ static int record(void *user, const void *bytes, size_t size) {
 }
 
 static void load(const char *dir, blitzdb_changes_fn fn) {
-    OK(reopen(&copy, other_disk, dir, BLITZDB_OPEN_COPY));
+    OK(reopen(&copy, other_disk, dir, BLITZDB_OPEN_REPLICA));
     OK(blitzdb_changes_snapshot(db, fn, NULL, &position));
 }
 
@@ -158,7 +158,7 @@ Test(db_changes, many_blocks) {
 
 /* No write, snapshot or eviction of its own, in memory or with a directory, until it takes over. */
 Test(db_changes, takes_over) {
-    IS(blitzdb_changes_take_over(copy), CONDITION_FAILED);
+    IS(blitzdb_replica_promote(copy), CONDITION_FAILED);
     operate(100);
     run(operation_single(STEP_SET, 0, "short path", "old"));
     for (int has_dir = 0; has_dir <= 1; has_dir++) {
@@ -173,12 +173,12 @@ Test(db_changes, takes_over) {
         }
         compare();
         OK(blitzdb_set_memory_limit(copy, 0, 0));
-        OK(blitzdb_changes_take_over(copy));
+        OK(blitzdb_replica_promote(copy));
         IS(blitzdb_changes_apply(copy, "", 0), UNSUPPORTED);
         OK(set_text(copy, "short path", "new"));
     }
-    IS(reopen(&copy, other_disk, "copy", BLITZDB_OPEN_COPY), CONDITION_FAILED);
-    IS(reopen(&copy, other_disk, "new", BLITZDB_OPEN_COPY | BLITZDB_OPEN_NO_LOG), INVALID);
+    IS(reopen(&copy, other_disk, "copy", BLITZDB_OPEN_REPLICA), CONDITION_FAILED);
+    IS(reopen(&copy, other_disk, "new", BLITZDB_OPEN_REPLICA | BLITZDB_OPEN_NO_LOG), INVALID);
     OK(reopen(&copy, other_disk, "copy", 0));
     run(operation_single(STEP_SET, 0, "short path", "new"));
     compare();
@@ -271,7 +271,7 @@ Test(db_changes, damaged_bytes) {
                          operation_single(STEP_SET, 0, "b", "2")));
     OK(follow(record));
     for (size_t at = 0; at < taped; at++) {
-        OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_COPY));
+        OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_REPLICA));
         OK(deliver(NULL, tape, at));
         uint64_t reached = blitzdb_changes_position(copy);
         cr_assert((reached != 0) == (at >= complete) && count_keys(copy) == (reached == position ? 2 : 0));
@@ -326,7 +326,7 @@ static blitzdb_status catch_up(void) {
     if (status != BLITZDB_NOT_FOUND)
         return status;
     if (position != 0)
-        OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_COPY));
+        OK(reopen(&copy, other_disk, NULL, BLITZDB_OPEN_REPLICA));
     return blitzdb_changes_snapshot(db, deliver, NULL, &position);
 }
 
@@ -338,14 +338,14 @@ static bool meets_fault(struct mem_env *env, struct mem_env_fault fault, bool is
     OK(blitzdb_snapshot(db, NULL));
     load(dir, deliver);
     if (!is_loaded)
-        OK(reopen(&copy, other_disk, dir, BLITZDB_OPEN_COPY));
+        OK(reopen(&copy, other_disk, dir, BLITZDB_OPEN_REPLICA));
     run(operation_joined(OPERATION_BATCH, operation_single(STEP_SET, 0, "a", "1"),
                          operation_large(STEP_ADD, BLITZDB_TYPE_SET)));
     run(operation_large(STEP_STORE, BLITZDB_TYPE_HASH));
     OK(blitzdb_sync(db));
     uint64_t before = mem_env_calls(env, fault.call);
     mem_env_fail(env, &fault);
-    bool is_done = catch_up() == BLITZDB_OK && blitzdb_changes_take_over(copy) == BLITZDB_OK;
+    bool is_done = catch_up() == BLITZDB_OK && blitzdb_replica_promote(copy) == BLITZDB_OK;
     bool has_met = mem_env_calls(env, fault.call) - before >= fault.nth;
     mem_env_disarm(env);
     cr_assert((is_done || has_met) && exists_text(copy, "a") == exists_text(copy, "s0"));
@@ -353,7 +353,7 @@ static bool meets_fault(struct mem_env *env, struct mem_env_fault fault, bool is
         OK(blitzdb_snapshot(db, NULL));
     if (!is_done) {
         OK(catch_up());
-        OK(blitzdb_changes_take_over(copy));
+        OK(blitzdb_replica_promote(copy));
     }
     compare();
     return has_met;

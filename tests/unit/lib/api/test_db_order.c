@@ -182,11 +182,11 @@ static void write_tentatively(void) {
     blitzdb_section_options options = {.struct_size = sizeof options, .whole = 1};
     blitzdb_section *section = NULL;
     blitzdb *handle = NULL;
-    OK(blitzdb_section_begin_tentative(db, &options, &section));
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
     OK(blitzdb_section_handle(section, 0, &handle));
     write_some(handle, false);
     compare(handle, 2);
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
 }
 
 static void do_something_rare(void) {

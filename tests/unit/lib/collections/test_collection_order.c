@@ -75,13 +75,13 @@ Test(order, a_rollback_restores_the_order) {
     for (int converts = 0; converts < 2; converts++) {
         blitzdb_section *section;
         blitzdb *inside;
-        OK(blitzdb_section_begin_tentative(db, &options, &section));
+        OK(blitzdb_section_begin_optimistic(db, &options, &section));
         OK(blitzdb_section_handle(section, 0, &inside));
-        OK(blitzdb_section_reach(section, &(blitzdb_key){T("h"), 0}, 1));
+        OK(blitzdb_section_add_keys(section, &(blitzdb_key){T("h"), 0}, 1));
         OK(add(inside, "h", HASH, "00000009=changed", 0));
         OK(converts ? add(inside, "h", HASH, "new=1", 0) : blitzdb_hash_del(inside, T("h"), T("00000007")));
 
-        OK(blitzdb_section_abort(section));
+        OK(blitzdb_section_rollback(section));
 
         cr_assert(is_compact("h") && is_in_order("h", 512));
         cr_assert_str_eq(part(db, "h", (blitzdb_range){.offset = 9, .limit = 1}),

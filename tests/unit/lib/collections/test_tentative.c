@@ -14,12 +14,12 @@ static blitzdb *inside;
 
 static blitzdb_status begin(void) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
-    blitzdb_status status = blitzdb_section_begin_tentative(db, &options, &section);
+    blitzdb_status status = blitzdb_section_begin_optimistic(db, &options, &section);
     return status == BLITZDB_OK ? blitzdb_section_handle(section, 0, &inside) : status;
 }
 
 static blitzdb_status reach(const char *key) {
-    return blitzdb_section_reach(section, &(blitzdb_key){T(key), 0}, 1);
+    return blitzdb_section_add_keys(section, &(blitzdb_key){T(key), 0}, 1);
 }
 
 static blitzdb_status end(void) {
@@ -29,7 +29,7 @@ static blitzdb_status end(void) {
 /** Begins one that has seen a key, has written another, and pauses. */
 static void pause_after_seeing(const char *key) {
     OK(begin());
-    OK(key != NULL ? reach(key) : blitzdb_section_reach(section, NULL, 0));
+    OK(key != NULL ? reach(key) : blitzdb_section_add_keys(section, NULL, 0));
     OK(reach("written"));
     OK(blitzdb_set(inside, T("written"), T("1")));
     OK(blitzdb_section_pause(section));
@@ -37,7 +37,7 @@ static void pause_after_seeing(const char *key) {
 
 static void assert_lost(void) {
     cr_assert_eq(reach("any"), BLITZDB_CONDITION_FAILED);
-    cr_assert_eq(blitzdb_section_confirm(section), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_section_commit(section), BLITZDB_CONDITION_FAILED);
     cr_assert_eq(end(), BLITZDB_CONDITION_FAILED);
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
@@ -142,7 +142,7 @@ static void play_a_section(blitzdb *model, struct rng *rng) {
         if (rng_next(rng) % 5 == 0 && blitzdb_section_pause(section) == BLITZDB_OK)
             cr_assert_eq(digest(db), digest(model));
     }
-    if (rng_next(rng) % 3 == 0 && blitzdb_section_abort(section) == BLITZDB_OK)
+    if (rng_next(rng) % 3 == 0 && blitzdb_section_rollback(section) == BLITZDB_OK)
         return;
     blitzdb_status status = end();
     cr_assert(status == BLITZDB_OK || mem_env_faults(disk) > 0);
@@ -231,7 +231,7 @@ Test(tentative, does_not_meet_a_key_that_expired_during_a_pause) {
 Test(tentative, a_large_copy_loses_to_a_snapshot) {
     fill("large", SET, 0, 5000, 0);
     OK(begin());
-    OK(blitzdb_section_reach(section, NULL, 0));
+    OK(blitzdb_section_add_keys(section, NULL, 0));
     OK(blitzdb_copy(inside, &(blitzdb_key){T("large"), 0}, &(blitzdb_key){T("written"), 0}, 0));
     OK(blitzdb_section_pause(section));
 
@@ -248,13 +248,13 @@ Test(tentative, watches_hear_of_final_changes_only) {
     OK(blitzdb_watch_create(db, T("written"), &watch));
 
     pause_after_seeing("seen");
-    OK(blitzdb_section_abort(section));
-    OK(blitzdb_section_begin_tentative(db, &options, &section));
+    OK(blitzdb_section_rollback(section));
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
     OK(end());
 
     pause_after_seeing("seen");
     OK(end());
-    cr_assert_eq(blitzdb_section_begin_tentative(db, &options, &section), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_CONDITION_FAILED);
     blitzdb_watch_destroy(watch);
 }
 
@@ -263,11 +263,11 @@ Test(tentative, a_flush_makes_it_ordinary) {
     pause_after_seeing("seen");
     OK(reach("seen"));
     cr_assert_eq(blitzdb_set(inside, T("written"), T("not reached for")), BLITZDB_INVALID);
-    OK(blitzdb_section_reach(section, NULL, 0));
+    OK(blitzdb_section_add_keys(section, NULL, 0));
 
     OK(blitzdb_flush_all(inside));
 
-    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_section_rollback(section), BLITZDB_INVALID);
     OK(end());
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
@@ -293,7 +293,7 @@ Test(tentative, a_move_is_whole_or_gone) {
         OK(begin());
         OK(reach("a") | reach("b"));
         moved += move_without_memory(inside, 1 + i / 2) && i % 2 == 0;
-        OK(i % 2 == 0 ? end() : blitzdb_section_abort(section));
+        OK(i % 2 == 0 ? end() : blitzdb_section_rollback(section));
     }
 
     reopen();

@@ -250,8 +250,8 @@ static blitzdb_section *put_and_pause(int key, int number) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     blitzdb_section *section;
     blitzdb *inside;
-    cr_assert_eq(blitzdb_section_begin_tentative(db, &options, &section), BLITZDB_OK);
-    cr_assert_eq(blitzdb_section_reach(section, &(blitzdb_key){&key, sizeof key, 0}, 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_add_keys(section, &(blitzdb_key){&key, sizeof key, 0}, 1), BLITZDB_OK);
     cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
     cr_assert(put(inside, key, number) == BLITZDB_OK && blitzdb_section_pause(section) == BLITZDB_OK);
     return section;

@@ -62,18 +62,18 @@ static void put(const char *key, const char *word) {
                  BLITZDB_OK);
 }
 
-static uint64_t total_of(blitzdb_question question) {
+static uint64_t total_of(blitzdb_query query) {
     uint64_t total;
-    question.struct_size = sizeof question;
-    question.index = "index";
-    question.total_out = &total;
-    cr_assert_eq(blitzdb_ask(db, &question, NULL, NULL), BLITZDB_OK);
+    query.struct_size = sizeof query;
+    query.index = "index";
+    query.total_out = &total;
+    cr_assert_eq(blitzdb_query_execute(db, &query, NULL, NULL), BLITZDB_OK);
     return total;
 }
 
 static uint64_t count(const char *word, uint32_t effort) {
     const blitzdb_filter filter = blitzdb_filter_equal("word", blitzdb_datum_text(word));
-    return total_of((blitzdb_question){.filter = &filter, .effort = effort});
+    return total_of((blitzdb_query){.filter = &filter, .effort = effort});
 }
 
 static void expect(uint64_t first, uint64_t second, uint64_t groups) {
@@ -81,7 +81,7 @@ static void expect(uint64_t first, uint64_t second, uint64_t groups) {
     cr_assert_eq(code_of(twins[0]), code_of(twins[1]));
     cr_expect_eq(count(twins[0], 0), first);
     cr_expect_eq(count(twins[1], 0), second);
-    cr_expect_eq(total_of((blitzdb_question){.columns = &column, .column_count = 1}), groups);
+    cr_expect_eq(total_of((blitzdb_query){.columns = &column, .column_count = 1}), groups);
 }
 
 static void replace_by_twin(uint32_t chosen) {

@@ -143,7 +143,7 @@ Test(keyspaces, a_replica_follows_wide_keys_swaps_and_flushes) {
     blitzdb_options options = wide_options();
     blitzdb *replica;
     uint64_t position;
-    options.flags |= BLITZDB_OPEN_COPY;
+    options.flags |= BLITZDB_OPEN_REPLICA;
     OK(blitzdb_open(NULL, &options, &replica));
     store_everywhere();
     OK(blitzdb_swap_keyspaces(db, 0, 1023));

@@ -346,11 +346,11 @@ static void rehearse(void) {
     blitzdb_section *section;
     blitzdb_txn *txn;
     blitzdb *inside;
-    OK(blitzdb_section_begin_tentative(db, &options, &section));
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
     OK(blitzdb_section_handle(section, 0, &inside));
-    OK(blitzdb_section_reach(section, &key, 1));
+    OK(blitzdb_section_add_keys(section, &key, 1));
     OK(step_through(inside));
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
     OK(blitzdb_txn_begin(db, &key, 1, &txn));
     OK(blitzdb_txn_handle(txn, 0, &inside));
     OK(step_through(inside));

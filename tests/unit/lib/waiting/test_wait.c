@@ -298,7 +298,7 @@ static blitzdb_section *push_in_section(bool is_optimistic, const char *letters)
     const blitzdb_section_options options = {sizeof options, &(blitzdb_key){"b", 1, 0}, .key_count = 1};
     blitzdb_section *section;
     blitzdb *inside;
-    cr_assert_eq(is_optimistic ? blitzdb_section_begin_tentative(db, &options, &section)
+    cr_assert_eq(is_optimistic ? blitzdb_section_begin_optimistic(db, &options, &section)
                                : blitzdb_section_begin(db, &options, &section),
                  BLITZDB_OK);
     cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
@@ -311,7 +311,7 @@ static void by_section(void) {
 }
 
 static void by_optimistic_section(void) {
-    cr_assert_eq(blitzdb_section_abort(push_in_section(true, "y")), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_rollback(push_in_section(true, "y")), BLITZDB_OK);
     blitzdb_section *section = push_in_section(true, "x");
     cr_assert_eq(blitzdb_section_pause(section), BLITZDB_OK);
     cr_assert_eq(blitzdb_section_end(section, 0), BLITZDB_OK);
@@ -423,7 +423,7 @@ Test(wait, replica_wakes_readers) {
     struct caller reader = caller_of(read_streams, BLITZDB_WAIT_FOREVER);
     blitzdb_options options = fixture_options();
     uint64_t position;
-    options.flags = BLITZDB_OPEN_COPY;
+    options.flags = BLITZDB_OPEN_REPLICA;
     cr_assert_eq(blitzdb_open(NULL, &options, &reader.db), BLITZDB_OK);
     cr_assert_eq(blitzdb_set_snapshot_share(db, 100), BLITZDB_OK);
     start(&reader);

@@ -231,10 +231,10 @@ Test(patch, a_transaction_is_whole_or_gone) {
 
 static blitzdb *begin_tentative(blitzdb_section **section_out) {
     blitzdb *inside;
-    OK(blitzdb_section_begin_tentative(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT,
-                                       section_out));
+    OK(blitzdb_section_begin_optimistic(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT,
+                                        section_out));
     OK(blitzdb_section_handle(*section_out, 0, &inside));
-    OK(blitzdb_section_reach(*section_out, (blitzdb_key[]){{T("k"), 0}, {T("c"), 0}}, 2));
+    OK(blitzdb_section_add_keys(*section_out, (blitzdb_key[]){{T("k"), 0}, {T("c"), 0}}, 2));
     return inside;
 }
 
@@ -271,7 +271,7 @@ Test(patch, a_pause_and_a_rollback_copy_nothing) {
     const void *address = address_of(db, "k");
     blitzdb *inside = begin_tentative(&section);
     for (unsigned round = 0; round < 3; round++) {
-        OK(blitzdb_section_reach(section, &(blitzdb_key){T("k"), 0}, 1));
+        OK(blitzdb_section_add_keys(section, &(blitzdb_key){T("k"), 0}, 1));
         patch_and_append(inside);
         cr_assert_eq(address_of(inside, "k"), address);
         OK(blitzdb_section_pause(section));
@@ -281,7 +281,7 @@ Test(patch, a_pause_and_a_rollback_copy_nothing) {
     OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
 
     patch_and_append(begin_tentative(&section));
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
 
     cr_assert_eq(address_of(db, "k"), address);
     for (unsigned round = 0; round < 2; round++, reopen())
@@ -317,7 +317,7 @@ Test(patch, a_long_section_copies_once) {
         OK(blitzdb_set_range(inside, T("k"), i, T("a"), NULL));
         copies += address_of(inside, "k") != before;
     }
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
 
     cr_assert_eq(copies, 1);
     cr_assert_str_eq(part_of(db, "k", 0), "........");
@@ -334,7 +334,7 @@ static bool fails_in_a_section(struct mem_env_fault fault) {
     if (status == BLITZDB_OK)
         status = blitzdb_section_pause(section);
     mem_env_disarm(disk);
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
     cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
     cr_assert_str_eq(part_of(db, "k", 0), "........");
     return status != BLITZDB_OK;
@@ -387,8 +387,8 @@ static void create_index(void) {
 static uint64_t keys_with(const char *word) {
     const blitzdb_filter filter = blitzdb_filter_equal("w", blitzdb_datum_text(word));
     uint64_t total;
-    OK(blitzdb_ask(db, &(blitzdb_question){sizeof(blitzdb_question), "i", &filter, .total_out = &total}, NULL,
-                   NULL));
+    OK(blitzdb_query_execute(db, &(blitzdb_query){sizeof(blitzdb_query), "i", &filter, .total_out = &total},
+                             NULL, NULL));
     return total;
 }
 
@@ -420,7 +420,7 @@ Test(patch, an_index_forgets_a_rollback) {
     set_large("k", LARGE);
 
     OK(blitzdb_set_range(begin_tentative(&section), T("k"), LARGE - 4, T("gone"), NULL));
-    OK(blitzdb_section_abort(section));
+    OK(blitzdb_section_rollback(section));
 
     cr_assert_eq(keys_with("gone"), 0);
     cr_assert_eq(keys_with("...."), 1);
@@ -453,12 +453,12 @@ static int patch_twice(void *rows, const blitzdb_row *row) {
 /* A query keeps the bytes that it reads, at the price of one copy however many writes follow. */
 Test(patch, copies_a_string_once_for_a_query) {
     const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
-    const blitzdb_question question = {sizeof question, "i", .columns = &value, .column_count = 1};
+    const blitzdb_query question = {sizeof question, "i", .columns = &value, .column_count = 1};
     unsigned rows = 0;
     create_index();
     set_large("k", LARGE);
 
-    OK(blitzdb_ask(db, &question, patch_twice, &rows));
+    OK(blitzdb_query_execute(db, &question, patch_twice, &rows));
 
     cr_assert_eq(rows, 1);
     cr_assert_str_eq(part_of(db, "k", 100), "ab......");

@@ -141,14 +141,14 @@ static void copy_and_roll_back(void) {
     const blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}};
     blitzdb_section *section;
     blitzdb *inside;
-    cr_assert_eq(
-        blitzdb_section_begin_tentative(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT, &section),
-        BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT,
+                                                  &section),
+                 BLITZDB_OK);
     cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
-    cr_assert_eq(blitzdb_section_reach(section, keys, 2), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_add_keys(section, keys, 2), BLITZDB_OK);
     cr_assert_eq(blitzdb_set_range(inside, "a", 1, 100, "never", 5, NULL), BLITZDB_OK);
     cr_assert_eq(blitzdb_copy(inside, &keys[0], &keys[1], 0), BLITZDB_OK);
-    cr_assert_eq(blitzdb_section_abort(section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_rollback(section), BLITZDB_OK);
 }
 
 Test(patch_replay, a_snapshot_freezes_nothing_that_is_rolled_back) {

@@ -88,11 +88,11 @@ Test(txn_events, optimistic_section) {
     for (unsigned commits = 0; commits < 2; commits++) {
         blitzdb_section *section;
         blitzdb *inside;
-        OK(blitzdb_section_begin_tentative(db, &options, &section));
+        OK(blitzdb_section_begin_optimistic(db, &options, &section));
         OK(blitzdb_section_handle(section, 0, &inside));
-        OK(blitzdb_section_reach(section, &(blitzdb_key){T("key"), 0}, 1));
+        OK(blitzdb_section_add_keys(section, &(blitzdb_key){T("key"), 0}, 1));
         OK(blitzdb_set(inside, T("key"), T("2")));
-        OK(commits ? blitzdb_section_end(section, 0) : blitzdb_section_abort(section));
+        OK(commits ? blitzdb_section_end(section, 0) : blitzdb_section_rollback(section));
         expect_counts(commits, 0);
     }
     expect_final_counts(1, 0);

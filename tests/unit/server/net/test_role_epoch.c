@@ -1,5 +1,5 @@
 /* Tests what a member replies when its Raft status changes at the worst moment. The test plays the group. */
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 
 #include "net/durability.h"
 #include "refuse_allocations.h"
@@ -36,14 +36,15 @@ static void ignore_stir(void *user, bool has_lost_slots) {
 
 static void open_leader(void) {
     char text[] = "bind 127.0.0.1\nport 0\nthreads 1\nloglevel warning\ngroup-address 127.0.0.1:1\n ";
-    const blitzdb_options options = {
-        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED, .durability = BLITZDB_DURABILITY_NONE};
+    const blitzdb_options options = {.struct_size = sizeof(options),
+                                     .flags = BLITZDB_OPEN_CONSENSUS,
+                                     .durability = BLITZDB_DURABILITY_NONE};
     create_server_with(text);
     cr_assert_eq(blitzdb_open(NULL, &options, &server->loader.db), BLITZDB_OK);
     server->db = server->loader.db;
     server->cluster = bzs_cluster_create(&(struct bzs_cluster_host){
         &config, &messages, server->raft_status, server->db, .on_routing_changed = ignore_stir});
-    cr_assert_eq(blitzdb_agreed_lead(server->db), BLITZDB_OK);
+    cr_assert_eq(blitzdb_consensus_lead(server->db), BLITZDB_OK);
     begin_role_epoch(BZS_ROLE_LEADER);
     notify();
     client = connect_client();

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <blitzdb/agreed.h>
+#include <blitzdb/consensus.h>
 
 #include "raft/consensus/raft_heap.h"
 #include "raft/group/group.h"
@@ -37,7 +37,7 @@ Test(group_start, gives_everything_back) {
     struct bzs_config config = {.dir = dir.path, .group = {.address = address, .election_ms = 500}};
     const struct bzs_group_context context = {
         .config = &config, .messages = &silence, .raft_status = &raft_status};
-    const blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_AGREED};
+    const blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS};
     blitzdb *db;
     tmpdir_create(&dir);
     bzs_raft_status_init(&raft_status);

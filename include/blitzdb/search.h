@@ -1,0 +1,172 @@
+/**
+ * @file
+ * @brief Queries as text, in the language of FT.SEARCH: `@city:{Paris} @age:[30 40] hello`.
+ *
+ * docs/search.md describes the language. It works on every index, whether blitzdb_index_create() or FT.CREATE
+ * declared it. TAG is ::BLITZDB_FIELD_WORD, NUMERIC is ::BLITZDB_FIELD_NUMBER, and GEO is
+ * ::BLITZDB_FIELD_POINT. Numbers are read in the same way in every locale.
+ *
+ * A query has at most 1 MiB, including a parameter each time it is used, 16,384 terms and 60 levels.
+ */
+#ifndef BLITZDB_SEARCH_H
+#define BLITZDB_SEARCH_H
+
+#include <blitzdb/query.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** The value of `$name` in a query. A value is never read as syntax, so it may come from an untrusted user.
+ */
+typedef struct blitzdb_search_parameter {
+    blitzdb_bytes name;  /**< without the dollar sign */
+    blitzdb_bytes value; /**< a word, a tag, a number as text, or the floats of a vector */
+} blitzdb_search_parameter;
+
+/** A condition that is added to the text, like FILTER and GEOFILTER of FT.SEARCH. */
+typedef struct blitzdb_search_condition {
+    blitzdb_bytes field;    /**< the name of a number or point field */
+    blitzdb_bytes words[4]; /**< as text: minimum and maximum, or longitude, latitude, radius and unit */
+    size_t word_count;      /**< 2 or 4 */
+} blitzdb_search_condition;
+
+/** Flags of a query, combined with `|`. */
+enum blitzdb_search_flags {
+    BLITZDB_SEARCH_KEEP_STOP_WORDS = 1, /**< stop words are searched for too (NOSTOPWORDS) */
+    BLITZDB_SEARCH_SHORT_ERRORS = 2,    /**< messages have the wording of FT.SEARCH, without added hints */
+};
+
+/** How a query text is read. Zero is the default everywhere. */
+typedef struct blitzdb_search_options {
+    size_t struct_size;                         /**< sizeof(blitzdb_search_options) */
+    const blitzdb_search_parameter *parameters; /**< they need dialect 2 or later */
+    size_t parameter_count;                     /**< their number */
+    uint32_t dialect;                           /**< 1 to 4; default: 2, whereas that of FT.SEARCH is 1 */
+    uint32_t flags;                             /**< ::blitzdb_search_flags */
+    size_t *error_offset_out;       /**< gets the byte offset at which the text was refused; may be NULL */
+    const char *const *text_fields; /**< where words without a field are searched (INFIELDS) */
+    size_t text_field_count;        /**< their number; default: all sorted text fields */
+    const blitzdb_search_condition *conditions; /**< a key has to meet these as well */
+    size_t condition_count;                     /**< their number */
+    const blitzdb_index *declaration;           /**< is used instead of looking the index up; may be NULL */
+} blitzdb_search_options;
+
+/** Initializer for blitzdb_search_options. */
+#define BLITZDB_SEARCH_OPTIONS_INIT BLITZDB_INIT(blitzdb_search_options)
+
+/** A parsed query. Copy `filter`, `near`, `near_field` and `nearest` into a ::blitzdb_query. */
+typedef struct blitzdb_search {
+    const blitzdb_filter *filter; /**< NULL: all keys of the index */
+    blitzdb_bytes near;           /**< the vector of KNN, or of a VECTOR_RANGE that yields its distance */
+    const char *near_field;       /**< the field that it is compared with; NULL: there is no such vector */
+    uint64_t nearest;             /**< the count of KNN; 0: there is none */
+    const char *distance_name;    /**< the name that the query gives to the distance; NULL likewise */
+} blitzdb_search;
+
+/**
+ * @brief Parses a query text and runs it, as blitzdb_query_execute() runs a filter.
+ *
+ * The query names the index, and gives the columns, the order and the limits. If it has a filter, a key
+ * has to pass both that filter and the text. A column whose field is the name that the text gives to a
+ * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance.
+ *
+ * @param[in] db the keyspace of the index; a section must be `whole`.
+ * @param[in] query borrowed for the call. Its `error` also gets the errors of the text.
+ * @param[in] text,text_size the query.
+ * @param[in] options NULL: the defaults.
+ * @param[in] fn,user called for each row; NULL: the rows are only counted.
+ * @retval BLITZDB_OK the query was run, also if there was no row.
+ * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
+ * NULL or out of range.
+ * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
+ * @retval BLITZDB_NOT_FOUND there is no such index.
+ * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header, or the query those of the query.
+ * @retval BLITZDB_CANCELED, BLITZDB_NO_MEMORY as for blitzdb_query_execute().
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Threads
+ * safe from any thread.
+ * @par Complexity
+ * that of blitzdb_search_parse() and of blitzdb_query_execute().
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_run(blitzdb *db, const blitzdb_query *query,
+                                                                const char *text, size_t text_size,
+                                                                const blitzdb_search_options *options,
+                                                                blitzdb_row_fn fn, void *user);
+
+/**
+ * @brief Turns a query text into a filter.
+ *
+ * @param[in] db the keyspace of the index.
+ * @param[in] index the name of the index; it may be NULL if the options have a `declaration`.
+ * @param[in] text,text_size the query.
+ * @param[in] options NULL: the defaults.
+ * @param[out] query_out the query. It has its own copies of the text, the parameters and the field names.
+ * @param[out] error says what is wrong, and at which offset; may be NULL.
+ * @retval BLITZDB_OK the text was parsed.
+ * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
+ * NULL or out of range.
+ * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
+ * @retval BLITZDB_NOT_FOUND there is no such index.
+ * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header.
+ * @retval BLITZDB_NO_MEMORY try again later.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Ownership
+ * release the query with blitzdb_search_destroy(), before or after the database is closed.
+ * @par Threads
+ * safe from any thread. Several threads may use one query at the same time.
+ * @par Complexity
+ * linear in the text; a field or parameter is searched for in a list each time the text names it.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_parse(blitzdb *db, const char *index,
+                                                                  const char *text, size_t text_size,
+                                                                  const blitzdb_search_options *options,
+                                                                  blitzdb_search **search_out,
+                                                                  blitzdb_error *error);
+
+/**
+ * @brief Releases a query and its filter.
+ *
+ * @param[in] query a result of blitzdb_search_parse(); NULL is allowed.
+ * @par Threads
+ * any thread, when no other thread uses the query.
+ * @par Complexity
+ * linear in the text.
+ * @since 0.1.2
+ */
+BLITZDB_API void blitzdb_search_destroy(blitzdb_search *search);
+
+/** The first four bytes of a ::blitzdb_search_note. */
+#define BLITZDB_SEARCH_NOTE_MAGIC "FT.1"
+
+/** The start of the `note` of an index that FT.CREATE has declared. The index's own stop words follow it,
+ * with a space after each. The server treats every index with such a note as one of FT.CREATE. */
+typedef struct blitzdb_search_note {
+    char magic[4];                           /**< ::BLITZDB_SEARCH_NOTE_MAGIC */
+    uint8_t has_stop_words;                  /**< 0: the index has the default stop words */
+    uint8_t marks[BLITZDB_INDEX_FIELDS_MAX]; /**< options of each field that only FT.INFO reports */
+} blitzdb_search_note;
+
+/**
+ * @brief Returns the words that are left out of the queries on an index.
+ *
+ * An index of FT.CREATE has its own stop words or 33 English ones. Any other index has none.
+ *
+ * @param[in] index a declaration; NULL has no stop words.
+ * @param[out] size_out the size of the result, which does not end with a zero byte; may be NULL.
+ * @return the words, with a space after each; never NULL. They are valid as long as the declaration is.
+ * @par Threads
+ * safe from any thread.
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API const char *blitzdb_search_stop_words(const blitzdb_index *index, size_t *size_out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,136 @@
+/** A database whose log is agreed on: its two roles, its proposals and its snapshots. */
+#include "api/db_replica.h"
+#include "write/section.h"
+
+static blitzdb_status enter_agreed(const blitzdb *db) {
+    blitzdb_status status = bzd_enter_outside(db);
+    return status == BLITZDB_OK && !db->core->is_agreed ? BLITZDB_UNSUPPORTED : status;
+}
+
+/** On OK nobody else applies, proposes or changes the role, until leave(). */
+static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
+    blitzdb_status status = enter_agreed(db);
+    return status == BLITZDB_OK && atomic_exchange(&db->core->copy.is_busy, true) ? BLITZDB_BUSY : status;
+}
+
+static blitzdb_status leave(struct bzd_core *core, blitzdb_status status) {
+    atomic_store_explicit(&core->copy.is_busy, false, memory_order_release);
+    return status;
+}
+
+static void change_role(struct bzd_core *core, bool follows) {
+    struct bzd_copy *copy = &core->copy;
+    bzd_checkpoint_cancel(&core->checkpoint);
+    bzd_store_write_acquire_all(&core->store);
+    core->checkpoint.windows++; /* the parts that were logged so far are of no use */
+    core->is_copy = follows;
+    copy->reach = copy->complete_to = copy->position = bzd_log_position(&core->log);
+    bzd_store_drop_all_parts(&core->store);
+    if (follows)
+        bzd_agreement_resign(&core->log);
+    else
+        bzd_agreement_lead(&core->log);
+    bzd_store_write_release_all(&core->store);
+    bzd_buffer_deinit(&copy->arrived);
+    bzd_buffer_deinit(&core->proposal.group);
+}
+
+static bool is_loading(const struct bzd_core *core) {
+    return bzd_log_position(&core->log) < core->copy.complete_at;
+}
+
+static __attribute__((cold)) blitzdb_status take_role(const blitzdb *db, bool follows) {
+    blitzdb_status status = enter_alone(db);
+    if (status != BLITZDB_OK)
+        return status;
+    if (!follows && is_loading(db->core))
+        status = BLITZDB_CONDITION_FAILED;
+    else if (db->core->is_copy != follows)
+        change_role(db->core, follows);
+    return leave(db->core, status);
+}
+
+blitzdb_status blitzdb_consensus_lead(blitzdb *db) {
+    return take_role(db, false);
+}
+
+blitzdb_status blitzdb_consensus_follow(blitzdb *db) {
+    return take_role(db, true);
+}
+
+blitzdb_status blitzdb_consensus_clear(blitzdb *db) {
+    blitzdb_status status = enter_alone(db);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_core *core = db->core;
+    if (!core->is_copy)
+        return leave(core, BLITZDB_CONDITION_FAILED);
+    bzd_replica_clear(core);
+    bzd_buffer_deinit(&core->copy.arrived);
+    return leave(core, BLITZDB_OK);
+}
+
+blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size, size_t *size_out,
+                                         uint64_t *position_out) {
+    bool is_valid = buffer != NULL && size > 0 && size_out != NULL && position_out != NULL;
+    blitzdb_status status = is_valid ? enter_alone(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_proposal *proposal = &db->core->proposal;
+    if (proposal->group.size == 0)
+        status = bzd_agreement_take(&db->core->log, proposal);
+    *size_out = bzd_proposal_give(proposal, buffer, size);
+    *position_out = *size_out > 0 && proposal->group.size == 0 ? proposal->end : 0;
+    return leave(db->core, status);
+}
+
+blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {
+    blitzdb_status status = enter_agreed(db);
+    return status == BLITZDB_OK ? bzd_agreement_commit(&db->core->log, position) : status;
+}
+
+/* -- Snapshots. Their window opens and closes while every shard is locked. ------------------------------ */
+
+struct window {
+    struct bzd_core *core;
+    uint64_t number;
+    uint64_t begin;
+};
+
+/** A frame that is being applied is replayed from its start, which only records about one key bear. */
+static blitzdb_status open_window(void *user, uint64_t *position_out) {
+    struct window *window = user;
+    struct bzd_core *core = window->core;
+    if (core->copy.is_intricate || core->store.parts != NULL || is_loading(core))
+        return BLITZDB_BUSY;
+    window->number = core->checkpoint.windows + 1;
+    *position_out = window->begin = bzd_log_position(&core->log);
+    return bzd_agreement_refresh(&core->log);
+}
+
+static blitzdb_status close_window(void *user, uint64_t *position_out) {
+    const struct window *window = user;
+    const struct bzd_core *core = window->core;
+    *position_out = core->is_copy ? core->copy.reach : bzd_log_position(&core->log);
+    return core->checkpoint.windows == window->number ? BLITZDB_OK : BLITZDB_CANCELED;
+}
+
+blitzdb_status blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user, uint64_t *begin_out,
+                                          uint64_t *end_out) {
+    blitzdb_status status =
+        fn != NULL && begin_out != NULL && end_out != NULL ? enter_agreed(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_core *core = db->core;
+    struct window window = {.core = core};
+    struct bzd_feed feed = {
+        .env = &core->env, .database_id = core->log.writer.database_id, .fn = fn, .user = user};
+    const struct bzd_checkpoint_request request = {
+        .user = &window, .feed = &feed, .open_window = open_window, .close_window = close_window};
+    status = bzd_checkpoint_run(&core->checkpoint, &request, NULL);
+    if (status == BLITZDB_OK) {
+        *begin_out = window.begin;
+        *end_out = feed.position;
+    }
+    return status;
+}

@@ -1,0 +1,410 @@
+/** A database as a copy: takes frames, applies their records beside its readers, and takes over. */
+#include "api/db_replica.h"
+
+#include "index/indexes.h"
+#include "store/apply.h"
+#include "store/flush.h"
+#include "table/table_lookup.h"
+#include "write/section.h"
+
+enum {
+    RECORDS_AT_ONCE = 64,
+    FRAME_KEPT_BYTES = 2 << 20,
+    /* A write reads the clock before it is logged, a section long before; and clocks are set back. */
+    SWEEP_DELAY_MS = 60000,
+};
+
+/** Applies a valid keyspace map, and tells handles and watches of it. Every shard is locked. */
+static __attribute__((cold)) void change_map(struct bzd_core *core, const struct bzd_record *record) {
+    uint16_t before[BLITZDB_KEYSPACES_MAX];
+    const unsigned count = core->keyspace_count;
+    for (unsigned i = 0; i < count; i++)
+        before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
+    bzd_indexes_hold_up(core);
+    bzd_keyspaces_apply_map(&core->store.keyspaces, record);
+    bzd_core_choose_lanes(core);
+    for (unsigned i = 0; i < count; i++)
+        if (before[i] != bzd_store_keyspace(&core->store, i))
+            bzd_store_note_exchange(&core->store, i, i);
+}
+
+/** Forgets all that came from the source. Every shard is locked. */
+static __attribute__((cold)) void start_over(struct bzd_core *core) {
+    struct bzd_store *store = &core->store;
+    core->copy.has_begun = false;
+    core->copy.complete_to = 0;
+    core->copy.sweep_ms = 0;
+    bzd_flush_detach(store, BZD_ALL_KEYSPACES);
+    bzd_store_clear_away(store);
+    bzd_indexes_forget(core, NULL);
+    while (store->attachments != NULL)
+        bzd_attachment_drop(store->env, &store->attachments);
+    if (!core->is_agreed)
+        return;
+    change_map(core, &(struct bzd_record){.type = BZD_RECORD_MAP, .number = BZD_MAP_IDENTITY});
+    bzd_shard_count_write(store->shards);
+    core->checkpoint.windows++;
+    core->copy.reach = core->copy.complete_at = core->copy.position = 0;
+    bzd_agreement_move(&core->log, 0);
+}
+
+void bzd_replica_clear(struct bzd_core *core) {
+    bzd_checkpoint_cancel(&core->checkpoint);
+    bzd_store_write_acquire_all(&core->store);
+    start_over(core);
+    bzd_store_write_release_all(&core->store);
+    bzd_core_free_detached(core);
+}
+
+/** Returns true if an edit changes the expiry of a field that the hash lacks. */
+static bool lacks_field(const struct bzd_shard *shard, bzd_ref ref, const struct bzd_record *record) {
+    struct bzd_cursor edits = bzd_cursor_over(record->value);
+    struct bzd_value value;
+    struct bzd_edit edit;
+    struct bzd_found found;
+    bzd_shard_value(shard, ref, &value);
+    while (value.type == &bzd_type_hash && value.version == record->version && bzd_edit_decode(&edits, &edit))
+        if (edit.kind == BZD_EDIT_EXPIRE &&
+            bzd_value_find(&value, bzd_element_name(&edit.element), 0, &found) == NULL)
+            return true;
+    return false;
+}
+
+static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct bzd_slice key,
+                        struct bzd_shard **shard_out) {
+    uint64_t hash = bzd_store_hash(store, keyspace, key);
+    *shard_out = &store->shards[bzd_store_shard_index(store, hash)];
+    return bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, key);
+}
+
+/** Whether a record builds on a key or field that is absent: the sweep has taken it, in spite of the delay.
+ */
+static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
+    bool copies = bzd_record_is_copy(record->type);
+    if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
+        record->type != BZD_RECORD_EXPIRE_AT)
+        return false;
+    unsigned keyspace = copies ? (unsigned)record->number : record->keyspace;
+    struct bzd_shard *shard;
+    bzd_ref ref = find_key(store, keyspace, copies ? record->value : record->key, &shard);
+    return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
+}
+
+/** Gives the running snapshot the source of a copy as it is now, or else cancels the snapshot. */
+static void freeze_source(struct bzd_core *core, const struct bzd_record *copy) {
+    struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
+    struct bzd_shard *shard;
+    bzd_ref ref = find_key(&core->store, (unsigned)copy->number, copy->value, &shard);
+    if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
+        bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
+        bzd_checkpoint_cancel(&core->checkpoint);
+}
+
+/** The shards that it needs are locked. */
+static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_record *record) {
+    struct bzd_store *store = &core->store;
+    if (bzd_record_is_copy(record->type) && core->checkpoint.window == BZD_WINDOW_OPEN)
+        freeze_source(core, record);
+    if (core->copy.complete_to != 0 && lacks_key(store, record))
+        return BLITZDB_CONDITION_FAILED;
+    if (bzd_record_is_map(record->type) && bzd_map_record_is_valid(record)) {
+        change_map(core, record);
+        return BLITZDB_OK;
+    }
+    blitzdb_status status = bzd_store_apply_locked(store, record);
+    if (record->type == BZD_RECORD_ATTACH && status == BLITZDB_OK)
+        status = bzd_indexes_attach(core, record);
+    return status;
+}
+
+/** Starts loading the entries that the next records are about. Their shards are locked. */
+static void load_ahead(const struct bzd_store *store, struct bzd_cursor records) {
+    struct bzd_probe probes[RECORDS_AT_ONCE];
+    uint32_t count = 0;
+    for (unsigned i = 0; i < RECORDS_AT_ONCE && bzd_cursor_left(&records) > 0; i++) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        if (!bzd_record_stands_alone(record.type))
+            continue;
+        uint64_t hash = bzd_store_hash(store, record.keyspace, record.key);
+        bzd_probe_begin(&probes[count++], bzd_store_table(store, record.keyspace, hash), hash);
+    }
+    bzd_probe_entries(probes, count);
+}
+
+/** Applies some whole changes. Half of one cannot be taken back, and nobody may see it. */
+static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *records) {
+    blitzdb_status status = BLITZDB_OK;
+    bzd_store_write_acquire_all(&core->store);
+    load_ahead(&core->store, *records);
+    for (uint64_t left = RECORDS_AT_ONCE; left > 0 && bzd_cursor_left(records) > 0 && status == BLITZDB_OK;
+         left--) {
+        struct bzd_record record;
+        (void)bzd_record_decode(records, &record); /* was found sound */
+        if (record.type == BZD_RECORD_BATCH && record.number >= left)
+            left = record.number + 1;
+        status = apply_record(core, &record);
+    }
+    if (status != BLITZDB_OK)
+        start_over(core);
+    else if (core->is_agreed) /* for paused sections that have seen all keys */
+        bzd_shard_count_write(core->store.shards);
+    bzd_store_write_release_all(&core->store);
+    bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    bzd_core_free_detached(core);
+    return status;
+}
+
+static blitzdb_status apply_records(struct bzd_core *core, struct bzd_slice payload) {
+    blitzdb_status status = BLITZDB_OK;
+    for (struct bzd_cursor records = bzd_cursor_over(payload);
+         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;)
+        status = apply_changes(core, &records);
+    return status;
+}
+
+/** Applies the frame that is next. */
+static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    if (frame->kind == BZD_FRAME_TIME) {
+        int64_t time_ms = (int64_t)bzd_load_u64((const uint8_t *)frame->group.payload.data);
+        if (time_ms > SWEEP_DELAY_MS && copy->complete_to != 0)
+            copy->sweep_ms = time_ms - SWEEP_DELAY_MS;
+        return BLITZDB_OK;
+    }
+    blitzdb_status status = apply_records(core, frame->group.payload);
+    if (status != BLITZDB_OK)
+        return status;
+    copy->position = bzd_frame_end(frame);
+    copy->link = frame->link;
+    if (frame->kind == BZD_FRAME_END || copy->complete_to != 0)
+        copy->complete_to = copy->position;
+    return BLITZDB_OK;
+}
+
+/** Applies, skips or refuses a sound frame. */
+static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    if (frame->kind <= BZD_FRAME_BLOCK && copy->complete_to != 0)
+        return BLITZDB_CONDITION_FAILED;
+    if (frame->kind == BZD_FRAME_BEGIN) {
+        bzd_replica_clear(core);
+        memcpy(copy->source_id, frame->database_id, sizeof copy->source_id);
+        copy->has_begun = true;
+        return apply_frame(core, frame);
+    }
+    if (!copy->has_begun || memcmp(copy->source_id, frame->database_id, sizeof copy->source_id) != 0)
+        return BLITZDB_CONDITION_FAILED;
+    if (frame->group.position == copy->position)
+        return frame->previous_link == copy->link ? apply_frame(core, frame) : BLITZDB_CONDITION_FAILED;
+    return bzd_frame_end(frame) <= copy->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+}
+
+/* -- Frames of an agreed database. LOG_FAILED: it has emptied itself. ----------------------------------- */
+
+/** What the records of a group need. */
+struct needs {
+    bool is_intricate; /**< more than their own keys */
+    bool copies;
+    struct bzd_shard *shard; /**< one of `shards`; NULL: too many records to tell */
+    struct bzd_shard_set shards;
+};
+
+static void find_needs(const struct bzd_store *store, const struct bzd_wal_group *group,
+                       struct needs *needs) {
+    for (struct bzd_cursor records = bzd_cursor_over(group->payload); bzd_cursor_left(&records) > 0;) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        if (!bzd_record_stands_alone(record.type)) {
+            needs->is_intricate |= record.type != BZD_RECORD_BATCH;
+            needs->copies |= bzd_record_is_copy(record.type);
+        } else if (group->record_count <= RECORDS_AT_ONCE) {
+            uint32_t index = bzd_store_shard_index(store, bzd_store_hash(store, record.keyspace, record.key));
+            bzd_shard_set_add(&needs->shards, index);
+            needs->shard = &store->shards[index];
+        }
+    }
+}
+
+/** Applies a small group under the locks of its keys. */
+static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload, const struct needs *needs) {
+    blitzdb_status status = BLITZDB_OK;
+    bzd_store_write_acquire(&core->store, &needs->shards);
+    load_ahead(&core->store, bzd_cursor_over(payload));
+    for (struct bzd_cursor records = bzd_cursor_over(payload);
+         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;) {
+        struct bzd_record record;
+        (void)bzd_record_decode(&records, &record);
+        status = apply_record(core, &record);
+    }
+    if (status != BLITZDB_OK)
+        core->copy.complete_to = 0; /* before anybody sees half a change */
+    bzd_shard_count_write(needs->shard);
+    bzd_store_write_release(&core->store, &needs->shards);
+    if (status != BLITZDB_OK)
+        bzd_replica_clear(core);
+    bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
+    bzd_core_free_detached(core);
+    return status;
+}
+
+static void arrive(struct bzd_core *core, uint64_t position) {
+    core->copy.position = position;
+    if (position >= core->copy.complete_at)
+        atomic_store_explicit(&core->copy.complete_to, position, memory_order_release);
+    bzd_agreement_move(&core->log, position);
+}
+
+static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame *frame,
+                                  const struct needs *needs) {
+    atomic_store_explicit(&core->copy.reach, bzd_frame_end(frame), memory_order_release);
+    if (frame->previous_link == BZD_LINK_FRESH) {
+        bzd_store_write_acquire_all(&core->store);
+        bzd_store_drop_all_parts(&core->store);
+        bzd_store_write_release_all(&core->store);
+    }
+    blitzdb_status status = needs->shard != NULL && !needs->is_intricate
+                                ? apply_few(core, frame->group.payload, needs)
+                                : apply_records(core, frame->group.payload);
+    if (status != BLITZDB_OK)
+        return BLITZDB_LOG_FAILED;
+    arrive(core, bzd_frame_end(frame));
+    return BLITZDB_OK;
+}
+
+static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    struct needs needs = {0};
+    if (frame->group.position != copy->position)
+        return bzd_frame_end(frame) <= copy->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+    find_needs(&core->store, &frame->group, &needs);
+    /* No snapshot begins in the middle of such a group. One that runs freezes the sources of its copies. */
+    copy->is_intricate = needs.is_intricate;
+    bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING &&
+                     !bzd_copy_sources_have_room(&core->checkpoint.copy_sources);
+    blitzdb_status status = gives_way ? BLITZDB_BUSY : apply_group(core, frame, &needs);
+    atomic_store_explicit(&copy->is_intricate, false, memory_order_release);
+    return status;
+}
+
+static __attribute__((cold)) blitzdb_status take_snapshot_frame(struct bzd_core *core,
+                                                                const struct bzd_frame *frame) {
+    struct bzd_copy *copy = &core->copy;
+    if (frame->kind == BZD_FRAME_BEGIN && copy->complete_to == 0) {
+        bzd_store_write_acquire_all(&core->store);
+        start_over(core);
+        copy->complete_at = UINT64_MAX;
+        copy->reach = copy->position = frame->group.position;
+        bzd_store_write_release_all(&core->store);
+    } else if (copy->complete_at != UINT64_MAX || frame->previous_link != copy->link) {
+        return BLITZDB_CONDITION_FAILED;
+    }
+    if (apply_records(core, frame->group.payload) != BLITZDB_OK)
+        return BLITZDB_LOG_FAILED;
+    copy->link = frame->link;
+    if (frame->kind == BZD_FRAME_END)
+        copy->complete_at = frame->group.position;
+    arrive(core, copy->position);
+    return BLITZDB_OK;
+}
+
+static blitzdb_status take_agreed_frame(struct bzd_core *core, const struct bzd_frame *frame) {
+    if (memcmp(core->log.writer.database_id, frame->database_id, BZD_DATABASE_ID_SIZE) != 0 ||
+        frame->kind == BZD_FRAME_TIME || bzd_frame_end(frame) > BZD_LOG_POSITION_MAX)
+        return BLITZDB_CONDITION_FAILED;
+    if (frame->kind != BZD_FRAME_GROUP)
+        return take_snapshot_frame(core, frame);
+    return core->copy.complete_at != UINT64_MAX ? take_group(core, frame) : BLITZDB_CONDITION_FAILED;
+}
+
+/* -- Bytes ---------------------------------------------------------------------------------------------- */
+
+/** Reads a frame where it stands, or puts it together: memory is asked for as bytes arrive, never on the word
+ * of a header. NOT_FOUND: the bytes are used up. */
+static blitzdb_status next_frame(struct bzd_buffer *arrived, struct bzd_slice *bytes,
+                                 struct bzd_frame *frame_out) {
+    for (;;) {
+        size_t missing;
+        bool is_in_place = arrived->size == 0;
+        blitzdb_status status = bzd_frame_decode(
+            is_in_place ? *bytes : bzd_slice_of(arrived->data, arrived->size), frame_out, &missing);
+        if (status != BLITZDB_OK || (missing > 0 && bytes->size == 0))
+            return status != BLITZDB_OK ? status : BLITZDB_NOT_FOUND;
+        size_t taken = is_in_place || missing > bytes->size ? bytes->size : missing;
+        if (is_in_place && missing == 0)
+            taken = BZD_FRAME_HEADER_SIZE + frame_out->group.payload.size;
+        else
+            status = bzd_buffer_append(arrived, bytes->data, taken);
+        *bytes = bzd_slice_of((const uint8_t *)bytes->data + taken, bytes->size - taken);
+        if (status != BLITZDB_OK || missing == 0)
+            return status;
+    }
+}
+
+static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) {
+    struct bzd_buffer *arrived = &core->copy.arrived;
+    blitzdb_status status = BLITZDB_OK;
+    while (status == BLITZDB_OK && bytes.size > 0) {
+        struct bzd_frame frame;
+        size_t before = arrived->size;
+        status = next_frame(arrived, &bytes, &frame);
+        if (status != BLITZDB_OK)
+            return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+        status = core->is_agreed ? take_agreed_frame(core, &frame) : take_frame(core, &frame);
+        if (status == BLITZDB_BUSY)
+            arrived->size = before;
+        else
+            bzd_buffer_clear(arrived, FRAME_KEPT_BYTES);
+    }
+    return status;
+}
+
+/** On OK the caller has the copy for itself, until it clears `is_busy`. */
+static blitzdb_status enter_copy(const blitzdb *db) {
+    blitzdb_status status = bzd_enter_outside(db);
+    if (status != BLITZDB_OK)
+        return status;
+    bool was_busy = atomic_exchange(&db->core->copy.is_busy, true);
+    if (db->core->is_copy)
+        return was_busy ? BLITZDB_BUSY : BLITZDB_OK;
+    if (!was_busy)
+        db->core->copy.is_busy = false;
+    return BLITZDB_UNSUPPORTED;
+}
+
+blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
+    blitzdb_status status = bzd_size_is_valid(bytes, size) ? enter_copy(db) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    status = take_bytes(db->core, bzd_slice_of(bytes, size));
+    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
+        bzd_buffer_clear(&db->core->copy.arrived, 0);
+    db->core->copy.is_busy = false;
+    return status;
+}
+
+uint64_t blitzdb_changes_position(blitzdb *db) {
+    return bzd_enter(db) == BLITZDB_OK && db->core->is_copy ? db->core->copy.complete_to : 0;
+}
+
+blitzdb_status blitzdb_replica_promote(blitzdb *db) {
+    blitzdb_status status = enter_copy(db);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_core *core = db->core;
+    if (core->is_agreed)
+        status = BLITZDB_UNSUPPORTED;
+    else if (core->copy.complete_to == 0)
+        status = BLITZDB_CONDITION_FAILED;
+    else if (core->dir != NULL)
+        status = bzd_checkpoint_run(&core->checkpoint, &(struct bzd_checkpoint_request){0}, NULL);
+    if (status == BLITZDB_OK) {
+        bzd_buffer_clear(&core->copy.arrived, 0);
+        bzd_store_write_acquire_all(&core->store);
+        bzd_store_clear_away(&core->store);
+        bzd_core_set_copy(core, false);
+        bzd_store_write_release_all(&core->store);
+    }
+    core->copy.is_busy = false;
+    return status;
+}

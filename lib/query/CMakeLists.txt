@@ -1,0 +1,17 @@
+# Queries to an index, answered from a frozen view; execution.h shows the way.
+target_sources(
+    blitzdb_internal
+    PRIVATE execution.c
+            datum.c
+            distance.c
+            key_batch.c
+            planner.c
+            plan_filter.c
+            lookup_table.c
+            index_scan.c
+            column.c
+            top_n.c
+            field_distance.c
+            grouping.c
+            result.c
+            db_query.c)

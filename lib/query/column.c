@@ -1,0 +1,102 @@
+#include "query/column.h"
+
+#include <stdlib.h>
+
+#include "query/datum.h"
+
+/** A field of the hashes that the index does not have; NULL: the query has failed. */
+static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
+    if (execution->view.declared->type != BLITZDB_TYPE_HASH) {
+        bzd_execution_fail(execution, BLITZDB_INVALID, name,
+                           "is no field of the index; declare it, or ask for the column VALUE");
+        return NULL;
+    }
+    struct bzd_field *field = bzd_execution_alloc(execution, 1, sizeof *field);
+    if (field == NULL)
+        return NULL;
+    field->is.name = name;
+    field->is.kind = is_number ? BLITZDB_FIELD_NUMBER : BLITZDB_FIELD_WORD;
+    field->heap = execution->view.heap;
+    bzd_field_set_source(field, name);
+    return field;
+}
+
+bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
+                     const char *name) {
+    column->kind = kind;
+    if (kind == BLITZDB_COLUMN_VALUE)
+        return execution->view.declared->type != BLITZDB_TYPE_HASH ||
+               bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                                  "the column VALUE is for structs; set the flag WHOLE_HASH");
+    if (name == NULL || kind > BLITZDB_COLUMN_AVG)
+        return kind == BLITZDB_COLUMN_COUNT ||
+               bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                                  "a column needs a known kind and a field, and nearest a near_field");
+    column->field = bzd_execution_field(execution, name);
+    if (column->field == NULL)
+        column->field = undeclared(execution, name, kind >= BLITZDB_COLUMN_SUM);
+    if (column->field == NULL)
+        return false;
+    if (kind == BLITZDB_COLUMN_DISTANCE)
+        column->measure = bzd_field_distance_create(execution, column->field, execution->query.near);
+    if ((kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_AVG) &&
+        column->field->is.kind != BLITZDB_FIELD_NUMBER)
+        return bzd_execution_fail(execution, BLITZDB_INVALID, name,
+                                  "cannot be added up; declare it as a number");
+    return bzd_execution_step(execution, 1);
+}
+
+static void add_sort_key(struct bzd_columns *columns, size_t column, int32_t order) {
+    const struct bzd_field *field = columns->all[column].field;
+    size_t at = columns->sort_key_count++;
+    for (; at > 0 && llabs(columns->sort_keys[at - 1].order) > llabs(order); at--)
+        columns->sort_keys[at] = columns->sort_keys[at - 1];
+    columns->sort_keys[at] = (struct bzd_sort_key){column, order, field != NULL ? &field->is : NULL};
+}
+
+bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *execution) {
+    const blitzdb_column *given = execution->query.columns;
+    columns->count = execution->query.column_count;
+    if (columns->count == 0)
+        return true;
+    columns->are_grouped = given->kind >= BLITZDB_COLUMN_GROUP;
+    columns->all = bzd_execution_alloc(execution, columns->count, sizeof *columns->all);
+    columns->sort_keys = bzd_execution_alloc(execution, columns->count, 2 * sizeof *columns->sort_keys);
+    for (size_t i = 0; i < columns->count; i++) {
+        if (execution->status != BLITZDB_OK ||
+            !bzd_column_init(&columns->all[i], execution, given[i].kind, given[i].field))
+            return false;
+        if ((given[i].kind >= BLITZDB_COLUMN_GROUP) != columns->are_grouped)
+            return bzd_execution_fail(
+                execution, BLITZDB_INVALID, NULL,
+                "columns of keys and of groups are mixed; make each a GROUP or an aggregate");
+        if (given[i].order != 0)
+            add_sort_key(columns, i, given[i].order);
+    }
+    for (size_t i = 0; i < columns->count; i++)
+        if (given[i].kind == BLITZDB_COLUMN_GROUP)
+            columns->sort_keys[columns->sort_key_count++] = (struct bzd_sort_key){i, 1, NULL};
+    return true;
+}
+
+void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int64_t now_ms,
+                     blitzdb_datum *datum_out) {
+    const struct bzd_field *field = column->field;
+    const struct bzd_slice bytes =
+        field != NULL ? bzd_field_bytes(field, entry, now_ms) : bzd_entry_value(entry);
+    const uint32_t kind = field != NULL ? field->is.kind : 0;
+    uint64_t code;
+    double point[2];
+    if (bytes.data == NULL || (kind == BLITZDB_FIELD_NUMBER && !bzd_field_number(field, bytes, &code)) ||
+        (kind == BLITZDB_FIELD_POINT && !bzd_field_point(field, bytes, point))) {
+        *datum_out = blitzdb_datum_none();
+    } else if (kind == BLITZDB_FIELD_NUMBER) {
+        bzd_datum_of_code(field->is.format, code, datum_out);
+        if (field->source.data != NULL)
+            datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
+    } else if (column->measure != NULL) {
+        bzd_datum_of_real(bzd_field_distance_of(column->measure, bytes), datum_out);
+    } else {
+        *datum_out = blitzdb_datum_bytes(bytes.data, bytes.size);
+    }
+}

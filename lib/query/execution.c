@@ -1,0 +1,113 @@
+#include "query/execution.h"
+
+#include "base/alloc.h"
+#include "base/error.h"
+#include "write/core.h"
+
+enum { CHUNK_WORDS = 8000 };
+
+struct bzd_chunk {
+    struct bzd_chunk *next;
+    uint64_t words[];
+};
+
+bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, const char *name,
+                        const char *text) {
+    blitzdb_error *error = execution->query.error;
+    if (execution->status == BLITZDB_OK)
+        execution->status = name != NULL ? bzd_error_set(error, status, 0, "'%.64s' %s", name, text)
+                                         : bzd_error_set(error, status, 0, "%s", text);
+    return false;
+}
+
+void bzd_execution_read_clock(struct bzd_execution *execution) {
+    execution->steps = 0;
+    if (execution->deadline_ns != 0 &&
+        execution->env->monotonic_ns(execution->env->user) >= execution->deadline_ns)
+        bzd_execution_fail(execution, BLITZDB_CANCELED, NULL,
+                           "the query ran out of time; narrow its filter or raise its time limit");
+    if (execution->status == BLITZDB_OK && execution->query.cancel != NULL &&
+        execution->query.cancel(execution->query.cancel_user) != 0)
+        bzd_execution_fail(execution, BLITZDB_CANCELED, NULL, "the query was canceled by its callback");
+}
+
+static void open_view(struct bzd_execution *execution, const blitzdb *db) {
+    const char *name = execution->query.index;
+    blitzdb_status status;
+    while ((status = bzd_view_open(&execution->view, db, name)) == BLITZDB_BUSY) {
+        if (execution->query.effort != 0)
+            bzd_execution_fail(execution, BLITZDB_TOO_LARGE, name, "is being built; ask with an effort of 0");
+        if (!bzd_execution_step(execution, BZD_STEPS_PER_CLOCK))
+            return;
+    }
+    if (status == BLITZDB_NOT_FOUND)
+        bzd_execution_fail(execution, status, name, "is no index of this keyspace; create it first");
+    execution->status = status;
+}
+
+blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzdb *db,
+                                   const blitzdb_query *query) {
+    const blitzdb_env *env = &db->core->env;
+    execution->query = *query;
+    execution->env = env;
+    execution->status = BLITZDB_OK;
+    execution->deadline_ns =
+        query->timeout_ms != 0 ? env->monotonic_ns(env->user) + (uint64_t)query->timeout_ms * 1000000 : 0;
+    execution->steps = 0;
+    execution->allowed_words = query->max_memory_bytes != 0 ? query->max_memory_bytes / 8 : UINT64_MAX;
+    execution->spare = execution->inline_memory;
+    execution->spare_words = BZD_EXECUTION_INLINE_WORDS;
+    execution->chunks = NULL;
+    open_view(execution, db);
+    if (execution->status == BLITZDB_OK)
+        execution->key_count =
+            bzd_pairs_count(execution->view.keys[0]) + bzd_pairs_count(execution->view.keys[1]);
+    return execution->status;
+}
+
+blitzdb_status bzd_execution_end(struct bzd_execution *execution) {
+    bzd_view_close(&execution->view);
+    while (execution->chunks != NULL) {
+        struct bzd_chunk *chunk = execution->chunks;
+        execution->chunks = chunk->next;
+        bzd_free(execution->env, chunk);
+    }
+    return execution->status;
+}
+
+static bool add_chunk(struct bzd_execution *execution, size_t words) {
+    if (words >= execution->allowed_words) /* one is the link */
+        return bzd_execution_fail(
+            execution, BLITZDB_TOO_LARGE, NULL,
+            "the answer needs more than max_memory_bytes; ask for fewer rows or groups");
+    if (words < CHUNK_WORDS)
+        words = CHUNK_WORDS < execution->allowed_words ? CHUNK_WORDS : (size_t)execution->allowed_words - 1;
+    execution->allowed_words -= words + 1;
+    struct bzd_chunk *chunk =
+        words < SIZE_MAX / 16 ? bzd_alloc(execution->env, sizeof *chunk + 8 * words) : NULL;
+    if (chunk == NULL)
+        return bzd_execution_fail(execution, BLITZDB_NO_MEMORY, NULL,
+                                  "memory for the answer was refused; ask for fewer rows or groups");
+    chunk->next = execution->chunks;
+    execution->chunks = chunk;
+    execution->spare = chunk->words;
+    execution->spare_words = words;
+    return true;
+}
+
+void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t size) {
+    size_t bytes;
+    size_t words = __builtin_mul_overflow(count, size, &bytes) ? SIZE_MAX / 8 : bytes / 8 + (bytes % 8 != 0);
+    if (words > execution->spare_words && !add_chunk(execution, words))
+        return NULL;
+    execution->spare += words;
+    execution->spare_words -= words;
+    return memset(execution->spare - words, 0, bytes);
+}
+
+const struct bzd_field *bzd_execution_field(const struct bzd_execution *execution, const char *name) {
+    for (size_t i = 0; i < execution->view.declared->field_count; i++)
+        if (strcmp(execution->view.fields[i].is.name, name) == 0)
+            return &execution->view.fields[i];
+    return NULL;
+}

@@ -1,0 +1,130 @@
+#include "query/field_distance.h"
+
+#include <math.h>
+
+enum {
+    LEAD_BYTES = 8192, /* by which loading is ahead of summing */
+    LEAD_MAX = 16,     /* the same in vectors */
+    ANCHOR_END = 32,   /* in the entry of a hash with a usual key */
+};
+
+/** Returns what is wrong, or NULL. */
+static const char *aim(struct bzd_field_distance *measure, blitzdb_bytes from) {
+    const blitzdb_field *field = &measure->field->is;
+    if (field->kind == BLITZDB_FIELD_VECTOR)
+        return from.data != NULL && from.size == field->size &&
+                       bzd_origin_init(&measure->origin, field->format, from.data, from.size)
+                   ? NULL
+                   : "needs a vector of finite floats in the size that it was declared with";
+    if (field->kind != BLITZDB_FIELD_POINT)
+        return "has no distances; name a vector or a point of the index";
+    if (from.data != NULL && from.size == sizeof measure->point) {
+        memcpy(measure->point, from.data, from.size);
+        if (!isnan(bzd_distance_m(measure->point, measure->point)))
+            return NULL;
+    }
+    return "needs two doubles: a longitude within 180 degrees of 0, a latitude within 90";
+}
+
+const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution *execution,
+                                                           const struct bzd_field *field,
+                                                           blitzdb_bytes from) {
+    struct bzd_field_distance *measure = bzd_execution_alloc(execution, 1, sizeof *measure);
+    if (measure == NULL)
+        return NULL;
+    measure->field = field;
+    const char *wrong = aim(measure, from);
+    return wrong == NULL || bzd_execution_fail(execution, BLITZDB_INVALID, field->is.name, wrong) ? measure
+                                                                                                  : NULL;
+}
+
+double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bzd_slice bytes) {
+    double point[2];
+    if (measure->field->is.kind == BLITZDB_FIELD_VECTOR)
+        return bzd_distance(&measure->origin, bytes.data, bytes.data);
+    return bzd_field_point(measure->field, bytes, point) ? bzd_distance_m(measure->point, point)
+                                                         : (double)NAN;
+}
+
+/** Where the vector of a key probably is: the entry of a struct, the item of a hash. It is not touched. */
+static struct bzd_slice block_of(const struct bzd_field *field, const uint8_t *entry) {
+    if (field->source.data == NULL)
+        return bzd_slice_of(entry, 0);
+    return bzd_type_hash_guess(field->heap, bzd_type_hash_load(field->heap, entry), field->hash);
+}
+
+/** NULL: it has none. */
+static const uint8_t *vector_of(const struct bzd_field *field, const uint8_t *entry, struct bzd_slice block,
+                                int64_t now_ms) {
+    if (field->source.data == NULL)
+        return bzd_field_member(field, entry).data;
+    if (block.size == 1 + field->source.size + field->is.size && bzd_type_hash_is_plain(block, field->source))
+        return bzd_type_hash_plain_value(block, field->source).data;
+    return bzd_field_bytes(field, entry, now_ms).data;
+}
+
+/** Lists some keys, and behind a whole bunch the next one, which will probably be asked for too. */
+static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, const uint8_t *entries_out[]) {
+    const unsigned end = keys == UINT64_MAX ? batch->filled : 0;
+    unsigned count = 0;
+    while (keys != 0)
+        entries_out[count++] = batch->pairs[bzd_key_batch_next(&keys)].entry;
+    for (; count < end; count++)
+        entries_out[count] = batch->pairs[count].entry;
+    return count;
+}
+
+/** A hash is reached in two steps, so these begin a bunch and half a bunch ahead of the key `at`. */
+static inline __attribute__((always_inline)) void
+load_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
+    if (at + BZD_KEY_BATCH_MAX < count) {
+        __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX]);
+        __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX] + ANCHOR_END);
+    }
+    if (at + BZD_KEY_BATCH_MAX / 2 < count)
+        (void)bzd_type_hash_load(heap, entries[at + BZD_KEY_BATCH_MAX / 2]);
+}
+
+/** While one vector is summed a later one is loaded, so far ahead that memory is never idle. */
+static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
+                            uint64_t keys, double distances_out[]) {
+    const struct bzd_field field = *measure->field; /* which no store can change */
+    const unsigned lead = field.is.size > LEAD_BYTES / LEAD_MAX ? 1 + LEAD_BYTES / field.is.size : LEAD_MAX;
+    const uint8_t *entries[2 * BZD_KEY_BATCH_MAX];
+    struct bzd_slice blocks[BZD_KEY_BATCH_MAX + LEAD_MAX];
+    const unsigned count = list_entries(batch, keys, entries);
+    if (field.source.data != NULL && batch->started != keys)
+        bzd_key_batch_load(batch, keys, true);
+    batch->started = field.source.data != NULL && count > BZD_KEY_BATCH_MAX ? keys : 0;
+    for (unsigned i = 0, found = 0; keys != 0; i++) {
+        for (; found <= i + lead && found < count; found++)
+            blocks[found] = block_of(&field, entries[found]);
+        if (field.source.data != NULL)
+            load_hashes(field.heap, entries, i, count);
+        const uint8_t *vector =
+            vector_of(measure->field, entries[i], blocks[i], batch->execution->view.now_ms);
+        const uint8_t *later = blocks[found - 1].data != NULL
+                                   ? (const uint8_t *)blocks[found - 1].data + field.is.offset
+                                   : vector;
+        distances_out[bzd_key_batch_next(&keys)] =
+            vector != NULL ? bzd_distance(&measure->origin, vector, later) : (double)NAN;
+    }
+}
+
+uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
+                                    uint64_t keys, double distances_out[]) {
+    struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
+    const bool is_point = measure->field->is.kind == BLITZDB_FIELD_POINT;
+    if (is_point)
+        keys = bzd_key_batch_bytes(batch, keys, measure->field, bytes);
+    else
+        measure_vectors(measure, batch, keys, distances_out);
+    for (uint64_t left = keys; left != 0;) {
+        unsigned i = bzd_key_batch_next(&left);
+        if (is_point)
+            distances_out[i] = bzd_field_distance_of(measure, bytes[i]);
+        if (isnan(distances_out[i]))
+            keys ^= (uint64_t)1 << i;
+    }
+    return keys;
+}

@@ -1,0 +1,171 @@
+#include "query/index_scan.h"
+
+/** Pairs that are yet to be looked at. */
+struct span {
+    const struct bzd_pairs *tree;
+    const struct bzd_field *field; /* of the tree, or NULL */
+    const struct bzd_plan *test;   /* whose candidates they are, or NULL */
+    uint64_t rank;
+    uint64_t count;
+    struct bzd_pair_run run;
+};
+
+static inline const struct bzd_pair *go_to(struct span *span, uint64_t rank) {
+    if (rank - span->run.rank >= span->run.count)
+        span->run = bzd_pairs_run(span->tree, rank);
+    return span->run.pairs + (rank - span->run.rank);
+}
+
+static void fill(struct span *span, bool is_descending, struct bzd_pair *to, unsigned count) {
+    while (count > 0) {
+        const struct bzd_pair *from = go_to(span, is_descending ? span->rank + span->count - 1 : span->rank);
+        const unsigned there = is_descending ? 1 : (unsigned)(span->run.pairs + span->run.count - from);
+        const unsigned taken = there < count ? there : count;
+        memcpy(to, from, taken * sizeof *to);
+        to += taken;
+        count -= taken;
+        span->count -= taken;
+        span->rank += is_descending ? 0 : taken;
+    }
+}
+
+static uint64_t select_live(struct bzd_key_batch *batch, uint64_t keys) {
+    uint64_t live = 0;
+    bzd_key_batch_load(batch, keys, true);
+    while (keys != 0) {
+        unsigned i = bzd_key_batch_next(&keys);
+        live |= (uint64_t)bzd_view_is_live(&batch->execution->view, batch->pairs[i].entry) << i;
+    }
+    return live;
+}
+
+static uint64_t select_keys(struct bzd_index_scan *scan, const struct span *span, struct bzd_key_batch *batch,
+                            uint64_t keys) {
+    if (scan->execution->view.has_expired)
+        keys = select_live(batch, keys);
+    if (scan->order != NULL)
+        keys = bzd_key_batch_having(batch, keys, scan->order) ^ (scan->is_at_absent ? keys : 0);
+    keys = span->test != NULL ? bzd_plan_recheck(span->test, batch, keys)
+                              : bzd_plan_select(scan->root, batch, keys);
+    return scan->seen != NULL ? bzd_lookup_table_add_keys(scan->seen, batch, keys) : keys;
+}
+
+/** 0: the effort is spent. */
+static unsigned next_count(const struct bzd_index_scan *scan, uint64_t left) {
+    const uint64_t effort = scan->execution->query.effort;
+    uint64_t most = scan->is_short ? BZD_KEY_BATCH_MAX / 4 : BZD_KEY_BATCH_MAX;
+    if (effort != 0 && effort - scan->examined < most)
+        most = effort - scan->examined;
+    return (unsigned)(left < most ? left : most);
+}
+
+/** False, here and below: the walk is over. */
+static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
+    struct bzd_execution *execution = scan->execution;
+    struct bzd_key_batch batch;
+    batch.execution = execution;
+    batch.started = 0;
+    batch.coded = span->field != NULL && bzd_has_one_pair(span->field) && !execution->view.has_expired
+                      ? span->field
+                      : NULL;
+    batch.filled = 0;
+    for (uint64_t left = span->count; left > 0;) {
+        const unsigned count = next_count(scan, left);
+        if (count == 0)
+            return bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
+                                      "the query has more keys to look at; raise its effort");
+        scan->examined += count;
+        left -= count;
+        const unsigned filled = count + (scan->is_short ? 0 : next_count(scan, left));
+        scan->is_short = false;
+        fill(span, scan->is_descending, batch.pairs + batch.filled, filled - batch.filled);
+        batch.filled = filled;
+        batch.loaded = 0;
+        const uint64_t keys = select_keys(scan, span, &batch, bzd_key_batch_first(count));
+        if (!bzd_execution_step(execution, count) || (keys != 0 && !scan->take(scan->user, &batch, keys)))
+            return false;
+        batch.filled -= count;
+        memmove(batch.pairs, batch.pairs + count, batch.filled * sizeof *batch.pairs);
+    }
+    return true;
+}
+
+static bool scan_tree(struct bzd_index_scan *scan, const struct bzd_pairs *tree,
+                      const struct bzd_field *field) {
+    return scan_range(scan, &(struct span){.tree = tree, .field = field, .count = bzd_pairs_count(tree)});
+}
+
+static void scan_all(struct bzd_index_scan *scan) {
+    if (scan_tree(scan, scan->execution->view.keys[0], NULL))
+        scan_tree(scan, scan->execution->view.keys[1], NULL);
+}
+
+static __attribute__((noinline)) bool scan_candidates(struct bzd_index_scan *scan,
+                                                      const struct bzd_plan *of) {
+    while (of->cheapest != NULL)
+        of = of->cheapest;
+    if (of->field != NULL)
+        return scan_range(scan, &(struct span){.tree = bzd_execution_tree(scan->execution, of->field),
+                                               .field = of->field,
+                                               .test = of,
+                                               .run = of->first,
+                                               .rank = of->first.rank,
+                                               .count = of->cost});
+    for (size_t i = 0; i < of->part_count; i++)
+        if (!scan_candidates(scan, &of->parts[i]))
+            return false;
+    return true;
+}
+
+static bool has_all_keys(const struct bzd_execution *execution, const struct bzd_field *field) {
+    return bzd_has_one_pair(field) &&
+           bzd_pairs_count(bzd_execution_tree(execution, field)) == execution->key_count;
+}
+
+void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful) {
+    if (scan->root->cost <= scan->execution->key_count) {
+        struct bzd_lookup_table seen = {0};
+        scan->seen = scan->root->repeats ? &seen : NULL;
+        scan_candidates(scan, scan->root);
+        scan->seen = NULL;
+    } else if (useful != NULL && has_all_keys(scan->execution, useful)) {
+        scan_tree(scan, bzd_execution_tree(scan->execution, useful), useful);
+    } else {
+        scan_all(scan);
+    }
+}
+
+/** A test of a field that every key has to pass, or NULL. Recursions here are not worth unfolding. */
+static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd_plan *whole,
+                                                                const struct bzd_field *field) {
+    const struct bzd_plan *test = whole->field == field ? whole : NULL;
+    for (size_t i = 0; test == NULL && whole->filter->test == BLITZDB_TEST_AND && i < whole->part_count; i++)
+        test = test_of(&whole->parts[i], field);
+    return test;
+}
+
+bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
+                              uint64_t wanted) {
+    /* Candidates are taken to be spread evenly over the order. They may all be at its end, hence a margin. */
+    enum { MARGIN = 4 };
+    if (!bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
+        return false;
+    const struct bzd_plan *test = test_of(scan->root, field);
+    const uint64_t all = scan->execution->key_count;
+    const uint64_t cost = scan->root->cost;
+    return (test != NULL ? test->cost : all) <= cost || (cost > 0 && wanted < cost / (all / cost) / MARGIN);
+}
+
+void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending) {
+    const struct bzd_execution *execution = scan->execution;
+    const struct bzd_plan *test = test_of(scan->root, field);
+    scan->order = field;
+    scan->is_descending = is_descending;
+    if (test != NULL) {
+        scan_candidates(scan, test);
+    } else if (scan_tree(scan, bzd_execution_tree(execution, field), field) &&
+               (execution->view.has_expired || !has_all_keys(execution, field))) {
+        scan->is_at_absent = true;
+        scan_all(scan);
+    }
+}

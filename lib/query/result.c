@@ -1,0 +1,123 @@
+#include "query/result.h"
+
+bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution, blitzdb_row_fn fn,
+                     void *user) {
+    const blitzdb_query *query = &execution->query;
+    struct bzd_columns *columns = &result->columns;
+    result->execution = execution;
+    result->fn = fn;
+    result->user = user;
+    if (!bzd_columns_init(columns, execution))
+        return false;
+    if (query->flags != 0 && (columns->are_grouped || execution->view.declared->type != BLITZDB_TYPE_HASH))
+        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                                  "the flag WHOLE_HASH is not for structs or groups; name columns");
+    if (fn != NULL &&
+        (query->limit == 0 || __builtin_add_overflow(query->offset, query->limit, &result->end)))
+        result->end = UINT64_MAX;
+    result->kept = (struct bzd_top_n){.execution = execution,
+                                      .sort_keys = columns->sort_keys,
+                                      .sort_key_count = columns->sort_key_count,
+                                      .wanted = result->end};
+    return true;
+}
+
+static void read_datum(const struct bzd_result *result, const void *subject, size_t column,
+                       blitzdb_datum *datum_out) {
+    if (result->grouping != NULL)
+        bzd_grouping_read(result->grouping, subject, column, datum_out);
+    else
+        bzd_column_read(&result->columns.all[column], subject, result->execution->view.now_ms, datum_out);
+}
+
+static bool reserve(struct bzd_result *result, size_t count) {
+    if (count <= result->capacity)
+        return true;
+    result->capacity += count;
+    result->data = bzd_execution_alloc(result->execution, result->capacity, sizeof *result->data);
+    return result->data != NULL;
+}
+
+/** Puts names and values behind the columns, and returns how many data that makes in all. */
+static size_t read_hash(struct bzd_result *result, const uint8_t *block) {
+    const struct bzd_view *view = &result->execution->view;
+    size_t count = result->columns.count;
+    struct bzd_entry entry;
+    struct bzd_value hash;
+    bzd_entry_decode_general(block, &entry);
+    bzd_value_of_entry(&hash, (struct bzd_home){.heap = view->heap}, &entry);
+    const size_t length = (size_t)bzd_value_count(&hash);
+    if (!reserve(result, count + 2 * length))
+        return 0;
+    for (size_t rank = 0; rank < length && bzd_execution_step(result->execution, 1); rank++) {
+        struct bzd_decoded field;
+        bzd_value_at(&hash, rank, &field);
+        if (bzd_is_past(field.element.expire_at_ms, view->now_ms))
+            continue;
+        result->data[count++] = blitzdb_datum_bytes(field.element.data, field.element.size);
+        result->data[count++] = blitzdb_datum_bytes(field.element.value, field.element.value_size);
+    }
+    return count;
+}
+
+bool bzd_result_emit(struct bzd_result *result, const void *subject) {
+    struct bzd_execution *execution = result->execution;
+    if (result->emitted++ < execution->query.offset)
+        return true;
+    blitzdb_row row = {.column_count =
+                           execution->query.flags != 0 ? read_hash(result, subject) : result->columns.count};
+    if (!bzd_execution_step(execution, 1 + row.column_count) || !reserve(result, row.column_count))
+        return false;
+    if (result->grouping == NULL) {
+        struct bzd_entry entry;
+        bzd_entry_decode(subject, &entry);
+        row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
+    }
+    for (size_t i = 0; i < result->columns.count; i++)
+        read_datum(result, subject, i, &result->data[i]);
+    row.columns = result->data;
+    if (result->fn(result->user, &row) != 0)
+        result->end = 0;
+    return result->emitted < result->end;
+}
+
+bool bzd_result_emit_keys(struct bzd_result *result, struct bzd_key_batch *batch, uint64_t keys) {
+    enum { AHEAD = 40 }; /* each key loads one behind it, which may be of the next bunch */
+    blitzdb_row row = {0};
+    bzd_key_batch_load(batch, keys & ~(keys << AHEAD), false);
+    batch->started = keys >> (BZD_KEY_BATCH_MAX - AHEAD);
+    while (keys != 0) {
+        unsigned i = bzd_key_batch_next(&keys);
+        bzd_key_batch_prefetch(batch, i + AHEAD, 0);
+        if (result->emitted++ < result->execution->query.offset)
+            continue;
+        struct bzd_entry entry;
+        bzd_entry_decode(batch->pairs[i].entry, &entry);
+        row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
+        if (result->fn(result->user, &row) != 0 || result->emitted >= result->end)
+            return false;
+    }
+    return true;
+}
+
+bool bzd_result_keep(struct bzd_result *result, const void *subject) {
+    struct bzd_top_n_row *row = result->end > 0 ? bzd_top_n_prepare(&result->kept, subject) : NULL;
+    if (row == NULL)
+        return false;
+    for (size_t i = 0; i < result->kept.sort_key_count; i++)
+        read_datum(result, subject, result->kept.sort_keys[i].column, &row->data[i]);
+    bzd_top_n_offer(&result->kept);
+    return result->kept.sort_key_count > 0 || result->kept.count < result->end;
+}
+
+bool bzd_result_emit_kept(struct bzd_result *result) {
+    enum { AHEAD = 8 };
+    const size_t count = bzd_top_n_finish(&result->kept);
+    for (size_t i = 0; i < count; i++) {
+        if (i + AHEAD < count)
+            __builtin_prefetch(result->kept.rows[i + AHEAD]->subject);
+        if (!bzd_result_emit(result, result->kept.rows[i]->subject))
+            return false;
+    }
+    return result->execution->status == BLITZDB_OK;
+}
