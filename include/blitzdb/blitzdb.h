@@ -96,4 +96,9 @@
 #include <blitzdb/types.h>      /* the handle and the limits */
 #include <blitzdb/version.h>    /* which version this is */
 
+/* The names of version 0.1.1, which remain as aliases. */
+#include <blitzdb/agreed.h>    /* now consensus.h */
+#include <blitzdb/question.h>  /* now query.h */
+#include <blitzdb/tentative.h> /* now optimistic.h */
+
 #endif

@@ -137,9 +137,15 @@ BLITZDB_API uint64_t blitzdb_changes_position(blitzdb *db);
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * with a directory that of blitzdb_snapshot(), otherwise constant.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_changes_take_over().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_replica_promote(blitzdb *db);
+
+/**
+ * @brief The former name of blitzdb_replica_promote().
+ * @copydetails blitzdb_replica_promote
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_take_over(blitzdb *db);
 
 #ifdef __cplusplus
 }

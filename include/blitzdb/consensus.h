@@ -34,7 +34,7 @@ extern "C" {
  * one at a time, beside readers and writers.
  * @par Complexity
  * constant, once it has the lock of every shard.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_lead().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_lead(blitzdb *db);
 
@@ -55,7 +55,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_lead(blitzdb *db)
  * one at a time, beside readers and writers.
  * @par Complexity
  * constant, once it has the lock of every shard: it waits for transactions and sections that do not pause.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_follow().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_follow(blitzdb *db);
 
@@ -73,7 +73,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_follow(blitzdb *d
  * one at a time, beside readers and writers.
  * @par Complexity
  * linear in the data.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_clear().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_clear(blitzdb *db);
 
@@ -96,7 +96,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_clear(blitzdb *db
  * one at a time, beside readers and writers.
  * @par Complexity
  * linear in the bytes; for the first ones of a frame, in the frame.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_propose().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
                                                                        size_t *size_out,
@@ -114,7 +114,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_commit().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position);
 
@@ -138,7 +138,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *d
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the data; memory as of blitzdb_snapshot_to().
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_snapshot().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn,
                                                                         void *user, uint64_t *begin_out,

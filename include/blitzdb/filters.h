@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include <blitzdb/query.h>
+#include <blitzdb/question.h> /* Programs for 0.1.1 get the former names through this header. */
 
 /**
  * @brief Makes the open end of a range.

@@ -40,7 +40,7 @@ extern "C" {
  * as blitzdb_section_begin(), until it pauses.
  * @par Complexity
  * linear in the keys named and watched. The first write to a string copies its old value.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_section_begin_tentative().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
     blitzdb *db, const blitzdb_section_options *options, blitzdb_section **section_out);
@@ -63,7 +63,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
  * that of the section; after a pause any, which becomes that of the section.
  * @par Complexity
  * linear in `count`.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_section_reach().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_section *section,
                                                                       const blitzdb_key *keys, size_t count);
@@ -101,7 +101,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_secti
  * as blitzdb_section_add_keys().
  * @par Complexity
  * linear in its keys.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_section_confirm().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_commit(blitzdb_section *section);
 
@@ -115,7 +115,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_commit(blitzdb_sect
  * as blitzdb_section_add_keys().
  * @par Complexity
  * linear in its keys and edits.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_section_abort().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_rollback(blitzdb_section *section);
 

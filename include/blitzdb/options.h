@@ -43,6 +43,8 @@ enum blitzdb_open_flags {
     /** Counts the keys of each hash slot, for blitzdb_count_slot(). That takes 64 KiB for each keyspace in
      * use, and a checksum of each key that is added or removed. Since 0.1.2 */
     BLITZDB_OPEN_COUNT_SLOTS = 128,
+    BLITZDB_OPEN_COPY = BLITZDB_OPEN_REPLICA,     /**< the name of REPLICA in 0.1.1 */
+    BLITZDB_OPEN_AGREED = BLITZDB_OPEN_CONSENSUS, /**< the name of CONSENSUS in 0.1.1 */
 };
 
 /** Who does the work that falls due with time: interval syncs, expiry, automatic snapshots, the repair of a

@@ -66,11 +66,14 @@ enum blitzdb_column_kind {
     BLITZDB_COLUMN_DISTANCE = 2, /**< of the field from the query's `near` */
     BLITZDB_COLUMN_GROUP =
         3, /**< keys in which these fields are equal are a group; without any there is one row */
-    BLITZDB_COLUMN_COUNT = 4, /**< keys of the group; with a field, those that have it */
-    BLITZDB_COLUMN_SUM = 5,   /**< exact for integers while it fits 64 bits; 0 of no keys */
-    BLITZDB_COLUMN_MIN = 6,   /**< none if no key has the field */
-    BLITZDB_COLUMN_MAX = 7,   /**< the same */
-    BLITZDB_COLUMN_AVG = 8,   /**< the same */
+    BLITZDB_COLUMN_COUNT = 4,                  /**< keys of the group; with a field, those that have it */
+    BLITZDB_COLUMN_SUM = 5,                    /**< exact for integers while it fits 64 bits; 0 of no keys */
+    BLITZDB_COLUMN_MIN = 6,                    /**< none if no key has the field */
+    BLITZDB_COLUMN_MAX = 7,                    /**< the same */
+    BLITZDB_COLUMN_AVG = 8,                    /**< the same */
+    BLITZDB_COLUMN_LEAST = BLITZDB_COLUMN_MIN, /**< the former name of MIN */
+    BLITZDB_COLUMN_GREATEST = BLITZDB_COLUMN_MAX, /**< the former name of MAX */
+    BLITZDB_COLUMN_MEAN = BLITZDB_COLUMN_AVG,     /**< the former name of AVG */
 };
 
 /** A column of the answer. */
@@ -89,7 +92,7 @@ enum blitzdb_query_flags {
 typedef int (*blitzdb_cancel_fn)(void *user);
 
 /** A query; zero is the default everywhere. */
-typedef struct blitzdb_query {
+typedef struct blitzdb_question {  /* The tag is that of 0.1.1, because C++ symbol names contain it. */
     size_t struct_size;            /**< sizeof(blitzdb_query) */
     const char *index;             /**< its name */
     const blitzdb_filter *filter;  /**< NULL: all keys of the index */
@@ -144,7 +147,7 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic for each test, then linear in the keys that are looked at; docs/queries.md says which.
- * @since 0.1.1
+ * @since 0.1.2; in 0.1.1 it is called blitzdb_ask().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query,
                                                                    blitzdb_row_fn fn, void *user);

@@ -40,4 +40,5 @@ target_sources(
             db_replica.c
             db_consensus.c
             db_key_events.c
-            db_check.c)
+            db_check.c
+            db_aliases.c)

@@ -199,6 +199,10 @@ class query : public blitzdb_query {
             text_ ? run_text(db, whole, see, &rows) : blitzdb_query_execute(db.handle(), &whole, see, &rows);
         return detail::given(done, std::move(rows));
     }
+    /** The name of execute() in 0.1.1. */
+    result<std::vector<row>> ask(const keyspace &db) const {
+        return execute(db);
+    }
 
   private:
     using blitzdb_query::column_count, blitzdb_query::columns, blitzdb_query::filter;
@@ -244,6 +248,9 @@ class query : public blitzdb_query {
     std::uint32_t dialect_ = 0;
     bool wants_none_ = false;
 };
+
+/** The name of query in 0.1.1. */
+using question = query;
 
 /** Declares and builds; `type` is BLITZDB_TYPE_HASH, or BLITZDB_TYPE_STRING for structs. */
 inline status create_index(const keyspace &db, const char *name, std::uint32_t type,

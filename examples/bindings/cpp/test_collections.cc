@@ -191,6 +191,7 @@ static void queries(database db) {
     filters(db);
 
     query all = query("items").column("id").column("stock").column("name").column("price");
+    EXPECT(question("items").ask(db)->size() == 2); // the names in 0.1.1
     EXPECT(all.page(0, 0).execute(db)->empty() && all.page(1, 5).execute(db)->size() == 1);
     const std::vector<datum> wanted{UINT64_MAX, std::int64_t{5}, "jam", 2.0};
     EXPECT(all.page(0, 5).nearest_to("look", bytes_of(jam.look), 1).execute(db)->at(0).columns == wanted);

@@ -226,6 +226,7 @@ on_memory("indexes of hashes", function(db)
   local parts = { { field = "tag", equal = "blue" }, { field = "mail", prefix = "b" } }
   equal(text(keys { any = parts }, keys { all = parts }, keys { none = { { field = "mail", present = true } } }), "{ua ub} {} {uc}")
   equal(text(db:query("users", { columns = { { field = "mail", order = 1 }, "age" }, offset = 1, total = true })), "{{bob 40.5} {nil 30}} 3")
+  equal(text((db:ask("users", { columns = { { kind = "least", field = "age" } } }))), "{{30}}") -- the names in 0.1.1
   local groups = db:query("users", { columns = { { kind = "group", field = "age" }, { kind = "count", order = -1 } }, limit = 1 })
   equal(text(groups, groups[1].key, db:query("users", { limit = 0, total = true })), "{{30 2}} nil {} 3")
 

@@ -16,7 +16,8 @@ const INDEX_FLAGS = { background: 1, replace: 2 };
 const DATUM_KINDS = { integer: 1, unsigned: 2, real: 3, bytes: 4 };
 const TESTS = { equal: 1, range: 2, prefix: 3, within: 4, present: 5, and: 6, or: 7, not: 8 };
 const FILTER_FLAGS = { above: 1, below: 2 };
-const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, least: 6, greatest: 7, mean: 8 };
+const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, min: 6, max: 7, avg: 8,
+  least: 6, greatest: 7, mean: 8 }; // the last three are the names in 0.1.1
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
 const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
@@ -181,6 +182,10 @@ class Queries extends Waits {
     const rows = Array.from(shown, (head) => [head.data, ...partsOf(head, shown).map(valueOf)].slice(first));
     if (total) rows.total = Number(counted.readBigUInt64LE());
     return rows;
+  }
+
+  ask(index, options) {
+    return this.query(index, options);
   }
 }
 

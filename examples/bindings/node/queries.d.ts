@@ -61,7 +61,7 @@ export type Filter =
   | { all: readonly Filter[] } | { any: readonly Filter[] } | { none: readonly Filter[] };
 
 export interface Column {
-  kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'least' | 'greatest' | 'mean';
+  kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'least' | 'greatest' | 'mean';
   field?: string;
   /** 1: rows rise by it, -1: they fall; 2 and -2 decide ties. */
   order?: number;
@@ -86,6 +86,9 @@ export interface Query {
   effort?: number;
 }
 
+/** The name of Query in 0.1.1. */
+export type Question = Query;
+
 /** The key, which a group has not, and then the columns. */
 export type Row = (Buffer | number | bigint | undefined)[];
 
@@ -101,4 +104,6 @@ export interface Queries {
   indexes(): Map<string, IndexInfo>;
   /** Answers as of one moment. The event loop waits meanwhile: see `timeoutMs`. */
   query<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };
+  /** The name of query() in 0.1.1. */
+  ask<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };
 }

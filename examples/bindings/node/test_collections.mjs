@@ -228,5 +228,6 @@ onMemory('indexes of structs', (db) => {
   same(db.query('s', { where: { any: [{ field: 'i', equal: low }, { field: 'u', min: high }] }, columns: ['i', 'u'] }), [['a', low, high]]);
   const near = Float32Array.of(0, 5, 3).subarray(1);
   same(db.query('s', { near, nearField: 'v', nearest: 1, columns: [{ kind: 'distance', field: 'v' }] }), [['b', 4]]);
+  same(db.ask('s', { columns: [{ kind: 'least', field: 'i' }] }), db.query('s', { columns: [{ kind: 'min', field: 'i' }] }));
   same(db.query('s', { where: { field: 'v', near, within: 5 } }), [['b']]);
 });

@@ -73,11 +73,12 @@ class Queries(Memory):
 
     def test_columns(self):
         fill(self.db)
-        ask = functools.partial(self.db.query, "users")
-        rows = ask(columns=[Column("field", "mail", 1), "age"], offset=1, total=True)
+        query = functools.partial(self.db.query, "users")
+        self.assertEqual(self.db.ask("users", columns=[Column("least", "age")]), query(columns=[Column("min", "age")]))
+        rows = query(columns=[Column("field", "mail", 1), "age"], offset=1, total=True)
         self.assertEqual((rows, rows.total), ([(b"ub", b"bob@x", 40.5), (b"uc", None, 30)], 3))
-        self.assertEqual(ask(columns=[Column("group", "age"), Column("count", order=-1)], limit=1), [(30, 2)])
-        self.assertEqual((ask(limit=0), ask(limit=0, total=True).total), ([], 3))
+        self.assertEqual(query(columns=[Column("group", "age"), Column("count", order=-1)], limit=1), [(30, 2)])
+        self.assertEqual((query(limit=0), query(limit=0, total=True).total), ([], 3))
 
     def test_structs(self):
         low, high = -(1 << 53) - 1, (1 << 64) - 1

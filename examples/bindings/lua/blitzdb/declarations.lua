@@ -245,7 +245,7 @@ typedef struct blitzdb_datum { uint32_t kind; int64_t integer; double real; blit
 typedef struct blitzdb_filter { uint32_t test; uint32_t flags; const char *field; blitzdb_datum value;
     blitzdb_datum upper; const struct blitzdb_filter *parts; size_t part_count; } blitzdb_filter;
 typedef struct blitzdb_column { const char *field; uint32_t kind; int32_t order; } blitzdb_column;
-typedef struct blitzdb_query { size_t struct_size; const char *index; const blitzdb_filter *filter; const
+typedef struct blitzdb_question { size_t struct_size; const char *index; const blitzdb_filter *filter; const
     blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
     *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
     blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; } blitzdb_query;

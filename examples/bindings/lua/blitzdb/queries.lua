@@ -18,7 +18,8 @@ local INDEX_FLAGS = { background = 1, replace = 2 }
 local DATUM_KINDS = { integer = 1, unsigned = 2, real = 3, bytes = 4 }
 local TESTS = { equal = 1, range = 2, prefix = 3, within = 4, present = 5, ["and"] = 6, ["or"] = 7, ["not"] = 8 }
 local FILTER_FLAGS = { above = 1, below = 2 }
-local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, least = 6, greatest = 7, mean = 8 }
+local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, min = 6, max = 7, avg = 8,
+  least = 6, greatest = 7, mean = 8 } -- the last three are the names in 0.1.1
 local JOINS = { all = TESTS["and"], any = TESTS["or"], none = TESTS["not"] }
 local KIND_NAMES = {}
 for name, number in pairs(FIELD_KINDS) do KIND_NAMES[number] = name end
@@ -240,5 +241,7 @@ function Queries:query(index, options)
   end
   return rows, it.total_out and tonumber(it.total_out[0])
 end
+
+Queries.ask = Queries.query -- the name in 0.1.1
 
 return Queries

@@ -25,7 +25,8 @@ INDEX_FLAGS = {"background": 1, "replace": 2}
 DATUM_KINDS = {"integer": 1, "unsigned": 2, "real": 3, "bytes": 4}
 TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 6, "or": 7, "not": 8}
 FILTER_FLAGS = {"above": 1, "below": 2}
-COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "least": 6, "greatest": 7, "mean": 8}
+COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "min": 6, "max": 7, "avg": 8}
+COLUMN_KINDS.update(least=6, greatest=7, mean=8)  # the names in 0.1.1
 
 Datum = Union[int, float, Bytes, array, Point, None]
 Parameter = Union[int, float, Bytes, array]
@@ -78,7 +79,7 @@ class IndexInfo(NamedTuple):
 class Column(NamedTuple):
     """Of an answer."""
 
-    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "least", "greatest", "mean"
+    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "min", "max", "avg"
     field: str | None = None
     order: int = 0  #: 1: rows rise by it, -1: they fall; 2 and -2 decide ties
 
@@ -278,3 +279,5 @@ class Queries(Place):
         rows = Rows((head.data, *map(_value, islice(shown, count)))[first:] for head in shown)
         rows.total = counted.value if total else None
         return rows
+
+    ask = query  #: the name of query() in 0.1.1
