@@ -1,8 +1,8 @@
 # The examples. Each is one idea; each is run as a test, where it matters in an empty folder that is made for it.
 find_package(Threads REQUIRED)
 
-foreach(example IN ITEMS hello tour counter notes batch optimistic collections streams strings blocking queries
-                         many_readers expiry packages replica)
+foreach(example IN ITEMS hello tour counter notes batch transaction optimistic collections streams strings blocking
+                         queries many_readers expiry packages replica)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -49,6 +49,8 @@ string(CONCAT tour_output "apple is red\ncherry: not found\npear is green\napple
               "first: OK, second: CONDITION_FAILED\n3 visits\norder:1 = 3 pears\n6 keys, 0 evicted\n")
 blitzdb_expect_output(tour "${tour_output}")
 blitzdb_add_example_test(batch batch)
+blitzdb_add_example_test(transaction transaction)
+blitzdb_expect_output(transaction "^OK\nCONDITION_FAILED\nOK\n$")
 blitzdb_add_example_test(optimistic optimistic)
 blitzdb_add_example_test(collections collections)
 string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\nbest: bob 30 eve 20\n"
