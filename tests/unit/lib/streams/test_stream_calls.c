@@ -232,7 +232,7 @@ static uint64_t memory(void) {
     return info.memory_bytes;
 }
 
-/* What docs/streams.md says, at a thousand entries in a millisecond. */
+/* Checks the memory figures of docs/performance.md, at a thousand entries in a millisecond. */
 Test(stream, memory) {
     const uint64_t count = 20000;
     blitzdb_status status = blitzdb_stream_create_group(KEY, &fresh, 0);
