@@ -1,6 +1,6 @@
 // The pieces that panels are made of. Strings only ever become text nodes; the page's policy forbids anything else.
 
-import { shown } from "./text.js";
+import { printable } from "./text.js";
 
 /** @typedef {Node | string} Content */
 /**
@@ -34,7 +34,7 @@ export function onSubmit(id, act) {
  * What somebody stored.
  * @param {string} bytes
  */
-export const stored = (bytes) => element("pre", shown(bytes));
+export const stored = (bytes) => element("pre", printable(bytes));
 
 /**
  * Stands where something cannot be shown.
@@ -63,22 +63,22 @@ export const definitions = (kind, entries) =>
  */
 export function pager(load) {
     const [body, place] = [element("div", element("p.quiet", "Loading…")), element("span.quiet.wide")];
-    const [back, forth] = [element("button.previous", "Previous"), element("button.next", "Next")];
-    const controls = element("div.row.pager", place, back, forth);
+    const [back, forward] = [element("button.previous", "Previous"), element("button.next", "Next")];
+    const controls = element("div.row.pager", place, back, forward);
     /** @param {any[]} starts of the pages behind the first, up to the wanted one */
-    async function turn(starts) {
-        back.onclick = forth.onclick = null;
+    async function showPage(starts) {
+        back.onclick = forward.onclick = null;
         /** @type {Page} */
         const [content, next] = await load(starts.at(-1)).catch((error) => [notice(error), null]);
         body.replaceChildren(content);
         place.textContent = `Page ${starts.length + 1}`;
-        back.onclick = () => turn(starts.slice(0, -1));
-        forth.onclick = () => turn([...starts, next]);
+        back.onclick = () => showPage(starts.slice(0, -1));
+        forward.onclick = () => showPage([...starts, next]);
         back.toggleAttribute("disabled", starts.length === 0);
-        forth.toggleAttribute("disabled", next === null);
+        forward.toggleAttribute("disabled", next === null);
         controls.hidden = starts.length === 0 && next === null;
     }
     controls.hidden = true;
-    turn([]);
+    showPage([]);
     return element("div", body, controls);
 }

@@ -1,13 +1,13 @@
 // Lists the indexes of a database and puts questions to them. It has a session of its own, as a question may take long.
 
 import { byId, element, field, notice, onSubmit, pager, stored, table } from "./dom.js";
-import { pairs, Refusal } from "./resp.js";
+import { ErrorReply, pairs } from "./resp.js";
 import { sessionFor } from "./session.js";
-import { percent, shown, size, splitWords, toBytes } from "./text.js";
+import { percent, printable, size, splitWords, toBytes } from "./text.js";
 import { PAGE_ROWS } from "./values.js";
 
 /** @typedef {import("./session.js").Session} Session */
-/** @typedef {{index: string, query: string, steps: string[]}} Question */
+/** @typedef {{index: string, query: string, steps: string[]}} Query */
 
 const COLUMNS_MAX = 32;
 const CELL_MAX = 200;
@@ -17,10 +17,10 @@ const named = (flat) => new Map(pairs(flat));
 
 /** @param {Session} session @param {string} name */
 async function describe(session, name) {
-    const reply = await session.ask("FT.INFO", name).catch((error) => (error instanceof Refusal ? null : Promise.reject(error)));
+    const reply = await session.request("FT.INFO", name).catch((error) => (error instanceof ErrorReply ? null : Promise.reject(error)));
     if (!reply) return { cells: [stored(name), "refused", "", "", "", ""], isBuilt: true };
-    const [info, link] = [named(reply), element("button.link", shown(name))];
-    link.onclick = () => openQuestion(session, name);
+    const [info, link] = [named(reply), element("button.link", printable(name))];
+    link.onclick = () => openQuery(session, name);
     const fields = Array.from(info.get("attributes"), named).map((one) => `${one.get("attribute")} ${one.get("type")}`);
     const built = Number(info.get("percent_indexed"));
     const cells = [
@@ -32,31 +32,31 @@ async function describe(session, name) {
 
 /**
  * Without GROUPBY or LOAD, rows are keys with all their fields. A LIMIT or MAX among the steps makes one page.
- * @param {Session} session @param {Question} question @returns {Promise<import("./dom.js").Page>}
+ * @param {Session} session @param {Query} query @returns {Promise<import("./dom.js").Page>}
  */
-async function answerPage(session, { index, query, steps }, offset = 0) {
+async function resultPage(session, { index, query, steps }, offset = 0) {
     /** @param {RegExp} pattern */
     const has = (pattern) => steps.some((word, at) => pattern.test(word) && !/^(reduce|as)$/i.test(steps[at - 1]));
     const load = has(/^(groupby|load)$/i) ? [] : ["LOAD", 3, "@__key", "AS", "(key)", "LOAD", "*"];
     const limit = has(/^(limit|max)$/i) ? [] : ["LIMIT", offset, PAGE_ROWS];
     if (has(/^withcursor$/i)) throw new Error("Cursors are for the command line.");
-    const [total, ...found] = await session.ask("FT.AGGREGATE", index, query, "DIALECT", 2, ...load, ...steps, ...limit);
+    const [total, ...found] = await session.request("FT.AGGREGATE", index, query, "DIALECT", 2, ...load, ...steps, ...limit);
     const rows = Array.from(found, named);
     const names = [...new Set(rows.flatMap((row) => [...row.keys()]))].slice(0, COLUMNS_MAX);
-    const cells = rows.map((row) => names.map((name) => element("pre", shown(row.get(name) ?? "–", CELL_MAX))));
-    const content = element("div", table(names.map((name) => shown(name, CELL_MAX)), cells), element("p.quiet", `${rows.length} of ${total}`));
+    const cells = rows.map((row) => names.map((name) => element("pre", printable(row.get(name) ?? "–", CELL_MAX))));
+    const content = element("div", table(names.map((name) => printable(name, CELL_MAX)), cells), element("p.quiet", `${rows.length} of ${total}`));
     return [content, limit.length > 0 && offset + PAGE_ROWS < total ? offset + PAGE_ROWS : null];
 }
 
 /** @param {Session} session @param {string} index */
-function openQuestion(session, index) {
+function openQuery(session, index) {
     async function run() {
-        const question = { index, query: toBytes(field("query").value.trim()) || "*", steps: splitWords(field("steps").value) };
-        return pager((offset) => answerPage(session, question, offset));
+        const query = { index, query: toBytes(field("query").value.trim()) || "*", steps: splitWords(field("steps").value) };
+        return pager((offset) => resultPage(session, query, offset));
     }
     const show = async () => byId("answer").replaceChildren(await run().catch(notice));
     field("query").value = field("steps").value = "";
-    byId("asked").textContent = shown(index);
+    byId("asked").textContent = printable(index);
     byId("asking").hidden = false;
     field("query").focus();
     onSubmit("question", show);
@@ -73,7 +73,7 @@ export function startIndexes(login) {
     async function list() {
         const session = sessionIn(database);
         /** @type {string[]} */
-        const names = await session.ask("FT._LIST");
+        const names = await session.request("FT._LIST");
         const all = await Promise.all(names.sort().map((name) => describe(session, name)));
         clearTimeout(timer);
         if (all.some((one) => !one.isBuilt)) timer = setTimeout(show, 1000);

@@ -1,9 +1,9 @@
 // Finds keys by pattern. It has a session of its own, so that a large value does not stop the curves.
 
 import { byId, element, field, notice, onSubmit, pager, table } from "./dom.js";
-import { Refusal } from "./resp.js";
+import { ErrorReply } from "./resp.js";
 import { sessionFor } from "./session.js";
-import { seconds, shown, size, toBytes } from "./text.js";
+import { printable, seconds, size, toBytes } from "./text.js";
 import { PAGE_ROWS, viewOf } from "./values.js";
 
 /** @typedef {import("./session.js").Session} Session */
@@ -12,7 +12,7 @@ const SCAN_COUNT = 1000;
 const SCANS_MAX = 200; // for one page
 
 /** @param {string} key */
-const nameOf = (key) => shown(key, 200) || "(empty name)";
+const nameOf = (key) => printable(key, 200) || "(empty name)";
 
 /** @param {Session} session @param {string} key */
 async function showValue(session, key) {
@@ -27,10 +27,10 @@ async function describe(session, key) {
     const name = element("button.link", nameOf(key));
     name.onclick = () => showValue(session, key);
     const cells = [
-        session.ask("TYPE", key),
-        session.ask("TTL", key).then((ttl) => (ttl < 0 ? "–" : seconds(Number(ttl)))),
-        session.ask("MEMORY", "USAGE", key).then((bytes) => size(Number(bytes ?? NaN))),
-    ].map((cell) => cell.catch((error) => (error instanceof Refusal ? "refused" : Promise.reject(error))));
+        session.request("TYPE", key),
+        session.request("TTL", key).then((ttl) => (ttl < 0 ? "–" : seconds(Number(ttl)))),
+        session.request("MEMORY", "USAGE", key).then((bytes) => size(Number(bytes ?? NaN))),
+    ].map((cell) => cell.catch((error) => (error instanceof ErrorReply ? "refused" : Promise.reject(error))));
     return [element("pre", name), ...(await Promise.all(cells))];
 }
 
@@ -41,7 +41,7 @@ async function describe(session, key) {
  */
 async function findPage(session, pattern, { cursor, keys } = { cursor: "0", keys: [] }) {
     for (let scans = 0; cursor !== null && keys.length < PAGE_ROWS && scans < SCANS_MAX; scans++) {
-        const [next, found] = await session.ask("SCAN", cursor, "MATCH", pattern, "COUNT", SCAN_COUNT);
+        const [next, found] = await session.request("SCAN", cursor, "MATCH", pattern, "COUNT", SCAN_COUNT);
         cursor = next === "0" ? null : next;
         keys = [...new Set([...keys, ...found])].sort();
     }

@@ -1,9 +1,9 @@
 // The command line. It has a session of its own and prints whatever comes, so commands may wait or subscribe.
 
 import { byId, element, field, onSubmit } from "./dom.js";
-import { Refusal } from "./resp.js";
+import { ErrorReply } from "./resp.js";
 import { Session } from "./session.js";
-import { shown, splitWords } from "./text.js";
+import { printable, splitWords } from "./text.js";
 
 const ENTRIES_MAX = 500;
 const ITEMS_MAX = 1000;
@@ -12,15 +12,15 @@ const STRING_MAX = 64 * 1024;
 const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?pass)\s/i;
 
 /** @param {any} reply @returns {string} */
-function written(reply) {
+function formatReply(reply) {
     if (reply === null) return "(nil)";
-    if (reply instanceof Refusal) return `(error) ${reply.message}`;
+    if (reply instanceof ErrorReply) return `(error) ${reply.message}`;
     if (reply instanceof Error) return `Disconnected: ${reply.message}. The next command begins a new session, in database 0.`;
     if (typeof reply === "bigint") return `(integer) ${reply}`;
-    if (!Array.isArray(reply)) return shown(reply, STRING_MAX) || '""';
+    if (!Array.isArray(reply)) return printable(reply, STRING_MAX) || '""';
     const lines = reply.slice(0, ITEMS_MAX).map((item, index) => {
         const number = `${index + 1}) `;
-        return number + written(item).replaceAll("\n", `\n${" ".repeat(number.length)}`);
+        return number + formatReply(item).replaceAll("\n", `\n${" ".repeat(number.length)}`);
     });
     if (reply.length > ITEMS_MAX) lines.push(`… and ${reply.length - ITEMS_MAX} more`);
     return lines.join("\n") || "(empty array)";
@@ -53,13 +53,13 @@ export function startLine(login) {
         const line = input.value.trim();
         if (!line) return;
         const words = splitWords(line);
-        const harmless = BEFORE_SECRET.exec(line)?.[0];
-        if (!harmless) history.splice(1, 0, line);
+        const visiblePart = BEFORE_SECRET.exec(line)?.[0];
+        if (!visiblePart) history.splice(1, 0, line);
         [input.value, recalled] = ["", 0];
-        print("pre.typed", `> ${harmless ? `${harmless}…` : line}`);
+        print("pre.typed", `> ${visiblePart ? `${visiblePart}…` : line}`);
         await session.send(words);
     }
-    session.hear = (reply) => print(reply instanceof Error ? "pre.error" : "pre", written(reply));
+    session.onMessage = (reply) => print(reply instanceof Error ? "pre.error" : "pre", formatReply(reply));
     onSubmit("prompt", () => run().catch((error) => print("pre.error", error.message)));
     byId("stop").onclick = () => session.close();
     input.onkeydown = (event) => {

@@ -9,19 +9,19 @@ import { Session } from "./session.js";
 import { clients, slowCommands } from "./tables.js";
 import { toBytes } from "./text.js";
 
-/** @typedef {Session["ask"]} Ask */
+/** @typedef {Session["request"]} Requester */
 
-const BEAT_MS = 1000;
+const REFRESH_MS = 1000;
 
 /**
  * What the user may not run is asked once, not each second into the ACL LOG.
- * @param {Session} session @returns {Ask}
+ * @param {Session} session @returns {Requester}
  */
-function askPolitely(session) {
+function cacheDenials(session) {
     const denied = new Map();
     return async (...command) => {
         if (denied.has(command[0])) throw denied.get(command[0]);
-        return session.ask(...command).catch((error) => {
+        return session.request(...command).catch((error) => {
             if (error.message.startsWith("NOPERM")) denied.set(command[0], error);
             throw error;
         });
@@ -52,22 +52,22 @@ function showPanel(panels) {
     panels[wanted]();
 }
 
-/** @param {import("./session.js").Login} login @param {Ask} ask */
-async function run(login, ask) {
-    const sample = startOverview(ask);
+/** @param {import("./session.js").Login} login @param {Requester} request */
+async function run(login, request) {
+    const sample = startOverview(request);
     const panels = {
         overview: () => {},
         keys: startKeys(login),
         indexes: startIndexes(login),
-        slow: () => refresh("slow", () => slowCommands(ask)),
-        clients: () => refresh("clients", () => clients(ask)),
+        slow: () => refresh("slow", () => slowCommands(request)),
+        clients: () => refresh("clients", () => clients(request)),
         line: startLine(login),
     };
     addEventListener("hashchange", () => showPanel(panels));
     showPanel(panels);
     for (;;) {
         await Promise.all([sample(), panels.slow(), panels.clients()]);
-        await new Promise((resolve) => setTimeout(resolve, BEAT_MS));
+        await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
     }
 }
 
@@ -79,7 +79,7 @@ async function logIn() {
     byId("who").textContent = field("user").value;
     byId("login").hidden = true;
     byId("console").hidden = false;
-    run(login, askPolitely(session));
+    run(login, cacheDenials(session));
 }
 
 let isTrying = false;

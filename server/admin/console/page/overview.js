@@ -124,9 +124,9 @@ function curves(format, measure) {
 
 /**
  * Builds the panel, and returns what brings it up to date.
- * @param {import("./main.js").Ask} ask
+ * @param {import("./main.js").Requester} request
  */
-export function startOverview(ask) {
+export function startOverview(request) {
     const showOperations = card("Operations per second", curves(count, operations));
     const showLatency = card("Latency", curves(microseconds, latency));
     const ofInfo = [
@@ -139,10 +139,10 @@ export function startOverview(ask) {
     /** @type {((sample: Promise<Info>) => Promise<void>) | undefined} */
     let showGroup;
     return () => {
-        const info = ask("INFO").then(readInfo);
+        const info = request("INFO").then(readInfo);
         info.then((now) => {
             if (now.group_state) (showGroup ??= card("Group", group))(info);
         }, () => showGroup?.(info));
-        return Promise.all([showLatency(ask("LATENCY", "HISTOGRAM").then(readHistogram)), ...ofInfo.map((show) => show(info))]);
+        return Promise.all([showLatency(request("LATENCY", "HISTOGRAM").then(readHistogram)), ...ofInfo.map((show) => show(info))]);
     };
 }

@@ -1,11 +1,11 @@
-// RESP 2 and 3. A reply becomes bytes, a bigint, null, a Refusal or an array; a map is an array of names and values.
+// RESP 2 and 3. A reply becomes bytes, a bigint, null, a ErrorReply or an array; a map is an array of names and values.
 
-import { shown } from "./text.js";
+import { printable } from "./text.js";
 
 /** @typedef {(string | number)[]} Command */
 
 /** An error reply. */
-export class Refusal extends Error {}
+export class ErrorReply extends Error {}
 
 /** @param {Command} words */
 export const encode = (words) =>
@@ -20,7 +20,7 @@ export function decode(bytes, at = 0) {
     const lineEnd = bytes.indexOf("\r\n", at);
     if (lineEnd < 0) return null;
     const [kind, line, next] = [bytes[at], bytes.slice(at + 1, lineEnd), lineEnd + 2];
-    if (kind === "-") return [new Refusal(shown(line)), next];
+    if (kind === "-") return [new ErrorReply(printable(line)), next];
     if (kind === ":") return [BigInt(line), next];
     if ("+,#(".includes(kind)) return [line, next];
     const length = Number(line);

@@ -13,14 +13,14 @@ const REQUEST_MAX_MS = 30000;
 
 /** @param {string} action @param {string} token */
 async function post(action, token, bytes = "") {
-    const patience = new AbortController();
-    const timer = setTimeout(() => patience.abort(), REQUEST_MAX_MS);
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), REQUEST_MAX_MS);
     const response = await fetch(`session/${action}`, {
         method: "POST",
         headers: { "Console-Token": token },
         body: toArray(bytes),
         keepalive: action === "close",
-        signal: patience.signal,
+        signal: timeout.signal,
     }).catch(() => Promise.reject(new Error("the server does not answer")));
     const answer = fromArray(new Uint8Array(await response.arrayBuffer()));
     clearTimeout(timer);
@@ -36,7 +36,7 @@ class Connection {
      */
     end = null;
     #token;
-    #hear;
+    #onMessage;
     #outgoing = "";
     #incoming = "";
     /** @type {((reply: any) => void)[]} */
@@ -44,10 +44,10 @@ class Connection {
     #wake = () => {};
     #leave = () => this.close(new Error("the page was left"));
 
-    /** @param {string} token @param {(reply: any) => void} hear gets what nobody waits for, and the end */
-    constructor(token, hear) {
+    /** @param {string} token @param {(reply: any) => void} onMessage gets what nobody waits for, and the end */
+    constructor(token, onMessage) {
         this.#token = token;
-        this.#hear = hear;
+        this.#onMessage = onMessage;
         addEventListener("pagehide", this.#leave);
         this.#exchange().catch((error) => this.close(error));
     }
@@ -59,7 +59,7 @@ class Connection {
     }
 
     /** @param {Command} command */
-    async ask(command) {
+    async request(command) {
         if (this.end) throw this.end;
         this.send(command);
         const reply = await new Promise((resolve) => this.#waiting.push(resolve));
@@ -73,7 +73,7 @@ class Connection {
         this.end = reason;
         removeEventListener("pagehide", this.#leave);
         post("close", this.#token).catch(() => {}); // then it expires
-        for (const tell of [...this.#waiting, this.#hear]) tell(reason);
+        for (const callback of [...this.#waiting, this.#onMessage]) callback(reason);
     }
 
     /** The server holds no request, so this asks again: the longer it has been quiet, the more seldom. */
@@ -85,7 +85,7 @@ class Connection {
             const received = await post("exchange", this.#token, sent);
             const wasAwaited = this.#waiting.length > 0;
             if (sent || received) activeAt = performance.now();
-            if (received && !this.end) this.#take(received);
+            if (received && !this.end) this.#receive(received);
             if (sent || this.#outgoing || received.length === BODY_MAX) continue;
             const isDone = wasAwaited && this.#waiting.length === 0;
             await this.#pause(isDone ? PAUSE_MAX_MS : 10 + (performance.now() - activeAt) / 2);
@@ -101,11 +101,11 @@ class Connection {
     }
 
     /** @param {string} bytes */
-    #take(bytes) {
+    #receive(bytes) {
         this.#incoming += bytes;
         for (let reply; (reply = decode(this.#incoming)); ) {
             this.#incoming = this.#incoming.slice(reply[1]);
-            (this.#waiting.shift() ?? this.#hear)(reply[0]);
+            (this.#waiting.shift() ?? this.#onMessage)(reply[0]);
         }
         if (this.#incoming.length > REPLY_MAX) throw new Error("the reply is too large for the console");
     }
@@ -117,16 +117,16 @@ export class Session {
      * Gets the replies to send(), and why a connection ended.
      * @type {(reply: any) => void}
      */
-    hear = () => {};
+    onMessage = () => {};
     #login;
-    #acceptsLag;
+    #allowsStaleReads;
     /** @type {Promise<Connection> | null} */
     #connection = null;
 
-    /** @param {Login} login @param {boolean} acceptsLag so that a follower of a group answers from its own data */
-    constructor(login, database = 0, acceptsLag = false) {
+    /** @param {Login} login @param {boolean} allowsStaleReads so that a follower of a group answers from its own data */
+    constructor(login, database = 0, allowsStaleReads = false) {
         this.#login = login;
-        this.#acceptsLag = acceptsLag;
+        this.#allowsStaleReads = allowsStaleReads;
         this.database = database;
     }
 
@@ -139,8 +139,8 @@ export class Session {
     }
 
     /** @param {Command} command */
-    async ask(...command) {
-        return (await this.connect()).ask(command);
+    async request(...command) {
+        return (await this.connect()).request(command);
     }
 
     /** @param {Command} command */
@@ -154,21 +154,21 @@ export class Session {
 
     async #open() {
         /** @type {(reply: any) => void} */
-        let hear = () => {};
-        const connection = new Connection(await post("open", ""), (reply) => hear(reply));
+        let onMessage = () => {};
+        const connection = new Connection(await post("open", ""), (reply) => onMessage(reply));
         try {
             const { user, password } = this.#login;
-            const hello = await connection.ask(["HELLO", 2, "AUTH", user, password, "SETNAME", "console"]);
+            const hello = await connection.request(["HELLO", 2, "AUTH", user, password, "SETNAME", "console"]);
             // Who has no right to it can still read the leader.
-            if (this.#acceptsLag && hello.includes("cluster")) await connection.ask(["READONLY"]).catch(() => {});
-            if (this.database !== 0) await connection.ask(["SELECT", this.database]);
+            if (this.#allowsStaleReads && hello.includes("cluster")) await connection.request(["READONLY"]).catch(() => {});
+            if (this.database !== 0) await connection.request(["SELECT", this.database]);
         } catch (error) {
             connection.close(/** @type {Error} */ (error));
             throw error;
         }
-        hear = (reply) => {
+        onMessage = (reply) => {
             if (connection.end) this.#connection = null;
-            this.hear(reply);
+            this.onMessage(reply);
         };
         return connection;
     }

@@ -35,7 +35,7 @@ export const boundary = (bytes, at) => at + bytes.slice(at, at + 3).search(/[^\x
  * Any bytes as text; what is invisible, or would reorder its neighbours, is escaped.
  * @param {string} bytes
  */
-export function shown(bytes, limit = 2048) {
+export function printable(bytes, limit = 2048) {
     const head = bytes.slice(0, boundary(bytes, limit));
     const text = toText(head)?.replace(/(?![\n\t]|\r\n)[\p{Cc}\p{Cf}]/gu, (sign) => escaped(toBytes(sign)));
     return (text ?? escaped(head)) + (head.length < bytes.length ? `… (${size(bytes.length)})` : "");

@@ -2,7 +2,7 @@
 
 import { element, pager, stored, table } from "./dom.js";
 import { pairs } from "./resp.js";
-import { boundary, hexDump, shown, toText } from "./text.js";
+import { boundary, hexDump, printable, toText } from "./text.js";
 
 /** @typedef {import("./session.js").Session} Session */
 /** @typedef {(session: Session, key: string, start: any) => Promise<import("./dom.js").Page>} View */
@@ -13,23 +13,23 @@ const PAGE_BYTES = 4096;
 
 /** @type {View} */
 async function string(session, key, start = 0) {
-    const bytes = await session.ask("GETRANGE", key, start, start + PAGE_BYTES + 3);
+    const bytes = await session.request("GETRANGE", key, start, start + PAGE_BYTES + 3);
     const whole = bytes.slice(0, boundary(bytes, PAGE_BYTES));
     const isText = !whole.includes("\0") && toText(whole) !== null;
     const page = isText ? whole : bytes.slice(0, PAGE_BYTES);
-    const content = isText ? element("pre", shown(page, page.length)) : element("pre.dump", hexDump(page, start));
+    const content = isText ? element("pre", printable(page, page.length)) : element("pre.dump", hexDump(page, start));
     return [content, page.length < bytes.length ? start + page.length : null];
 }
 
 /** @type {View} */
 async function hash(session, key, cursor = "0") {
-    const [next, flat] = await session.ask("HSCAN", key, cursor, "COUNT", PAGE_ROWS);
+    const [next, flat] = await session.request("HSCAN", key, cursor, "COUNT", PAGE_ROWS);
     return [table(["Field", "Value"], pairs(flat.map(stored))), next === "0" ? null : next];
 }
 
 /** @type {View} */
 async function set(session, key, cursor = "0") {
-    const [next, members] = await session.ask("SSCAN", key, cursor, "COUNT", PAGE_ROWS);
+    const [next, members] = await session.request("SSCAN", key, cursor, "COUNT", PAGE_ROWS);
     return [table(["Member"], Array.from(members, (member) => [stored(member)])), next === "0" ? null : next];
 }
 
@@ -41,22 +41,22 @@ function numbered(heads, rows, start) {
 
 /** @type {View} */
 async function zset(session, key, start = 0) {
-    const flat = await session.ask("ZRANGE", key, start, start + PAGE_ROWS, "WITHSCORES");
+    const flat = await session.request("ZRANGE", key, start, start + PAGE_ROWS, "WITHSCORES");
     return numbered(["Rank", "Member", "Score"], pairs(flat), start);
 }
 
 /** @type {View} */
 async function list(session, key, start = 0) {
-    const items = await session.ask("LRANGE", key, start, start + PAGE_ROWS);
+    const items = await session.request("LRANGE", key, start, start + PAGE_ROWS);
     return numbered(["Index", "Element"], Array.from(items, (item) => [item]), start);
 }
 
 /** @type {View} */
 async function stream(session, key, start = "+") {
     /** @type {[string, string[]][]} */
-    const entries = await session.ask("XREVRANGE", key, start, "-", "COUNT", PAGE_ROWS + 1);
+    const entries = await session.request("XREVRANGE", key, start, "-", "COUNT", PAGE_ROWS + 1);
     const rows = entries.slice(0, PAGE_ROWS).map(([id, flat]) =>
-        [id, element("pre", pairs(flat).map(([name, value]) => `${shown(name)}: ${shown(value)}`).join("\n"))]);
+        [id, element("pre", pairs(flat).map(([name, value]) => `${printable(name)}: ${printable(value)}`).join("\n"))]);
     return [table(["ID, newest first", "Fields"], rows), entries[PAGE_ROWS]?.[0] ?? null];
 }
 
@@ -75,9 +75,9 @@ const TYPES = {
 
 /** @param {Session} session @param {string} key */
 export async function viewOf(session, key) {
-    const type = await session.ask("TYPE", key);
+    const type = await session.request("TYPE", key);
     if (type === "none") return element("p.quiet", "This key is gone.");
     const [view, measure] = TYPES[type];
-    const about = await session.ask(measure, key).then((length) => `${type} of length ${length}`, () => type);
+    const about = await session.request(measure, key).then((length) => `${type} of length ${length}`, () => type);
     return element("div", element("p.quiet", about), pager((start) => view(session, key, start)));
 }
