@@ -29,7 +29,7 @@ except ImportError:
 
 MARKUP = "<script>document.title='run'</script><img src=x onerror=alert(1)>"
 BY_CITY = "GROUPBY 1 @city REDUCE COUNT 0 AS sales REDUCE MAX 1 @amount AS most SORTBY 2 @most DESC"
-DENIED = "Your user may not see this."
+DENIED = "You do not have permission to see this."
 
 
 def start_browser():

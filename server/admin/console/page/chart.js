@@ -1,4 +1,4 @@
-// Curves over the last minutes.
+// A line chart of the last five minutes.
 
 import { definitions, element } from "./dom.js";
 import { seconds } from "./text.js";
@@ -8,7 +8,7 @@ const SPAN_MIN_S = 10;
 const SPAN_MAX_S = 300;
 
 /**
- * The next of 1, 2, 5, 10, 20 and so on.
+ * Rounds up to the next number in the series 1, 2, 5, 10, 20 and so on.
  * @param {number} value
  */
 function roundUp(value) {
@@ -27,8 +27,8 @@ export class Chart {
     }
 
     /**
-     * Adds the present and returns the picture.
-     * @param {Record<string, number>} now by curve; NaN leaves a gap
+     * Adds the current values and returns the drawn chart.
+     * @param {Record<string, number>} now the value of each curve, by name; NaN leaves a gap
      */
     draw(now) {
         const time = performance.now() / 1000;

@@ -1,10 +1,10 @@
-// The pieces that panels are made of. Strings only ever become text nodes; the page's policy forbids anything else.
+// The building blocks of the panels. Strings become only text nodes; the content security policy forbids markup.
 
 import { printable } from "./text.js";
 
 /** @typedef {Node | string} Content */
 /**
- * What a page shows, and where the next one begins; null: it is the last.
+ * The content of a page and the start of the next page, which is null on the last page.
  * @typedef {[Content, any]} Page
  */
 
@@ -22,7 +22,7 @@ export function element(kind, ...children) {
     return made;
 }
 
-/** @param {string} id of a form @param {() => void} act */
+/** @param {string} id the id of a form @param {() => void} act */
 export function onSubmit(id, act) {
     byId(id).onsubmit = (event) => {
         event.preventDefault();
@@ -31,18 +31,18 @@ export function onSubmit(id, act) {
 }
 
 /**
- * What somebody stored.
+ * Returns an element that shows bytes from the database.
  * @param {string} bytes
  */
 export const stored = (bytes) => element("pre", printable(bytes));
 
 /**
- * Stands where something cannot be shown.
+ * Returns an element that shows an error in place of the content.
  * @param {Error} error
  */
 export function notice({ message }) {
     if (!message.startsWith("NOPERM")) return element("p.error", message);
-    return element("div", element("p", "Your user may not see this."), element("p.quiet", message));
+    return element("div", element("p", "You do not have permission to see this."), element("p.quiet", message));
 }
 
 /** @param {string[]} heads @param {Content[][]} rows */
@@ -58,14 +58,14 @@ export const definitions = (kind, entries) =>
     element(`dl.${kind}`, ...entries.map(([name, value]) => element("div", element("dt", name), element("dd", value))));
 
 /**
- * Shows a page at a time.
- * @param {(start: any) => Promise<Page>} load gets undefined for the first
+ * Returns an element that shows one page at a time, with buttons for the previous and the next page.
+ * @param {(start: any) => Promise<Page>} load is called with undefined for the first page
  */
 export function pager(load) {
     const [body, place] = [element("div", element("p.quiet", "Loading…")), element("span.quiet.wide")];
     const [back, forward] = [element("button.previous", "Previous"), element("button.next", "Next")];
     const controls = element("div.row.pager", place, back, forward);
-    /** @param {any[]} starts of the pages behind the first, up to the wanted one */
+    /** @param {any[]} starts the starts of the pages from the second page to the wanted one */
     async function showPage(starts) {
         back.onclick = forward.onclick = null;
         /** @type {Page} */

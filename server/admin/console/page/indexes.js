@@ -1,4 +1,4 @@
-// Lists the indexes of a database and puts questions to them. It has a session of its own, as a question may take long.
+// The panel that lists the indexes of a database and queries them. It has its own session, because a query may be slow.
 
 import { byId, element, field, notice, onSubmit, pager, stored, table } from "./dom.js";
 import { ErrorReply, pairs } from "./resp.js";
@@ -31,7 +31,8 @@ async function describe(session, name) {
 }
 
 /**
- * Without GROUPBY or LOAD, rows are keys with all their fields. A LIMIT or MAX among the steps makes one page.
+ * Runs a query for one page. Without GROUPBY or LOAD, each row is a key with all its fields. If the steps contain LIMIT
+ * or MAX, the whole result is shown on one page.
  * @param {Session} session @param {Query} query @returns {Promise<import("./dom.js").Page>}
  */
 async function resultPage(session, { index, query, steps }, offset = 0) {
@@ -39,7 +40,7 @@ async function resultPage(session, { index, query, steps }, offset = 0) {
     const has = (pattern) => steps.some((word, at) => pattern.test(word) && !/^(reduce|as)$/i.test(steps[at - 1]));
     const load = has(/^(groupby|load)$/i) ? [] : ["LOAD", 3, "@__key", "AS", "(key)", "LOAD", "*"];
     const limit = has(/^(limit|max)$/i) ? [] : ["LIMIT", offset, PAGE_ROWS];
-    if (has(/^withcursor$/i)) throw new Error("Cursors are for the command line.");
+    if (has(/^withcursor$/i)) throw new Error("Cursors can be used only on the command line.");
     const [total, ...found] = await session.request("FT.AGGREGATE", index, query, "DIALECT", 2, ...load, ...steps, ...limit);
     const rows = Array.from(found, named);
     const names = [...new Set(rows.flatMap((row) => [...row.keys()]))].slice(0, COLUMNS_MAX);
@@ -56,15 +57,15 @@ function openQuery(session, index) {
     }
     const show = async () => byId("answer").replaceChildren(await run().catch(notice));
     field("query").value = field("steps").value = "";
-    byId("asked").textContent = printable(index);
-    byId("asking").hidden = false;
+    byId("queried").textContent = printable(index);
+    byId("querying").hidden = false;
     field("query").focus();
-    onSubmit("question", show);
+    onSubmit("query-form", show);
     show();
 }
 
 /**
- * Returns what to do when the panel is shown. The list follows an index until it is built.
+ * Sets up the panel. Returns the function to call when the panel is shown. The list is refreshed while an index is built.
  * @param {import("./session.js").Login} login
  */
 export function startIndexes(login) {
@@ -77,11 +78,11 @@ export function startIndexes(login) {
         const all = await Promise.all(names.sort().map((name) => describe(session, name)));
         clearTimeout(timer);
         if (all.some((one) => !one.isBuilt)) timer = setTimeout(show, 1000);
-        return table(["Index", "On", "Fields", "Keys", "Memory", "Built"], all.map((one) => one.cells), "No index. FT.CREATE makes one.");
+        return table(["Index", "On", "Fields", "Keys", "Memory", "Built"], all.map((one) => one.cells), "No index exists. Create one with FT.CREATE.");
     }
     const show = async () => byId("listed").replaceChildren(await list().catch(notice));
     onSubmit("listing", () => {
-        if (database !== field("indexed").valueAsNumber) byId("asking").hidden = true;
+        if (database !== field("indexed").valueAsNumber) byId("querying").hidden = true;
         database = field("indexed").valueAsNumber;
         show();
     });

@@ -1,4 +1,4 @@
-// Finds keys by pattern. It has a session of its own, so that a large value does not stop the curves.
+// The panel that finds keys by pattern. It has its own session, so that a large value does not delay the charts.
 
 import { byId, element, field, notice, onSubmit, pager, table } from "./dom.js";
 import { ErrorReply } from "./resp.js";
@@ -9,7 +9,7 @@ import { PAGE_ROWS, viewOf } from "./values.js";
 /** @typedef {import("./session.js").Session} Session */
 
 const SCAN_COUNT = 1000;
-const SCANS_MAX = 200; // for one page
+const SCANS_MAX = 200; // The most SCAN calls for one page.
 
 /** @param {string} key */
 const nameOf = (key) => printable(key, 200) || "(empty name)";
@@ -36,7 +36,7 @@ async function describe(session, key) {
 
 /**
  * @param {Session} session @param {string} pattern
- * @param {{cursor: string | null, keys: string[]}} start where SCAN goes on, and what it found beyond the last page
+ * @param {{cursor: string | null, keys: string[]}} start the SCAN cursor, and the keys left over from the previous page
  * @returns {Promise<import("./dom.js").Page>}
  */
 async function findPage(session, pattern, { cursor, keys } = { cursor: "0", keys: [] }) {
@@ -47,12 +47,12 @@ async function findPage(session, pattern, { cursor, keys } = { cursor: "0", keys
     }
     const rows = await Promise.all(keys.slice(0, PAGE_ROWS).map((key) => describe(session, key)));
     const isLast = cursor === null && keys.length <= PAGE_ROWS;
-    const ifEmpty = isLast ? "No key matches." : "No match so far. Next searches on.";
+    const ifEmpty = isLast ? "No key matches." : "No key matches so far. Press Next to continue the search.";
     return [table(["Key", "Type", "Expires in", "Size"], rows, ifEmpty), isLast ? null : { cursor, keys: keys.slice(PAGE_ROWS) }];
 }
 
 /**
- * Returns what to do when the panel is shown.
+ * Sets up the panel. Returns the function to call when the panel is shown.
  * @param {import("./session.js").Login} login
  */
 export function startKeys(login) {

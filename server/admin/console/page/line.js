@@ -1,4 +1,4 @@
-// The command line. It has a session of its own and prints whatever comes, so commands may wait or subscribe.
+// The command line. It has its own session and prints every reply that arrives, so commands may block or subscribe.
 
 import { byId, element, field, onSubmit } from "./dom.js";
 import { ErrorReply } from "./resp.js";
@@ -8,7 +8,7 @@ import { printable, splitWords } from "./text.js";
 const ENTRIES_MAX = 500;
 const ITEMS_MAX = 1000;
 const STRING_MAX = 64 * 1024;
-/** The beginning of a line whose rest may be a password. */
+/** Matches the beginning of a line if the rest of the line may contain a password. */
 const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?pass)\s/i;
 
 /** @param {any} reply @returns {string} */
@@ -28,7 +28,7 @@ function formatReply(reply) {
 
 let scrolling = 0;
 
-/** Once a frame, however many messages come. */
+/** Scrolls at most once per frame, however many messages arrive. */
 function scrollToEnd() {
     cancelAnimationFrame(scrolling);
     scrolling = requestAnimationFrame(() => byId("output").scrollTo(0, byId("output").scrollHeight));
@@ -43,7 +43,7 @@ function print(kind, text) {
 }
 
 /**
- * Returns what to do when the panel is shown.
+ * Sets up the panel. Returns the function to call when the panel is shown.
  * @param {import("./session.js").Login} login
  */
 export function startLine(login) {

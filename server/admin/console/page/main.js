@@ -1,4 +1,4 @@
-// The login, which panel is shown, and the beat that keeps panels up to date.
+// Logs the user in, switches between the panels and refreshes them periodically.
 
 import { byId, field, notice, onSubmit } from "./dom.js";
 import { startIndexes } from "./indexes.js";
@@ -14,7 +14,7 @@ import { toBytes } from "./text.js";
 const REFRESH_MS = 1000;
 
 /**
- * What the user may not run is asked once, not each second into the ACL LOG.
+ * Returns a request function that does not repeat a denied command, which would add to the ACL LOG every second.
  * @param {Session} session @returns {Requester}
  */
 function cacheDenials(session) {
@@ -29,7 +29,7 @@ function cacheDenials(session) {
 }
 
 /**
- * Leaves a panel alone while text in it is selected.
+ * Redraws a visible panel, unless the user has selected text in it.
  * @param {string} name @param {() => Promise<Node>} draw
  */
 async function refresh(name, draw) {
@@ -39,8 +39,8 @@ async function refresh(name, draw) {
 }
 
 /**
- * Shows the panel that the address names.
- * @param {Record<string, () => void>} panels what to do then, by name
+ * Shows the panel that the fragment of the URL names.
+ * @param {Record<string, () => void>} panels the function to call when each panel is shown, by name
  */
 function showPanel(panels) {
     const names = Object.keys(panels);
@@ -91,4 +91,4 @@ onSubmit("login", () => {
         isTrying = false;
     });
 });
-byId("logout").onclick = () => location.reload(); // which closes the sessions and forgets the password
+byId("logout").onclick = () => location.reload(); // Reloading closes the sessions and forgets the password.

@@ -1,4 +1,4 @@
-// The curves: what INFO and LATENCY HISTOGRAM say, and how that differs from the time before.
+// The overview panel. It samples INFO and LATENCY HISTOGRAM, and charts the differences between the samples.
 
 import { Chart } from "./chart.js";
 import { byId, definitions, element, notice, table } from "./dom.js";
@@ -7,18 +7,18 @@ import { count, microseconds, percent, seconds, size } from "./text.js";
 
 /** @typedef {Record<string, string>} Info */
 /**
- * Calls by the microseconds that they took at most.
+ * Maps the upper bound of each bucket, in microseconds, to the number of calls in the bucket.
  * @typedef {Map<number, number>} Histogram
  */
 
-/** Left out of the latency, or a quiet server would show the console's. */
+/** These commands are left out of the latency chart. Otherwise an idle server would show the console's own latency. */
 const OWN_COMMANDS = ["info", "latency|histogram", "slowlog|get", "client|list", "hello"];
 
 /** @param {string} text @returns {Info} */
 const readInfo = (text) => Object.fromEntries(text.split("\r\n").map((line) => line.split(/:(.*)/)));
 
 /**
- * Adds up those of all commands.
+ * Adds up the histograms of all commands.
  * @param {any[]} reply @returns {Histogram}
  */
 function readHistogram(reply) {
@@ -44,7 +44,7 @@ function latency(now, before) {
 }
 
 /**
- * Growth in a second; NaN if the counter was reset.
+ * Returns the growth of a counter per second, or NaN if the counter was reset.
  * @param {Info} now @param {Info} before @param {string} name
  */
 function rate(now, before, name) {
@@ -92,11 +92,11 @@ function group(now) {
         return [member.address.split("@")[0], isSilent ? element("span.error", "silent") : member.role, size(+member.lag_bytes)];
     });
     return element("div", definitions("facts", [["This member", now.group_state], ["Term", now.group_term]]),
-        table(["Member", "Role", "Lag"], rows, "It belongs to no group yet."));
+        table(["Member", "Role", "Lag"], rows, "This server does not belong to a Raft group yet."));
 }
 
 /**
- * Adds a card, and returns what shows a sample in it.
+ * Adds a card to the panel. Returns a function that shows a sample in the card.
  * @template Sample
  * @param {string} title @param {(now: Sample, before: Sample) => Node} draw
  * @returns {(sample: Promise<Sample>) => Promise<void>}
@@ -123,7 +123,7 @@ function curves(format, measure) {
 }
 
 /**
- * Builds the panel, and returns what brings it up to date.
+ * Builds the panel. Returns the function that refreshes it.
  * @param {import("./main.js").Requester} request
  */
 export function startOverview(request) {

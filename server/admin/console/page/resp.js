@@ -1,10 +1,10 @@
-// RESP 2 and 3. A reply becomes bytes, a bigint, null, a ErrorReply or an array; a map is an array of names and values.
+// Encodes commands and decodes replies of RESP 2 and 3. A reply becomes bytes, a bigint, null, an ErrorReply or an array.
+// A map becomes an array in which names and values alternate.
 
 import { printable } from "./text.js";
 
 /** @typedef {(string | number)[]} Command */
 
-/** An error reply. */
 export class ErrorReply extends Error {}
 
 /** @param {Command} words */
@@ -12,7 +12,7 @@ export const encode = (words) =>
     `*${words.length}\r\n${words.map((word) => `$${String(word).length}\r\n${word}\r\n`).join("")}`;
 
 /**
- * The reply that begins at a place, and where it ends; null if it is not whole yet.
+ * Returns the reply that begins at offset `at` and the offset of its end, or null if the reply is incomplete.
  * @param {string} bytes
  * @returns {[any, number] | null}
  */

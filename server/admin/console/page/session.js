@@ -1,4 +1,4 @@
-// A session of the server, reached through the requests of admin/console_http.h.
+// A client session on the server. Its bytes travel in the HTTP requests of admin/console_http.h.
 
 import { decode, encode } from "./resp.js";
 import { fromArray, toArray } from "./text.js";
@@ -21,17 +21,17 @@ async function post(action, token, bytes = "") {
         body: toArray(bytes),
         keepalive: action === "close",
         signal: timeout.signal,
-    }).catch(() => Promise.reject(new Error("the server does not answer")));
+    }).catch(() => Promise.reject(new Error("the server does not respond")));
     const answer = fromArray(new Uint8Array(await response.arrayBuffer()));
     clearTimeout(timer);
     if (!response.ok) throw new Error(answer.trim());
     return answer;
 }
 
-/** One connection, from its opening to its end. */
+/** One connection to the server. It cannot be reopened after it has been closed. */
 class Connection {
     /**
-     * Why it has ended.
+     * The reason why the connection was closed, or null while it is open.
      * @type {Error | null}
      */
     end = null;
@@ -44,7 +44,10 @@ class Connection {
     #wake = () => {};
     #leave = () => this.close(new Error("the page was left"));
 
-    /** @param {string} token @param {(reply: any) => void} onMessage gets what nobody waits for, and the end */
+    /**
+     * @param {string} token
+     * @param {(reply: any) => void} onMessage receives the replies that no request waits for, and the reason for a close
+     */
     constructor(token, onMessage) {
         this.#token = token;
         this.#onMessage = onMessage;
@@ -72,11 +75,11 @@ class Connection {
         if (this.end) return;
         this.end = reason;
         removeEventListener("pagehide", this.#leave);
-        post("close", this.#token).catch(() => {}); // then it expires
+        post("close", this.#token).catch(() => {}); // If this fails, the server closes the session when it is idle.
         for (const callback of [...this.#waiting, this.#onMessage]) callback(reason);
     }
 
-    /** The server holds no request, so this asks again: the longer it has been quiet, the more seldom. */
+    /** Polls the server, which responds at once. The longer the connection has been quiet, the longer the pauses. */
     async #exchange() {
         let activeAt = performance.now();
         while (!this.end) {
@@ -111,10 +114,10 @@ class Connection {
     }
 }
 
-/** Connects and logs in when it is first used, and again after an end. No command is ever sent twice. */
+/** A session connects and logs in on first use, and again after a disconnect. It never sends a command twice. */
 export class Session {
     /**
-     * Gets the replies to send(), and why a connection ended.
+     * Receives the replies to send(), and an Error when the connection is closed.
      * @type {(reply: any) => void}
      */
     onMessage = () => {};
@@ -123,14 +126,14 @@ export class Session {
     /** @type {Promise<Connection> | null} */
     #connection = null;
 
-    /** @param {Login} login @param {boolean} allowsStaleReads so that a follower of a group answers from its own data */
+    /** @param {Login} login @param {boolean} allowsStaleReads lets a Raft follower reply from its own data */
     constructor(login, database = 0, allowsStaleReads = false) {
         this.#login = login;
         this.#allowsStaleReads = allowsStaleReads;
         this.database = database;
     }
 
-    /** A password that was refused is not tried again: that would count as guessing. */
+    /** A wrong password is not tried again, because the server limits failed logins. */
     connect() {
         return (this.#connection ??= this.#open().catch((error) => {
             if (!error.message.startsWith("WRONGPASS")) this.#connection = null;
@@ -159,7 +162,7 @@ export class Session {
         try {
             const { user, password } = this.#login;
             const hello = await connection.request(["HELLO", 2, "AUTH", user, password, "SETNAME", "console"]);
-            // Who has no right to it can still read the leader.
+            // A user who may not run READONLY can still read from the leader.
             if (this.#allowsStaleReads && hello.includes("cluster")) await connection.request(["READONLY"]).catch(() => {});
             if (this.database !== 0) await connection.request(["SELECT", this.database]);
         } catch (error) {
@@ -175,7 +178,7 @@ export class Session {
 }
 
 /**
- * Returns what gives a panel its one session, which is replaced when another database is wanted.
+ * Returns a function that gives a panel its session. The function replaces the session when the database changes.
  * @param {Login} login @returns {(database: number) => Session}
  */
 export function sessionFor(login) {

@@ -1,4 +1,4 @@
-// The panels that are one table each: slow commands and clients.
+// The panels for the slow log and the clients. Each consists of one table.
 
 import { element, stored, table } from "./dom.js";
 import { microseconds, printable, seconds, size } from "./text.js";

@@ -1,4 +1,4 @@
-// Bytes and numbers as people read and type them. Throughout the page, bytes are strings with one character each.
+// Formats and parses bytes and numbers. Throughout the page, a byte string is a string with one character for each byte.
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -14,7 +14,7 @@ const hex = (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0");
 const escaped = (bytes) => bytes.replace(/[^ -~]/g, (byte) => `\\x${hex(byte)}`);
 
 /**
- * The text, or null if this is no UTF-8.
+ * Decodes UTF-8. Returns null if the bytes are not valid UTF-8.
  * @param {string} bytes
  */
 export function toText(bytes) {
@@ -26,13 +26,13 @@ export function toText(bytes) {
 }
 
 /**
- * The place itself, or the end of the character of UTF-8 that it is in.
+ * Returns the offset `at`, moved forward to the next character boundary if it is inside a UTF-8 character.
  * @param {string} bytes @param {number} at
  */
 export const boundary = (bytes, at) => at + bytes.slice(at, at + 3).search(/[^\x80-\xbf]|$/);
 
 /**
- * Any bytes as text; what is invisible, or would reorder its neighbours, is escaped.
+ * Converts any bytes to text. Characters that are invisible or change the direction of the text are escaped.
  * @param {string} bytes
  */
 export function printable(bytes, limit = 2048) {
@@ -41,7 +41,7 @@ export function printable(bytes, limit = 2048) {
     return (text ?? escaped(head)) + (head.length < bytes.length ? `… (${size(bytes.length)})` : "");
 }
 
-/** @param {string} bytes @param {number} offset of the first one */
+/** @param {string} bytes @param {number} offset the offset of the first byte */
 export function hexDump(bytes, offset) {
     const lines = (bytes.match(/.{1,8}/gs) ?? []).map((line, index) => [
         (offset + 8 * index).toString(16).padStart(8, "0"),
@@ -51,7 +51,7 @@ export function hexDump(bytes, offset) {
     return lines.map((columns) => columns.join("  ")).join("\n");
 }
 
-/** @param {number} value @param {[number, string][]} units the smallest first */
+/** @param {number} value @param {[number, string][]} units factors and their names, smallest first */
 function scaled(value, ...units) {
     const [factor, unit] = units.filter(([least]) => value >= least).at(-1) ?? units[0];
     return Number.isFinite(value) ? Number((value / factor).toPrecision(3)) + unit : "–";
@@ -76,7 +76,7 @@ const unescaped = (bytes) => bytes.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/g,
     (_, digits, sign) => (digits ? String.fromCharCode(parseInt(digits, 16)) : ESCAPES[sign] ?? sign));
 
 /**
- * The words of a command line, as bytes: bare, "with \x65scapes" or 'as they are'.
+ * Splits a command line into byte strings. A word is bare, "quoted with \x65scapes" or 'quoted literally'.
  * @param {string} line
  */
 export function splitWords(line) {

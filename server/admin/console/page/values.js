@@ -1,4 +1,4 @@
-// A view for each type of value, a page at a time.
+// Shows a value one page at a time, with a view for each type.
 
 import { element, pager, stored, table } from "./dom.js";
 import { pairs } from "./resp.js";
@@ -7,7 +7,7 @@ import { boundary, hexDump, printable, toText } from "./text.js";
 /** @typedef {import("./session.js").Session} Session */
 /** @typedef {(session: Session, key: string, start: any) => Promise<import("./dom.js").Page>} View */
 
-/** Views ask for one more, to know whether a page follows. */
+/** The rows on a page. Views that read by range fetch one more row, to know whether another page follows. */
 export const PAGE_ROWS = 50;
 const PAGE_BYTES = 4096;
 
@@ -61,7 +61,7 @@ async function stream(session, key, start = "+") {
 }
 
 /**
- * By the answer of TYPE: the view, and the command that tells the length.
+ * Maps the reply of TYPE to the view and to the command that returns the length.
  * @type {Record<string, [View, string]>}
  */
 const TYPES = {
@@ -76,7 +76,7 @@ const TYPES = {
 /** @param {Session} session @param {string} key */
 export async function viewOf(session, key) {
     const type = await session.request("TYPE", key);
-    if (type === "none") return element("p.quiet", "This key is gone.");
+    if (type === "none") return element("p.quiet", "This key no longer exists.");
     const [view, measure] = TYPES[type];
     const about = await session.request(measure, key).then((length) => `${type} of length ${length}`, () => type);
     return element("div", element("p.quiet", about), pager((start) => view(session, key, start)));
