@@ -123,10 +123,10 @@ static struct bzs_admin_http *create(struct bzs_network *network) {
     if (http == NULL)
         return NULL;
     http->network = network;
-    http->relays = has_console ? bzs_relays_create(BZS_CONSOLE_IDLE_MS) : NULL;
+    http->relays = has_console ? bzs_relays_create(&network->server->jobs, BZS_CONSOLE_IDLE_MS) : NULL;
     if (!has_console || http->relays != NULL)
         return http;
-    bzs_say(network->server->messages, BZS_WARNING, "the system refused memory or a thread for the console");
+    bzs_say(network->server->messages, BZS_WARNING, "the system refused memory for the console");
     free(http);
     return NULL;
 }

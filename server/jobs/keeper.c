@@ -2,7 +2,7 @@
 
 #include <sched.h>
 
-#include "base/clock.h"
+#include "base/timed_wait.h"
 #include "telemetry/telemetry.h"
 
 /* After a failed snapshot the save points wait this long, so that a full disk is not hammered. */
@@ -15,16 +15,9 @@ static int64_t now_ms(void) {
     return bzs_clock_ms(CLOCK_MONOTONIC);
 }
 
-void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context) {
-    *keeper = (struct bzs_keeper){.context = *context, .saved_ms = now_ms()};
-    pthread_condattr_t attributes;
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&keeper->asked, &attributes);
-    pthread_cond_init(&keeper->saved, &attributes);
-    pthread_condattr_destroy(&attributes);
-    pthread_mutex_init(&keeper->mutex, NULL);
-    pthread_mutex_init(&keeper->turn, NULL);
+/** Makes the job run after `delay_ms` at the latest. */
+static void schedule(struct bzs_keeper *keeper, int64_t delay_ms) {
+    (void)bzs_job_pool_schedule(keeper->context.jobs, BZS_JOB_MAINTENANCE, &keeper->job, delay_ms);
 }
 
 /* Of a processor while others are busy, for those who wait for a snapshot. */
@@ -78,7 +71,8 @@ static blitzdb_status save(struct bzs_keeper *keeper, unsigned kinds, unsigned s
     }
     keeper->running = 0;
     pthread_cond_broadcast(&keeper->saved);
-    pthread_cond_signal(&keeper->asked);
+    if (keeper->requested != 0)
+        schedule(keeper, 0);
     return status;
 }
 
@@ -105,14 +99,7 @@ static void cancel_running(struct bzs_keeper *keeper) {
 /** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is
  * held. */
 static void wait_for_snapshot(struct bzs_keeper *keeper) {
-    struct timespec until;
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_nsec += BUSY_MS * 1000000L;
-    if (until.tv_nsec >= 1000000000L) {
-        until.tv_nsec -= 1000000000L;
-        until.tv_sec++;
-    }
-    (void)pthread_cond_timedwait(&keeper->saved, &keeper->mutex, &until);
+    bzs_timed_wait(&keeper->saved, &keeper->mutex, now_ms() + BUSY_MS);
 }
 
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
@@ -193,16 +180,6 @@ static bool may_begin(const struct bzs_keeper *keeper) {
     return keeper->requested != 0 && keeper->running == 0 && keeper->forced == 0 && !keeper->stopping;
 }
 
-/** Waits for a request, the next tick or the end, whichever comes first. */
-static void wait_a_tick(struct bzs_keeper *keeper) {
-    struct timespec until;
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += TICK_MS / 1000;
-    int timed_out = 0;
-    while (!keeper->stopping && !may_begin(keeper) && timed_out == 0)
-        timed_out = pthread_cond_timedwait(&keeper->asked, &keeper->mutex, &until);
-}
-
 /** Writes the requested snapshot. The mutex is held. */
 static void save_as_requested(struct bzs_keeper *keeper) {
     unsigned kinds = keeper->requested;
@@ -214,46 +191,41 @@ static void save_as_requested(struct bzs_keeper *keeper) {
         keeper->failed_ms = now_ms();
 }
 
-static void *run(void *argument) {
-    struct bzs_keeper *keeper = argument;
+static void run(struct bzs_job *job) {
+    struct bzs_keeper *keeper = BZS_LINK_OWNER(job, struct bzs_keeper, job);
     pthread_mutex_lock(&keeper->mutex);
-    while (!keeper->stopping) {
-        wait_a_tick(keeper);
-        if (may_begin(keeper) && is_running(keeper))
-            wait_for_snapshot(keeper);
-        else if (may_begin(keeper))
-            save_as_requested(keeper);
-        pthread_mutex_unlock(&keeper->mutex);
-        tick(keeper);
-        pthread_mutex_lock(&keeper->mutex);
-    }
+    if (may_begin(keeper) && !is_running(keeper))
+        save_as_requested(keeper);
+    bool waits_for_library = may_begin(keeper);
     pthread_mutex_unlock(&keeper->mutex);
-    return NULL;
+    tick(keeper);
+    schedule(keeper, waits_for_library ? BUSY_MS : TICK_MS);
+}
+
+void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context) {
+    *keeper = (struct bzs_keeper){.context = *context, .job.run = run, .saved_ms = now_ms()};
+    bzs_timed_wait_init(&keeper->saved);
+    pthread_mutex_init(&keeper->mutex, NULL);
+    pthread_mutex_init(&keeper->turn, NULL);
 }
 
 bool bzs_keeper_start(struct bzs_keeper *keeper) {
-    keeper->has_thread = pthread_create(&keeper->thread, NULL, run, keeper) == 0;
-    return keeper->has_thread;
+    schedule(keeper, TICK_MS);
+    return bzs_job_pool_reserve(keeper->context.jobs, BZS_JOB_MAINTENANCE);
 }
 
 void bzs_keeper_stop(struct bzs_keeper *keeper) {
-    if (!keeper->has_thread)
-        return;
     pthread_mutex_lock(&keeper->mutex);
     keeper->stopping = true;
-    pthread_cond_signal(&keeper->asked);
     while (keeper->running != 0) {
         cancel_running(keeper);
         wait_for_snapshot(keeper);
     }
     pthread_mutex_unlock(&keeper->mutex);
-    pthread_join(keeper->thread, NULL);
-    keeper->has_thread = false;
+    bzs_job_pool_stop(keeper->context.jobs, BZS_JOB_MAINTENANCE);
 }
 
 void bzs_keeper_deinit(struct bzs_keeper *keeper) {
-    bzs_keeper_stop(keeper);
-    pthread_cond_destroy(&keeper->asked);
     pthread_cond_destroy(&keeper->saved);
     pthread_mutex_destroy(&keeper->mutex);
     pthread_mutex_destroy(&keeper->turn);
@@ -270,7 +242,7 @@ enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enu
         verdict = may_schedule ? BZS_SAVE_SCHEDULED : BZS_SAVE_OTHER_IS_BUSY;
     if (verdict == BZS_SAVE_STARTED || verdict == BZS_SAVE_SCHEDULED) {
         keeper->requested |= kind;
-        pthread_cond_signal(&keeper->asked);
+        schedule(keeper, 0);
     }
     pthread_mutex_unlock(&keeper->mutex);
     return verdict;

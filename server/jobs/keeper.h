@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The thread for what takes long or comes round every second: snapshots that a client asked for
+ * @brief The job for what takes long or comes round every second: snapshots that a client asked for
  *        (BGSAVE), the `save` points of the configuration, and what somebody wants done every second.
  */
 #ifndef BLITZDB_SERVER_KEEPER_H
@@ -13,6 +13,7 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "jobs/job_pool.h"
 #include "settings/config.h"
 #include "telemetry/messages.h"
 
@@ -20,6 +21,7 @@ struct bzs_telemetry;
 
 /** What a keeper works with; borrowed. */
 struct bzs_keeper_context {
+    struct bzs_job_pool *jobs;
     struct bzs_config *config;
     const struct bzs_messages *messages;
     struct bzs_telemetry *telemetry; /**< told how long a snapshot took */
@@ -53,23 +55,21 @@ struct bzs_save_status {
 /** The keeper. */
 struct bzs_keeper {
     struct bzs_keeper_context context; /**< constant after initialisation */
-    pthread_t thread;
-    bool has_thread;
+    struct bzs_job job;
 
     pthread_mutex_t turn; /**< of who cannot do without a snapshot; taken before `mutex` */
     pthread_mutex_t mutex;
-    pthread_cond_t asked;
     pthread_cond_t saved; /**< a snapshot has ended */
 
     /* Guarded by mutex. The first three are sets of ::bzs_save_kind. */
-    unsigned requested; /**< waits for the keeper's thread */
+    unsigned requested; /**< waits for the keeper's job */
     unsigned running;   /**< a thread of the server is writing it */
     unsigned forced;    /**< bzs_keeper_snapshot_next() is writing it, or is about to */
     uint64_t snapshots_before, rewrites, rewrite_failures;
     int64_t last_snapshot_before_ms; /**< with `snapshots_before`: the statistics when `running` was set */
     bool stopping;
 
-    /* Only for the own thread */
+    /* Only the job uses these fields. */
     uint64_t snapshots_seen;
     int64_t failed_ms, saved_ms; /**< on the monotonic clock */
 
@@ -79,13 +79,13 @@ struct bzs_keeper {
 /** Prepares the keeper; no thread runs yet. */
 void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context);
 
-/** Starts the thread; false if the system refused. */
+/** Reserves the thread of ::BZS_JOB_MAINTENANCE. Returns false if it could not be created. */
 bool bzs_keeper_start(struct bzs_keeper *keeper);
 
-/** Ends the thread, if it runs; the snapshot it is writing is canceled. */
+/** Stops the job, and cancels the snapshot that it is writing. */
 void bzs_keeper_stop(struct bzs_keeper *keeper);
 
-/** Stops the keeper and releases everything. */
+/** Releases a keeper that has been stopped. */
 void bzs_keeper_deinit(struct bzs_keeper *keeper);
 
 /** Requests a background snapshot. It contains every write that was made before the call. */

@@ -7,13 +7,15 @@
 #include "base/clock.h"
 #include "settings/compact_limits.h"
 
-bool bzs_loader_init(struct bzs_loader *loader, struct bzs_config *config, struct bzs_messages *messages) {
-    *loader = (struct bzs_loader){.config = config, .messages = messages, .status = BLITZDB_CANCELED};
+bool bzs_loader_init(struct bzs_loader *loader, struct bzs_job_pool *jobs, struct bzs_config *config,
+                     struct bzs_messages *messages) {
+    *loader =
+        (struct bzs_loader){.config = config, .messages = messages, .jobs = jobs, .status = BLITZDB_CANCELED};
     loader->done_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     return loader->done_fd >= 0;
 }
 
-/* ---- In the thread ---- */
+/* ---- The job ---- */
 
 enum { PROGRESS_MS = 1000 }; /* between two lines about the loading */
 
@@ -126,21 +128,20 @@ static void open_database(struct bzs_loader *loader) {
         say_refused(loader);
 }
 
-static void *run(void *argument) {
-    struct bzs_loader *loader = argument;
+static void run(struct bzs_job *job) {
+    struct bzs_loader *loader = BZS_LINK_OWNER(job, struct bzs_loader, job);
     loader->db = loader->config->host_db;
     loader->status = BLITZDB_OK;
     if (loader->db == NULL)
         open_database(loader);
     eventfd_write(loader->done_fd, 1);
-    return NULL;
 }
 
 bool bzs_loader_start(struct bzs_loader *loader) {
     loader->loading.begin_ms = bzs_clock_ms(CLOCK_REALTIME);
     loader->loading.begin_tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    loader->has_thread = pthread_create(&loader->thread, NULL, run, loader) == 0;
-    return loader->has_thread;
+    loader->job.run = run;
+    return bzs_job_pool_submit(loader->jobs, BZS_JOB_LOAD, &loader->job);
 }
 
 bool bzs_loader_wait(const struct bzs_loader *loader, int timeout_ms) {
@@ -149,9 +150,7 @@ bool bzs_loader_wait(const struct bzs_loader *loader, int timeout_ms) {
 }
 
 void bzs_loader_join(struct bzs_loader *loader) {
-    if (loader->has_thread)
-        pthread_join(loader->thread, NULL);
-    loader->has_thread = false;
+    bzs_job_pool_wait(loader->jobs, BZS_JOB_LOAD, -1);
 }
 
 void bzs_loader_deinit(struct bzs_loader *loader) {

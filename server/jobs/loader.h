@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The thread that opens the database, so that the server answers meanwhile.
+ * @brief The job that opens the database, so that the server answers meanwhile.
  *
  * Until the database is there the server has an empty one in memory in its place, and refuses every command
  * that could tell the difference with -LOADING. Progress is for INFO and for the service manager.
@@ -8,13 +8,13 @@
 #ifndef BLITZDB_SERVER_LOADER_H
 #define BLITZDB_SERVER_LOADER_H
 
-#include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #include <blitzdb/blitzdb.h>
 
+#include "jobs/job_pool.h"
 #include "settings/config.h"
 #include "telemetry/messages.h"
 
@@ -30,13 +30,13 @@ struct bzs_loading {
 struct bzs_loader {
     struct bzs_config *config;     /**< borrowed; constant after initialisation */
     struct bzs_messages *messages; /**< the same */
-    pthread_t thread;
-    bool has_thread;
-    int done_fd; /**< eventfd: readable once the thread has ended its work */
+    struct bzs_job_pool *jobs;     /**< the same */
+    struct bzs_job job;
+    int done_fd; /**< eventfd: readable once the job has done its work */
     struct bzs_loading loading;
     _Atomic bool canceled;
 
-    /* Written by the thread; read after bzs_loader_join() */
+    /* Written by the job; read after bzs_loader_join() */
     blitzdb_status status;
     blitzdb *db;         /**< NULL: see `status` */
     blitzdb_error error; /**< why, as blitzdb_open() says it */
@@ -46,7 +46,8 @@ struct bzs_loader {
 blitzdb_status bzs_loader_placeholder(blitzdb **db_out);
 
 /** Prepares a loader; false if the system refused a descriptor. */
-bool bzs_loader_init(struct bzs_loader *loader, struct bzs_config *config, struct bzs_messages *messages);
+bool bzs_loader_init(struct bzs_loader *loader, struct bzs_job_pool *jobs, struct bzs_config *config,
+                     struct bzs_messages *messages);
 
 /** Starts loading; false if the system refused a thread. */
 bool bzs_loader_start(struct bzs_loader *loader);
@@ -54,10 +55,10 @@ bool bzs_loader_start(struct bzs_loader *loader);
 /** Waits for the end of the loading; false if it takes longer than this. */
 bool bzs_loader_wait(const struct bzs_loader *loader, int timeout_ms);
 
-/** Waits for the thread, whose work is done; then `status` and `db` may be read. */
+/** Waits for the job, whose work is done; then `status` and `db` may be read. */
 void bzs_loader_join(struct bzs_loader *loader);
 
-/** Cancels what goes on, so that nothing on disk has changed, and waits for the thread; what was opened stays
+/** Cancels what goes on, so that nothing on disk has changed, and waits for the job; what was opened stays
  * open, in `db`. */
 void bzs_loader_deinit(struct bzs_loader *loader);
 

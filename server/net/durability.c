@@ -234,6 +234,6 @@ void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
         end_waits(loop, durable, failed);
     loop->durable_seen = durable;
     loop->failures_seen = failures;
-    if (loop->must_sync && !atomic_load(&syncer->busy))
+    if (loop->must_sync && !bzs_syncer_is_busy(syncer))
         request_sync(loop, is_drained);
 }

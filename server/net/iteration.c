@@ -60,7 +60,7 @@ static int64_t sooner(const struct bzs_loop *loop, int64_t wait_ms, int64_t unti
 static int wait_ms(const struct bzs_loop *loop) {
     const struct bzs_worker *worker = &loop->worker;
     int64_t wait = INT_MAX;
-    bool gathers = loop->must_sync && !atomic_load(&worker->server->syncer.busy);
+    bool gathers = loop->must_sync && !bzs_syncer_is_busy(&worker->server->syncer);
     bool is_called = atomic_load(&worker->events) != 0; /* by itself too, which wakes nobody */
     bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
     if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->runnable))

@@ -60,7 +60,7 @@ void bzs_background_destroy(struct bzs_background *background) {
     bool is_large =
         background->input != NULL || bzs_reply_pending(&background->reply) >= BZS_BACKGROUND_LARGE_SIZE;
     background->job.run = release;
-    if (!is_large || !bzs_job_pool_submit(&server->side, &background->job, server->worker_count))
+    if (!is_large || !bzs_job_pool_submit(&server->jobs, BZS_JOB_COMMAND, &background->job))
         release(&background->job);
 }
 

@@ -22,10 +22,9 @@ struct bzs_background *bzs_background_of_call(const struct bzs_call *call) {
     return background;
 }
 
-bool bzs_background_submit(struct bzs_background *background, struct bzs_job_pool *side,
-                           unsigned worker_count) {
+bool bzs_background_submit(struct bzs_background *background, enum bzs_job_class job_class) {
     struct bzs_session *session = background->session;
-    if (!bzs_job_pool_submit(side, &background->job, worker_count)) {
+    if (!bzs_job_pool_submit(&background->worker->server->jobs, job_class, &background->job)) {
         bzs_background_destroy(background);
         return false;
     }

@@ -23,8 +23,7 @@ struct bzs_background *bzs_background_of_call(const struct bzs_call *call);
 
 /** Gives its job to bzs_job_pool_submit() and lets its session wait; false: there is no thread, and it is
  * gone. */
-bool bzs_background_submit(struct bzs_background *background, struct bzs_job_pool *side,
-                           unsigned worker_count);
+bool bzs_background_submit(struct bzs_background *background, enum bzs_job_class job_class);
 
 /** Runs a handler for it. */
 void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler);

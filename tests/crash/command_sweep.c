@@ -170,7 +170,8 @@ static void open_place(struct place *place) {
     require(bzs_instance_open(&place->instance, &place->config, &place->messages) == BZS_INSTANCE_OK,
             "the server");
     struct bzs_worker *worker = &place->instance.network.acceptor.loops[0].worker;
-    bzs_job_pool_stop(&worker->server->side); /* long commands too run here, where faults are counted */
+    bzs_job_pool_stop(&worker->server->jobs,
+                      BZS_JOB_COMMAND); /* long commands too run here, where faults are counted */
     worker->loading = false;
     worker->has_fixed_time = true;
     worker->now_ms = NOW_MS;

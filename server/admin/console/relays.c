@@ -6,7 +6,6 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -21,10 +20,11 @@ struct relay {
 struct bzs_relays {
     /* Constant */
     int64_t idle_ms;
-    int stop_fd; /* eventfd */
-    pthread_t sweeper;
+    struct bzs_job_pool *jobs;
 
-    /* Guarded by the mutex, under which no other is taken */
+    struct bzs_job idle_job; /* queued or running while any relay is open */
+
+    /* Guarded by the mutex, under which only the job pool's is taken */
     pthread_mutex_t mutex;
     size_t count;
     struct relay open[BZS_RELAYS_MAX];
@@ -36,8 +36,9 @@ static void drop(struct bzs_relays *relays, struct relay *relay) {
     *relay = relays->open[--relays->count];
 }
 
-/** Closes the idle ones; returns the milliseconds until another can be. */
-static int drop_idle(struct bzs_relays *relays) {
+/** Closes the idle relays, and schedules itself for the time at which the next one can be idle. */
+static void close_idle(struct bzs_job *job) {
+    struct bzs_relays *relays = BZS_LINK_OWNER(job, struct bzs_relays, idle_job);
     int64_t next_ms = relays->idle_ms;
     pthread_mutex_lock(&relays->mutex);
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
@@ -48,45 +49,27 @@ static int drop_idle(struct bzs_relays *relays) {
         else if (left_ms < next_ms)
             next_ms = left_ms;
     }
+    if (relays->count > 0)
+        (void)bzs_job_pool_schedule(relays->jobs, BZS_JOB_CONSOLE, job, next_ms);
     pthread_mutex_unlock(&relays->mutex);
-    return (int)next_ms;
 }
 
-static void *sweep(void *user) {
-    struct bzs_relays *relays = user;
-    struct pollfd stop = {.fd = relays->stop_fd, .events = POLLIN};
-    while (poll(&stop, 1, drop_idle(relays)) <= 0)
-        continue;
-    return NULL;
-}
-
-static void release(struct bzs_relays *relays) {
-    while (relays->count > 0)
-        drop(relays, &relays->open[0]);
-    if (relays->stop_fd >= 0)
-        close(relays->stop_fd);
-    pthread_mutex_destroy(&relays->mutex);
-    free(relays);
-}
-
-struct bzs_relays *bzs_relays_create(int64_t idle_ms) {
+struct bzs_relays *bzs_relays_create(struct bzs_job_pool *jobs, int64_t idle_ms) {
     struct bzs_relays *relays = sodium_init() >= 0 ? malloc(sizeof(*relays)) : NULL;
-    if (relays == NULL)
-        return NULL;
-    *relays = (struct bzs_relays){
-        .idle_ms = idle_ms, .stop_fd = eventfd(0, EFD_CLOEXEC), .mutex = PTHREAD_MUTEX_INITIALIZER};
-    if (relays->stop_fd >= 0 && pthread_create(&relays->sweeper, NULL, sweep, relays) == 0)
-        return relays;
-    release(relays);
-    return NULL;
+    if (relays != NULL)
+        *relays = (struct bzs_relays){
+            .idle_ms = idle_ms, .jobs = jobs, .idle_job.run = close_idle, .mutex = PTHREAD_MUTEX_INITIALIZER};
+    return relays;
 }
 
 void bzs_relays_destroy(struct bzs_relays *relays) {
     if (relays == NULL)
         return;
-    eventfd_write(relays->stop_fd, 1);
-    pthread_join(relays->sweeper, NULL);
-    release(relays);
+    bzs_job_pool_stop(relays->jobs, BZS_JOB_CONSOLE);
+    while (relays->count > 0)
+        drop(relays, &relays->open[0]);
+    pthread_mutex_destroy(&relays->mutex);
+    free(relays);
 }
 
 /** A relay whose session has ended keeps the last words for its page only until the place is needed. */
@@ -105,8 +88,9 @@ int bzs_relays_open(struct bzs_relays *relays, char token_out[BZS_RELAY_TOKEN_SI
     randombytes_buf(secret, sizeof(secret));
     sodium_bin2hex(token_out, BZS_RELAY_TOKEN_SIZE, secret, sizeof(secret));
     pthread_mutex_lock(&relays->mutex);
-    bool opened =
-        make_room(relays) && socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) == 0;
+    bool opened = make_room(relays) &&
+                  bzs_job_pool_schedule(relays->jobs, BZS_JOB_CONSOLE, &relays->idle_job, relays->idle_ms) &&
+                  socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) == 0;
     if (opened) {
         struct relay *relay = &relays->open[relays->count++];
         *relay = (struct relay){.fd = ends[0], .used_ms = bzs_clock_ms(CLOCK_MONOTONIC)};

@@ -10,6 +10,7 @@
 #include <blitzdb/snapshot.h>
 
 #include "base/clock.h"
+#include "jobs/job_pool.h"
 #include "raft/group/batching.h"
 #include "raft/group/links.h"
 #include "raft/storage/files.h"
@@ -43,22 +44,24 @@ struct mailbox {
 };
 
 struct bzs_group_thread {
-    /* These fields are constant after the start. Only `thread` and `worker` use the member and the links. */
+    /* These fields are constant after the start. Only `thread` and the job use the member and the links. */
     struct bzs_group_context context;
     blitzdb *db;
     blitzdb_env env; /**< The default environment, but with the lease clock. */
     char dir[PATH_MAX];
     struct bzs_member *member;
     struct bzs_links *links;
-    pthread_t thread, worker;
-    bool has_thread, has_worker;
+    pthread_t thread;
+    bool has_thread;
+
+    struct bzs_job snapshot_job;
 
     /* `mutex` guards these fields. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     struct mailbox mailbox;
     struct request *request; /**< The admin request in progress, or NULL. */
-    bool has_work, is_over;
+    bool is_over;
 
     struct bzs_batching batching; /**< batching.h says which thread uses which field. */
 
@@ -75,7 +78,7 @@ static void signal_flag(struct bzs_group_thread *group, bool *flag) {
     pthread_mutex_unlock(&group->mutex);
 }
 
-/* ---- The member's host. During `group-recover` it has no links and no `notify` callback. ---- */
+/* ---- The member's host. During `group-recover` it has no links, jobs or `notify` callback. ---- */
 
 static void send_raft_message(void *user, const char *address, const void *bytes, size_t size) {
     const struct bzs_group_thread *group = user;
@@ -97,7 +100,8 @@ static bool lingers(void *user) {
 
 static void begin_work(void *user) {
     struct bzs_group_thread *group = user;
-    signal_flag(group, &group->has_work);
+    if (group->context.jobs != NULL)
+        (void)bzs_job_pool_submit(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT, &group->snapshot_job);
 }
 
 static void complete_request(void *user, const char *failure) {
@@ -121,7 +125,7 @@ static const struct bzs_member_host host = {.send = send_raft_message,
                                             .complete_request = complete_request,
                                             .say = say};
 
-/* ---- The threads ---- */
+/* ---- The thread and the snapshot job ---- */
 
 /** Dispatches a received message. Kinds that only a later version knows are ignored. */
 static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
@@ -178,23 +182,10 @@ static void *run(void *argument) {
     return NULL;
 }
 
-static bool await_work(struct bzs_group_thread *group) {
-    pthread_mutex_lock(&group->mutex);
-    while (!group->has_work && !group->is_over)
-        pthread_cond_wait(&group->changed, &group->mutex);
-    bool has_work = group->has_work;
-    group->has_work = false;
-    pthread_mutex_unlock(&group->mutex);
-    return has_work;
-}
-
-static void *work(void *argument) {
-    struct bzs_group_thread *group = argument;
-    while (await_work(group)) {
-        bzs_member_work(group->member);
-        bzs_links_wake(group->links);
-    }
-    return NULL;
+static void run_snapshot_job(struct bzs_job *job) {
+    struct bzs_group_thread *group = BZS_LINK_OWNER(job, struct bzs_group_thread, snapshot_job);
+    bzs_member_work(group->member);
+    bzs_links_wake(group->links);
 }
 
 /* ---- Calls from other threads ---- */
@@ -289,6 +280,7 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
         return NULL;
     }
     *group = (struct bzs_group_thread){.context = *context, .db = db, .env = *blitzdb_env_default()};
+    group->snapshot_job.run = run_snapshot_job;
     group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
@@ -343,9 +335,9 @@ static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
 }
 
 static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) {
-    group->has_worker = succeeds(pthread_create(&group->worker, NULL, work, group), "threads", error);
-    group->has_thread =
-        group->has_worker && succeeds(pthread_create(&group->thread, NULL, run, group), "threads", error);
+    int failure = bzs_job_pool_reserve(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT) ? 0 : EAGAIN;
+    group->has_thread = succeeds(failure, "threads", error) &&
+                        succeeds(pthread_create(&group->thread, NULL, run, group), "threads", error);
     return group->has_thread;
 }
 
@@ -358,16 +350,12 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context
     return NULL;
 }
 
-/** Joins the second thread. The snapshot is canceled repeatedly, because it may not have begun yet. */
-static void end_worker(struct bzs_group_thread *group) {
-    signal_flag(group, &group->is_over);
-    while (blitzdb_snapshot_cancel(group->db) == BLITZDB_OK) {
-        int64_t until_ms = bzs_clock_ms(CLOCK_REALTIME) + CANCEL_MS;
-        const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
-        if (pthread_timedjoin_np(group->worker, NULL, &until) == 0)
-            return;
-    }
-    pthread_join(group->worker, NULL);
+/** The snapshot is canceled repeatedly, because it may not have begun yet. */
+static void stop_snapshot_job(struct bzs_group_thread *group) {
+    while (group->has_thread && blitzdb_snapshot_cancel(group->db) == BLITZDB_OK &&
+           !bzs_job_pool_wait(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT, CANCEL_MS))
+        continue;
+    bzs_job_pool_stop(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT);
 }
 
 void bzs_group_stop(struct bzs_group_thread *group) {
@@ -378,8 +366,8 @@ void bzs_group_stop(struct bzs_group_thread *group) {
         bzs_links_wake(group->links);
         pthread_join(group->thread, NULL);
     }
-    if (group->has_worker)
-        end_worker(group);
+    if (group->context.jobs != NULL)
+        stop_snapshot_job(group);
     bzs_member_close(group->member);
     bzs_links_close(group->links);
     bzs_send_queue_clear(&group->mailbox.bus_queue);

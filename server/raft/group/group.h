@@ -13,6 +13,7 @@
 #include "raft/consensus/member.h"
 
 struct bzs_config;
+struct bzs_job_pool;
 struct bzs_messages;
 struct bzs_tls;
 
@@ -25,6 +26,7 @@ enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS };
 struct bzs_group_context {
     struct bzs_config *config;
     struct bzs_messages *messages;
+    struct bzs_job_pool *jobs;
     struct bzs_tls *tls;
     struct bzs_raft_status *raft_status;
     void (*notify)(void *user, bool is_progress_only); /**< See ::bzs_member_host. */

@@ -9,8 +9,6 @@
 #include "session/proxy_session.h"
 #include "sharding/router.h"
 
-enum { THREADS_MAX = 64 }; /* more long scripts than this wait for their turn */
-
 /** What an execution needs beside its background command, as its session may end at any time. */
 struct journey {
     struct bzs_job job;
@@ -79,7 +77,7 @@ static bool send_off(const struct bzs_execution *execution, struct bzs_backgroun
     struct journey *journey = create(execution, background);
     if (journey == NULL)
         return false;
-    if (bzs_job_pool_submit(&execution->call->server->offloaded_scripts.side, &journey->job, THREADS_MAX - 1))
+    if (bzs_job_pool_submit(&execution->call->server->jobs, BZS_JOB_SCRIPT, &journey->job))
         return true;
     journey->queue = NULL;
     destroy(journey);

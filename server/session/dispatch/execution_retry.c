@@ -58,7 +58,7 @@ static void run_queue(struct bzs_execution *execution, struct bzs_call *call) {
 
 void bzs_execution_serve_all_blocked(struct bzs_server *server) {
     static const struct bzs_command any_write = {.flags = BZS_WRITE};
-    if (!server->offloaded_scripts.side.stopping)
+    if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_SCRIPT))
         bzs_wake_after_command(server, &any_write, NULL, 0);
 }
 

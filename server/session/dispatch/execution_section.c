@@ -96,7 +96,7 @@ static void heed_others(struct bzs_execution *execution) {
         bzs_execution_roll_back(execution, BZS_RUN_KILLED);
     else if (execution->offloaded->is_killed)
         refuse(execution, BLITZDB_OK, killed);
-    else if ((server->stopping && is_old) || server->offloaded_scripts.side.stopping)
+    else if ((server->stopping && is_old) || bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_SCRIPT))
         refuse(execution, BLITZDB_OK, "ERR The server is shutting down; the script has changed nothing");
 }
 

@@ -64,7 +64,8 @@ static void fail(struct bzs_call *call, struct bzs_slice name) {
 static void unseal(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     const struct bzs_slice *password = background->user;
-    bool is_awaited = background->session != NULL && !background->worker->server->hasher.stopping;
+    bool is_awaited = background->session != NULL &&
+                      !bzs_job_pool_is_stopping(&background->worker->server->jobs, BZS_JOB_PASSWORD);
     bool is_right =
         is_awaited && bzs_user_check_password(background->caller, *password, true) == BZS_MATCH_YES;
     background->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
@@ -82,7 +83,7 @@ static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t passw
     background->user = &background->queued->argv[password_at];
     background->login_place = place;
     background->job.run = unseal;
-    return bzs_background_submit(background, &call->server->hasher, 0);
+    return bzs_background_submit(background, BZS_JOB_PASSWORD);
 }
 
 /** Lets the session wait for the slow hashes; false: they have to be made here. */

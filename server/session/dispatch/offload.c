@@ -10,9 +10,9 @@ static void run(struct bzs_job *job) {
     struct bzs_server *server = background->worker->server;
     const struct bzs_queued *queued = background->queued;
     if ((queued->command->flags & (BZS_WRITE | BZS_ADMIN)) != 0 ||
-        (background->session != NULL && !server->side.stopping))
+        (background->session != NULL && !bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_COMMAND)))
         bzs_proxy_session_run(background);
-    if (!server->side.stopping)
+    if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_COMMAND))
         bzs_wake_after_command(server, queued->command, queued->argv, queued->argc);
     bzs_router_return_ticket(server->cluster, background->ticket);
     bzs_background_complete(background);
@@ -28,7 +28,7 @@ bool bzs_offload(struct bzs_call *call) {
         return false;
     background->job.run = run;
     uint64_t ticket = background->ticket = bzs_router_take_ticket(call->server->cluster, call->command);
-    if (bzs_background_submit(background, &call->server->side, call->server->worker_count))
+    if (bzs_background_submit(background, BZS_JOB_COMMAND))
         return true;
     bzs_router_return_ticket(call->server->cluster, ticket);
     return false;

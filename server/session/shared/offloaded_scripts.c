@@ -2,17 +2,13 @@
 
 #include <stdlib.h>
 
+#include "base/timed_wait.h"
 #include "session/shared/worker.h"
 
 enum { MET_MAX = 1024 * 1024 }; /* who meets more keys has met all */
 
 void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts) {
-    pthread_condattr_t attributes;
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&scripts->has_left, &attributes);
-    pthread_condattr_destroy(&attributes);
-    bzs_job_pool_init(&scripts->side);
+    bzs_timed_wait_init(&scripts->has_left);
     pthread_mutex_init(&scripts->mutex, NULL);
     bzs_link_init(&scripts->all);
 }
@@ -20,7 +16,6 @@ void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts) {
 void bzs_offloaded_scripts_deinit(struct bzs_offloaded_scripts *scripts) {
     pthread_cond_destroy(&scripts->has_left);
     pthread_mutex_destroy(&scripts->mutex);
-    bzs_job_pool_deinit(&scripts->side);
 }
 
 void bzs_offloaded_scripts_add(struct bzs_server *server, struct bzs_offloaded_script *script) {
@@ -54,9 +49,8 @@ void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloade
 }
 
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns) {
-    struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};
     pthread_mutex_lock(&scripts->mutex);
-    pthread_cond_timedwait(&scripts->has_left, &scripts->mutex, &until);
+    bzs_timed_wait(&scripts->has_left, &scripts->mutex, until_ns / 1000000);
     pthread_mutex_unlock(&scripts->mutex);
 }
 

@@ -87,6 +87,7 @@ static bool start_threads(struct bzs_server *server, const struct bzs_group_cont
 bool bzs_replication_start(struct bzs_server *server) {
     const struct bzs_group_context context = {.config = server->config,
                                               .messages = server->messages,
+                                              .jobs = &server->jobs,
                                               .tls = &server->tls,
                                               .raft_status = server->raft_status,
                                               .notify = notify,

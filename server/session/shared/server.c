@@ -113,25 +113,25 @@ static void call_for_keys(void *user) {
 }
 
 static void begin_parts(struct bzs_server *server) {
-    const struct bzs_keeper_context place = {.config = server->config,
-                                             .messages = server->messages,
-                                             .telemetry = server->telemetry,
-                                             .db = &server->db,
-                                             .tick = tick,
-                                             .user = server};
+    const struct bzs_keeper_context context = {.jobs = &server->jobs,
+                                               .config = server->config,
+                                               .messages = server->messages,
+                                               .telemetry = server->telemetry,
+                                               .db = &server->db,
+                                               .tick = tick,
+                                               .user = server};
     pthread_mutex_init(&server->change_mutex, NULL);
     bzs_login_limit_init(&server->login_limit);
     bzs_scan_cursors_init(&server->scan_cursors, bzs_hash(&server->hash_key, "", 0));
     bzs_tls_init(&server->tls, server->messages);
-    bzs_job_pool_init(&server->side);
-    bzs_job_pool_init(&server->hasher);
+    bzs_job_pool_init(&server->jobs);
     bzs_offloaded_scripts_init(&server->offloaded_scripts);
     bzs_blocked_clients_init(&server->blocked_clients);
     bzs_key_watcher_init(&server->blocked_clients.watcher, server->config->host_db, call_for_keys, server);
     begin_telemetry(server);
     bzs_rates_init(&server->rates);
-    bzs_syncer_init(&server->syncer, server->messages, server->telemetry);
-    bzs_keeper_init(&server->keeper, &place);
+    bzs_syncer_init(&server->syncer, &server->jobs, server->messages, server->telemetry);
+    bzs_keeper_init(&server->keeper, &context);
     pthread_mutex_init(&server->commit_queue_mutex, NULL);
     bzs_link_init(&server->commit_queue.entries);
     bzs_cursors_init(&server->cursors);
@@ -166,7 +166,7 @@ static bool prepare_raft_status(struct bzs_server *server) {
 /** Gets what needs memory and descriptors. */
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
-    bool ready = bzs_loader_init(&server->loader, server->config, server->messages);
+    bool ready = bzs_loader_init(&server->loader, &server->jobs, server->config, server->messages);
     ready &= bzs_access_init(&server->access, !server->is_guest);
     ready &= server->config->group.address == NULL || prepare_raft_status(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -294,8 +294,8 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
 }
 
 bool bzs_server_save_remaining(struct bzs_server *server) {
-    bzs_job_pool_stop(&server->offloaded_scripts.side);
-    bzs_job_pool_stop(&server->side);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
     bzs_keeper_stop(&server->keeper);
     bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
     return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
@@ -303,26 +303,24 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
 
 void bzs_server_end_threads(struct bzs_server *server) {
     bzs_cluster_stop(server->cluster); /* first: side threads may wait for it */
-    bzs_job_pool_stop(&server->hasher);
-    bzs_job_pool_stop(&server->offloaded_scripts.side);
-    bzs_job_pool_stop(&server->side);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_PASSWORD);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
     bzs_replication_stop(server);
     bzs_loader_deinit(&server->loader);
     if (server->loader.db != NULL && watches_keys(server->config) &&
         blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
-    bzs_syncer_stop(&server->syncer);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_SYNC);
     bzs_keeper_stop(&server->keeper);
 }
 
 blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_server_end_threads(server);
+    bzs_job_pool_deinit(&server->jobs);
     if (server->scripts != NULL)
         server->destroy_scripts(server->scripts);
-    bzs_syncer_deinit(&server->syncer);
     bzs_keeper_deinit(&server->keeper);
-    bzs_job_pool_deinit(&server->side);
-    bzs_job_pool_deinit(&server->hasher);
     bzs_access_deinit(&server->access);
     bzs_offloaded_scripts_deinit(&server->offloaded_scripts);
     bzs_blocked_clients_deinit(&server->blocked_clients);

@@ -54,8 +54,7 @@ struct bzs_telemetry;
 
 /** The scripts that have left their workers; see offloaded_scripts.h. */
 struct bzs_offloaded_scripts {
-    struct bzs_job_pool side; /**< threads of their own: they may never end */
-    pthread_mutex_t mutex;    /**< a leaf */
+    pthread_mutex_t mutex; /**< a leaf */
     pthread_cond_t has_left;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
@@ -85,14 +84,13 @@ struct bzs_server {
     int port; /**< where TCP connections come in; 0: nowhere */
 
     /* Guard themselves */
+    struct bzs_job_pool jobs;
     struct bzs_syncer syncer;
     struct bzs_keeper keeper;
     struct bzs_loader loader;
     struct bzs_login_limit login_limit;
     struct bzs_scan_cursors scan_cursors;
     struct bzs_access access;
-    struct bzs_job_pool hasher;
-    struct bzs_job_pool side;
     struct bzs_offloaded_scripts offloaded_scripts;
     struct bzs_blocked_clients blocked_clients; /**< who is blocked on which key */
     struct bzs_hub hub;                         /**< what clients want to hear of */

@@ -37,6 +37,7 @@ void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struc
     pthread_mutex_init(&worker->sessions_mutex, NULL);
     bzs_worker_read_clocks(worker);
     server->workers[server->worker_count++] = worker;
+    bzs_job_pool_set_workers(&server->jobs, server->worker_count);
 }
 
 void bzs_worker_deinit(struct bzs_worker *worker) {

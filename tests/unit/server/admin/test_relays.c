@@ -14,6 +14,7 @@ enum { HOUR_MS = 3600 * 1000 };
 static char token[BZS_RELAY_TOKEN_SIZE];
 static char room[4096];
 static bool refuses_threads;
+static struct bzs_job_pool jobs;
 
 __typeof__(pthread_create) __real_pthread_create, __wrap_pthread_create;
 
@@ -22,6 +23,16 @@ int __wrap_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, v
     return refuses_threads ? EAGAIN : __real_pthread_create(thread, attributes, run, user);
 }
 
+static void set_up(void) {
+    bzs_job_pool_init(&jobs);
+}
+
+static void tear_down(void) {
+    bzs_job_pool_deinit(&jobs);
+}
+
+TestSuite(relays, .init = set_up, .fini = tear_down);
+
 static bool has_ended(int fd, int wait_ms) {
     struct pollfd end = {.fd = fd};
     return poll(&end, 1, wait_ms) == 1;
@@ -29,7 +40,7 @@ static bool has_ended(int fd, int wait_ms) {
 
 /* The session of a page that is gone ends without any further request. */
 Test(relays, idle_one_ends) {
-    struct bzs_relays *relays = bzs_relays_create(1);
+    struct bzs_relays *relays = bzs_relays_create(&jobs, 1);
     int far_fd = bzs_relays_open(relays, token);
 
     cr_assert(has_ended(far_fd, HOUR_MS));
@@ -41,7 +52,7 @@ Test(relays, idle_one_ends) {
 
 /* A session that does not read neither holds up the sender nor gets a stream with a gap. */
 Test(relays, full_one_ends_behind_its_last_words) {
-    struct bzs_relays *relays = bzs_relays_create(HOUR_MS);
+    struct bzs_relays *relays = bzs_relays_create(&jobs, HOUR_MS);
     int far_fd = bzs_relays_open(relays, token);
     cr_assert_eq(write(far_fd, "bye", 3), 3);
 
@@ -54,29 +65,29 @@ Test(relays, full_one_ends_behind_its_last_words) {
     bzs_relays_destroy(relays);
 }
 
-/* Nothing is left of a creation that fails. */
+/* The creation needs memory, and the first relay needs a thread. */
 Test(relays, without_memory_or_thread) {
     allocations_left = 0;
-    const struct bzs_relays *without_memory = bzs_relays_create(HOUR_MS);
+    const struct bzs_relays *without_memory = bzs_relays_create(&jobs, HOUR_MS);
     allocations_left = -1;
+    struct bzs_relays *relays = bzs_relays_create(&jobs, HOUR_MS);
     refuses_threads = true;
 
     cr_assert_null(without_memory);
-    cr_assert_null(bzs_relays_create(HOUR_MS));
+    cr_assert_eq(bzs_relays_open(relays, token), -1);
+    bzs_relays_destroy(relays);
 }
 
-/* Both calls that need descriptors say so. */
+/* A relay cannot be opened without descriptors. */
 Test(relays, without_descriptors) {
-    struct bzs_relays *relays = bzs_relays_create(HOUR_MS);
+    struct bzs_relays *relays = bzs_relays_create(&jobs, HOUR_MS);
     struct rlimit usual;
     cr_assert_eq(getrlimit(RLIMIT_NOFILE, &usual), 0);
 
     setrlimit(RLIMIT_NOFILE, &(struct rlimit){1, usual.rlim_max});
-    const struct bzs_relays *others = bzs_relays_create(HOUR_MS);
     int far_fd = bzs_relays_open(relays, token);
     setrlimit(RLIMIT_NOFILE, &usual);
 
-    cr_assert_null(others);
     cr_assert_eq(far_fd, -1);
     bzs_relays_destroy(relays);
 }

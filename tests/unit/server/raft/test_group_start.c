@@ -7,6 +7,7 @@
 
 #include <blitzdb/consensus.h>
 
+#include "jobs/job_pool.h"
 #include "raft/consensus/raft_heap.h"
 #include "raft/group/group.h"
 #include "refuse_allocations.h"
@@ -32,11 +33,12 @@ static int lowest_free_descriptor(void) {
 Test(group_start, gives_everything_back) {
     struct tmpdir dir;
     struct bzs_raft_status raft_status;
+    struct bzs_job_pool jobs;
     char address[] = "127.0.0.1:1@2";
     struct bzs_messages silence = {.level = BZS_ALWAYS};
     struct bzs_config config = {.dir = dir.path, .group = {.address = address, .election_ms = 500}};
     const struct bzs_group_context context = {
-        .config = &config, .messages = &silence, .raft_status = &raft_status};
+        .config = &config, .messages = &silence, .jobs = &jobs, .raft_status = &raft_status};
     const blitzdb_options options = {.struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS};
     blitzdb *db;
     tmpdir_create(&dir);
@@ -46,10 +48,12 @@ Test(group_start, gives_everything_back) {
 
     for (int allocations = 0, threads = 0; threads < 2; allocations++) {
         blitzdb_error error = {0};
+        bzs_job_pool_init(&jobs);
         allocations_left = allocations;
         threads_left = threads;
         const struct bzs_group_thread *group = bzs_group_start(&context, db, &error);
         allocations_left = -1;
+        bzs_job_pool_deinit(&jobs);
         cr_assert(group == NULL && error.text[0] != '\0' && allocations < 100, "%s", error.text);
         cr_assert_eq(lowest_free_descriptor(), free_fd);
         threads += strstr(error.text, "threads") != NULL;
