@@ -283,52 +283,53 @@ static struct bzd_slice bytes_at(const blitzdb_batch *batch, size_t at, size_t s
 }
 
 static blitzdb_status run_set(const blitzdb_batch *batch, const struct operation *operation,
-                              struct bzd_txn *txn, struct bzd_draft *draft) {
+                              struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     blitzdb_set_options options = operation->set;
     options.expected = bytes_at(batch, operation->expected_at, options.expected_size).data;
-    return bzd_change_set(txn, draft, bytes_at(batch, operation->value_at, operation->value_size), &options);
+    return bzd_change_set(txn, txn_key, bytes_at(batch, operation->value_at, operation->value_size),
+                          &options);
 }
 
 static blitzdb_status run_expire_at(const struct operation *operation, struct bzd_txn *txn,
-                                    struct bzd_draft *draft) {
+                                    struct bzd_txn_key *txn_key) {
     if (operation->number != 0)
-        return bzd_change_expire_at(txn, draft, operation->number, 0);
-    blitzdb_status status = bzd_change_persist(txn, draft);
+        return bzd_change_expire_at(txn, txn_key, operation->number, 0);
+    blitzdb_status status = bzd_change_persist(txn, txn_key);
     return status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status; /* it had none: as wanted */
 }
 
 static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, struct bzd_txn *txn,
                                     const struct bzd_distinct *distinct) {
     const struct operation *operation = operation_at(batch, index);
-    struct bzd_draft *draft = bzd_distinct_draft(distinct, index);
+    struct bzd_txn_key *txn_key = bzd_distinct_txn_key(distinct, index);
     int64_t result;
     size_t value_size;
     switch (operation->kind) {
     case OPERATION_SET:
-        return run_set(batch, operation, txn, draft);
+        return run_set(batch, operation, txn, txn_key);
     case OPERATION_DEL:
-        bzd_txn_del(draft);
+        bzd_txn_del(txn_key);
         return BLITZDB_OK;
     case OPERATION_INCREMENT:
-        return bzd_change_increment(txn, draft, operation->number, &result);
+        return bzd_change_increment(txn, txn_key, operation->number, &result);
     case OPERATION_APPEND:
-        return bzd_change_append(txn, draft, bytes_at(batch, operation->value_at, operation->value_size),
+        return bzd_change_append(txn, txn_key, bytes_at(batch, operation->value_at, operation->value_size),
                                  &value_size);
     case OPERATION_SET_RANGE:
         return bzd_change_set_range(
-            txn, draft,
+            txn, txn_key,
             (struct bzd_patch){(size_t)operation->number,
                                bytes_at(batch, operation->value_at, operation->value_size)});
     case OPERATION_EXPIRE_AT:
-        return run_expire_at(operation, txn, draft);
+        return run_expire_at(operation, txn, txn_key);
     case OPERATION_REQUEST:
-        return bzd_request_stage(operation->kept, txn, draft);
+        return bzd_request_stage(operation->kept, txn, txn_key);
     case OPERATION_CALL:
         return bzd_call_run(operation->kept, txn->core, &(struct bzd_scope){.txn = txn, .keys = distinct});
     case OPERATION_CHECK_PRESENT:
-        return draft->present ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+        return txn_key->present ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     case OPERATION_CHECK_ABSENT:
-        return draft->present ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
+        return txn_key->present ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
     }
     return BLITZDB_INVALID;
 }
@@ -355,7 +356,7 @@ static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *d
     size_t growth = 0;
     for (size_t i = 0; i < blitzdb_batch_count(batch); i++) {
         const struct operation *operation = operation_at(batch, i);
-        struct bzd_draft *draft = bzd_distinct_draft(distinct, i);
+        struct bzd_txn_key *txn_key = bzd_distinct_txn_key(distinct, i);
         if (operation->kind == OPERATION_REQUEST)
             growth += bzd_request_growth(operation->kept, operation->key_size);
         if (operation->kind == OPERATION_CALL)
@@ -365,9 +366,9 @@ static size_t growth_of(const blitzdb_batch *batch, const struct bzd_distinct *d
             operation->kind != OPERATION_SET_RANGE)
             continue;
         size_t size = operation->value_size;
-        if (!draft->present)
+        if (!txn_key->present)
             size += operation->key_size + BZD_ENTRY_HEADER_MAX + (counts ? sizeof operation->number : 0);
-        draft->present = true; /* a mark until the transaction looks the key up */
+        txn_key->present = true; /* a mark until the transaction looks the key up */
         growth += size > 0 ? bzd_arena_block_size(size) : 0;
     }
     return growth;
@@ -410,12 +411,13 @@ blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, s
         name_keys(batch, &distinct);
     struct bzd_txn txn;
     if (status == BLITZDB_OK)
-        status = bzd_txn_begin(&txn, batch->db, distinct.drafts, distinct.draft_count,
+        status = bzd_txn_begin(&txn, batch->db, distinct.txn_keys, distinct.txn_key_count,
                                growth_of(batch, &distinct));
     if (status == BLITZDB_OK)
         status = run_all(batch, &txn, &distinct, durability, &failed_index);
     if (status == BLITZDB_OK)
-        bzd_admit_behind(batch->db); /* tables may have grown by more steps than the one they announced */
+        bzd_admit_after_write(
+            batch->db); /* tables may have grown by more steps than the one they announced */
     bzd_distinct_deinit(&distinct);
     if (status != BLITZDB_OK && failed_index_out != NULL)
         *failed_index_out = failed_index;

@@ -138,7 +138,7 @@ static blitzdb_bitfield_result run_operation(const blitzdb_bitfield *field, uint
 }
 
 static blitzdb_status stage_windows(const struct field_update *update, const blitzdb *inside,
-                                    struct bzd_draft *draft) {
+                                    struct bzd_txn_key *txn_key) {
     struct bzd_buffer patches = {.env = &inside->core->env};
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < update->window_count && status == BLITZDB_OK; i++) {
@@ -152,21 +152,21 @@ static blitzdb_status stage_windows(const struct field_update *update, const bli
     if (status == BLITZDB_OK &&
         patches.size == 0) /* changes that cancel out are still a write for watchers */
         status =
-            bzd_patch_stage(bzd_call_txn(inside), draft, (struct bzd_patch){0, {update->string.data, 1}});
+            bzd_patch_stage(bzd_call_txn(inside), txn_key, (struct bzd_patch){0, {update->string.data, 1}});
     else if (status == BLITZDB_OK)
-        status = bzd_differences_stage(&patches, inside, draft);
+        status = bzd_differences_stage(&patches, inside, txn_key);
     bzd_buffer_deinit(&patches);
     return status;
 }
 
 static blitzdb_status run_update(const struct bzd_call *call, blitzdb *inside) {
     const struct field_update_results *out = call->results;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    if (bzd_draft_is_collection(draft))
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     const size_t count = call->arguments.size / sizeof(blitzdb_bitfield);
     struct field_update update = {
-        .fields = call->arguments.data, .count = count, .string = bzd_draft_string(draft)};
+        .fields = call->arguments.data, .count = count, .string = bzd_txn_key_string(txn_key)};
     const size_t size_each =
         sizeof *update.spans + sizeof *update.windows + sizeof *update.copy_at + FIELD_BYTES_MAX;
     update.spans = bzd_alloc(&inside->core->env, count * size_each);
@@ -187,7 +187,7 @@ static blitzdb_status run_update(const struct bzd_call *call, blitzdb *inside) {
     }
     if (out != NULL && out->changed != NULL)
         *out->changed = has_changed;
-    blitzdb_status status = has_changed ? stage_windows(&update, inside, draft) : BLITZDB_OK;
+    blitzdb_status status = has_changed ? stage_windows(&update, inside, txn_key) : BLITZDB_OK;
     bzd_free(&inside->core->env, update.spans);
     return status;
 }

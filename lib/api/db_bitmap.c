@@ -17,10 +17,10 @@ struct bit_write_results {
 static blitzdb_status run_set(const struct bzd_call *call, blitzdb *inside) {
     const struct bit_write *write = call->arguments.data;
     const struct bit_write_results *results = call->results;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    if (bzd_draft_is_collection(draft))
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
-    const struct bzd_slice string = bzd_draft_string(draft);
+    const struct bzd_slice string = bzd_txn_key_string(txn_key);
     const size_t at = (size_t)(write->offset >> 3);
     uint8_t byte = at < string.size ? ((const uint8_t *)string.data)[at] : 0;
     const bool previous = bzd_bits_get(&byte, write->offset & 7);
@@ -30,7 +30,7 @@ static blitzdb_status run_set(const struct bzd_call *call, blitzdb *inside) {
     if (results != NULL && results->changed != NULL)
         *results->changed = changes;
     bzd_bits_write(&byte, write->offset & 7, (struct bzd_bits_type){1, false}, write->bit);
-    return changes ? bzd_patch_stage(bzd_call_txn(inside), draft, (struct bzd_patch){at, {&byte, 1}})
+    return changes ? bzd_patch_stage(bzd_call_txn(inside), txn_key, (struct bzd_patch){at, {&byte, 1}})
                    : BLITZDB_OK;
 }
 
@@ -159,12 +159,12 @@ static blitzdb_status read_sources(const struct bzd_call *call, const blitzdb *i
     const struct bit_combine_results *results = call->results;
     *size_out = 0;
     for (size_t i = 0; i < call->count; i++) {
-        const struct bzd_draft *draft = bzd_call_draft(inside, &call->sources[i]);
+        const struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->sources[i]);
         if (results != NULL && results->statuses != NULL)
-            results->statuses[i] = bzd_draft_string_status(draft);
-        if (bzd_draft_is_collection(draft))
+            results->statuses[i] = bzd_txn_key_string_status(txn_key);
+        if (bzd_txn_key_is_collection(txn_key))
             return BLITZDB_WRONG_TYPE;
-        strings_out[i] = bzd_draft_string(draft);
+        strings_out[i] = bzd_txn_key_string(txn_key);
         *size_out = strings_out[i].size > *size_out ? strings_out[i].size : *size_out;
     }
     return BLITZDB_OK;
@@ -174,32 +174,32 @@ static blitzdb_status read_sources(const struct bzd_call *call, const blitzdb *i
 static blitzdb_status stage_combined(const struct bzd_call *call, const blitzdb *inside,
                                      const struct bzd_slice *strings, size_t size) {
     const uint32_t *operation = call->arguments.data;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
     const size_t freed =
-        draft->present
-            ? bzd_shard_memory_of(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref)
+        txn_key->present
+            ? bzd_shard_memory_of(txn_key->shard, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref)
             : 0;
-    if (!bzd_patch_has_room(bzd_call_txn(inside), draft->key.size + size, freed))
+    if (!bzd_patch_has_room(bzd_call_txn(inside), txn_key->key.size + size, freed))
         return BLITZDB_MEMORY_LIMIT;
     if (size <= BZD_INLINE_STRING_MAX) {
         uint8_t result[BZD_INLINE_STRING_MAX];
         bzd_bits_combine(result, size, *operation, strings, call->count);
-        return bzd_txn_set(bzd_call_txn(inside), draft, bzd_slice_of(result, size), 0);
+        return bzd_txn_set(bzd_call_txn(inside), txn_key, bzd_slice_of(result, size), 0);
     }
-    struct bzd_string_blob *blob = bzd_string_blob_create(draft->shard->home, bzd_slice_of(NULL, 0), size);
+    struct bzd_string_blob *blob = bzd_string_blob_create(txn_key->shard->home, bzd_slice_of(NULL, 0), size);
     if (blob == NULL)
         return BLITZDB_NO_MEMORY;
     bzd_bits_combine(blob->bytes, size, *operation, strings, call->count);
     blob->size = (uint32_t)size;
     blitzdb_status status = bzd_txn_stage_entry(
-        draft, (struct bzd_entry){.value = bzd_string_blob_value(blob), .blob = blob}, BZD_CHANGE_SET);
-    bzd_string_blob_release(draft->shard->home.heap, blob);
+        txn_key, (struct bzd_entry){.value = bzd_string_blob_value(blob), .blob = blob}, BZD_CHANGE_SET);
+    bzd_string_blob_release(txn_key->shard->home.heap, blob);
     return status;
 }
 
 static blitzdb_status run_combine(const struct bzd_call *call, blitzdb *inside) {
     const struct bit_combine_results *results = call->results;
-    struct bzd_draft *target = bzd_call_draft(inside, &call->target);
+    struct bzd_txn_key *target = bzd_call_txn_key(inside, &call->target);
     const bool existed = target->present;
     struct bzd_slice *strings = bzd_alloc(&inside->core->env, call->count * sizeof *strings);
     size_t size = 0;

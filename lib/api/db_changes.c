@@ -1,6 +1,6 @@
 /** A database as the source of copies: its snapshot and its durable changes. */
 #include "log/feed.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 static blitzdb_status begin_feed(const blitzdb *db, const uint64_t *position, struct bzd_feed *feed) {
     blitzdb_status status = feed->fn != NULL && position != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
@@ -10,7 +10,7 @@ static blitzdb_status begin_feed(const blitzdb *db, const uint64_t *position, st
     feed->env = &core->env;
     feed->dir = core->dir;
     feed->database_id = core->recovered.manifest.database_id;
-    return core->has_log && !core->is_copy && !core->is_agreed ? BLITZDB_OK : BLITZDB_UNSUPPORTED;
+    return core->has_log && !core->is_replica && !core->uses_consensus ? BLITZDB_OK : BLITZDB_UNSUPPORTED;
 }
 
 blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user,
@@ -19,7 +19,7 @@ blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn, void
     blitzdb_status status = begin_feed(db, position_out, &feed);
     if (status != BLITZDB_OK)
         return status;
-    struct bzd_checkpoint_request request = {.pause = bzd_journal_pause, .user = db->core, .feed = &feed};
+    struct bzd_checkpoint_request request = {.pause = bzd_txn_log_pause, .user = db->core, .feed = &feed};
     status = bzd_checkpoint_run(&db->core->checkpoint, &request, NULL);
     if (status == BLITZDB_OK)
         *position_out = feed.position;

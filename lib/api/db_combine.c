@@ -4,7 +4,7 @@
 
 #include "base/struct_size.h"
 #include "collections/call.h"
-#include "collections/stretch.h"
+#include "collections/rank_range.h"
 
 enum { ENOUGH = 1 }; /* ends a walk, and is no status */
 
@@ -88,7 +88,7 @@ static int sift(void *user, const blitzdb_element *element) {
 }
 
 static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void *user) {
-    return bzd_stretch_show(value, &(struct bzd_stretch){.count = bzd_value_count(value)}, see, user);
+    return bzd_rank_range_show(value, &(struct bzd_rank_range){.count = bzd_value_count(value)}, see, user);
 }
 
 /** The smallest first. Sums are made in this order too, and so are rounded as those of Redis. */

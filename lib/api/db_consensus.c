@@ -4,39 +4,39 @@
 
 static blitzdb_status enter_agreed(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
-    return status == BLITZDB_OK && !db->core->is_agreed ? BLITZDB_UNSUPPORTED : status;
+    return status == BLITZDB_OK && !db->core->uses_consensus ? BLITZDB_UNSUPPORTED : status;
 }
 
 /** On OK nobody else applies, proposes or changes the role, until leave(). */
 static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
     blitzdb_status status = enter_agreed(db);
-    return status == BLITZDB_OK && atomic_exchange(&db->core->copy.is_busy, true) ? BLITZDB_BUSY : status;
+    return status == BLITZDB_OK && atomic_exchange(&db->core->replica.is_busy, true) ? BLITZDB_BUSY : status;
 }
 
 static blitzdb_status leave(struct bzd_core *core, blitzdb_status status) {
-    atomic_store_explicit(&core->copy.is_busy, false, memory_order_release);
+    atomic_store_explicit(&core->replica.is_busy, false, memory_order_release);
     return status;
 }
 
 static void change_role(struct bzd_core *core, bool follows) {
-    struct bzd_copy *copy = &core->copy;
+    struct bzd_replica *replica = &core->replica;
     bzd_checkpoint_cancel(&core->checkpoint);
     bzd_store_write_acquire_all(&core->store);
     core->checkpoint.windows++; /* the parts that were logged so far are of no use */
-    core->is_copy = follows;
-    copy->reach = copy->complete_to = copy->position = bzd_log_position(&core->log);
+    core->is_replica = follows;
+    replica->reach = replica->complete_to = replica->position = bzd_log_position(&core->log);
     bzd_store_drop_all_parts(&core->store);
     if (follows)
-        bzd_agreement_resign(&core->log);
+        bzd_consensus_log_step_down(&core->log);
     else
-        bzd_agreement_lead(&core->log);
+        bzd_consensus_log_lead(&core->log);
     bzd_store_write_release_all(&core->store);
-    bzd_buffer_deinit(&copy->arrived);
-    bzd_buffer_deinit(&core->proposal.group);
+    bzd_buffer_deinit(&replica->arrived);
+    bzd_buffer_deinit(&core->proposal.wal_group);
 }
 
 static bool is_loading(const struct bzd_core *core) {
-    return bzd_log_position(&core->log) < core->copy.complete_at;
+    return bzd_log_position(&core->log) < core->replica.complete_at;
 }
 
 static __attribute__((cold)) blitzdb_status take_role(const blitzdb *db, bool follows) {
@@ -45,7 +45,7 @@ static __attribute__((cold)) blitzdb_status take_role(const blitzdb *db, bool fo
         return status;
     if (!follows && is_loading(db->core))
         status = BLITZDB_CONDITION_FAILED;
-    else if (db->core->is_copy != follows)
+    else if (db->core->is_replica != follows)
         change_role(db->core, follows);
     return leave(db->core, status);
 }
@@ -63,10 +63,10 @@ blitzdb_status blitzdb_consensus_clear(blitzdb *db) {
     if (status != BLITZDB_OK)
         return status;
     struct bzd_core *core = db->core;
-    if (!core->is_copy)
+    if (!core->is_replica)
         return leave(core, BLITZDB_CONDITION_FAILED);
     bzd_replica_clear(core);
-    bzd_buffer_deinit(&core->copy.arrived);
+    bzd_buffer_deinit(&core->replica.arrived);
     return leave(core, BLITZDB_OK);
 }
 
@@ -77,16 +77,16 @@ blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
     if (status != BLITZDB_OK)
         return status;
     struct bzd_proposal *proposal = &db->core->proposal;
-    if (proposal->group.size == 0)
-        status = bzd_agreement_take(&db->core->log, proposal);
-    *size_out = bzd_proposal_give(proposal, buffer, size);
-    *position_out = *size_out > 0 && proposal->group.size == 0 ? proposal->end : 0;
+    if (proposal->wal_group.size == 0)
+        status = bzd_consensus_log_take(&db->core->log, proposal);
+    *size_out = bzd_proposal_read(proposal, buffer, size);
+    *position_out = *size_out > 0 && proposal->wal_group.size == 0 ? proposal->end : 0;
     return leave(db->core, status);
 }
 
 blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {
     blitzdb_status status = enter_agreed(db);
-    return status == BLITZDB_OK ? bzd_agreement_commit(&db->core->log, position) : status;
+    return status == BLITZDB_OK ? bzd_consensus_log_commit(&db->core->log, position) : status;
 }
 
 /* -- Snapshots. Their window opens and closes while every shard is locked. ------------------------------ */
@@ -101,17 +101,17 @@ struct window {
 static blitzdb_status open_window(void *user, uint64_t *position_out) {
     struct window *window = user;
     struct bzd_core *core = window->core;
-    if (core->copy.is_intricate || core->store.parts != NULL || is_loading(core))
+    if (core->replica.needs_other_keys || core->store.parts != NULL || is_loading(core))
         return BLITZDB_BUSY;
     window->number = core->checkpoint.windows + 1;
     *position_out = window->begin = bzd_log_position(&core->log);
-    return bzd_agreement_refresh(&core->log);
+    return bzd_consensus_log_refresh(&core->log);
 }
 
 static blitzdb_status close_window(void *user, uint64_t *position_out) {
     const struct window *window = user;
     const struct bzd_core *core = window->core;
-    *position_out = core->is_copy ? core->copy.reach : bzd_log_position(&core->log);
+    *position_out = core->is_replica ? core->replica.reach : bzd_log_position(&core->log);
     return core->checkpoint.windows == window->number ? BLITZDB_OK : BLITZDB_CANCELED;
 }
 

@@ -73,15 +73,15 @@ static blitzdb_status add(const struct bzd_call *call, const struct bzd_slice *s
 }
 
 static blitzdb_status run_on_string(const struct bzd_call *call, blitzdb *inside) {
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    if (bzd_draft_is_collection(draft))
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     struct decimal_text sum;
-    blitzdb_status status = add(call, draft->present ? &draft->now.value : NULL, &sum);
+    blitzdb_status status = add(call, txn_key->present ? &txn_key->now.value : NULL, &sum);
     if (status != BLITZDB_OK)
         return status;
-    return bzd_txn_set(bzd_call_txn(inside), draft, bzd_slice_of(sum.data, sum.size),
-                       draft->present ? draft->now.expire_at_ms : 0);
+    return bzd_txn_set(bzd_call_txn(inside), txn_key, bzd_slice_of(sum.data, sum.size),
+                       txn_key->present ? txn_key->now.expire_at_ms : 0);
 }
 
 blitzdb_status blitzdb_increment_decimal(blitzdb *db, const void *key, size_t key_size, const void *delta,

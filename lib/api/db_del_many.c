@@ -15,11 +15,12 @@ static void note(struct deletion_results *results, size_t index, bool is_deleted
 /** The first key is the target of the call, and the others are its sources. */
 static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
     for (size_t i = 0; i <= call->count; i++) {
-        struct bzd_draft *draft = bzd_call_draft(inside, i == 0 ? &call->target : &call->sources[i - 1]);
+        struct bzd_txn_key *txn_key =
+            bzd_call_txn_key(inside, i == 0 ? &call->target : &call->sources[i - 1]);
         if (call->results != NULL)
-            note(call->results, i, draft->present);
-        if (draft->present)
-            bzd_txn_del(draft);
+            note(call->results, i, txn_key->present);
+        if (txn_key->present)
+            bzd_txn_del(txn_key);
     }
     return BLITZDB_OK;
 }

@@ -7,8 +7,8 @@
  * is made under the locks. So it is in a transaction, of what that has staged.
  */
 #include "collections/reading.h"
+#include "write/assignment.h"
 #include "write/section.h"
-#include "write/whole.h"
 
 struct derivation {
     blitzdb *db;
@@ -19,7 +19,7 @@ struct derivation {
     struct blitzdb_value *values;
     blitzdb **handles;
     blitzdb_key *keys;
-    struct bzd_whole result;
+    struct bzd_assignment result;
     bool is_made; /**< of the sources as they are frozen */
     blitzdb_outcome outcome;
 };
@@ -92,7 +92,7 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     if (status != BLITZDB_OK)
         return status;
     job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
-    return bzd_whole_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
+    return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
 /** Takes a step in a section of this kind over all keys, or under the locks that the caller holds. */
@@ -123,16 +123,16 @@ static bool is_small(const struct derivation *job) {
 
 static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_scope *scope) {
     const blitzdb_key *target = &job->keys[job->count];
-    struct bzd_draft *draft =
-        bzd_scope_draft(scope, target->keyspace, bzd_slice_of(target->data, target->size));
-    blitzdb_status status = draft != NULL ? make(job) : bzd_scope_refuse_key(job->db);
+    struct bzd_txn_key *txn_key =
+        bzd_scope_txn_key(scope, target->keyspace, bzd_slice_of(target->data, target->size));
+    blitzdb_status status = txn_key != NULL ? make(job) : bzd_scope_refuse_key(job->db);
     if (status != BLITZDB_OK)
         return status;
-    if (!is_small(job) && !bzd_whole_can_fit(&job->result, job->db->core))
+    if (!is_small(job) && !bzd_assignment_can_fit(&job->result, job->db->core))
         return BLITZDB_MEMORY_LIMIT;
-    job->outcome.removed = draft->present;
+    job->outcome.removed = txn_key->present;
     job->result.is_one_record = true;
-    return bzd_whole_stage(&job->result, scope->txn, draft);
+    return bzd_assignment_stage(&job->result, scope->txn, txn_key);
 }
 
 static blitzdb_status make_and_store(struct derivation *job) {
@@ -142,12 +142,12 @@ static blitzdb_status make_and_store(struct derivation *job) {
         blitzdb_status status = make(job);
         if (status != BLITZDB_OK)
             return status;
-        if (!bzd_whole_can_fit(&job->result, job->db->core))
+        if (!bzd_assignment_can_fit(&job->result, job->db->core))
             return BLITZDB_MEMORY_LIMIT;
-        bzd_whole_prepare(&job->result, job->db);
+        bzd_assignment_prepare(&job->result, job->db);
     }
     blitzdb_status status = locked(job, BLITZDB_SECTION_WRITES, store);
-    bzd_whole_forget(&job->result, job->db->core);
+    bzd_assignment_forget(&job->result, job->db->core);
     return status;
 }
 

@@ -20,7 +20,7 @@ enum {
 struct hll_write {
     const struct bzd_call *call;
     blitzdb *inside;
-    struct bzd_draft *draft;
+    struct bzd_txn_key *txn_key;
     bool has_changed;
     size_t gap; /**< for bzd_differences_find() */
     struct bzd_hll hll;
@@ -39,14 +39,14 @@ struct hll_write_results {
 
 static blitzdb_status stage(const struct hll_write *write) {
     struct bzd_txn *txn = bzd_call_txn(write->inside);
-    const struct bzd_slice stored = bzd_draft_string(write->draft),
+    const struct bzd_slice stored = bzd_txn_key_string(write->txn_key),
                            wanted = {write->hll.bytes, write->hll.size};
     if (wanted.size < stored.size)
-        return bzd_txn_set(txn, write->draft, wanted, write->draft->now.expire_at_ms);
+        return bzd_txn_set(txn, write->txn_key, wanted, write->txn_key->now.expire_at_ms);
     struct bzd_buffer patches = {.env = &txn->core->env};
     blitzdb_status status = bzd_differences_find(&patches, stored, (struct bzd_patch){0, wanted}, write->gap);
     if (status == BLITZDB_OK)
-        status = bzd_differences_stage(&patches, write->inside, write->draft);
+        status = bzd_differences_stage(&patches, write->inside, write->txn_key);
     bzd_buffer_deinit(&patches);
     return status;
 }
@@ -59,8 +59,8 @@ static blitzdb_status run_write(const struct bzd_call *call, blitzdb *inside) {
         return BLITZDB_NO_MEMORY;
     write->call = call;
     write->inside = inside;
-    write->draft = bzd_call_draft(inside, &call->target);
-    write->has_changed = !write->draft->present;
+    write->txn_key = bzd_call_txn_key(inside, &call->target);
+    write->has_changed = !write->txn_key->present;
     write->gap = BZD_DIFFERENCES_GAP;
     bzd_hll_init(&write->hll, arguments->sparse_size_max);
     blitzdb_status status = arguments->change(write);
@@ -89,8 +89,8 @@ static blitzdb_status submit(struct bzd_call call, blitzdb *db, blitzdb_status (
 
 /** Borrows the HyperLogLog of the target. After NOT_FOUND it is empty. */
 static blitzdb_status load_target(struct hll_write *write) {
-    const struct bzd_slice string = bzd_draft_string(write->draft);
-    blitzdb_status status = bzd_draft_string_status(write->draft);
+    const struct bzd_slice string = bzd_txn_key_string(write->txn_key);
+    blitzdb_status status = bzd_txn_key_string_status(write->txn_key);
     return status == BLITZDB_OK ? bzd_hll_decode(&write->hll, string.data, string.size) : status;
 }
 
@@ -131,9 +131,9 @@ static blitzdb_status merge_sources(struct hll_write *write) {
     const blitzdb_status loaded = load_target(write);
     struct bzd_hll_union all = {.has_dense = false};
     for (size_t i = 0; i < write->call->count; i++) {
-        const struct bzd_draft *source = bzd_call_draft(write->inside, &write->call->sources[i]);
-        blitzdb_status status = source == write->draft ? loaded : bzd_draft_string_status(source);
-        if (status == BLITZDB_OK && source != write->draft)
+        const struct bzd_txn_key *source = bzd_call_txn_key(write->inside, &write->call->sources[i]);
+        blitzdb_status status = source == write->txn_key ? loaded : bzd_txn_key_string_status(source);
+        if (status == BLITZDB_OK && source != write->txn_key)
             status = add_to_union(&all, source->now.value);
         if (results != NULL && results->statuses != NULL)
             results->statuses[i] = status;
@@ -145,11 +145,11 @@ static blitzdb_status merge_sources(struct hll_write *write) {
     bzd_hll_merge(&write->hll, &all);
     write->gap = HLL_MERGE_GAP;
     write->has_changed =
-        !bzd_slice_equal(bzd_draft_string(write->draft), bzd_slice_of(write->hll.bytes, write->hll.size));
+        !bzd_slice_equal(bzd_txn_key_string(write->txn_key), bzd_slice_of(write->hll.bytes, write->hll.size));
     if (write->has_changed)
         return BLITZDB_OK;
     /* A merge that adds nothing is still a write for watchers, as in Redis. */
-    return bzd_patch_stage(bzd_call_txn(write->inside), write->draft,
+    return bzd_patch_stage(bzd_call_txn(write->inside), write->txn_key,
                            (struct bzd_patch){0, {write->hll.bytes, 1}});
 }
 

@@ -6,8 +6,8 @@
 #include "store/apply.h"
 #include "store/flush.h"
 #include "write/admit.h"
-#include "write/journal.h"
-#include "write/tentative.h"
+#include "write/optimistic.h"
+#include "write/txn_log.h"
 
 blitzdb_status blitzdb_keyspace(blitzdb *db, unsigned keyspace, blitzdb **keyspace_out) {
     if (db != NULL && db->scope != NULL)
@@ -74,7 +74,7 @@ blitzdb_status bzd_lock_all(const blitzdb *db) {
     blitzdb_status status = bzd_admit(db, 0);
     if (status == BLITZDB_OK && db->section == NULL)
         bzd_store_write_acquire_all(&db->core->store);
-    return status == BLITZDB_OK && bzd_is_tentative(db) ? bzd_tentative_confirm(db->section) : status;
+    return status == BLITZDB_OK && bzd_is_optimistic(db) ? bzd_optimistic_commit(db->section) : status;
 }
 
 blitzdb_status bzd_unlock_all(const blitzdb *db, blitzdb_status status, uint64_t position) {
@@ -85,7 +85,7 @@ blitzdb_status bzd_unlock_all(const blitzdb *db, blitzdb_status status, uint64_t
         bzd_store_write_release_all(&core->store);
     if (status != BLITZDB_OK || position == 0)
         return status;
-    return bzd_journal_settle(core, position, db->durability);
+    return bzd_txn_log_settle(core, position, db->durability);
 }
 
 /** Returns the record that empties a stored keyspace. */
@@ -106,7 +106,7 @@ blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
     struct bzd_record record = {.type = BZD_RECORD_FLUSH, .number = BZD_FLUSH_ALL};
     if ((flags & BLITZDB_FLUSH_ALL) == 0)
         record = flush_record(bzd_store_keyspace(&core->store, db->keyspace));
-    status = bzd_journal_append(db, &record, &position);
+    status = bzd_txn_log_append(db, &record, &position);
     if (status == BLITZDB_OK)
         status = bzd_store_apply_locked(&core->store, &record);
     status = bzd_unlock_all(db, status, position);
@@ -138,11 +138,11 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
         return status;
     uint8_t room[BZD_MAP_BYTES_MAX];
     const struct bzd_record record = bzd_keyspaces_map_record(&core->store.keyspaces, first, second, room);
-    status = bzd_journal_append(db, &record, &position);
+    status = bzd_txn_log_append(db, &record, &position);
     if (status == BLITZDB_OK) {
         bzd_indexes_hold_up(core);
         bzd_keyspaces_apply_map(&core->store.keyspaces, &record);
-        bzd_core_choose_lanes(core);
+        bzd_core_choose_fast_paths(core);
         bzd_store_note_exchange(&core->store, first, second);
     }
     return bzd_unlock_all(db, status, position);
@@ -156,7 +156,7 @@ blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, ui
     struct bzd_attachment *attachment = bzd_attachment_create(&core->env, record);
     if (attachment == NULL)
         return BLITZDB_NO_MEMORY;
-    blitzdb_status status = bzd_journal_append(db, record, position_out);
+    blitzdb_status status = bzd_txn_log_append(db, record, position_out);
     if (status == BLITZDB_OK)
         bzd_attachment_put(&core->env, &core->store.attachments, attachment);
     else

@@ -161,8 +161,8 @@ static blitzdb_status open_detached(struct bzd_core *core, const char *path, con
 /** Fills in what does not change any more. */
 static void init_constants(struct bzd_core *core, const blitzdb_options *options) {
     core->logger = (struct bzd_logger){options->log, options->log_user, options->log_level};
-    bzd_buffer_init(&core->copy.arrived, &core->env);
-    bzd_buffer_init(&core->proposal.group, &core->env);
+    bzd_buffer_init(&core->replica.arrived, &core->env);
+    bzd_buffer_init(&core->proposal.wal_group, &core->env);
     core->durability = options->durability;
     core->sync_interval_ms = options->sync_interval_ms;
     core->snapshot_interval_s = options->snapshot_interval_s;
@@ -178,12 +178,12 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
 }
 
 static void choose_role(struct bzd_core *core, uint32_t flags) {
-    bzd_core_set_copy(core, (flags & BLITZDB_OPEN_REPLICA) != 0);
+    bzd_core_set_replica(core, (flags & BLITZDB_OPEN_REPLICA) != 0);
     if ((flags & BLITZDB_OPEN_CONSENSUS) == 0)
         return;
-    core->is_copy = core->is_agreed = core->has_log = core->logging = true;
+    core->is_replica = core->uses_consensus = core->has_log = core->logging = true;
     core->logs_whole_values = true;
-    bzd_agreement_resign(&core->log);
+    bzd_consensus_log_step_down(&core->log);
 }
 
 static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *options) {
@@ -229,8 +229,8 @@ static blitzdb_status check_keyspaces(const struct bzd_core *core, const blitzdb
 
 /** Makes a zeroed core work. On failure everything is given back but the core itself. */
 static blitzdb_status open_core(struct bzd_core *core, const char *path, const blitzdb_options *options) {
-    core->lanes = bzd_lanes_create(&core->env);
-    if (core->lanes == NULL)
+    core->fast_paths = bzd_fast_paths_create(&core->env);
+    if (core->fast_paths == NULL)
         return bzd_error_set(options->error, BLITZDB_NO_MEMORY, 0, "mapping a page");
     init_constants(core, options);
     blitzdb_status status = init_store(core, options);
@@ -253,8 +253,8 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_log;
     choose_role(core, options->flags);
-    bzd_lanes_open(core->lanes, &core->store);
-    bzd_core_choose_lanes(core);
+    bzd_fast_paths_open(core->fast_paths, &core->store);
+    bzd_core_choose_fast_paths(core);
     core->checkpoint.window_only = !core->has_log;
     core->checkpoint.logging = &core->logging;
     status = bzd_checkpoint_init(&core->checkpoint, &core->store, &core->log, core->dir,
@@ -279,7 +279,7 @@ err_close_dir:
     bzd_mutex_deinit(&core->reclaim.mutex);
     bzd_orders_deinit(&core->orders);
 err_unmap:
-    bzd_lanes_destroy(&core->env, core->lanes);
+    bzd_fast_paths_destroy(&core->env, core->fast_paths);
     return status;
 }
 
@@ -371,13 +371,13 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_thread_end_deinit(&core->owner);
     bzd_upkeep_stop(core);
     bool is_sealed = false;
-    if (core->has_log && !core->is_agreed)
+    if (core->has_log && !core->uses_consensus)
         status = bzd_log_seal(&core->log, &is_sealed);
     if (is_sealed)
         seal_manifest(core);
     bzd_indexes_close(core);
-    bzd_buffer_deinit(&core->copy.arrived);
-    bzd_buffer_deinit(&core->proposal.group);
+    bzd_buffer_deinit(&core->replica.arrived);
+    bzd_buffer_deinit(&core->proposal.wal_group);
     bzd_checkpoint_deinit(&core->checkpoint);
     bzd_log_deinit(&core->log);
     close_dir(core);
@@ -385,7 +385,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_store_deinit(&core->store);
     bzd_mutex_deinit(&core->reclaim.mutex);
     bzd_orders_deinit(&core->orders);
-    bzd_lanes_destroy(&env, core->lanes);
+    bzd_fast_paths_destroy(&env, core->fast_paths);
     bzd_free(&env, core);
     bzd_cancel_restore(cancel);
     return status;

@@ -36,7 +36,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
 
 /** Moves one end of a walk to a key, if there is one and that is inward. */
 static void narrow_walk(struct bzd_key_walk *walk, struct bzd_slice key, bool is_high, bool is_left_out) {
-    const struct bzd_key_gap gap = {key, is_high == is_left_out ? BZD_GAP_BEFORE : BZD_GAP_BEHIND};
+    const struct bzd_key_gap gap = {key, is_high == is_left_out ? BZD_GAP_BEFORE : BZD_GAP_AFTER};
     struct bzd_key_gap *end = is_high ? &walk->high : &walk->low;
     if (key.data != NULL && bzd_key_gap_precedes(&gap, end) == is_high)
         *end = gap;
@@ -46,7 +46,7 @@ static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) 
     const struct bzd_slice prefix = {range->prefix != NULL ? range->prefix : "", range->prefix_size};
     uint32_t flags = range->flags;
     walk->low = (struct bzd_key_gap){prefix, BZD_GAP_BEFORE};
-    walk->high = (struct bzd_key_gap){prefix, BZD_GAP_BEHIND_ALL};
+    walk->high = (struct bzd_key_gap){prefix, BZD_GAP_AFTER_ALL};
     walk->is_reverse = (flags & BLITZDB_KEYS_REVERSE) != 0;
     walk->left = range->limit;
     narrow_walk(walk, bzd_slice_of(range->low, range->low_size), false, flags & BLITZDB_KEYS_WITHOUT_LOW);
@@ -130,7 +130,7 @@ static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
         if (bzd_partition_total(bzd_shard_partition(&store->shards[i], keyspace), BZD_TOTAL_EXPIRING) > 0 ||
             store->shards[i].has_deadlines)
             return false;
-    orders->follower.is_timeless[keyspace] = true;
+    orders->observer.has_no_deadlines[keyspace] = true;
     return true;
 }
 
@@ -142,11 +142,11 @@ static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) 
 static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;
     struct bzd_orders *orders = &db->core->orders;
-    bzd_follower_acquire_settled(&orders->lock, true);
+    bzd_observer_acquire_settled(&orders->lock, true);
     bool suffices = bzd_rwlock_read_try(&store->shards->lock);
     if (suffices) {
         unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
-        suffices = has_sorted_tree(orders, keyspace) && orders->follower.is_timeless[keyspace];
+        suffices = has_sorted_tree(orders, keyspace) && orders->observer.has_no_deadlines[keyspace];
         bzd_rwlock_read_release(&store->shards->lock);
         if (suffices)
             bzd_key_tree_walk(&orders->trees[keyspace], walk);

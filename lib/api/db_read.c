@@ -53,12 +53,12 @@ struct found {
 
 /** As read_begin(); found_end() follows on OK. */
 static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
-    const struct bzd_draft *draft;
+    const struct bzd_txn_key *txn_key;
     found->reading.db = NULL;
     if (bzd_is_scoped(db)) {
-        blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &draft);
+        blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &txn_key);
         if (status == BLITZDB_OK)
-            found->entry = draft->now;
+            found->entry = txn_key->now;
         return status;
     }
     blitzdb_status status = read_begin(db, key, key_size, &found->reading);
@@ -235,7 +235,7 @@ blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry, bl
 }
 
 void blitzdb_unpin(blitzdb_pinned *pinned) {
-    if (pinned == NULL || pinned->core->lanes->is_alive != 1)
+    if (pinned == NULL || pinned->core->fast_paths->is_alive != 1)
         return;
     if (pinned->region != NULL)
         bzd_arena_unpin(pinned->arena, pinned->region);
@@ -292,10 +292,10 @@ static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_k
 
 /** The use stays 0: the transaction has touched its keys, so their marks say nothing. */
 static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
-    const struct bzd_draft *draft;
-    blitzdb_status status = bzd_scoped_find(db, key, &draft);
+    const struct bzd_txn_key *txn_key;
+    blitzdb_status status = bzd_scoped_find(db, key, &txn_key);
     if (status == BLITZDB_OK)
-        describe(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, info_out);
+        describe(txn_key->shard, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref, info_out);
     return status;
 }
 

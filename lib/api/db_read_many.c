@@ -52,13 +52,14 @@ static void release_each(struct reading_many *many, size_t count) {
  */
 static inline __attribute__((always_inline)) bool
 try_each(struct reading_many *many,
-         uint64_t (*hash_of)(const struct reading_many *, const struct bzd_lane *, size_t)) {
+         uint64_t (*hash_of)(const struct reading_many *, const struct bzd_fast_path *, size_t)) {
     const unsigned keyspace = many->keyspace;
-    const struct bzd_lane *lane = keyspace < BZD_LANES ? &many->core->lanes->of[keyspace] : NULL;
+    const struct bzd_fast_path *fast_path =
+        keyspace < BZD_FAST_PATHS ? &many->core->fast_paths->of[keyspace] : NULL;
     struct bzd_shard *const *shards = many->core->store.shard_at;
     const uint32_t shard_mask = many->core->store.shard_count - 1;
     for (size_t i = 0, count = many->count; i < count; i++) {
-        uint64_t hash = many->on_stack[i] = hash_of(many, lane, i);
+        uint64_t hash = many->on_stack[i] = hash_of(many, fast_path, i);
         struct bzd_shard *shard = shards[bzd_shard_bits(hash) & shard_mask];
         if (__builtin_expect(!bzd_rwlock_read_try(&shard->lock), 0)) {
             release_each(many, i);
@@ -70,18 +71,19 @@ try_each(struct reading_many *many,
     return true;
 }
 
-static inline uint64_t hash_any(const struct reading_many *many, const struct bzd_lane *lane, size_t i) {
-    (void)lane;
+static inline uint64_t hash_any(const struct reading_many *many, const struct bzd_fast_path *fast_path,
+                                size_t i) {
+    (void)fast_path;
     return bzd_store_hash(&many->core->store, many->keyspace, key_of(many, i));
 }
 
 #if BZD_HAS_BLOCKS
 BZD_WITH_AES static inline __attribute__((always_inline)) uint64_t
-hash_name(const struct reading_many *many, const struct bzd_lane *lane, size_t i) {
+hash_name(const struct reading_many *many, const struct bzd_fast_path *fast_path, size_t i) {
     size_t size = many->key_sizes[i];
     if (__builtin_expect(size - BZD_HASH_NAME_MIN > BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN, 0))
-        return hash_any(many, lane, i);
-    return bzd_block_low(bzd_hash_name(&lane->name_key, bzd_block_load_ends(many->keys[i], size), size));
+        return hash_any(many, fast_path, i);
+    return bzd_block_low(bzd_hash_name(&fast_path->name_key, bzd_block_load_ends(many->keys[i], size), size));
 }
 
 BZD_WITH_AES static bool try_names(struct reading_many *many) {
@@ -94,7 +96,7 @@ BZD_WITH_AES static bool try_names(struct reading_many *many) {
 static bool try_lock_many(struct reading_many *many) {
     if (many->count > PROBES_MAX)
         return false;
-    bool has_lane = many->core->store.hash_key.uses_aes && many->keyspace < BZD_LANES;
+    bool has_lane = many->core->store.hash_key.uses_aes && many->keyspace < BZD_FAST_PATHS;
     return has_lane ? try_names(many) : try_each(many, hash_any);
 }
 

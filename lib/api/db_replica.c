@@ -22,7 +22,7 @@ static __attribute__((cold)) void change_map(struct bzd_core *core, const struct
         before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
     bzd_indexes_hold_up(core);
     bzd_keyspaces_apply_map(&core->store.keyspaces, record);
-    bzd_core_choose_lanes(core);
+    bzd_core_choose_fast_paths(core);
     for (unsigned i = 0; i < count; i++)
         if (before[i] != bzd_store_keyspace(&core->store, i))
             bzd_store_note_exchange(&core->store, i, i);
@@ -31,21 +31,21 @@ static __attribute__((cold)) void change_map(struct bzd_core *core, const struct
 /** Forgets all that came from the source. Every shard is locked. */
 static __attribute__((cold)) void start_over(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
-    core->copy.has_begun = false;
-    core->copy.complete_to = 0;
-    core->copy.sweep_ms = 0;
+    core->replica.has_begun = false;
+    core->replica.complete_to = 0;
+    core->replica.sweep_ms = 0;
     bzd_flush_detach(store, BZD_ALL_KEYSPACES);
     bzd_store_clear_away(store);
     bzd_indexes_forget(core, NULL);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
-    if (!core->is_agreed)
+    if (!core->uses_consensus)
         return;
     change_map(core, &(struct bzd_record){.type = BZD_RECORD_MAP, .number = BZD_MAP_IDENTITY});
     bzd_shard_count_write(store->shards);
     core->checkpoint.windows++;
-    core->copy.reach = core->copy.complete_at = core->copy.position = 0;
-    bzd_agreement_move(&core->log, 0);
+    core->replica.reach = core->replica.complete_at = core->replica.position = 0;
+    bzd_consensus_log_move(&core->log, 0);
 }
 
 void bzd_replica_clear(struct bzd_core *core) {
@@ -91,10 +91,10 @@ static bool lacks_key(const struct bzd_store *store, const struct bzd_record *re
 }
 
 /** Gives the running snapshot the source of a copy as it is now, or else cancels the snapshot. */
-static void freeze_source(struct bzd_core *core, const struct bzd_record *copy) {
+static void freeze_source(struct bzd_core *core, const struct bzd_record *replica) {
     struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
     struct bzd_shard *shard;
-    bzd_ref ref = find_key(&core->store, (unsigned)copy->number, copy->value, &shard);
+    bzd_ref ref = find_key(&core->store, (unsigned)replica->number, replica->value, &shard);
     if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
         bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
         bzd_checkpoint_cancel(&core->checkpoint);
@@ -105,7 +105,7 @@ static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_recor
     struct bzd_store *store = &core->store;
     if (bzd_record_is_copy(record->type) && core->checkpoint.window == BZD_WINDOW_OPEN)
         freeze_source(core, record);
-    if (core->copy.complete_to != 0 && lacks_key(store, record))
+    if (core->replica.complete_to != 0 && lacks_key(store, record))
         return BLITZDB_CONDITION_FAILED;
     if (bzd_record_is_map(record->type) && bzd_map_record_is_valid(record)) {
         change_map(core, record);
@@ -124,7 +124,7 @@ static void load_ahead(const struct bzd_store *store, struct bzd_cursor records)
     for (unsigned i = 0; i < RECORDS_AT_ONCE && bzd_cursor_left(&records) > 0; i++) {
         struct bzd_record record;
         (void)bzd_record_decode(&records, &record);
-        if (!bzd_record_stands_alone(record.type))
+        if (!bzd_record_is_independent(record.type))
             continue;
         uint64_t hash = bzd_store_hash(store, record.keyspace, record.key);
         bzd_probe_begin(&probes[count++], bzd_store_table(store, record.keyspace, hash), hash);
@@ -147,7 +147,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
     }
     if (status != BLITZDB_OK)
         start_over(core);
-    else if (core->is_agreed) /* for paused sections that have seen all keys */
+    else if (core->uses_consensus) /* for paused sections that have seen all keys */
         bzd_shard_count_write(core->store.shards);
     bzd_store_write_release_all(&core->store);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
@@ -165,46 +165,46 @@ static blitzdb_status apply_records(struct bzd_core *core, struct bzd_slice payl
 
 /** Applies the frame that is next. */
 static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame *frame) {
-    struct bzd_copy *copy = &core->copy;
+    struct bzd_replica *replica = &core->replica;
     if (frame->kind == BZD_FRAME_TIME) {
         int64_t time_ms = (int64_t)bzd_load_u64((const uint8_t *)frame->group.payload.data);
-        if (time_ms > SWEEP_DELAY_MS && copy->complete_to != 0)
-            copy->sweep_ms = time_ms - SWEEP_DELAY_MS;
+        if (time_ms > SWEEP_DELAY_MS && replica->complete_to != 0)
+            replica->sweep_ms = time_ms - SWEEP_DELAY_MS;
         return BLITZDB_OK;
     }
     blitzdb_status status = apply_records(core, frame->group.payload);
     if (status != BLITZDB_OK)
         return status;
-    copy->position = bzd_frame_end(frame);
-    copy->link = frame->link;
-    if (frame->kind == BZD_FRAME_END || copy->complete_to != 0)
-        copy->complete_to = copy->position;
+    replica->position = bzd_frame_end(frame);
+    replica->link = frame->link;
+    if (frame->kind == BZD_FRAME_END || replica->complete_to != 0)
+        replica->complete_to = replica->position;
     return BLITZDB_OK;
 }
 
 /** Applies, skips or refuses a sound frame. */
 static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *frame) {
-    struct bzd_copy *copy = &core->copy;
-    if (frame->kind <= BZD_FRAME_BLOCK && copy->complete_to != 0)
+    struct bzd_replica *replica = &core->replica;
+    if (frame->kind <= BZD_FRAME_BLOCK && replica->complete_to != 0)
         return BLITZDB_CONDITION_FAILED;
     if (frame->kind == BZD_FRAME_BEGIN) {
         bzd_replica_clear(core);
-        memcpy(copy->source_id, frame->database_id, sizeof copy->source_id);
-        copy->has_begun = true;
+        memcpy(replica->source_id, frame->database_id, sizeof replica->source_id);
+        replica->has_begun = true;
         return apply_frame(core, frame);
     }
-    if (!copy->has_begun || memcmp(copy->source_id, frame->database_id, sizeof copy->source_id) != 0)
+    if (!replica->has_begun || memcmp(replica->source_id, frame->database_id, sizeof replica->source_id) != 0)
         return BLITZDB_CONDITION_FAILED;
-    if (frame->group.position == copy->position)
-        return frame->previous_link == copy->link ? apply_frame(core, frame) : BLITZDB_CONDITION_FAILED;
-    return bzd_frame_end(frame) <= copy->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+    if (frame->group.position == replica->position)
+        return frame->previous_link == replica->link ? apply_frame(core, frame) : BLITZDB_CONDITION_FAILED;
+    return bzd_frame_end(frame) <= replica->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
 /* -- Frames of an agreed database. LOG_FAILED: it has emptied itself. ----------------------------------- */
 
 /** What the records of a group need. */
 struct needs {
-    bool is_intricate; /**< more than their own keys */
+    bool needs_other_keys; /**< more than their own keys */
     bool copies;
     struct bzd_shard *shard; /**< one of `shards`; NULL: too many records to tell */
     struct bzd_shard_set shards;
@@ -215,8 +215,8 @@ static void find_needs(const struct bzd_store *store, const struct bzd_wal_group
     for (struct bzd_cursor records = bzd_cursor_over(group->payload); bzd_cursor_left(&records) > 0;) {
         struct bzd_record record;
         (void)bzd_record_decode(&records, &record);
-        if (!bzd_record_stands_alone(record.type)) {
-            needs->is_intricate |= record.type != BZD_RECORD_BATCH;
+        if (!bzd_record_is_independent(record.type)) {
+            needs->needs_other_keys |= record.type != BZD_RECORD_BATCH;
             needs->copies |= bzd_record_is_copy(record.type);
         } else if (group->record_count <= RECORDS_AT_ONCE) {
             uint32_t index = bzd_store_shard_index(store, bzd_store_hash(store, record.keyspace, record.key));
@@ -238,7 +238,7 @@ static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload,
         status = apply_record(core, &record);
     }
     if (status != BLITZDB_OK)
-        core->copy.complete_to = 0; /* before anybody sees half a change */
+        core->replica.complete_to = 0; /* before anybody sees half a change */
     bzd_shard_count_write(needs->shard);
     bzd_store_write_release(&core->store, &needs->shards);
     if (status != BLITZDB_OK)
@@ -249,21 +249,21 @@ static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload,
 }
 
 static void arrive(struct bzd_core *core, uint64_t position) {
-    core->copy.position = position;
-    if (position >= core->copy.complete_at)
-        atomic_store_explicit(&core->copy.complete_to, position, memory_order_release);
-    bzd_agreement_move(&core->log, position);
+    core->replica.position = position;
+    if (position >= core->replica.complete_at)
+        atomic_store_explicit(&core->replica.complete_to, position, memory_order_release);
+    bzd_consensus_log_move(&core->log, position);
 }
 
 static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame *frame,
                                   const struct needs *needs) {
-    atomic_store_explicit(&core->copy.reach, bzd_frame_end(frame), memory_order_release);
+    atomic_store_explicit(&core->replica.reach, bzd_frame_end(frame), memory_order_release);
     if (frame->previous_link == BZD_LINK_FRESH) {
         bzd_store_write_acquire_all(&core->store);
         bzd_store_drop_all_parts(&core->store);
         bzd_store_write_release_all(&core->store);
     }
-    blitzdb_status status = needs->shard != NULL && !needs->is_intricate
+    blitzdb_status status = needs->shard != NULL && !needs->needs_other_keys
                                 ? apply_few(core, frame->group.payload, needs)
                                 : apply_records(core, frame->group.payload);
     if (status != BLITZDB_OK)
@@ -273,38 +273,38 @@ static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame 
 }
 
 static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *frame) {
-    struct bzd_copy *copy = &core->copy;
+    struct bzd_replica *replica = &core->replica;
     struct needs needs = {0};
-    if (frame->group.position != copy->position)
-        return bzd_frame_end(frame) <= copy->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
+    if (frame->group.position != replica->position)
+        return bzd_frame_end(frame) <= replica->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     find_needs(&core->store, &frame->group, &needs);
     /* No snapshot begins in the middle of such a group. One that runs freezes the sources of its copies. */
-    copy->is_intricate = needs.is_intricate;
+    replica->needs_other_keys = needs.needs_other_keys;
     bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING &&
                      !bzd_copy_sources_have_room(&core->checkpoint.copy_sources);
     blitzdb_status status = gives_way ? BLITZDB_BUSY : apply_group(core, frame, &needs);
-    atomic_store_explicit(&copy->is_intricate, false, memory_order_release);
+    atomic_store_explicit(&replica->needs_other_keys, false, memory_order_release);
     return status;
 }
 
 static __attribute__((cold)) blitzdb_status take_snapshot_frame(struct bzd_core *core,
                                                                 const struct bzd_frame *frame) {
-    struct bzd_copy *copy = &core->copy;
-    if (frame->kind == BZD_FRAME_BEGIN && copy->complete_to == 0) {
+    struct bzd_replica *replica = &core->replica;
+    if (frame->kind == BZD_FRAME_BEGIN && replica->complete_to == 0) {
         bzd_store_write_acquire_all(&core->store);
         start_over(core);
-        copy->complete_at = UINT64_MAX;
-        copy->reach = copy->position = frame->group.position;
+        replica->complete_at = UINT64_MAX;
+        replica->reach = replica->position = frame->group.position;
         bzd_store_write_release_all(&core->store);
-    } else if (copy->complete_at != UINT64_MAX || frame->previous_link != copy->link) {
+    } else if (replica->complete_at != UINT64_MAX || frame->previous_link != replica->link) {
         return BLITZDB_CONDITION_FAILED;
     }
     if (apply_records(core, frame->group.payload) != BLITZDB_OK)
         return BLITZDB_LOG_FAILED;
-    copy->link = frame->link;
+    replica->link = frame->link;
     if (frame->kind == BZD_FRAME_END)
-        copy->complete_at = frame->group.position;
-    arrive(core, copy->position);
+        replica->complete_at = frame->group.position;
+    arrive(core, replica->position);
     return BLITZDB_OK;
 }
 
@@ -312,9 +312,9 @@ static blitzdb_status take_agreed_frame(struct bzd_core *core, const struct bzd_
     if (memcmp(core->log.writer.database_id, frame->database_id, BZD_DATABASE_ID_SIZE) != 0 ||
         frame->kind == BZD_FRAME_TIME || bzd_frame_end(frame) > BZD_LOG_POSITION_MAX)
         return BLITZDB_CONDITION_FAILED;
-    if (frame->kind != BZD_FRAME_GROUP)
+    if (frame->kind != BZD_FRAME_WAL_GROUP)
         return take_snapshot_frame(core, frame);
-    return core->copy.complete_at != UINT64_MAX ? take_group(core, frame) : BLITZDB_CONDITION_FAILED;
+    return core->replica.complete_at != UINT64_MAX ? take_group(core, frame) : BLITZDB_CONDITION_FAILED;
 }
 
 /* -- Bytes ---------------------------------------------------------------------------------------------- */
@@ -342,7 +342,7 @@ static blitzdb_status next_frame(struct bzd_buffer *arrived, struct bzd_slice *b
 }
 
 static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) {
-    struct bzd_buffer *arrived = &core->copy.arrived;
+    struct bzd_buffer *arrived = &core->replica.arrived;
     blitzdb_status status = BLITZDB_OK;
     while (status == BLITZDB_OK && bytes.size > 0) {
         struct bzd_frame frame;
@@ -350,7 +350,7 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
         status = next_frame(arrived, &bytes, &frame);
         if (status != BLITZDB_OK)
             return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
-        status = core->is_agreed ? take_agreed_frame(core, &frame) : take_frame(core, &frame);
+        status = core->uses_consensus ? take_agreed_frame(core, &frame) : take_frame(core, &frame);
         if (status == BLITZDB_BUSY)
             arrived->size = before;
         else
@@ -364,11 +364,11 @@ static blitzdb_status enter_copy(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     if (status != BLITZDB_OK)
         return status;
-    bool was_busy = atomic_exchange(&db->core->copy.is_busy, true);
-    if (db->core->is_copy)
+    bool was_busy = atomic_exchange(&db->core->replica.is_busy, true);
+    if (db->core->is_replica)
         return was_busy ? BLITZDB_BUSY : BLITZDB_OK;
     if (!was_busy)
-        db->core->copy.is_busy = false;
+        db->core->replica.is_busy = false;
     return BLITZDB_UNSUPPORTED;
 }
 
@@ -378,13 +378,13 @@ blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size
         return status;
     status = take_bytes(db->core, bzd_slice_of(bytes, size));
     if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
-        bzd_buffer_clear(&db->core->copy.arrived, 0);
-    db->core->copy.is_busy = false;
+        bzd_buffer_clear(&db->core->replica.arrived, 0);
+    db->core->replica.is_busy = false;
     return status;
 }
 
 uint64_t blitzdb_changes_position(blitzdb *db) {
-    return bzd_enter(db) == BLITZDB_OK && db->core->is_copy ? db->core->copy.complete_to : 0;
+    return bzd_enter(db) == BLITZDB_OK && db->core->is_replica ? db->core->replica.complete_to : 0;
 }
 
 blitzdb_status blitzdb_replica_promote(blitzdb *db) {
@@ -392,19 +392,19 @@ blitzdb_status blitzdb_replica_promote(blitzdb *db) {
     if (status != BLITZDB_OK)
         return status;
     struct bzd_core *core = db->core;
-    if (core->is_agreed)
+    if (core->uses_consensus)
         status = BLITZDB_UNSUPPORTED;
-    else if (core->copy.complete_to == 0)
+    else if (core->replica.complete_to == 0)
         status = BLITZDB_CONDITION_FAILED;
     else if (core->dir != NULL)
         status = bzd_checkpoint_run(&core->checkpoint, &(struct bzd_checkpoint_request){0}, NULL);
     if (status == BLITZDB_OK) {
-        bzd_buffer_clear(&core->copy.arrived, 0);
+        bzd_buffer_clear(&core->replica.arrived, 0);
         bzd_store_write_acquire_all(&core->store);
         bzd_store_clear_away(&core->store);
-        bzd_core_set_copy(core, false);
+        bzd_core_set_replica(core, false);
         bzd_store_write_release_all(&core->store);
     }
-    core->copy.is_busy = false;
+    core->replica.is_busy = false;
     return status;
 }

@@ -1,9 +1,9 @@
-/** Sections and watched keys: the public face of section.h, tentative.h and watch.h. */
+/** Sections and watched keys: the public face of section.h, optimistic.h and watch.h. */
 #include "base/struct_size.h"
 #include "write/evict.h"
-#include "write/journal.h"
+#include "write/optimistic.h"
 #include "write/spot.h"
-#include "write/tentative.h"
+#include "write/txn_log.h"
 
 struct blitzdb_watch {
     struct bzd_watch watch;
@@ -15,7 +15,7 @@ struct blitzdb_watch {
 };
 
 struct blitzdb_section {
-    struct bzd_tentative tentative;
+    struct bzd_optimistic optimistic;
     struct bzd_section section;
     struct blitzdb handles[]; /**< one for each keyspace */
 };
@@ -175,23 +175,24 @@ static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_op
 
 static blitzdb_status reach_for_watch(struct bzd_section *section, const blitzdb_watch *watch) {
     const blitzdb_key key = {watch->key, watch->key_size, watch->db->keyspace};
-    blitzdb_status status = bzd_tentative_reach(section, &key, 1);
+    blitzdb_status status = bzd_optimistic_add_keys(section, &key, 1);
     return status == BLITZDB_OK && has_changed(watch, section->now_ms) ? BLITZDB_CONDITION_FAILED : status;
 }
 
 /** The same for a tentative one. With all locks taken at once it does not pause, and so cannot lose. */
-static blitzdb_status lock_tentative(struct bzd_section *section, const blitzdb_section_options *options) {
+static blitzdb_status lock_optimistic(struct bzd_section *section, const blitzdb_section_options *options) {
     blitzdb_status status = BLITZDB_OK;
-    section->tentative->due_ms = BZD_NEVER;
+    section->optimistic->due_ms = BZD_NEVER;
     for (size_t i = 0; i < options->watch_count; i++)
-        bzd_shard_set_add(&section->tentative->shards,
+        bzd_shard_set_add(&section->optimistic->shards,
                           (uint32_t)(options->watches[i]->shard - section->core->store.shards));
     if (options->whole != 0 || options->key_count > 0)
-        status = bzd_tentative_reach(section, options->whole != 0 ? NULL : options->keys, options->key_count);
+        status =
+            bzd_optimistic_add_keys(section, options->whole != 0 ? NULL : options->keys, options->key_count);
     for (size_t i = 0; i < options->watch_count && status == BLITZDB_OK; i++)
         status = reach_for_watch(section, options->watches[i]);
     if (status != BLITZDB_OK) {
-        (void)bzd_tentative_confirm(section); /* it has changed nothing */
+        (void)bzd_optimistic_commit(section); /* it has changed nothing */
         release(section);
     }
     return status;
@@ -201,7 +202,7 @@ static blitzdb_status lock_tentative(struct bzd_section *section, const blitzdb_
 static blitzdb_status admit(struct bzd_section *section) {
     if (section->kind == BLITZDB_SECTION_READS)
         return BLITZDB_OK;
-    blitzdb_status status = bzd_journal_admit(section->core);
+    blitzdb_status status = bzd_txn_log_admit(section->core);
     section->may_grow = status == BLITZDB_OK && bzd_evict_make_room(section->core, 0) == BLITZDB_OK;
     if (status == BLITZDB_OK && section->kind == BLITZDB_SECTION_GROWS && !section->may_grow)
         status = BLITZDB_MEMORY_LIMIT;
@@ -221,7 +222,7 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     blitzdb_status status = admit(section);
     if (status != BLITZDB_OK)
         return status;
-    return section->tentative != NULL ? lock_tentative(section, options) : lock(section, options);
+    return section->optimistic != NULL ? lock_optimistic(section, options) : lock(section, options);
 }
 
 /** Notes what has to be ended if the database is closed with this thread. */
@@ -230,7 +231,7 @@ static void note_own(struct bzd_core *core, blitzdb_section *section) {
         core->own_section = section;
 }
 
-static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, bool is_tentative,
+static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, bool is_optimistic,
                              blitzdb_section **section_out) {
     blitzdb_section_options options;
     blitzdb_status status = bzd_enter_outside(db);
@@ -238,7 +239,7 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
         status = section_out == NULL ? BLITZDB_INVALID : check_options(db->core, given, &options);
     if (status != BLITZDB_OK)
         return status;
-    if (!is_tentative && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
+    if (!is_optimistic && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
     blitzdb_section *section =
@@ -247,7 +248,7 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
         return BLITZDB_NO_MEMORY;
     memset(section, 0, sizeof *section);
     section->section.handles = section->handles;
-    section->section.tentative = is_tentative ? &section->tentative : NULL;
+    section->section.optimistic = is_optimistic ? &section->optimistic : NULL;
     status = begin(&section->section, db, &options);
     if (status != BLITZDB_OK) {
         bzd_free(env, section);
@@ -285,17 +286,17 @@ blitzdb_status blitzdb_section_add_keys(blitzdb_section *section, const blitzdb_
     blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
         status = check_keys(section->section.core, keys, count);
-    if (status != BLITZDB_OK || section->section.tentative == NULL)
+    if (status != BLITZDB_OK || section->section.optimistic == NULL)
         return status;
     note_own(section->section.core, section);
-    return bzd_tentative_reach(&section->section, keys, count);
+    return bzd_optimistic_add_keys(&section->section, keys, count);
 }
 
 blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
     blitzdb_status status = enter(section);
     if (status == BLITZDB_OK)
         status =
-            section->section.tentative != NULL ? bzd_tentative_pause(&section->section) : BLITZDB_INVALID;
+            section->section.optimistic != NULL ? bzd_optimistic_pause(&section->section) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
         note_own(section->section.core, NULL);
     return status;
@@ -309,25 +310,25 @@ void blitzdb_section_lift_limit(blitzdb_section *section) {
 size_t blitzdb_section_overhead(const blitzdb_section *section) {
     if (section == NULL)
         return 0;
-    const struct bzd_tentative *tentative = section->section.tentative;
-    return section->section.records.size + (tentative != NULL ? tentative->absent_bytes : 0);
+    const struct bzd_optimistic *optimistic = section->section.optimistic;
+    return section->section.records.size + (optimistic != NULL ? optimistic->absent_bytes : 0);
 }
 
 /* ---- Ending it ---- */
 
 blitzdb_status blitzdb_section_commit(blitzdb_section *section) {
     blitzdb_status status = enter(section);
-    if (status != BLITZDB_OK || section->section.tentative == NULL)
+    if (status != BLITZDB_OK || section->section.optimistic == NULL)
         return status;
     note_own(section->section.core, section);
-    return bzd_tentative_confirm(&section->section);
+    return bzd_optimistic_commit(&section->section);
 }
 
 blitzdb_status blitzdb_section_rollback(blitzdb_section *section) {
     blitzdb_status status = blitzdb_section_pause(section);
     if (status != BLITZDB_OK)
         return status;
-    bzd_tentative_discard(&section->section);
+    bzd_optimistic_discard(&section->section);
     return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
 }
 
@@ -343,12 +344,12 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     bool says = is_known && durability != BLITZDB_DURABILITY_DEFAULT;
     uint64_t position = 0;
     note_own(core, NULL);
-    if (section->tentative != NULL)
-        status = bzd_tentative_confirm(section);
+    if (section->optimistic != NULL)
+        status = bzd_optimistic_commit(section);
     if (status == BLITZDB_OK)
-        status = bzd_journal_append_section(section, &position);
+        status = bzd_txn_log_append_section(section, &position);
     else
-        bzd_tentative_discard(section);
+        bzd_optimistic_discard(section);
     release(section);
     if (section->held_guard != NULL)
         section->held_guard->release(section->held_guard);
@@ -357,7 +358,7 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
         (void)bzd_evict_make_room(core, 0);
     }
     if (position != 0)
-        status = bzd_journal_settle(core, position, says ? durability : section->durability);
+        status = bzd_txn_log_settle(core, position, says ? durability : section->durability);
     bzd_buffer_deinit(&section->records);
     bzd_free(&core->env, ended);
     return status == BLITZDB_OK && !is_known ? BLITZDB_INVALID : status;

@@ -1,6 +1,6 @@
 /** Copies a range of a sorted set to another key. */
 #include "collections/call.h"
-#include "collections/stretch.h"
+#include "collections/rank_range.h"
 
 struct range_copy {
     blitzdb *result;

@@ -10,7 +10,7 @@
  */
 #include "api/db_read.h"
 #include "api/db_write.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 #if BZD_HAS_BLOCKS
 
@@ -33,19 +33,19 @@ static INLINE bool is_long(size_t key_size) {
     return key_size - (BZD_HASH_NAME_MAX + 1) <= UINT8_MAX - (BZD_HASH_NAME_MAX + 1);
 }
 
-BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const struct bzd_lane *lane,
+BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const struct bzd_fast_path *fast_path,
                                              struct bzd_shard *const *shards, const void *key,
                                              size_t key_size) {
     struct look look;
     if (is_name(key_size)) { /* known where this is compiled */
         look.name = bzd_block_load_fresh_ends(key, key_size);
-        look.hash = bzd_hash_name(&lane->name_key, look.name, key_size);
+        look.hash = bzd_hash_name(&fast_path->name_key, look.name, key_size);
     } else {
         look.name = bzd_block_make(0, 0);
-        look.hash =
-            bzd_block_make(bzd_store_hash(&db->core->store, lane->keyspace, bzd_slice_of(key, key_size)), 0);
+        look.hash = bzd_block_make(
+            bzd_store_hash(&db->core->store, fast_path->keyspace, bzd_slice_of(key, key_size)), 0);
     }
-    look.shard = shards[bzd_shard_bits(bzd_block_low(look.hash)) & lane->shard_mask];
+    look.shard = shards[bzd_shard_bits(bzd_block_low(look.hash)) & fast_path->shard_mask];
     return look;
 }
 
@@ -97,19 +97,19 @@ BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size
                                               size_t buffer_size, size_t *value_size_out, bool is_first) {
     blitzdb *volatile kept_db = db; /* for the general call: in memory, because there are too few registers */
     const void *volatile kept_key = key;
-    const struct bzd_lane *lane = atomic_load_explicit(&db->lane, memory_order_relaxed);
-    struct bzd_shard *const *shards = is_first ? lane->shards : lane->other_shards;
+    const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
+    struct bzd_shard *const *shards = is_first ? fast_path->shards : fast_path->other_shards;
     if (!LIKELY(shards != NULL))
         return (is_first ? get_in_other : bzd_get_any)(db, key, key_size, buffer, buffer_size,
                                                        value_size_out);
-    struct look look = begin(db, lane, shards, key, key_size);
+    struct look look = begin(db, fast_path, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_read_try(&shard->lock)))
         goto general;
-    if (LIKELY(atomic_load_explicit(&kept_db->lane, memory_order_relaxed) == lane)) {
-        const uint8_t *block = find(&look, is_first ? 0 : lane->keyspace, kept_key, key_size);
+    if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path)) {
+        const uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         if (LIKELY(block != NULL) && LIKELY(block[2] <= buffer_size) &&
-            LIKELY(!atomic_load_explicit(&lane->tracks_use, memory_order_relaxed))) {
+            LIKELY(!atomic_load_explicit(&fast_path->tracks_use, memory_order_relaxed))) {
             *value_size_out = block[2];
             bzd_copy_short(buffer, block + BZD_ENTRY_SMALL_HEADER + key_size, block[2]);
             bzd_rwlock_read_release(&shard->lock);
@@ -161,22 +161,22 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
                                                    bool is_first) {
     blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
-    const struct bzd_lane *lane = atomic_load_explicit(&db->lane, memory_order_relaxed);
-    struct bzd_shard *const *shards = is_first ? lane->shards : lane->other_shards;
+    const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
+    struct bzd_shard *const *shards = is_first ? fast_path->shards : fast_path->other_shards;
     if (!LIKELY(shards != NULL))
         return (is_first ? set_in_other : bzd_set_any)(db, key, key_size, value, value_size);
     if (has_log && !LIKELY(bzd_log_is_ready(&db->core->log)))
         goto general;
-    struct look look = begin(db, lane, shards, key, key_size);
+    struct look look = begin(db, fast_path, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_write_try(&shard->lock)))
         goto general;
     struct bzd_core *core = kept_db->core;
-    if (LIKELY(atomic_load_explicit(&kept_db->lane, memory_order_relaxed) == lane) &&
+    if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path) &&
         LIKELY(core->logging == has_log) &&
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
-        LIKELY(atomic_load_explicit(&lane->detours, memory_order_relaxed) == 0)) {
-        uint8_t *block = find(&look, is_first ? 0 : lane->keyspace, kept_key, key_size);
+        LIKELY(atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed) == 0)) {
+        uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
@@ -186,17 +186,17 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
             __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
         }
         if (fits && has_log)
-            position = append(&core->log, lane->keyspace, bzd_slice_of(kept_key, key_size),
+            position = append(&core->log, fast_path->keyspace, bzd_slice_of(kept_key, key_size),
                               bzd_slice_of(value, value_size));
         if (fits && (!has_log || LIKELY(position != 0))) {
             bzd_copy_short(block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
             bzd_shard_count_write(shard);
             bzd_rwlock_write_release(&shard->lock);
-            if (!has_log || LIKELY(bzd_journal_is_settled(kept_db, position)))
+            if (!has_log || LIKELY(bzd_txn_log_is_settled(kept_db, position)))
                 return BLITZDB_OK;
-            return bzd_journal_settle(core, position, kept_db->durability);
+            return bzd_txn_log_settle(core, position, kept_db->durability);
         }
-        const struct bzd_spot spot = {shard, lane->keyspace, bzd_block_low(look.hash)};
+        const struct bzd_spot spot = {shard, fast_path->keyspace, bzd_block_low(look.hash)};
         return bzd_set_locked(kept_db, &spot, bzd_slice_of(kept_key, key_size),
                               bzd_slice_of(value, value_size));
     }

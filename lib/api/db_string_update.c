@@ -7,12 +7,12 @@
 
 static blitzdb_status run_del_if(const struct bzd_call *call, blitzdb *inside) {
     const uint32_t *condition = call->arguments.data;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    blitzdb_status status = bzd_draft_string_status(draft);
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    blitzdb_status status = bzd_txn_key_string_status(txn_key);
     if (status != BLITZDB_OK)
         return status;
-    const bool holds = bzd_slice_equal(draft->now.value, call->more) == (*condition == BLITZDB_IF_EQUAL);
-    return holds ? bzd_change_del(draft) : BLITZDB_CONDITION_FAILED;
+    const bool holds = bzd_slice_equal(txn_key->now.value, call->more) == (*condition == BLITZDB_IF_EQUAL);
+    return holds ? bzd_change_del(txn_key) : BLITZDB_CONDITION_FAILED;
 }
 
 blitzdb_status blitzdb_del_if(blitzdb *db, const void *key, size_t key_size, uint32_t condition,
@@ -38,18 +38,18 @@ struct string_viewer {
 };
 
 /** Shows the string of a draft to the caller, or returns NOT_FOUND or WRONG_TYPE. */
-static blitzdb_status show(const struct bzd_draft *draft, const struct string_viewer *viewer) {
-    blitzdb_status status = bzd_draft_string_status(draft);
+static blitzdb_status show(const struct bzd_txn_key *txn_key, const struct string_viewer *viewer) {
+    blitzdb_status status = bzd_txn_key_string_status(txn_key);
     if (status == BLITZDB_OK && viewer != NULL && viewer->view != NULL)
-        viewer->view(viewer->user, &(blitzdb_view_entry){0, draft->now.value.data, draft->now.value.size,
-                                                         draft->now.expire_at_ms, BLITZDB_TYPE_STRING});
+        viewer->view(viewer->user, &(blitzdb_view_entry){0, txn_key->now.value.data, txn_key->now.value.size,
+                                                         txn_key->now.expire_at_ms, BLITZDB_TYPE_STRING});
     return status;
 }
 
 static blitzdb_status run_get_and_del(const struct bzd_call *call, blitzdb *inside) {
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    blitzdb_status status = show(draft, call->results);
-    return status == BLITZDB_OK ? bzd_change_del(draft) : status;
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    blitzdb_status status = show(txn_key, call->results);
+    return status == BLITZDB_OK ? bzd_change_del(txn_key) : status;
 }
 
 blitzdb_status blitzdb_get_and_del(blitzdb *db, const void *key, size_t key_size, blitzdb_view_fn view,
@@ -62,13 +62,13 @@ blitzdb_status blitzdb_get_and_del(blitzdb *db, const void *key, size_t key_size
 
 static blitzdb_status run_get_and_expire(const struct bzd_call *call, blitzdb *inside) {
     const struct string_expiry *expiry = call->arguments.data;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    blitzdb_status status = show(draft, call->results);
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    blitzdb_status status = show(txn_key, call->results);
     if (status != BLITZDB_OK)
         return status;
     if (expiry->expire_at_ms == 0 && expiry->flags == 0)
-        return bzd_txn_expire_at(bzd_call_txn(inside), draft, 0);
-    return bzd_change_expire_at(bzd_call_txn(inside), draft, expiry->expire_at_ms, expiry->flags);
+        return bzd_txn_expire_at(bzd_call_txn(inside), txn_key, 0);
+    return bzd_change_expire_at(bzd_call_txn(inside), txn_key, expiry->expire_at_ms, expiry->flags);
 }
 
 blitzdb_status blitzdb_get_and_expire(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,

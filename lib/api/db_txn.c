@@ -41,7 +41,7 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
         status = add_keys(txn, core, keys, count);
     bool may_grow = status == BLITZDB_OK && bzd_admit_may_grow(db); /* by how much: at commit */
     if (status == BLITZDB_OK)
-        status = bzd_txn_begin(&txn->txn, db, txn->distinct.drafts, txn->distinct.draft_count, 0);
+        status = bzd_txn_begin(&txn->txn, db, txn->distinct.txn_keys, txn->distinct.txn_key_count, 0);
     if (status != BLITZDB_OK) {
         bzd_distinct_deinit(&txn->distinct);
         bzd_free(&core->env, txn);
@@ -55,10 +55,10 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
 }
 
 /** Checks a transaction and gives the draft of a key by its place in begin's list. */
-static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_draft **draft_out) {
+static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_txn_key **draft_out) {
     if (txn == NULL || index >= txn->distinct.count)
         return BLITZDB_INVALID;
-    *draft_out = bzd_distinct_draft(&txn->distinct, index);
+    *draft_out = bzd_distinct_txn_key(&txn->distinct, index);
     return bzd_enter(txn->txn.db);
 }
 
@@ -81,67 +81,67 @@ const char *blitzdb_handle_error(blitzdb *handle) {
 
 blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
                                int64_t *expire_at_ms_out) {
-    struct bzd_draft *draft;
-    blitzdb_status status = enter(txn, index, &draft);
+    struct bzd_txn_key *txn_key;
+    blitzdb_status status = enter(txn, index, &txn_key);
     if (status != BLITZDB_OK)
         return status;
     if (value_out == NULL || value_size_out == NULL)
         return BLITZDB_INVALID;
-    if (!draft->present)
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    if (bzd_draft_is_collection(draft))
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
-    *value_out = draft->now.value.data;
-    *value_size_out = draft->now.value.size;
+    *value_out = txn_key->now.value.data;
+    *value_size_out = txn_key->now.value.size;
     if (expire_at_ms_out != NULL)
-        *expire_at_ms_out = draft->now.expire_at_ms;
+        *expire_at_ms_out = txn_key->now.expire_at_ms;
     return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, size_t index, const void *value, size_t value_size,
                                int64_t expire_at_ms) {
-    struct bzd_draft *draft;
-    blitzdb_status status = enter(txn, index, &draft);
+    struct bzd_txn_key *txn_key;
+    blitzdb_status status = enter(txn, index, &txn_key);
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(value, value_size);
     if (status != BLITZDB_OK)
         return status;
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    return bzd_txn_set(&txn->txn, draft, bzd_slice_of(value, value_size), expire_at_ms);
+    return bzd_txn_set(&txn->txn, txn_key, bzd_slice_of(value, value_size), expire_at_ms);
 }
 
 blitzdb_status blitzdb_txn_set_range(blitzdb_txn *txn, size_t index, size_t offset, const void *data,
                                      size_t data_size) {
-    struct bzd_draft *draft;
-    blitzdb_status status = enter(txn, index, &draft);
+    struct bzd_txn_key *txn_key;
+    blitzdb_status status = enter(txn, index, &txn_key);
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(data, data_size);
     if (status != BLITZDB_OK)
         return status;
-    return bzd_change_set_range(&txn->txn, draft, (struct bzd_patch){offset, {data, data_size}});
+    return bzd_change_set_range(&txn->txn, txn_key, (struct bzd_patch){offset, {data, data_size}});
 }
 
 blitzdb_status blitzdb_txn_expire_at(blitzdb_txn *txn, size_t index, int64_t expire_at_ms) {
-    struct bzd_draft *draft;
-    blitzdb_status status = enter(txn, index, &draft);
+    struct bzd_txn_key *txn_key;
+    blitzdb_status status = enter(txn, index, &txn_key);
     if (status != BLITZDB_OK)
         return status;
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    if (!draft->present)
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    return bzd_txn_expire_at(&txn->txn, draft, expire_at_ms);
+    return bzd_txn_expire_at(&txn->txn, txn_key, expire_at_ms);
 }
 
 blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, size_t index) {
-    struct bzd_draft *draft;
-    blitzdb_status status = enter(txn, index, &draft);
+    struct bzd_txn_key *txn_key;
+    blitzdb_status status = enter(txn, index, &txn_key);
     if (status != BLITZDB_OK)
         return status;
-    if (!draft->present)
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    bzd_txn_del(draft);
+    bzd_txn_del(txn_key);
     return BLITZDB_OK;
 }
 
@@ -155,7 +155,7 @@ static void release(blitzdb_txn *txn) {
 }
 
 blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability) {
-    struct bzd_draft *first;
+    struct bzd_txn_key *first;
     blitzdb_status status = enter(txn, 0, &first);
     if (status != BLITZDB_OK)
         return status;
@@ -170,13 +170,13 @@ blitzdb_status blitzdb_txn_commit(blitzdb_txn *txn, unsigned durability) {
     else
         bzd_txn_abort(&txn->txn);
     if (status == BLITZDB_OK)
-        bzd_admit_behind(txn->txn.db);
+        bzd_admit_after_write(txn->txn.db);
     release(txn);
     return status;
 }
 
 void blitzdb_txn_abort(blitzdb_txn *txn) {
-    struct bzd_draft *first;
+    struct bzd_txn_key *first;
     if (enter(txn, 0, &first) != BLITZDB_OK)
         return; /* none, or the parent's: its locks are not ours to give back */
     bzd_txn_abort(&txn->txn);

@@ -2,7 +2,7 @@
 #include "base/error.h"
 #include "base/struct_size.h"
 #include "write/evict.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 #include "write/upkeep.h"
 
 static uint64_t position_of(struct bzd_core *core) {
@@ -13,7 +13,7 @@ blitzdb_status blitzdb_sync(blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     if (status != BLITZDB_OK || !db->core->has_log)
         return status;
-    return bzd_journal_sync(db->core, db->core->log.position);
+    return bzd_txn_log_sync(db->core, db->core->log.position);
 }
 
 blitzdb_status blitzdb_write_out(blitzdb *db) {
@@ -34,11 +34,11 @@ uint64_t blitzdb_durable_position(blitzdb *db) {
 }
 
 static blitzdb_status run_snapshot(struct bzd_core *core, const char *dir, blitzdb_error *error) {
-    if (core->is_agreed)
+    if (core->uses_consensus)
         return BLITZDB_UNSUPPORTED;
-    if (core->is_copy)
+    if (core->is_replica)
         return bzd_error_set(error, BLITZDB_UNSUPPORTED, 0, "a copy writes no snapshot before it takes over");
-    struct bzd_checkpoint_request request = {.dir = dir, .pause = bzd_journal_pause, .user = core};
+    struct bzd_checkpoint_request request = {.dir = dir, .pause = bzd_txn_log_pause, .user = core};
     return bzd_checkpoint_run(&core->checkpoint, &request, error);
 }
 
@@ -140,7 +140,7 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
         stats->expired_fields += atomic_load_explicit(&shard->expired_elements, memory_order_relaxed);
         stats->watched_keys += atomic_load_explicit(&shard->watched_keys, memory_order_relaxed);
     }
-    stats->table_bytes += atomic_load_explicit(&store->follower_bytes, memory_order_relaxed);
+    stats->table_bytes += atomic_load_explicit(&store->observer_bytes, memory_order_relaxed);
     stats->entry_bytes = bzd_store_data_bytes(store);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         stats->arena_bytes += atomic_load_explicit(&store->arenas[i].held_bytes, memory_order_relaxed);
@@ -170,7 +170,7 @@ static void fill_snapshot_stats(struct bzd_core *core, blitzdb_stats_info *stats
 
 static void fill_log_stats(struct bzd_core *core, blitzdb_stats_info *stats) {
     struct bzd_log *log = &core->log;
-    bool has_files = core->has_log && !core->is_agreed;
+    bool has_files = core->has_log && !core->uses_consensus;
     stats->log_buffer_bytes = bzd_log_buffer_bytes(log);
     stats->log_position = position_of(core);
     stats->written_position = has_files ? atomic_load(&log->written) : stats->log_position;

@@ -2,8 +2,8 @@
 #include "collections/call.h"
 #include "collections/reading.h"
 #include "write/admit.h"
+#include "write/assignment.h"
 #include "write/patch.h"
-#include "write/whole.h"
 
 blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out) {
     blitzdb_status status = value_out != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
@@ -48,26 +48,26 @@ blitzdb_status blitzdb_value_freeze(blitzdb *db, const void *key, size_t key_siz
 
 /** The `arguments` of a store through a transaction or a batch. */
 struct value_store {
-    struct bzd_whole whole;
+    struct bzd_assignment assignment;
     bool replaces;
 };
 
 static blitzdb_status run_store(const struct bzd_call *call, blitzdb *inside) {
     struct value_store store = *(const struct value_store *)(const void *)call->arguments.data;
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
-    if (draft->present && !store.replaces)
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    if (txn_key->present && !store.replaces)
         return BLITZDB_CONDITION_FAILED;
-    store.whole.is_one_record = true;
-    return bzd_whole_stage(&store.whole, bzd_call_txn(inside), draft);
+    store.assignment.is_one_record = true;
+    return bzd_assignment_stage(&store.assignment, bzd_call_txn(inside), txn_key);
 }
 
 static void release_store(const struct bzd_call *kept) {
-    bzd_value_release(&((const struct value_store *)(const void *)kept->arguments.data)->whole.value);
+    bzd_value_release(&((const struct value_store *)(const void *)kept->arguments.data)->assignment.value);
 }
 
 /** A batch keeps the value as it is now, so the caller may change or destroy it. */
 static blitzdb_status store_in_scope(blitzdb *db, struct bzd_slice key, const struct value_store *store) {
-    const struct bzd_value *value = &store->whole.value;
+    const struct bzd_value *value = &store->assignment.value;
     const struct bzd_call call = {.run = run_store,
                                   .target = bzd_call_key(db, key.data, key.size),
                                   .growth = bzd_value_count(value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0,
@@ -90,61 +90,63 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
         return BLITZDB_INVALID;
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    struct bzd_whole whole = {.value = value->value, .expire_at_ms = expire_at_ms};
-    if (!bzd_whole_can_fit(&whole, db->core))
+    struct bzd_assignment assignment = {.value = value->value, .expire_at_ms = expire_at_ms};
+    if (!bzd_assignment_can_fit(&assignment, db->core))
         return BLITZDB_MEMORY_LIMIT;
     if (db->scope != NULL)
         return store_in_scope(db, bzd_slice_of(key, key_size),
-                              &(struct value_store){whole, flags == BLITZDB_COPY_REPLACE});
+                              &(struct value_store){assignment, flags == BLITZDB_COPY_REPLACE});
     if (flags != BLITZDB_COPY_REPLACE && blitzdb_exists(db, key, key_size) == BLITZDB_OK)
         return BLITZDB_CONDITION_FAILED; /* before anything is logged */
-    bzd_whole_prepare(&whole, db);
-    status = bzd_whole_store(&whole, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
-    bzd_whole_forget(&whole, db->core);
+    bzd_assignment_prepare(&assignment, db);
+    status =
+        bzd_assignment_store(&assignment, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
+    bzd_assignment_forget(&assignment, db->core);
     return status;
 }
 
 /* -- Copies ------------------------------------------------------------------------------------------ */
 
 /** `whole` is what the source was a moment ago, if that was logged. */
-static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_draft *from, struct bzd_draft *to,
-                                 struct bzd_whole *whole, unsigned flags) {
+static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, struct bzd_txn_key *to,
+                                 struct bzd_assignment *assignment, unsigned flags) {
     if (!from->present)
         return BLITZDB_NOT_FOUND;
     if (to->present && (flags & BLITZDB_COPY_REPLACE) == 0)
         return BLITZDB_CONDITION_FAILED;
     if (from == to)
         return BLITZDB_OK;
-    bzd_ref logged_root = whole->value.trees->root;
-    bzd_draft_value(from, &whole->value);
-    if (whole->value.trees->root != logged_root) /* it was frozen: any change has copied the root */
-        whole->number = 0;
-    whole->source = from;
-    whole->expire_at_ms = from->now.expire_at_ms;
-    blitzdb_status status =
-        bzd_draft_is_collection(from) ? bzd_whole_stage(whole, txn, to) : bzd_patch_stage_copy(txn, from, to);
+    bzd_ref logged_root = assignment->value.trees->root;
+    bzd_txn_key_value(from, &assignment->value);
+    if (assignment->value.trees->root != logged_root) /* it was frozen: any change has copied the root */
+        assignment->number = 0;
+    assignment->source = from;
+    assignment->expire_at_ms = from->now.expire_at_ms;
+    blitzdb_status status = bzd_txn_key_is_collection(from) ? bzd_assignment_stage(assignment, txn, to)
+                                                            : bzd_patch_stage_copy(txn, from, to);
     if (status == BLITZDB_OK && (flags & BLITZDB_COPY_MOVE) != 0)
         bzd_txn_del(from);
     return status;
 }
 
 /** Freezes the source and logs it, if a running snapshot has no room to freeze it. */
-static void prepare_copy(const blitzdb *db, const struct bzd_draft *from, struct bzd_whole *whole) {
+static void prepare_copy(const blitzdb *db, const struct bzd_txn_key *from,
+                         struct bzd_assignment *assignment) {
     struct blitzdb_value frozen;
     if (db->section != NULL || !bzd_checkpoint_is_running(&db->core->checkpoint) ||
         bzd_copy_sources_have_room(&db->core->checkpoint.copy_sources) ||
         bzd_reading_freeze(&frozen, &db->core->handles[0][from->selected], from->key) != BLITZDB_OK)
         return;
-    whole->value = frozen.value;
-    bzd_whole_prepare(whole, db);
+    assignment->value = frozen.value;
+    bzd_assignment_prepare(assignment, db);
 }
 
 static blitzdb_status run_copy(const struct bzd_call *call, blitzdb *inside) {
     struct bzd_txn *txn = bzd_call_txn(inside);
     const unsigned *flags = (const void *)call->arguments.data;
-    struct bzd_whole whole = {.is_one_record = true};
-    return stage_copy(txn, bzd_call_draft(inside, call->sources), bzd_call_draft(inside, &call->target),
-                      &whole, *flags);
+    struct bzd_assignment assignment = {.is_one_record = true};
+    return stage_copy(txn, bzd_call_txn_key(inside, call->sources), bzd_call_txn_key(inside, &call->target),
+                      &assignment, *flags);
 }
 
 static blitzdb_status copy_in_scope(blitzdb *db, const blitzdb_key *from, const blitzdb_key *to,
@@ -169,23 +171,23 @@ blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_
         return status;
     if (db->scope != NULL)
         return copy_in_scope(db, from, to, flags);
-    struct bzd_draft drafts[2] = {{.key = {from->data, from->size}, .selected = from->keyspace},
-                                  {.key = {to->data, to->size}, .selected = to->keyspace}};
-    bool is_same = from->keyspace == to->keyspace && bzd_slice_equal(drafts[0].key, drafts[1].key);
+    struct bzd_txn_key txn_keys[2] = {{.key = {from->data, from->size}, .selected = from->keyspace},
+                                      {.key = {to->data, to->size}, .selected = to->keyspace}};
+    bool is_same = from->keyspace == to->keyspace && bzd_slice_equal(txn_keys[0].key, txn_keys[1].key);
     bool grows = (flags & BLITZDB_COPY_MOVE) == 0;
-    struct bzd_whole whole = {0};
+    struct bzd_assignment assignment = {0};
     struct bzd_txn txn;
-    prepare_copy(db, drafts, &whole);
-    const struct bzd_value frozen = whole.value;
-    status = bzd_txn_begin(&txn, db, drafts, is_same ? 1 : 2, grows ? to->size + BZD_ANCHOR_SIZE_MAX : 0);
+    prepare_copy(db, txn_keys, &assignment);
+    const struct bzd_value frozen = assignment.value;
+    status = bzd_txn_begin(&txn, db, txn_keys, is_same ? 1 : 2, grows ? to->size + BZD_ANCHOR_SIZE_MAX : 0);
     if (status == BLITZDB_OK) {
-        status = stage_copy(&txn, drafts, &drafts[txn.count - 1], &whole, flags);
+        status = stage_copy(&txn, txn_keys, &txn_keys[txn.count - 1], &assignment, flags);
         if (status == BLITZDB_OK && grows && !bzd_txn_fits(&txn, true))
             status = BLITZDB_MEMORY_LIMIT;
         status = bzd_txn_end(&txn, status);
-        bzd_admit_behind(db);
+        bzd_admit_after_write(db);
     }
-    bzd_whole_forget(&whole, db->core);
+    bzd_assignment_forget(&assignment, db->core);
     bzd_value_release(&frozen);
     return status;
 }

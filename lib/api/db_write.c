@@ -7,15 +7,15 @@
 #include "write/admit.h"
 #include "write/change.h"
 #include "write/evict.h"
-#include "write/journal.h"
+#include "write/optimistic.h"
 #include "write/reclaim.h"
 #include "write/spot.h"
-#include "write/tentative.h"
+#include "write/txn_log.h"
 
 /** A call on one key. */
 struct writing {
     struct bzd_txn txn;
-    struct bzd_draft draft;
+    struct bzd_txn_key txn_key;
 };
 
 /** Checks, locks and looks up. On OK the caller must end with write_end(). */
@@ -26,10 +26,10 @@ static blitzdb_status write_begin(blitzdb *db, const void *key, size_t key_size,
         status = bzd_check_bytes(key, key_size);
     if (status != BLITZDB_OK)
         return status;
-    writing->draft.key = bzd_slice_of(key, key_size);
-    writing->draft.selected = db->keyspace;
-    writing->draft.is_hashed = false;
-    return bzd_txn_begin(&writing->txn, db, &writing->draft, 1, growth);
+    writing->txn_key.key = bzd_slice_of(key, key_size);
+    writing->txn_key.selected = db->keyspace;
+    writing->txn_key.is_hashed = false;
+    return bzd_txn_begin(&writing->txn, db, &writing->txn_key, 1, growth);
 }
 
 /** Commits what was staged, or gives up if `status` says that it failed. */
@@ -38,7 +38,7 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
         bzd_txn_abort(&writing->txn);
         return status;
     }
-    bool has_expiry = writing->draft.present && writing->draft.now.expire_at_ms != 0;
+    bool has_expiry = writing->txn_key.present && writing->txn_key.now.expire_at_ms != 0;
     uint64_t claim_before = has_expiry ? writing->txn.core->store.table_claim : 0;
     status = bzd_txn_commit(&writing->txn, durability);
     if (status == BLITZDB_OK && has_expiry)
@@ -50,16 +50,16 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
 static blitzdb_status hand_out_old(const struct writing *writing, const blitzdb_set_options *options) {
     if (options->old_value_out == NULL)
         return BLITZDB_OK;
-    if (bzd_draft_is_collection(&writing->draft))
+    if (bzd_txn_key_is_collection(&writing->txn_key))
         return BLITZDB_WRONG_TYPE;
     void *copy = NULL;
     size_t size = 0;
-    if (writing->draft.present) {
-        size = writing->draft.now.value.size;
+    if (writing->txn_key.present) {
+        size = writing->txn_key.now.value.size;
         copy = bzd_alloc(&writing->txn.core->env, size + 1);
         if (copy == NULL)
             return BLITZDB_NO_MEMORY;
-        memcpy(copy, writing->draft.now.value.data, size);
+        memcpy(copy, writing->txn_key.now.value.data, size);
         ((char *)copy)[size] = '\0';
     }
     *options->old_value_out = copy;
@@ -98,7 +98,7 @@ blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, c
     status = hand_out_old(&writing, &options);
     if (status != BLITZDB_OK)
         return write_end(&writing, status, 0);
-    status = bzd_change_set(&writing.txn, &writing.draft, bzd_slice_of(value, value_size), &options);
+    status = bzd_change_set(&writing.txn, &writing.txn_key, bzd_slice_of(value, value_size), &options);
     status = write_end(&writing, status, options.durability);
     take_back_old(&writing, status, &options);
     return status;
@@ -111,7 +111,7 @@ static inline blitzdb_status append_set(const blitzdb *db, const struct bzd_spot
         return BLITZDB_OK;
     struct bzd_record record = {
         .type = BZD_RECORD_SET, .keyspace = spot->keyspace, .key = key, .value = value};
-    return bzd_journal_append(db, &record, position_out);
+    return bzd_txn_log_append(db, &record, position_out);
 }
 
 /** Puts a value into a block of its own, in place of the entry `old_ref` or as a new key. */
@@ -187,7 +187,7 @@ static inline blitzdb_status set_outside(blitzdb *db, struct bzd_slice key, stru
 
 /** Waits, or not, for a record that was appended. */
 static blitzdb_status settle(blitzdb *db, blitzdb_status status, uint64_t position) {
-    return status == BLITZDB_OK && position != 0 ? bzd_journal_settle(db->core, position, db->durability)
+    return status == BLITZDB_OK && position != 0 ? bzd_txn_log_settle(db->core, position, db->durability)
                                                  : status;
 }
 
@@ -196,13 +196,13 @@ static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_s
                                  uint64_t *position_out) {
     struct bzd_spot spot;
     blitzdb_status status = bzd_section_find_spot(db, key, &spot);
-    if (status == BLITZDB_OK && bzd_is_tentative(db))
-        status = bzd_tentative_save(db->section, &spot, key);
+    if (status == BLITZDB_OK && bzd_is_optimistic(db))
+        status = bzd_optimistic_save(db->section, &spot, key);
     if (status != BLITZDB_OK)
         return status;
     /* The rollback state shares a large string, so a value of the same size replaces it. */
     const uint8_t *block;
-    bool replaces = bzd_is_tentative(db) && value.size > BZD_INLINE_STRING_MAX &&
+    bool replaces = bzd_is_optimistic(db) && value.size > BZD_INLINE_STRING_MAX &&
                     bzd_spot_find(db, &spot, key, &block) != 0 && bzd_entry_can_take(block, value.size);
     return set_at(db, &spot, key, value, replaces, position_out);
 }
@@ -223,7 +223,7 @@ static blitzdb_status set_grown(blitzdb *db, struct bzd_slice key, struct bzd_sl
         return set_at_limit(db, key, value);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_txn_set(&writing.txn, &writing.draft, value, 0);
+    status = bzd_txn_set(&writing.txn, &writing.txn_key, value, 0);
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }
 
@@ -243,7 +243,7 @@ blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const 
     uint64_t position = 0;
     if (db->section != NULL)
         return set_grown(db, name, bytes);
-    status = bzd_journal_admit(db->core);
+    status = bzd_txn_log_admit(db->core);
     if (status != BLITZDB_OK)
         return status;
     bool may_grow = bzd_evict_has_room(db->core, key_size + value_size);
@@ -270,7 +270,7 @@ static blitzdb_status del_any(blitzdb *db, const void *key, size_t key_size) {
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_change_del(&writing.draft);
+    status = bzd_change_del(&writing.txn_key);
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }
 
@@ -279,7 +279,7 @@ static inline blitzdb_status del_at(blitzdb *db, const struct bzd_spot *spot, bz
                                     struct bzd_slice key, uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
     struct bzd_record record = {.type = BZD_RECORD_DEL, .keyspace = spot->keyspace, .key = key};
-    blitzdb_status status = db->core->logging ? bzd_journal_append(db, &record, position_out) : BLITZDB_OK;
+    blitzdb_status status = db->core->logging ? bzd_txn_log_append(db, &record, position_out) : BLITZDB_OK;
     if (status != BLITZDB_OK)
         return status;
     bzd_shard_remove(shard, spot->hash, ref);
@@ -298,7 +298,7 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
         return status;
     if (db->section != NULL || !bzd_evict_has_room(db->core, 0))
         return del_any(db, key, key_size);
-    status = bzd_journal_admit(db->core);
+    status = bzd_txn_log_admit(db->core);
     if (status != BLITZDB_OK)
         return status;
     struct bzd_slice name = bzd_slice_of(key, key_size);
@@ -325,7 +325,7 @@ blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, 
     if (status != BLITZDB_OK)
         return status;
     int64_t result = 0;
-    status = bzd_change_increment(&writing.txn, &writing.draft, delta, &result);
+    status = bzd_change_increment(&writing.txn, &writing.txn_key, delta, &result);
     status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
     if (writing.txn.published && result_out != NULL)
         *result_out = result;
@@ -341,7 +341,7 @@ blitzdb_status blitzdb_increment_double(blitzdb *db, const void *key, size_t key
     if (status != BLITZDB_OK)
         return status;
     double result = 0;
-    status = bzd_change_increment_double(&writing.txn, &writing.draft, delta, &result);
+    status = bzd_change_increment_double(&writing.txn, &writing.txn_key, delta, &result);
     status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
     if (writing.txn.published && result_out != NULL)
         *result_out = result;
@@ -359,12 +359,12 @@ blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, con
     if (status != BLITZDB_OK)
         return status;
     size_t value_size = 0;
-    status = bzd_change_append(&writing.txn, &writing.draft, bzd_slice_of(data, data_size), &value_size);
+    status = bzd_change_append(&writing.txn, &writing.txn_key, bzd_slice_of(data, data_size), &value_size);
     status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
     if (writing.txn.published && value_size_out != NULL)
         *value_size_out = value_size;
     if (writing.txn.published)
-        bzd_admit_behind(db); /* a string that was copied has taken more than the bytes appended */
+        bzd_admit_after_write(db); /* a string that was copied has taken more than the bytes appended */
     return status;
 }
 
@@ -383,13 +383,13 @@ blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size, 
         return status;
     writing.txn.may_grow = may_grow;
     status =
-        bzd_change_set_range(&writing.txn, &writing.draft, (struct bzd_patch){offset, {data, data_size}});
-    size_t value_size = writing.draft.present ? writing.draft.now.value.size : 0;
+        bzd_change_set_range(&writing.txn, &writing.txn_key, (struct bzd_patch){offset, {data, data_size}});
+    size_t value_size = writing.txn_key.present ? writing.txn_key.now.value.size : 0;
     status = write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
     if ((status == BLITZDB_OK || writing.txn.published) && value_size_out != NULL)
         *value_size_out = value_size;
     if (writing.txn.published)
-        bzd_admit_behind(db);
+        bzd_admit_after_write(db);
     return status;
 }
 
@@ -403,7 +403,7 @@ blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, 
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_change_expire_at(&writing.txn, &writing.draft, expire_at_ms, flags);
+    status = bzd_change_expire_at(&writing.txn, &writing.txn_key, expire_at_ms, flags);
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }
 
@@ -418,6 +418,6 @@ blitzdb_status blitzdb_persist(blitzdb *db, const void *key, size_t key_size) {
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_change_persist(&writing.txn, &writing.draft);
+    status = bzd_change_persist(&writing.txn, &writing.txn_key);
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }

@@ -22,7 +22,7 @@ static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bz
 }
 
 /** Checks the handle and the key, and returns what the transaction sees. NOT_FOUND: the key is absent. */
-blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, const struct bzd_draft **draft_out);
+blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, const struct bzd_txn_key **draft_out);
 
 /* These do what the public functions of the same names do. Their arrays and callbacks were checked. */
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,

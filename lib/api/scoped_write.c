@@ -41,7 +41,7 @@ static blitzdb_status run_set(const struct bzd_call *call, blitzdb *inside, blit
         return status;
     options.expected = call->elements->data;
     status =
-        bzd_change_set(bzd_call_txn(inside), bzd_call_draft(inside, &call->target), call->more, &options);
+        bzd_change_set(bzd_call_txn(inside), bzd_call_txn_key(inside, &call->target), call->more, &options);
     if (wants_old && (status == BLITZDB_OK || status == BLITZDB_CONDITION_FAILED)) {
         *options.old_value_out = old;
         *options.old_size_out = old_size;
@@ -56,27 +56,27 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
     if (write->kind == KEY_WRITE_SET)
         return run_set(call, inside, write->options);
     struct bzd_txn *txn = bzd_call_txn(inside);
-    struct bzd_draft *draft = bzd_call_draft(inside, &call->target);
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
     const bool is_batch = call->results == NULL;
     union key_result unused, *result = is_batch ? &unused : call->results;
     blitzdb_status status;
     switch (write->kind) {
     case KEY_WRITE_DEL:
-        return is_batch && !draft->present ? BLITZDB_OK : bzd_change_del(draft);
+        return is_batch && !txn_key->present ? BLITZDB_OK : bzd_change_del(txn_key);
     case KEY_WRITE_INCREMENT:
-        return bzd_change_increment(txn, draft, write->number, &result->number);
+        return bzd_change_increment(txn, txn_key, write->number, &result->number);
     case KEY_WRITE_INCREMENT_DOUBLE:
-        return bzd_change_increment_double(txn, draft, write->real, &result->real);
+        return bzd_change_increment_double(txn, txn_key, write->real, &result->real);
     case KEY_WRITE_APPEND:
-        return bzd_change_append(txn, draft, call->more, &result->size);
+        return bzd_change_append(txn, txn_key, call->more, &result->size);
     case KEY_WRITE_SET_RANGE:
-        status = bzd_change_set_range(txn, draft, (struct bzd_patch){write->offset, call->more});
-        result->size = draft->present ? draft->now.value.size : 0;
+        status = bzd_change_set_range(txn, txn_key, (struct bzd_patch){write->offset, call->more});
+        result->size = txn_key->present ? txn_key->now.value.size : 0;
         return status;
     case KEY_WRITE_EXPIRE_AT:
-        return bzd_change_expire_at(txn, draft, write->number, write->flags);
+        return bzd_change_expire_at(txn, txn_key, write->number, write->flags);
     default:
-        status = bzd_change_persist(txn, draft);
+        status = bzd_change_persist(txn, txn_key);
         return is_batch && status == BLITZDB_CONDITION_FAILED ? BLITZDB_OK : status;
     }
 }

@@ -25,7 +25,7 @@ struct walk {
     uint64_t offset;       /**< of the next block */
     uint64_t next_number;  /**< of the next block */
     uint64_t record_count; /**< in sound blocks */
-    bool has_lost;         /**< a block was lost, so the total says nothing */
+    bool has_conflict;     /**< a block was lost, so the total says nothing */
     bool is_behind_hole;   /**< the next block may have any later number */
     bool has_last;
 };
@@ -183,7 +183,7 @@ static bool records_are_sound(const struct block *block, uint32_t *entries_out) 
 static blitzdb_status take_records(struct walk *walk, const struct block *block, uint64_t offset) {
     uint32_t entries;
     if (!records_are_sound(block, &entries)) {
-        walk->has_lost = true;
+        walk->has_conflict = true;
         damage(walk, offset, BZD_SNAPSHOT_BLOCK_HEADER_SIZE + block->payload.size,
                "the checksum of the block fits, but its records are not valid");
         return BLITZDB_OK;
@@ -202,7 +202,7 @@ static void take_last_block(struct walk *walk, const struct block *block, uint64
     }
     const uint8_t *payload = block->payload.data;
     uint64_t end = bzd_load_u64(payload + 8);
-    if (!walk->has_lost && bzd_load_u64(payload) != walk->record_count)
+    if (!walk->has_conflict && bzd_load_u64(payload) != walk->record_count)
         damage(walk, offset, 0, "the snapshot has not as many records as it says");
     if (walk->info.is_readable && end < walk->info.start_position)
         damage(walk, offset, 0, "the end position is before the start position");
@@ -219,7 +219,7 @@ static blitzdb_status take_block(struct walk *walk, const struct block *block) {
         block->number == walk->next_number || (walk->is_behind_hole && block->number > walk->next_number);
     walk->is_behind_hole = false;
     if (!is_expected) {
-        walk->has_lost = true;
+        walk->has_conflict = true;
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->file.name, offset, 0,
                          "block %u stands where block %" PRIu64 " should; it is used",
                          (unsigned)block->number, walk->next_number);
@@ -239,7 +239,7 @@ static blitzdb_status step_over(struct walk *walk, const char *fault, blitzdb_er
     blitzdb_status status = find_block(walk, &next, error);
     if (status != BLITZDB_OK)
         return status;
-    walk->has_lost = true;
+    walk->has_conflict = true;
     walk->is_behind_hole = true;
     bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->file.name, walk->offset, next - walk->offset,
                      "%s; the entries there are lost, and keys the log does not set again are missing",

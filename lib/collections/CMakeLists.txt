@@ -2,7 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE reading.c
-            stretch.c
+            rank_range.c
             editing.c
             request.c
             call.c

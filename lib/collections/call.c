@@ -18,25 +18,25 @@ static blitzdb_status submit_in_scope(const struct bzd_call *call, const blitzdb
     if (db->scope->batch != NULL)
         return db->scope->keep_call(db->scope->batch, call);
     for (size_t i = 0; i <= call->count; i++)
-        if (bzd_call_draft(db, i < call->count ? &call->sources[i] : &call->target) == NULL)
+        if (bzd_call_txn_key(db, i < call->count ? &call->sources[i] : &call->target) == NULL)
             return bzd_scope_refuse_key(db);
     return bzd_call_run(call, db->core, db->scope);
 }
 
 /** Runs the call in a new transaction. `keys` may be NULL if there is a single draft. */
-static blitzdb_status run_alone(const struct bzd_call *call, blitzdb *db, struct bzd_draft *drafts,
+static blitzdb_status run_alone(const struct bzd_call *call, blitzdb *db, struct bzd_txn_key *txn_keys,
                                 const struct bzd_distinct *keys) {
     struct bzd_txn txn;
     bool may_grow = bzd_admit_may_grow(db);
     blitzdb_status status =
-        bzd_txn_begin(&txn, db, drafts, keys != NULL ? keys->draft_count : 1, call->growth);
+        bzd_txn_begin(&txn, db, txn_keys, keys != NULL ? keys->txn_key_count : 1, call->growth);
     if (status != BLITZDB_OK)
         return status;
     txn.may_grow = may_grow;
     const struct bzd_scope scope = {.txn = &txn, .keys = keys, .refusal = db->refusal};
     status = bzd_txn_end(&txn, bzd_call_run(call, db->core, &scope));
     if (txn.published)
-        bzd_admit_behind(db);
+        bzd_admit_after_write(db);
     return status;
 }
 
@@ -48,7 +48,7 @@ static blitzdb_status run_on_several(const struct bzd_call *call, blitzdb *db) {
         bzd_distinct_add(&keys, key->keyspace, bzd_slice_of(key->data, key->size));
     }
     if (status == BLITZDB_OK)
-        status = run_alone(call, db, keys.drafts, &keys);
+        status = run_alone(call, db, keys.txn_keys, &keys);
     bzd_distinct_deinit(&keys);
     return status;
 }
@@ -61,7 +61,7 @@ blitzdb_status bzd_call_submit(const struct bzd_call *call, blitzdb *db) {
         return submit_in_scope(call, db);
     if (call->count > 0)
         return run_on_several(call, db);
-    struct bzd_draft draft = {.key = bzd_slice_of(call->target.data, call->target.size),
-                              .selected = call->target.keyspace};
-    return run_alone(call, db, &draft, NULL);
+    struct bzd_txn_key txn_key = {.key = bzd_slice_of(call->target.data, call->target.size),
+                                  .selected = call->target.keyspace};
+    return run_alone(call, db, &txn_key, NULL);
 }

@@ -10,7 +10,7 @@
  *     handle of a batch                   at the commit of the batch, on a copy of the call
  *
  * `run` may read and change any of its keys, either with public functions on the handle `inside`, or with
- * change.h and patch.h on bzd_call_txn() and bzd_call_draft(). It takes everything that it needs from the
+ * change.h and patch.h on bzd_call_txn() and bzd_call_txn_key(). It takes everything that it needs from the
  * call. A batch copies the keys, `arguments`, `more` and `elements`, so `arguments` must not hold pointers to
  * the caller's memory. A batch has no `results`: there the public function returns OK and writes no result,
  * and any other status of `run` makes the commit fail.
@@ -54,8 +54,8 @@ static inline struct bzd_txn *bzd_call_txn(const blitzdb *inside) {
 }
 
 /** Returns the draft of the target or of a source. */
-static inline struct bzd_draft *bzd_call_draft(const blitzdb *inside, const blitzdb_key *key) {
-    return bzd_scope_draft(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
+static inline struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const blitzdb_key *key) {
+    return bzd_scope_txn_key(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
 }
 
 /** Returns `status`. Unless it is OK, the commit of a caller's transaction will fail with it too. */

@@ -1,6 +1,6 @@
 /** The reading calls of collection.h. */
+#include "collections/rank_range.h"
 #include "collections/reading.h"
-#include "collections/stretch.h"
 
 const char *blitzdb_type_name(uint32_t type) {
     const struct bzd_type *known = bzd_type_at(type);
@@ -26,7 +26,7 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
     struct bzd_reading reading;
     if (length_out == NULL)
         return BLITZDB_INVALID;
-    blitzdb_status status = bzd_reading_begin_whole(&reading, db, bzd_slice_of(key, key_size), type);
+    blitzdb_status status = bzd_reading_begin_collection(&reading, db, bzd_slice_of(key, key_size), type);
     if (status != BLITZDB_OK)
         return status;
     *length_out = reading.now_ms != 0 ? bzd_value_length(&reading.value, reading.now_ms)
@@ -35,31 +35,31 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
     return BLITZDB_OK;
 }
 
-static blitzdb_status find_stretch(struct bzd_reading *reading, const blitzdb_range *range,
-                                   struct bzd_stretch *stretch_out) {
+static blitzdb_status find_ranks(struct bzd_reading *reading, const blitzdb_range *range,
+                                 struct bzd_rank_range *ranks_out) {
     const struct bzd_tree *tree = reading->value.trees;
     if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms) /* expired ones have to be counted */
         bzd_reading_expect(reading, bzd_value_count(&reading->value));
-    return bzd_stretch_find(&reading->value, range, reading->now_ms, stretch_out);
+    return bzd_rank_range_find(&reading->value, range, reading->now_ms, ranks_out);
 }
 
 blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key, size_t key_size, uint32_t type,
                                         const blitzdb_range *given, blitzdb_element_fn see, void *user,
                                         uint64_t *count_out) {
     struct bzd_reading reading;
-    struct bzd_stretch stretch;
+    struct bzd_rank_range ranks;
     blitzdb_range range;
     blitzdb_status status = bzd_range_read(given, &range);
     if (status == BLITZDB_OK)
         status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
     if (status != BLITZDB_OK)
         return status;
-    status = find_stretch(&reading, &range, &stretch);
+    status = find_ranks(&reading, &range, &ranks);
     if (status == BLITZDB_OK && count_out != NULL)
-        *count_out = stretch.count;
+        *count_out = ranks.count;
     if (status == BLITZDB_OK && see != NULL) {
-        bzd_reading_expect(&reading, stretch.count);
-        (void)bzd_stretch_show(&reading.value, &stretch, see, user);
+        bzd_reading_expect(&reading, ranks.count);
+        (void)bzd_rank_range_show(&reading.value, &ranks, see, user);
     }
     bzd_reading_end(&reading);
     return status;
@@ -211,12 +211,12 @@ blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t ke
                                          int64_t count, blitzdb_element_fn see, void *user,
                                          uint64_t *count_out) {
     struct bzd_reading reading;
-    struct bzd_stretch all;
+    struct bzd_rank_range all;
     blitzdb_status status =
         see != NULL ? bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    (void)find_stretch(&reading, &(blitzdb_range){0}, &all); /* every type has this range */
+    (void)find_ranks(&reading, &(blitzdb_range){0}, &all); /* every type has this range */
     uint64_t wanted = count < 0 ? 0 - (uint64_t)count : (uint64_t)count;
     bool is_all = all.count == 0 || (count >= 0 && wanted >= all.count);
     if (count_out != NULL)
@@ -225,7 +225,7 @@ blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t ke
     const struct draw draw = {&db->core->store.hash_key, bzd_random(db->core), all.count + all.expired,
                               count <= 1};
     if (is_all)
-        (void)bzd_stretch_show(&reading.value, &all, see, user);
+        (void)bzd_rank_range_show(&reading.value, &all, see, user);
     else
         show_draw(&reading, &draw, wanted, see, user);
     bzd_reading_end(&reading);

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "collections/stretch.h"
+#include "collections/rank_range.h"
 
 /* While one call fills a new collection with this many elements, its pages grow in steps of FILL_ROOM bytes
  * instead of moving to a new block for each element. They shrink to fit at the end. */
@@ -121,13 +121,13 @@ blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, 
 }
 
 static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
-    struct bzd_stretch stretch;
+    struct bzd_rank_range ranks;
     if (refuses(editing, BZD_EDIT_CUT))
         return BLITZDB_WRONG_TYPE;
-    blitzdb_status status = bzd_stretch_find(&editing->value, request->range, 0, &stretch);
+    blitzdb_status status = bzd_rank_range_find(&editing->value, request->range, 0, &ranks);
     if (status == BLITZDB_OK && request->results.see != NULL)
-        status = bzd_stretch_show(&editing->value, &stretch, bzd_editing_keep, editing);
-    return status == BLITZDB_OK ? bzd_editing_cut(editing, stretch.rank, stretch.count, true) : status;
+        status = bzd_rank_range_show(&editing->value, &ranks, bzd_editing_keep, editing);
+    return status == BLITZDB_OK ? bzd_editing_cut(editing, ranks.rank, ranks.count, true) : status;
 }
 
 blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key, size_t key_size, uint32_t type,

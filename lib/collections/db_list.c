@@ -1,7 +1,7 @@
 /** The calls of list.h. The `number` of their requests is an end, an index or a count. */
+#include "collections/rank_range.h"
 #include "collections/reading.h"
 #include "collections/request.h"
-#include "collections/stretch.h"
 
 /** The rank of an index; at least the length if there is none. */
 static uint64_t rank_of(const struct bzd_value *list, int64_t index) {
@@ -94,16 +94,17 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return pop(editing, request->number, bzd_editing_keep, editing);
 }
 
-static blitzdb_status give(struct bzd_editing *from, int64_t end, struct bzd_editing *to, int64_t to_end) {
+static blitzdb_status move_directly(struct bzd_editing *from, int64_t end, struct bzd_editing *to,
+                                    int64_t to_end) {
     uint64_t rank = end == BLITZDB_LIST_HEAD ? 0 : bzd_value_count(&from->value) - 1;
     struct bzd_decoded decoded;
-    if (!bzd_editing_can_give(from, rank))
+    if (!bzd_editing_can_move(from, rank))
         return BLITZDB_CONDITION_FAILED;
     bzd_value_at(&from->value, rank, &decoded);
     const struct bzd_edit put = {.kind = to_end == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
                                  .element = decoded.element};
     blitzdb_status status = bzd_editing_keep(from, &decoded.element);
-    return status == BLITZDB_OK ? bzd_editing_give(from, rank, to, &put) : status;
+    return status == BLITZDB_OK ? bzd_editing_move(from, rank, to, &put) : status;
 }
 
 blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
@@ -112,7 +113,7 @@ blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, 
     if (end > BLITZDB_LIST_TAIL || to_end > BLITZDB_LIST_TAIL)
         return BLITZDB_INVALID;
     const struct bzd_request take = {.run = run_take,
-                                     .give = give,
+                                     .move_directly = move_directly,
                                      .type = BLITZDB_TYPE_LIST,
                                      .number = end,
                                      .results = {.outcome = outcome_out, .see = see, .user = user}};
@@ -189,8 +190,8 @@ blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key, size_t key_size
 }
 
 static blitzdb_status run_trim(struct bzd_editing *editing, const struct bzd_request *request) {
-    struct bzd_stretch kept;
-    (void)bzd_stretch_find(&editing->value, request->range, 0, &kept); /* a list has ranks */
+    struct bzd_rank_range kept;
+    (void)bzd_rank_range_find(&editing->value, request->range, 0, &kept); /* a list has ranks */
     uint64_t end = kept.rank + kept.count;
     blitzdb_status status =
         bzd_editing_cut(editing, end, bzd_value_count(&editing->value) - end, kept.rank == 0);
@@ -303,7 +304,7 @@ blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, 
     const bool backwards = rank < 0;
     const uint64_t length = bzd_value_count(&reading.value);
     const uint64_t count = scan_max != 0 && scan_max < length ? scan_max : length;
-    const struct bzd_stretch stretch = {
+    const struct bzd_rank_range ranks = {
         .rank = backwards ? length - count : 0, .count = count, .backwards = backwards};
     struct list_search search = {bzd_slice_of(element, element_size),
                                  (uint64_t)(backwards ? -(rank + 1) : rank - 1),
@@ -312,7 +313,7 @@ blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, 
                                  see,
                                  user};
     bzd_reading_expect(&reading, count);
-    (void)bzd_stretch_show(&reading.value, &stretch, report_match, &search);
+    (void)bzd_rank_range_show(&reading.value, &ranks, report_match, &search);
     bzd_reading_end(&reading);
     return BLITZDB_OK;
 }

@@ -1,17 +1,17 @@
 #include "collections/editing.h"
 
-#include "write/tentative.h"
+#include "write/optimistic.h"
 
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type) {
     struct bzd_value *value = &editing->value;
     editing->subject = subject;
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
-    editing->is_frozen = false;
-    editing->ways = editing->rider_count = editing->expired_fields = 0;
+    editing->has_read_view = false;
+    editing->ways = editing->piggyback_count = editing->expired_fields = 0;
     editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
     if (subject.txn != NULL)
-        bzd_draft_value(subject.draft, value);
+        bzd_txn_key_value(subject.txn_key, value);
     else
         *value = subject.keyless->value;
     if (value->type == NULL)
@@ -38,13 +38,13 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element) {
 }
 
 static struct bzd_record record_of(const struct bzd_editing *editing) {
-    const struct bzd_draft *draft = editing->subject.draft;
+    const struct bzd_txn_key *txn_key = editing->subject.txn_key;
     return (struct bzd_record){
-        .type = draft->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
-        .keyspace = draft->keyspace,
-        .key = draft->key,
+        .type = txn_key->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
+        .keyspace = txn_key->keyspace,
+        .key = txn_key->key,
         .value = {editing->edits.data, editing->edits.size},
-        .expire_at_ms = draft->present ? draft->now.expire_at_ms : 0,
+        .expire_at_ms = txn_key->present ? txn_key->now.expire_at_ms : 0,
         .version = editing->value.version,
         .collection = editing->value.type->number,
     };
@@ -62,58 +62,59 @@ static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *ed
     bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
     if (editing->value.trees->root == 0 || edit->count > 1 || (removes && length_of(editing) <= 1))
         return false;
-    return subject->txn == NULL || subject->draft->staged != 0 ||
-           (subject->is_all && !bzd_draft_is_guarded(subject->draft, editing->value.type->number));
+    return subject->txn == NULL || subject->txn_key->staged != 0 ||
+           (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number));
 }
 
-bool bzd_editing_ride(struct bzd_editing *editing, const struct bzd_edit *edit) {
+bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit) {
     const struct bzd_txn *txn = editing->subject.txn;
     struct bzd_place place;
     /* A tentative section takes back one edit at a time. */
-    if (editing->is_frozen || txn == NULL || bzd_is_tentative(txn->db))
+    if (editing->has_read_view || txn == NULL || bzd_is_optimistic(txn->db))
         return false;
     bzd_place_at_rank(&place, editing->value.trees, edit->rank);
     if (bzd_place_is_shared(&place))
         return false;
-    editing->riders[editing->rider_count++] = *edit;
+    editing->piggybacks[editing->piggyback_count++] = *edit;
     return true;
 }
 
 /** Fails only in a frozen view. */
-static blitzdb_status apply_riders(struct bzd_editing *editing) {
+static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
     blitzdb_status status = BLITZDB_OK;
-    for (unsigned i = 0; i < editing->rider_count && status == BLITZDB_OK; i++) {
+    for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++) {
         struct bzd_found found;
         found.is_there = true;
-        if (editing->riders[i].kind == BZD_EDIT_PUT)
-            bzd_place_at_rank(found.places, editing->value.trees, editing->riders[i].rank);
-        status = editing->value.type->apply(editing->value.trees, &editing->riders[i], &found);
+        if (editing->piggybacks[i].kind == BZD_EDIT_PUT)
+            bzd_place_at_rank(found.places, editing->value.trees, editing->piggybacks[i].rank);
+        status = editing->value.type->apply(editing->value.trees, &editing->piggybacks[i], &found);
     }
-    editing->rider_count = 0;
+    editing->piggyback_count = 0;
     return status;
 }
 
 static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_edit *edit) {
     blitzdb_status status = bzd_edit_append(&editing->edits, edit);
-    for (unsigned i = 0; i < editing->rider_count && status == BLITZDB_OK; i++)
-        status = bzd_edit_append(&editing->edits, &editing->riders[i]);
+    for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++)
+        status = bzd_edit_append(&editing->edits, &editing->piggybacks[i]);
     return status;
 }
 
 /** Makes an edit in place whose record has room. */
 static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
                                             struct bzd_found *found, const struct bzd_record *record) {
-    struct bzd_draft *draft = editing->subject.draft;
-    blitzdb_status status = bzd_txn_edit(editing->subject.txn, draft, &editing->value, edit, found);
+    struct bzd_txn_key *txn_key = editing->subject.txn_key;
+    blitzdb_status status = bzd_txn_edit(editing->subject.txn, txn_key, &editing->value, edit, found);
     if (status == BLITZDB_OK) {
-        if (editing->rider_count > 0)
-            (void)apply_riders(editing);
+        if (editing->piggyback_count > 0)
+            (void)apply_piggybacks(editing);
         editing->value.version += editing->core->logging;
-        bzd_txn_record(editing->subject.txn, draft, record);
+        bzd_txn_record(editing->subject.txn, txn_key, record);
     }
-    bzd_shard_anchor(draft->shard, draft->staged != 0 ? draft->staged : draft->old_ref, &editing->value);
-    if (draft->staged == 0)
-        bzd_shard_recount(draft->shard, draft->old_ref, &editing->value);
+    bzd_shard_anchor(txn_key->shard, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref,
+                     &editing->value);
+    if (txn_key->staged == 0)
+        bzd_shard_recount(txn_key->shard, txn_key->old_ref, &editing->value);
     return status;
 }
 
@@ -131,7 +132,7 @@ static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct b
     return status == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : status;
 }
 
-bool bzd_editing_can_give(const struct bzd_editing *editing, uint64_t rank) {
+bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank) {
     struct bzd_place place;
     if (bzd_value_count(&editing->value) <= 1)
         return false;
@@ -139,7 +140,7 @@ bool bzd_editing_can_give(const struct bzd_editing *editing, uint64_t rank) {
     return !bzd_place_is_shared(&place);
 }
 
-blitzdb_status bzd_editing_give(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
+blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
                                 const struct bzd_edit *put) {
     const struct bzd_edit cut = {.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
     if (from->core->logging && (log_edits(from, &cut) != BLITZDB_OK || log_edits(to, put) != BLITZDB_OK))
@@ -147,7 +148,7 @@ blitzdb_status bzd_editing_give(struct bzd_editing *from, uint64_t rank, struct 
     const struct bzd_record records[2] = {record_of(to), record_of(from)};
     from->ways = from->outcome.removed = from->outcome.added = 1;
     blitzdb_status status =
-        bzd_txn_reserve_move(from->subject.txn, records, from->subject.draft, put->element.size);
+        bzd_txn_reserve_move(from->subject.txn, records, from->subject.txn_key, put->element.size);
     if (status == BLITZDB_OK)
         status = apply_reserved(to, put, NULL, &records[0]);
     return status == BLITZDB_OK ? apply_reserved(from, &cut, NULL, &records[1]) : status;
@@ -158,13 +159,13 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     if (editing->subject.txn != NULL && editing->core->logging && log_edits(editing, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
-    if (!editing->is_frozen && is_last && fits_in_place(editing, edit))
+    if (!editing->has_read_view && is_last && fits_in_place(editing, edit))
         return apply_in_place(editing, edit, found);
-    if (!editing->is_frozen)
+    if (!editing->has_read_view)
         bzd_value_retain(&editing->value);
-    editing->is_frozen = true;
+    editing->has_read_view = true;
     blitzdb_status status = editing->value.type->apply(editing->value.trees, edit, found);
-    return status == BLITZDB_OK && editing->rider_count > 0 ? apply_riders(editing) : status;
+    return status == BLITZDB_OK && editing->piggyback_count > 0 ? apply_piggybacks(editing) : status;
 }
 
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
@@ -196,22 +197,22 @@ static blitzdb_status stage(struct bzd_editing *editing) {
     }
     if (editing->outcome.length == 0) {
         editing->expired_fields += (uint32_t)bzd_value_count(&editing->value);
-        bzd_txn_del(subject->draft);
+        bzd_txn_del(subject->txn_key);
         return BLITZDB_OK;
     }
     struct bzd_record record = record_of(editing);
     editing->value.version += record.type == BZD_RECORD_EDIT;
-    return bzd_txn_put(subject->txn, subject->draft, &editing->value, &record);
+    return bzd_txn_put(subject->txn, subject->txn_key, &editing->value, &record);
 }
 
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status) {
     editing->outcome.length = length_of(editing);
-    if (editing->is_frozen) {
+    if (editing->has_read_view) {
         status = status == BLITZDB_OK ? stage(editing) : status;
         bzd_value_release(&editing->value);
     }
     if (editing->expired_fields > 0 && status == BLITZDB_OK && editing->subject.txn != NULL)
-        editing->subject.draft->expired_fields += editing->expired_fields;
+        editing->subject.txn_key->expired_fields += editing->expired_fields;
     if (editing->edits.data != NULL)
         bzd_buffer_deinit(&editing->edits);
     return status;

@@ -14,24 +14,24 @@
 /** What is edited: a draft of a transaction, or a value without a key. */
 struct bzd_subject {
     struct bzd_txn *txn;
-    struct bzd_draft *draft;
+    struct bzd_txn_key *txn_key;
     bool is_all; /**< the transaction is committed right after this call, and has no other change */
     struct blitzdb_value *keyless;
 };
 
-enum { BZD_RIDERS_MAX = 2 };
+enum { BZD_PIGGYBACKS_MAX = 2 };
 
 struct bzd_editing {
     struct bzd_subject subject;
     struct bzd_core *core;
     struct bzd_value value;  /**< as the edits have left it; has a type if one was asked for */
-    bool is_frozen;          /**< it is retained */
+    bool has_read_view;      /**< it is retained */
     struct bzd_buffer edits; /**< so far, if they are logged */
     struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
     uint64_t ways;           /**< from a root to a page, that the edits may have copied */
     uint32_t expired_fields; /**< that the edits have overwritten or dropped */
-    unsigned rider_count;
-    struct bzd_edit riders[BZD_RIDERS_MAX];
+    unsigned piggyback_count;
+    struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;
     union {
         int64_t integer;
@@ -55,7 +55,7 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
 /** Keeps an edit, whose bytes stay, as a rider of the next, which leaves its `rank` as it is and, if it is
  * the last, is a PUT. It is a PUT of an item of the same size that is no blob or, as the last, a CUT of one;
  * the second tree has nothing of it. False: that is of no use here, and the caller makes the edit. */
-bool bzd_editing_ride(struct bzd_editing *editing, const struct bzd_edit *edit);
+bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit);
 /** As bzd_editing_apply() for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may
  * find nothing. */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
@@ -65,9 +65,9 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
 
 /** Whether an element can leave a collection without names in place, and without memory. */
-bool bzd_editing_can_give(const struct bzd_editing *editing, uint64_t rank);
+bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank);
 /** Moves it, in place, to another one that is not empty. That is all that their transaction does. */
-blitzdb_status bzd_editing_give(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
+blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
                                 const struct bzd_edit *put);
 
 #endif

@@ -9,10 +9,10 @@ static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb 
         reading->now_ms = bzd_value_has_deadlines(&reading->value) ? scope->value->now_ms : 0;
         return BLITZDB_OK;
     }
-    const struct bzd_draft *draft = bzd_scope_draft(scope, db->keyspace, key);
-    if (draft == NULL)
+    const struct bzd_txn_key *txn_key = bzd_scope_txn_key(scope, db->keyspace, key);
+    if (txn_key == NULL)
         return bzd_scope_refuse_key(db);
-    bzd_draft_value(draft, &reading->value);
+    bzd_txn_key_value(txn_key, &reading->value);
     reading->now_ms = bzd_value_has_deadlines(&reading->value) ? bzd_txn_now_ms(scope->txn) : 0;
     return BLITZDB_OK;
 }
@@ -20,7 +20,7 @@ static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb 
 static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                             bool is_use) {
     reading->lock = NULL;
-    reading->is_frozen = false;
+    reading->has_read_view = false;
     if (db->scope != NULL)
         return begin_in_scope(reading, db, key);
     struct bzd_spot spot;
@@ -47,8 +47,8 @@ blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb 
     return status == BLITZDB_OK ? begin(reading, db, key, is_use) : status;
 }
 
-blitzdb_status bzd_reading_begin_whole(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
-                                       unsigned type) {
+blitzdb_status bzd_reading_begin_collection(struct bzd_reading *reading, const blitzdb *db,
+                                            struct bzd_slice key, unsigned type) {
     blitzdb_status status = bzd_scope_enter(db, key, type);
     if (status == BLITZDB_OK)
         status = begin(reading, db, key, true);
@@ -62,7 +62,7 @@ blitzdb_status bzd_reading_begin_whole(struct bzd_reading *reading, const blitzd
 
 blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                  unsigned type) {
-    blitzdb_status status = bzd_reading_begin_whole(reading, db, key, type);
+    blitzdb_status status = bzd_reading_begin_collection(reading, db, key, type);
     if (status != BLITZDB_OK || !bzd_type_hides_elements(reading->value.type))
         return status;
     bzd_reading_end(reading);
@@ -72,7 +72,7 @@ blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db,
 void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {
     enum { FEW_BYTES = 256 * 1024 };
     uint64_t length = bzd_value_count(&reading->value);
-    if (reading->is_frozen || length == 0)
+    if (reading->has_read_view || length == 0)
         return;
     /* Without a lock it may be a value that the callback writes to. */
     if (reading->lock != NULL && count <= BZD_FEW_ELEMENTS &&
@@ -82,13 +82,13 @@ void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {
     if (reading->lock != NULL)
         bzd_rwlock_read_release(reading->lock);
     reading->lock = NULL;
-    reading->is_frozen = true;
+    reading->has_read_view = true;
 }
 
 void bzd_reading_end(struct bzd_reading *reading) {
     if (reading->lock != NULL)
         bzd_rwlock_read_release(reading->lock);
-    if (reading->is_frozen)
+    if (reading->has_read_view)
         bzd_value_release(&reading->value);
 }
 

@@ -11,7 +11,7 @@ struct bzd_reading {
     struct bzd_value value;  /**< without a type if the key is absent */
     int64_t now_ms;          /**< 0: no element expires */
     struct bzd_rwlock *lock; /**< held for this; NULL: none is */
-    bool is_frozen;
+    bool has_read_view;
 };
 
 /** Checks, locks and looks up whatever a key holds; on OK bzd_reading_end() follows. `is_use`:
@@ -19,8 +19,8 @@ struct bzd_reading {
 blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                      bool is_use);
 /** The same for a collection of a ::blitzdb_type, or of any. */
-blitzdb_status bzd_reading_begin_whole(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
-                                       unsigned type);
+blitzdb_status bzd_reading_begin_collection(struct bzd_reading *reading, const blitzdb *db,
+                                            struct bzd_slice key, unsigned type);
 /** The same for one whose elements are to be shown. */
 blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                  unsigned type);

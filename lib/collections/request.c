@@ -136,8 +136,8 @@ static blitzdb_status run_and_deliver(const struct bzd_request *request, struct 
 }
 
 blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_txn *txn,
-                                 struct bzd_draft *draft) {
-    return run_and_deliver(request, (struct bzd_subject){.txn = txn, .draft = draft});
+                                 struct bzd_txn_key *txn_key) {
+    return run_and_deliver(request, (struct bzd_subject){.txn = txn, .txn_key = txn_key});
 }
 
 /** Nothing is evicted for a value without a key, as locks may be held. It grows while it could be stored. */
@@ -156,34 +156,34 @@ static blitzdb_status submit_in_scope(const struct bzd_request *request, const b
         return BLITZDB_MEMORY_LIMIT;
     if (scope->value != NULL)
         return run_and_deliver(request, (struct bzd_subject){.keyless = scope->value});
-    struct bzd_draft *draft = bzd_scope_draft(scope, db->keyspace, key);
-    return draft != NULL ? bzd_request_stage(request, scope->txn, draft) : bzd_scope_refuse_key(db);
+    struct bzd_txn_key *txn_key = bzd_scope_txn_key(scope, db->keyspace, key);
+    return txn_key != NULL ? bzd_request_stage(request, scope->txn, txn_key) : bzd_scope_refuse_key(db);
 }
 
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
                                   size_t key_size) {
-    struct bzd_draft draft; /* not cleared: the transaction fills it in */
+    struct bzd_txn_key txn_key; /* not cleared: the transaction fills it in */
     struct bzd_txn txn;
     struct bzd_editing editing;
-    draft.key = bzd_slice_of(key, key_size);
-    blitzdb_status status = check(request, db, draft.key);
+    txn_key.key = bzd_slice_of(key, key_size);
+    blitzdb_status status = check(request, db, txn_key.key);
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL)
-        return submit_in_scope(request, db, draft.key);
-    draft.selected = db->keyspace;
-    draft.is_hashed = false;
-    status = bzd_txn_begin(&txn, db, &draft, 1, bzd_request_growth(request, key_size));
+        return submit_in_scope(request, db, txn_key.key);
+    txn_key.selected = db->keyspace;
+    txn_key.is_hashed = false;
+    status = bzd_txn_begin(&txn, db, &txn_key, 1, bzd_request_growth(request, key_size));
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_txn_end(&txn, run(request, &editing, (struct bzd_subject){&txn, &draft, true, NULL}));
+    status = bzd_txn_end(&txn, run(request, &editing, (struct bzd_subject){&txn, &txn_key, true, NULL}));
     if (request->grows)
-        bzd_admit_behind(db); /* pages may have been copied or split */
+        bzd_admit_after_write(db); /* pages may have been copied or split */
     return deliver(request, &editing, status);
 }
 
 /** Puts what was taken. The key may be the same, and keeps its expiry even if that was its only element. */
-static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_draft *to,
+static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_txn_key *to,
                                 int64_t expire_at_ms) {
     struct bzd_txn *txn = taking->subject.txn;
     struct bzd_cursor cursor = bzd_cursor_over(bzd_slice_of(taking->taken.data, taking->taken.size));
@@ -196,7 +196,7 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
     if (status != BLITZDB_OK || put.count == 0)
         return status != BLITZDB_OK ? status : BLITZDB_NOT_FOUND;
     taking->outcome.added = outcome.added;
-    if (to != taking->subject.draft)
+    if (to != taking->subject.txn_key)
         return BLITZDB_OK;
     taking->outcome.length = outcome.length;
     return to->now.expire_at_ms == expire_at_ms ? BLITZDB_OK : bzd_txn_expire_at(txn, to, expire_at_ms);
@@ -204,18 +204,19 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
 
 /** Stages both halves or none: the transaction may go on after a failure. deliver() follows. */
 static blitzdb_status stage_move(const struct bzd_request *take, const struct bzd_request *put,
-                                 struct bzd_editing *taking, struct bzd_subject from, struct bzd_draft *to) {
-    const struct bzd_savepoint before = bzd_txn_save(from.txn, from.draft);
+                                 struct bzd_editing *taking, struct bzd_subject from,
+                                 struct bzd_txn_key *to) {
+    const struct bzd_savepoint before = bzd_txn_save(from.txn, from.txn_key);
     struct bzd_request first = *take;
-    first.flags = from.draft == to;
+    first.flags = from.txn_key == to;
     blitzdb_status status = run(&first, taking, from);
     if (status == BLITZDB_OK)
-        status = before.draft.present ? put_taken(*put, taking, to, before.draft.now.expire_at_ms)
-                                      : BLITZDB_NOT_FOUND;
-    return bzd_txn_keep_or_restore(from.txn, from.draft, &before, status);
+        status = before.txn_key.present ? put_taken(*put, taking, to, before.txn_key.now.expire_at_ms)
+                                        : BLITZDB_NOT_FOUND;
+    return bzd_txn_keep_or_restore(from.txn, from.txn_key, &before, status);
 }
 
-static blitzdb_status run_kept_move(const struct bzd_call *call, blitzdb *inside) {
+static blitzdb_status run_batched_move(const struct bzd_call *call, blitzdb *inside) {
     const struct bzd_request *halves = (const void *)call->arguments.data;
     const blitzdb_element member = {.data = call->more.data, .size = call->more.size};
     struct bzd_request take = halves[0];
@@ -228,7 +229,7 @@ static blitzdb_status run_kept_move(const struct bzd_call *call, blitzdb *inside
 static blitzdb_status keep_move(const struct bzd_request *take, const struct bzd_request *put,
                                 const blitzdb *db, struct bzd_slice key, struct bzd_slice to) {
     const struct bzd_request halves[] = {*take, *put};
-    const struct bzd_call call = {.run = run_kept_move,
+    const struct bzd_call call = {.run = run_batched_move,
                                   .count = 1,
                                   .sources = &(blitzdb_key){key.data, key.size, db->keyspace},
                                   .target = {to.data, to.size, db->keyspace},
@@ -244,10 +245,10 @@ static blitzdb_status move_in_scope(const struct bzd_request *take, const struct
     if (db->scope->batch != NULL)
         return keep_move(take, put, db, key, to);
     const struct bzd_subject from = {.txn = db->scope->txn,
-                                     .draft = bzd_scope_draft(db->scope, db->keyspace, key)};
-    struct bzd_draft *target = bzd_scope_draft(db->scope, db->keyspace, to);
+                                     .txn_key = bzd_scope_txn_key(db->scope, db->keyspace, key)};
+    struct bzd_txn_key *target = bzd_scope_txn_key(db->scope, db->keyspace, to);
     struct bzd_editing taking;
-    if (from.draft == NULL || target == NULL)
+    if (from.txn_key == NULL || target == NULL)
         return bzd_scope_refuse_key(db);
     return deliver(take, &taking, stage_move(take, put, &taking, from, target));
 }
@@ -255,14 +256,14 @@ static blitzdb_status move_in_scope(const struct bzd_request *take, const struct
 /** The way of a queue's jobs, on which no page is copied. CONDITION_FAILED: it is not that simple. */
 static blitzdb_status move_in_place(const struct bzd_request *take, const struct bzd_request *put,
                                     struct bzd_editing *taking, struct bzd_txn *txn) {
-    const struct bzd_subject from = {.txn = txn, .draft = txn->drafts},
-                             to = {.txn = txn, .draft = txn->drafts + 1};
+    const struct bzd_subject from = {.txn = txn, .txn_key = txn->txn_keys},
+                             to = {.txn = txn, .txn_key = txn->txn_keys + 1};
     struct bzd_editing putting;
-    if (take->give == NULL || txn->count < 2 || !to.draft->present ||
+    if (take->move_directly == NULL || txn->count < 2 || !to.txn_key->present ||
         bzd_editing_begin(taking, from, take->type) != BLITZDB_OK ||
         bzd_editing_begin(&putting, to, put->type) != BLITZDB_OK)
         return BLITZDB_CONDITION_FAILED;
-    blitzdb_status status = take->give(taking, take->number, &putting, put->number);
+    blitzdb_status status = take->move_directly(taking, take->number, &putting, put->number);
     return bzd_editing_end(taking, bzd_editing_end(&putting, status));
 }
 
@@ -275,17 +276,17 @@ blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd
         return status;
     if (db->scope != NULL)
         return move_in_scope(take, put, db, key, to);
-    struct bzd_draft drafts[2] = {{.key = key, .selected = db->keyspace},
-                                  {.key = to, .selected = db->keyspace}};
+    struct bzd_txn_key txn_keys[2] = {{.key = key, .selected = db->keyspace},
+                                      {.key = to, .selected = db->keyspace}};
     size_t count = bzd_slice_equal(key, to) ? 1 : 2;
     struct bzd_txn txn;
     struct bzd_editing taking;
-    status = bzd_txn_begin(&txn, db, drafts, count, bzd_request_growth(put, to.size));
+    status = bzd_txn_begin(&txn, db, txn_keys, count, bzd_request_growth(put, to.size));
     if (status != BLITZDB_OK)
         return status;
     status = move_in_place(take, put, &taking, &txn);
     if (status == BLITZDB_CONDITION_FAILED)
-        status = stage_move(take, put, &taking, (struct bzd_subject){.txn = &txn, .draft = drafts},
-                            &drafts[count - 1]);
+        status = stage_move(take, put, &taking, (struct bzd_subject){.txn = &txn, .txn_key = txn_keys},
+                            &txn_keys[count - 1]);
     return deliver(take, &taking, bzd_txn_end(&txn, status));
 }

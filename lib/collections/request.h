@@ -22,8 +22,8 @@ struct bzd_results {
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
     /** Of a move's first half: both halves in place. NULL, or CONDITION_FAILED: they have to be staged. */
-    blitzdb_status (*give)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
-                           int64_t to_number);
+    blitzdb_status (*move_directly)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
+                                    int64_t to_number);
     unsigned type;   /**< ::blitzdb_type; none: any collection */
     bool grows;      /**< its elements may be added, and it is refused at the memory limit */
     bool has_values; /**< they have more than names */
@@ -46,7 +46,7 @@ blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd
 
 /** Runs it on a draft. */
 blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_txn *txn,
-                                 struct bzd_draft *draft);
+                                 struct bzd_txn_key *txn_key);
 /** Bytes that it may add; 0: it is never refused. */
 size_t bzd_request_growth(const struct bzd_request *request, size_t key_size);
 /** A copy with all that it points to, and without results, in one block to be freed; NULL: no memory. */

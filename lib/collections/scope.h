@@ -36,22 +36,22 @@ static inline blitzdb *bzd_scope_handle(blitzdb *handle, struct bzd_core *core, 
                                         const struct bzd_scope *scope) {
     *handle = (struct blitzdb){.core = core,
                                .keyspace = keyspace,
-                               .lane = &bzd_lane_closed,
+                               .fast_path = &bzd_fast_path_closed,
                                .scope = scope,
                                .refusal = scope->refusal};
     return handle;
 }
 
 /** The draft of a key; NULL: this is no transaction, or it has not named the key. */
-static inline struct bzd_draft *bzd_scope_draft(const struct bzd_scope *scope, unsigned keyspace,
-                                                struct bzd_slice key) {
+static inline struct bzd_txn_key *bzd_scope_txn_key(const struct bzd_scope *scope, unsigned keyspace,
+                                                    struct bzd_slice key) {
     if (scope->keys != NULL)
         return bzd_distinct_find(scope->keys, keyspace, key);
-    struct bzd_draft *only = scope->txn != NULL ? scope->txn->drafts : NULL;
+    struct bzd_txn_key *only = scope->txn != NULL ? scope->txn->txn_keys : NULL;
     return only != NULL && only->selected == keyspace && bzd_slice_equal(only->key, key) ? only : NULL;
 }
 
-/** Refuses a call because bzd_scope_draft() has no draft for one of its keys. */
+/** Refuses a call because bzd_scope_txn_key() has no draft for one of its keys. */
 static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
     if (db->scope->batch != NULL)
         return bzd_refuse(db, "a batch cannot read, because it runs only at its commit; use a transaction");
@@ -95,11 +95,11 @@ static inline blitzdb_status bzd_check_type(const struct bzd_value *value, unsig
 }
 
 /** Borrows what a draft shows. */
-static inline void bzd_draft_value(const struct bzd_draft *draft, struct bzd_value *value_out) {
-    if (draft->present)
-        bzd_value_of_entry(value_out, draft->shard->home, &draft->now);
+static inline void bzd_txn_key_value(const struct bzd_txn_key *txn_key, struct bzd_value *value_out) {
+    if (txn_key->present)
+        bzd_value_of_entry(value_out, txn_key->shard->home, &txn_key->now);
     else
-        bzd_value_init(value_out, draft->shard->home, NULL);
+        bzd_value_init(value_out, txn_key->shard->home, NULL);
 }
 
 #endif

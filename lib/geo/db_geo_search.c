@@ -4,8 +4,8 @@
 
 #include "base/struct_size.h"
 #include "collections/call.h"
+#include "collections/rank_range.h"
 #include "collections/reading.h"
-#include "collections/stretch.h"
 #include "geo/geohash.h"
 
 enum { GEO_ORDERS = BLITZDB_GEO_NEAREST_FIRST | BLITZDB_GEO_FARTHEST_FIRST };
@@ -100,11 +100,11 @@ static blitzdb_status visit_ranges(struct geo_search *search, struct bzd_reading
     for (size_t i = 0; i < cell_count && result == 0; i++) {
         const blitzdb_range range = {sizeof range, BLITZDB_RANGE_SCORE, BLITZDB_RANGE_WITHOUT_MAX,
                                      .min_score = cells[i].min, .max_score = cells[i].end};
-        struct bzd_stretch stretch = {0};
-        result = bzd_stretch_find(&reading->value, &range, 0, &stretch);
-        search->candidates += stretch.count;
+        struct bzd_rank_range ranks = {0};
+        result = bzd_rank_range_find(&reading->value, &range, 0, &ranks);
+        search->candidates += ranks.count;
         if (result == 0 && !only_counts)
-            result = bzd_stretch_show(&reading->value, &stretch, consider, search);
+            result = bzd_rank_range_show(&reading->value, &ranks, consider, search);
     }
     return result < 0 ? result : BLITZDB_OK;
 }

@@ -15,11 +15,12 @@ static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_
 }
 
 /** An entry that keeps its address keeps the pairs of the fields that stay as they are. */
-static enum bzd_fate fate_of(const uint8_t *before, const uint8_t *after) {
+static enum bzd_disposal fate_of(const uint8_t *before, const uint8_t *after) {
     if (before == NULL || after == NULL)
-        return BZD_FATE_FREE;
+        return BZD_DISPOSAL_FREE;
     size_t size = bzd_entry_block_size(before);
-    return size <= EXCHANGE_MAX && size == bzd_entry_block_size(after) ? BZD_FATE_EXCHANGED : BZD_FATE_FREE;
+    return size <= EXCHANGE_MAX && size == bzd_entry_block_size(after) ? BZD_DISPOSAL_EXCHANGED
+                                                                       : BZD_DISPOSAL_FREE;
 }
 
 static void exchange(uint8_t *before, uint8_t *after) {
@@ -30,34 +31,35 @@ static void exchange(uint8_t *before, uint8_t *after) {
     memcpy(after, room, size);
 }
 
-static enum bzd_fate change(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
-                            bzd_ref new_ref, bool may_exchange) {
+static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
+                                bzd_ref new_ref, bool may_exchange) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     uint8_t *after = new_ref != 0 ? bzd_arena_at(shard->arena, new_ref) : NULL;
-    enum bzd_fate fate = BZD_FATE_FREE;
+    enum bzd_disposal disposal = BZD_DISPOSAL_FREE;
     bool is_locked = false;
     for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
         if (was == NULL && is == NULL)
             continue;
         if (!is_locked) {
-            bzd_follower_acquire_for(&all->lock, shard);
-            fate = all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref)
-                       ? BZD_FATE_KEPT
-                       : fate_of(before, may_exchange ? after : NULL);
+            bzd_observer_acquire_for(&all->lock, shard);
+            disposal =
+                all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref)
+                    ? BZD_DISPOSAL_RETIRE
+                    : fate_of(before, may_exchange ? after : NULL);
             is_locked = true;
         }
         if (index->state != BZD_INDEX_DROPPED)
-            bzd_index_follow(index, was, is, fate == BZD_FATE_EXCHANGED ? before : after);
+            bzd_index_follow(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
     }
     if (!is_locked)
-        return fate;
+        return disposal;
     bzd_index_catch_up(all); /* first: it reads the new words from `after` */
-    if (fate == BZD_FATE_EXCHANGED)
+    if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);
-    return fate;
+    return disposal;
 }
 
 /** Returns the sorted fields of a struct that overlap the bytes from `begin` up to `end`, a bit each. */
@@ -96,7 +98,7 @@ static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint
     struct bzd_string_blob *blob = bzd_entry_blob(entry);
     const size_t begin = patch->offset < blob->size ? patch->offset : blob->size;
     const size_t end = size < blob->size ? blob->size : bzd_patch_end(*patch);
-    bzd_follower_acquire_for(&all->lock, shard);
+    bzd_observer_acquire_for(&all->lock, shard);
     const bool writes =
         must || (!bzd_view_may_read(all, entry) && !changes_unique_field(all, entry, begin, end));
     if (writes) {
@@ -110,7 +112,7 @@ static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint
 
 static __attribute__((cold)) void flush(struct bzd_guard *guard, unsigned keyspace) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
-    bzd_follower_acquire_for(&all->lock, all->core->store.shards);
+    bzd_observer_acquire_for(&all->lock, all->core->store.shards);
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
         if (keyspace == BZD_ALL_KEYSPACES || keyspace == index->declaration->keyspace)
             bzd_index_clear(index, true);
@@ -133,8 +135,8 @@ void bzd_guard_build_unique(struct bzd_indexes *all, bool has_shards) {
 }
 
 static bool changes_unique(const struct bzd_guard *guard, const struct bzd_txn *txn) {
-    for (const struct bzd_draft *draft = txn->drafts; draft < txn->drafts + txn->count; draft++)
-        if (draft->change != BZD_CHANGE_NONE && covers(guard, draft->keyspace, draft->key, 0))
+    for (const struct bzd_txn_key *txn_key = txn->txn_keys; txn_key < txn->txn_keys + txn->count; txn_key++)
+        if (txn_key->change != BZD_CHANGE_NONE && covers(guard, txn_key->keyspace, txn_key->key, 0))
             return true;
     return false;
 }
@@ -148,7 +150,7 @@ static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
         return BLITZDB_OK;
     if (section != NULL && section->whole) {
         bzd_guard_build_unique(all, true);
-    } else if (section != NULL && section->tentative != NULL) {
+    } else if (section != NULL && section->optimistic != NULL) {
         return BLITZDB_INVALID; /* it would be whole if it had reached for the key */
     } else if (*held == NULL) {
         bzd_mutex_acquire(&all->unique_mutex);
@@ -175,7 +177,7 @@ static bool is_garbage(const struct bzd_index *index) {
 
 __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
     struct bzd_core *core = all->core;
-    bool *is_guarded = memset(core->store.followers.is_guarded, 0, sizeof core->store.followers.is_guarded);
+    bool *is_guarded = memset(core->store.observers.is_guarded, 0, sizeof core->store.observers.is_guarded);
     bool has_structs[BLITZDB_KEYSPACES_MAX] = {false};
     bzd_index_lock(all);
     for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
@@ -190,10 +192,10 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
             link = &index->next;
         }
     bzd_index_unlock(all);
-    for (unsigned i = 0; i < BZD_LANES; i++)
-        bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_GUARD, has_structs[i]);
-    core->store.followers.guard = all->first != NULL ? &all->guard : NULL;
-    bzd_followers_announce(&core->store);
+    for (unsigned i = 0; i < BZD_FAST_PATHS; i++)
+        bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_GUARD, has_structs[i]);
+    core->store.observers.guard = all->first != NULL ? &all->guard : NULL;
+    bzd_observers_announce(&core->store);
 }
 
 static __attribute__((cold)) bool work(struct bzd_guard *guard) {

@@ -14,7 +14,7 @@ void bzd_index_lock_for(struct bzd_indexes *all, const blitzdb *db) {
     if (db->section != NULL)
         bzd_index_lock(all);
     else
-        bzd_follower_acquire_settled(&all->lock, false);
+        bzd_observer_acquire_settled(&all->lock, false);
 }
 
 struct bzd_index *bzd_index_find(struct bzd_index *index, const blitzdb *db, const char *name) {
@@ -102,7 +102,7 @@ static void make_change(const struct bzd_pair_change *change) {
     bool is_done =
         bzd_pairs_change(&index->trees[change->tree], &index->memory, &change->way, change->source != NULL);
     if (index->memory.bytes != bytes)
-        bzd_followers_count(index->all->lock.store, index->memory.bytes - bytes);
+        bzd_observers_count(index->all->lock.store, index->memory.bytes - bytes);
     if (is_done)
         return;
     index->has_failed = true;
@@ -232,7 +232,7 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
         index->trees[i] = NULL;
         index->mixed[i] = 0;
     }
-    bzd_followers_count(store, 0 - index->memory.bytes);
+    bzd_observers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;
     index->built_shards = is_built ? store->shard_count : 0;
     index->all->has_work = true;

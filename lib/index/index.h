@@ -20,7 +20,7 @@
 #include "index/declaration.h"
 #include "index/field.h"
 #include "index/pairs.h"
-#include "store/follower.h"
+#include "store/observer.h"
 #include "write/core.h"
 
 enum bzd_index_state {
@@ -80,7 +80,7 @@ struct bzd_indexes {
     _Atomic bool has_work;   /**< one may have to be built or freed; changes under the lock */
     /** Held from the check of unique fields until the change is logged and published. Before `lock`. */
     struct bzd_mutex unique_mutex;
-    struct bzd_follower_lock lock;
+    struct bzd_observer_lock lock;
     struct bzd_view *newest_view;
     unsigned waiting_count;
     struct bzd_pair_change waiting[BZD_PAIR_CHANGES_MAX];

@@ -8,7 +8,7 @@ static struct bzd_indexes *create_all(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_alloc_zeroed(&core->env, sizeof *all);
     if (all == NULL || bzd_mutex_init(&all->unique_mutex) != BLITZDB_OK)
         goto err_free;
-    if (bzd_follower_lock_init(&all->lock, &core->store) != BLITZDB_OK)
+    if (bzd_observer_lock_init(&all->lock, &core->store) != BLITZDB_OK)
         goto err_mutex;
     all->core = core;
     bzd_guard_init(all);
@@ -75,7 +75,7 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
 }
 
 static void set_state(struct bzd_index *index, enum bzd_index_state state) {
-    bzd_follower_acquire_for(&index->all->lock, index->all->core->store.shards);
+    bzd_observer_acquire_for(&index->all->lock, index->all->core->store.shards);
     index->state = state;
     if (state == BZD_INDEX_DROPPED)
         bzd_index_clear(index, true);
@@ -128,7 +128,7 @@ void bzd_indexes_hold_up(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_indexes_of(core);
     if (all == NULL)
         return;
-    bzd_follower_acquire_for(&all->lock, core->store.shards);
+    bzd_observer_acquire_for(&all->lock, core->store.shards);
     bzd_index_unlock(all);
 }
 

@@ -62,18 +62,18 @@ static blitzdb_status suppose(struct trial *trial, const uint8_t *entry, bool ad
     return BLITZDB_OK;
 }
 
-static const uint8_t *covered_at(const struct trial *trial, const struct bzd_draft *draft, bzd_ref ref) {
-    return ref != 0 ? bzd_index_covered(trial->index, bzd_arena_at(draft->shard->arena, ref)) : NULL;
+static const uint8_t *covered_at(const struct trial *trial, const struct bzd_txn_key *txn_key, bzd_ref ref) {
+    return ref != 0 ? bzd_index_covered(trial->index, bzd_arena_at(txn_key->shard->arena, ref)) : NULL;
 }
 
 /** Takes the old entry of a draft out of the trial's tree, or checks the new one and `adds` it. */
-static blitzdb_status try_draft(struct trial *trial, const struct bzd_draft *draft, bool adds,
+static blitzdb_status try_draft(struct trial *trial, const struct bzd_txn_key *txn_key, bool adds,
                                 bool is_alone) {
     const struct bzd_index *index = trial->index;
-    const uint8_t *before = covered_at(trial, draft, draft->old_ref),
-                  *after = covered_at(trial, draft, draft->staged);
-    const bool is_in_place = draft->present && draft->staged == 0; /* that never changes a unique field */
-    if (draft->change == BZD_CHANGE_NONE || is_in_place ||
+    const uint8_t *before = covered_at(trial, txn_key, txn_key->old_ref),
+                  *after = covered_at(trial, txn_key, txn_key->staged);
+    const bool is_in_place = txn_key->present && txn_key->staged == 0; /* that never changes a unique field */
+    if (txn_key->change == BZD_CHANGE_NONE || is_in_place ||
         (bzd_index_due_ms(index, before) == BZD_NEVER &&
          bzd_field_is_same(bzd_field_stored(trial->field, before), bzd_field_stored(trial->field, after))))
         return BLITZDB_OK;
@@ -93,9 +93,9 @@ blitzdb_status bzd_unique_check(const struct bzd_index *index, struct bzd_txn *t
         struct trial trial = trial_of(index, fields, bzd_txn_now_ms(txn));
         (void)bzd_pairs_retain(trial.tree);
         for (size_t i = 0; !is_alone && i < txn->count && status == BLITZDB_OK; i++)
-            status = try_draft(&trial, &txn->drafts[i], false, false);
+            status = try_draft(&trial, &txn->txn_keys[i], false, false);
         for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++)
-            status = try_draft(&trial, &txn->drafts[i], true, is_alone);
+            status = try_draft(&trial, &txn->txn_keys[i], true, is_alone);
         bzd_pairs_release(trial.tree, index->memory.env);
     }
     return status;

@@ -7,5 +7,5 @@ target_sources(
             wal_reader.c
             frame.c
             feed.c
-            agreement.c
+            consensus_log.c
             log.c)

@@ -26,10 +26,10 @@ blitzdb_status bzd_feed_put(struct bzd_feed *feed, enum bzd_frame_kind kind, str
     return put_frame(feed, &frame);
 }
 
-static blitzdb_status put_groups(struct bzd_feed *feed, struct bzd_wal_segment *segment, uint64_t end,
-                                 const char **fault_out, blitzdb_error *error) {
+static blitzdb_status put_wal_groups(struct bzd_feed *feed, struct bzd_wal_segment *segment, uint64_t end,
+                                     const char **fault_out, blitzdb_error *error) {
     struct bzd_frame frame = {
-        .kind = BZD_FRAME_GROUP, .format = segment->format, .link = (uint32_t)segment->id};
+        .kind = BZD_FRAME_WAL_GROUP, .format = segment->format, .link = (uint32_t)segment->id};
     uint64_t size = BZD_WAL_SEGMENT_HEADER_SIZE + (end - segment->start);
     if (size > segment->file.size ||
         memcmp(segment->database_id, feed->database_id, BZD_DATABASE_ID_SIZE) != 0)
@@ -55,7 +55,7 @@ static blitzdb_status put_segment(struct bzd_feed *feed, uint64_t start, uint64_
     if (status != BLITZDB_OK)
         return status;
     if (fault == NULL)
-        status = put_groups(feed, &segment, end, &fault, error);
+        status = put_wal_groups(feed, &segment, end, &fault, error);
     if (fault != NULL)
         status = bzd_file_reader_corrupt(&segment.file, segment.offset, fault, error);
     bzd_wal_segment_close(&segment);

@@ -18,7 +18,7 @@ enum { BZD_LINK_FRESH = 1 };
 enum bzd_frame_kind {
     BZD_FRAME_BEGIN = 1, /**< of a snapshot, with its MAP */
     BZD_FRAME_BLOCK,     /**< records of a snapshot */
-    BZD_FRAME_GROUP,     /**< records of the log; only this moves the position */
+    BZD_FRAME_WAL_GROUP, /**< records of the log; only this moves the position */
     BZD_FRAME_END,       /**< of a snapshot */
     BZD_FRAME_TIME,      /**< all that was logged before this Unix time stands before the frame */
 };
@@ -35,7 +35,7 @@ struct bzd_frame {
 /** The position behind a frame. */
 static inline uint64_t bzd_frame_end(const struct bzd_frame *frame) {
     return frame->group.position +
-           (frame->kind == BZD_FRAME_GROUP ? BZD_WAL_GROUP_HEADER_SIZE + frame->group.payload.size : 0);
+           (frame->kind == BZD_FRAME_WAL_GROUP ? BZD_WAL_GROUP_HEADER_SIZE + frame->group.payload.size : 0);
 }
 
 void bzd_frame_encode_header(uint8_t *header, const struct bzd_frame *frame);

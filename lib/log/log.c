@@ -84,7 +84,7 @@ blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **
 }
 
 /** Where the next record goes, behind the header of its group; there is room. Mutex held. */
-static uint8_t *open_group(struct bzd_log *log) {
+static uint8_t *open_wal_group(struct bzd_log *log) {
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     log->collecting.size += header;
     atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
@@ -97,7 +97,7 @@ blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, siz
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     blitzdb_status status = size > BZD_LOG_RECORD_MAX ? BLITZDB_TOO_LARGE : make_room(log, header + size);
     if (status == BLITZDB_OK)
-        *to_out = open_group(log);
+        *to_out = open_wal_group(log);
     else
         bzd_mutex_release(&log->mutex);
     return status;
@@ -106,7 +106,7 @@ blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, siz
 uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised) {
     bzd_mutex_acquire(&log->mutex);
     log->promised -= promised;
-    return open_group(log);
+    return open_wal_group(log);
 }
 
 uint64_t bzd_log_group_start(struct bzd_log *log) {

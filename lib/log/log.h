@@ -82,7 +82,7 @@ struct bzd_log {
 /** Capacity that a buffer keeps when it is emptied. */
 enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
 
-/** Of an agreed log, which has another use for the bits above: see agreement.h. */
+/** Of an agreed log, which has another use for the bits above: see consensus_log.h. */
 #define BZD_LOG_POSITION_MAX (((uint64_t)1 << 56) - 1)
 
 static inline uint64_t bzd_log_position(const struct bzd_log *log) {

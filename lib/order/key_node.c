@@ -26,7 +26,7 @@ bool bzd_key_gap_precedes(const struct bzd_key_gap *gap, const struct bzd_key_ga
         return a[at] < b[at];
     if (gap->key.size == other->key.size)
         return gap->side < other->side;
-    return size == gap->key.size ? gap->side != BZD_GAP_BEHIND_ALL : other->side == BZD_GAP_BEHIND_ALL;
+    return size == gap->key.size ? gap->side != BZD_GAP_AFTER_ALL : other->side == BZD_GAP_AFTER_ALL;
 }
 
 blitzdb_status bzd_key_cell_init(struct bzd_key_cell *cell, struct bzd_heap *heap, struct bzd_slice key) {

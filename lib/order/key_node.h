@@ -40,7 +40,7 @@ struct bzd_key_run {
 /** A place between keys: just before one, just behind it, or behind all that begin with it. */
 struct bzd_key_gap {
     struct bzd_slice key;
-    enum { BZD_GAP_BEFORE, BZD_GAP_BEHIND, BZD_GAP_BEHIND_ALL } side;
+    enum { BZD_GAP_BEFORE, BZD_GAP_AFTER, BZD_GAP_AFTER_ALL } side;
 };
 
 bool bzd_key_gap_precedes(const struct bzd_key_gap *gap, const struct bzd_key_gap *other);

@@ -9,8 +9,8 @@ static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uin
 }
 
 /** Whether the cell before a rank has this key. */
-static bool is_behind_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, unsigned rank,
-                          struct bzd_slice key) {
+static bool follows_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, unsigned rank,
+                        struct bzd_slice key) {
     struct bzd_key_cell cell;
     if (rank == 0)
         return false;
@@ -73,14 +73,14 @@ static blitzdb_status put_key(struct bzd_heap *heap, uint8_t *link, unsigned ind
 }
 
 blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key) {
-    const struct bzd_key_gap behind = {key, BZD_GAP_BEHIND};
+    const struct bzd_key_gap after = {key, BZD_GAP_AFTER};
     struct bzd_heap *heap = tree->heap;
     uint8_t *link = tree->root;
     for (bool has_room = prepare_key_root(tree); has_room;) {
         struct bzd_key_node *node = bzd_key_node_at(heap, link);
-        unsigned rank = bzd_key_node_rank(node, heap, &behind);
+        unsigned rank = bzd_key_node_rank(node, heap, &after);
         if (node->link_size == 0)
-            return is_behind_key(heap, node, rank, key) ? BLITZDB_OK : put_key(heap, link, rank, key);
+            return follows_key(heap, node, rank, key) ? BLITZDB_OK : put_key(heap, link, rank, key);
         uint8_t *below = bzd_key_node_link(node, rank - 1);
         struct bzd_key_node *child = load_key_node(heap, below);
         if (child->count < BZD_KEY_CELLS)
@@ -106,14 +106,14 @@ static void merge_key_children(struct bzd_heap *heap, struct bzd_key_node *node,
 
 /** Returns the cells that the node has afterwards. */
 static unsigned remove_key_below(struct bzd_heap *heap, const uint8_t *link,
-                                 const struct bzd_key_gap *behind) {
+                                 const struct bzd_key_gap *after) {
     struct bzd_key_node *node = load_key_node(heap, link);
-    unsigned rank = bzd_key_node_rank(node, heap, behind);
+    unsigned rank = bzd_key_node_rank(node, heap, after);
     if (node->link_size > 0) {
-        unsigned rest = remove_key_below(heap, bzd_key_node_link(node, rank - 1), behind);
+        unsigned rest = remove_key_below(heap, bzd_key_node_link(node, rank - 1), after);
         if (rest < BZD_KEY_CELLS / 4 && node->count > 1)
             merge_key_children(heap, node, rank > 1 ? rank - 2 : 0);
-    } else if (is_behind_key(heap, node, rank, behind->key)) {
+    } else if (follows_key(heap, node, rank, after->key)) {
         bzd_key_node_cut(node, heap, rank - 1);
     }
     return node->count;
@@ -122,7 +122,7 @@ static unsigned remove_key_below(struct bzd_heap *heap, const uint8_t *link,
 void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key) {
     if (bzd_load_u64(tree->root) == 0)
         return;
-    unsigned rest = remove_key_below(tree->heap, tree->root, &(struct bzd_key_gap){key, BZD_GAP_BEHIND});
+    unsigned rest = remove_key_below(tree->heap, tree->root, &(struct bzd_key_gap){key, BZD_GAP_AFTER});
     struct bzd_key_node *root = bzd_key_node_at(tree->heap, tree->root);
     if (rest == 0)
         bzd_key_node_replace(tree->heap, tree->root, 0);

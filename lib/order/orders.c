@@ -3,7 +3,7 @@
 #include "store/flush.h"
 
 /** Makes a tree unsorted, and has it sorted from the beginning. */
-static void sort_anew(struct bzd_orders *orders, unsigned keyspace) {
+static void restart_sorting(struct bzd_orders *orders, unsigned keyspace) {
     orders->unsorted_count += !orders->is_unsorted[keyspace];
     orders->is_unsorted[keyspace] = true;
     if (keyspace != orders->sorted_keyspace)
@@ -17,23 +17,23 @@ static void note_sorted(struct bzd_orders *orders, unsigned keyspace) {
     orders->is_unsorted[keyspace] = false;
 }
 
-static void follow_key(struct bzd_follower *follower, struct bzd_shard *shard, const uint8_t *before,
-                       bzd_ref after) {
-    struct bzd_orders *orders = (struct bzd_orders *)follower;
+static void observe_key(struct bzd_observer *observer, struct bzd_shard *shard, const uint8_t *before,
+                        bzd_ref after) {
+    struct bzd_orders *orders = (struct bzd_orders *)observer;
     const uint8_t *block = after != 0 ? bzd_arena_at(shard->arena, after) : before;
     unsigned keyspace = bzd_entry_keyspace(block);
-    if (follower->is_timeless[keyspace] && bzd_shard_may_expire(shard, block))
-        follower->is_timeless[keyspace] = false;
+    if (observer->has_no_deadlines[keyspace] && bzd_shard_may_expire(shard, block))
+        observer->has_no_deadlines[keyspace] = false;
     if ((before != NULL && after != 0) || !bzd_orders_has_tree(orders, keyspace))
         return;
     struct bzd_entry entry;
     bzd_entry_decode_general(block, &entry);
     struct bzd_key_tree *tree = &orders->trees[keyspace];
-    bzd_follower_acquire_for(&orders->lock, shard);
+    bzd_observer_acquire_for(&orders->lock, shard);
     if (after == 0)
         bzd_key_tree_remove(tree, entry.key);
     else if (bzd_orders_has_tree(orders, keyspace) && bzd_key_tree_add(tree, entry.key) != BLITZDB_OK)
-        sort_anew(orders, keyspace);
+        restart_sorting(orders, keyspace);
     bzd_rwlock_write_release(&orders->lock.lock);
 }
 
@@ -48,7 +48,7 @@ static uint64_t free_some_keys(struct bzd_store *store, uint64_t root) {
 /** Empties a tree. Most of a large one is freed later, like the tables of a flush. */
 static void clear_key_tree(struct bzd_orders *orders, unsigned keyspace) {
     note_sorted(orders, keyspace);
-    orders->follower.is_timeless[keyspace] = false;
+    orders->observer.has_no_deadlines[keyspace] = false;
     struct bzd_store *store = orders->lock.store;
     struct bzd_key_tree *tree = &orders->trees[keyspace];
     uint64_t rest = free_some_keys(store, bzd_load_u64(tree->root));
@@ -58,9 +58,9 @@ static void clear_key_tree(struct bzd_orders *orders, unsigned keyspace) {
     bzd_put_u64(tree->root, 0);
 }
 
-static void follow_flush_of_keys(struct bzd_follower *follower, unsigned flushed) {
-    struct bzd_orders *orders = (struct bzd_orders *)follower;
-    bzd_follower_acquire_for(&orders->lock, orders->lock.store->shards);
+static void observe_flush(struct bzd_observer *observer, unsigned flushed) {
+    struct bzd_orders *orders = (struct bzd_orders *)observer;
+    bzd_observer_acquire_for(&orders->lock, orders->lock.store->shards);
     for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES_MAX; keyspace++)
         if ((flushed == BZD_ALL_KEYSPACES || keyspace == flushed) && bzd_orders_has_tree(orders, keyspace))
             clear_key_tree(orders, keyspace);
@@ -68,9 +68,9 @@ static void follow_flush_of_keys(struct bzd_follower *follower, unsigned flushed
 }
 
 blitzdb_status bzd_orders_init(struct bzd_orders *orders, struct bzd_store *store) {
-    orders->follower.change = follow_key;
-    orders->follower.flush = follow_flush_of_keys;
-    return bzd_follower_lock_init(&orders->lock, store);
+    orders->observer.change = observe_key;
+    orders->observer.flush = observe_flush;
+    return bzd_observer_lock_init(&orders->lock, store);
 }
 
 /** Gives a tree to the stored keyspaces that should have one, and to no others. A shard is locked, and the
@@ -84,10 +84,10 @@ static void keep_wanted_trees(struct bzd_orders *orders) {
             continue;
         orders->trees[keyspace].heap = &store->heap;
         if (is_wanted)
-            sort_anew(orders, keyspace);
+            restart_sorting(orders, keyspace);
         else
             clear_key_tree(orders, keyspace);
-        store->followers.is_ordered[keyspace] = is_wanted;
+        store->observers.is_ordered[keyspace] = is_wanted;
     }
     orders->map_version = bzd_store_map_version(store);
 }
@@ -102,8 +102,8 @@ void bzd_orders_choose(struct bzd_orders *orders, unsigned selected, bool is_wan
     orders->is_wanted[selected] = is_wanted;
     keep_wanted_trees(orders);
     bzd_rwlock_write_release(&orders->lock.lock);
-    store->followers.order = orders->wanted_count > 0 ? &orders->follower : NULL;
-    bzd_followers_announce(store);
+    store->observers.order = orders->wanted_count > 0 ? &orders->observer : NULL;
+    bzd_observers_announce(store);
     bzd_store_write_release_all(store);
 }
 
@@ -153,21 +153,21 @@ static blitzdb_status order_buckets(struct bzd_orders *orders, uint32_t index) {
 }
 
 /** Returns true if keyspaces were swapped since the trees were chosen. */
-static bool is_behind_map(const struct bzd_orders *orders) {
+static bool is_map_stale(const struct bzd_orders *orders) {
     return orders->wanted_count > 0 && orders->map_version != bzd_store_map_version(orders->lock.store);
 }
 
 blitzdb_status bzd_orders_sort(struct bzd_orders *orders, size_t steps, bool locks) {
     struct bzd_store *store = orders->lock.store;
     blitzdb_status status = BLITZDB_OK;
-    while (status == BLITZDB_OK && (is_behind_map(orders) || orders->unsorted_count > 0)) {
+    while (status == BLITZDB_OK && (is_map_stale(orders) || orders->unsorted_count > 0)) {
         uint32_t index = orders->next_shard;
         if (steps-- == 0)
             return BLITZDB_BUSY;
         if (locks)
             bzd_rwlock_read_acquire(&store->shards[index].lock);
         bzd_rwlock_write_acquire(&orders->lock.lock);
-        if (is_behind_map(orders))
+        if (is_map_stale(orders))
             keep_wanted_trees(orders);
         status = order_buckets(orders, index);
         bzd_rwlock_write_release(&orders->lock.lock);

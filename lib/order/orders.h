@@ -10,10 +10,10 @@
 #define BZD_ORDERS_H
 
 #include "order/key_tree.h"
-#include "store/follower.h"
+#include "store/observer.h"
 
 struct bzd_orders {
-    struct bzd_follower follower;
+    struct bzd_observer observer;
     /* changed under `lock`, read without */
     _Atomic bool
         is_wanted[BLITZDB_KEYSPACES_MAX]; /**< by selected keyspace; changes under all write locks too */
@@ -26,7 +26,7 @@ struct bzd_orders {
     uint64_t next_bucket;     /**< ... as a cursor of its table */
     bool is_unsorted[BLITZDB_KEYSPACES_MAX];
     struct bzd_key_tree trees[BLITZDB_KEYSPACES_MAX];
-    struct bzd_follower_lock lock;
+    struct bzd_observer_lock lock;
 };
 
 /** Of zeroed ones. The store need not be made yet. */
@@ -38,7 +38,7 @@ static inline void bzd_orders_deinit(struct bzd_orders *orders) {
 
 /** Returns true if a stored keyspace has a tree. That changes under the lock of the trees. */
 static inline bool bzd_orders_has_tree(const struct bzd_orders *orders, unsigned keyspace) {
-    return orders->lock.store->followers.is_ordered[keyspace];
+    return orders->lock.store->observers.is_ordered[keyspace];
 }
 
 /** Says whether a selected keyspace is to be ordered. No lock is held. */

@@ -5,15 +5,15 @@
  * yield would let them run on for all of their time. */
 enum { TRIES_MAX = 50 };
 
-blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_gate *gate) {
-    *lock = (struct bzd_rwlock){.gate = gate};
-    bzd_wakeup_init(&gate->left);
-    return bzd_mutex_init(&gate->mutex);
+blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters) {
+    *lock = (struct bzd_rwlock){.waiters = waiters};
+    bzd_wakeup_init(&waiters->left);
+    return bzd_mutex_init(&waiters->mutex);
 }
 
 void bzd_rwlock_deinit(struct bzd_rwlock *lock) {
-    bzd_mutex_deinit(&lock->gate->mutex);
-    bzd_wakeup_deinit(&lock->gate->left);
+    bzd_mutex_deinit(&lock->waiters->mutex);
+    bzd_wakeup_deinit(&lock->waiters->left);
 }
 
 /** Tells the processor that this thread waits for another one. */
@@ -39,18 +39,18 @@ static bool try_again(struct bzd_rwlock *lock, uint32_t free_below, bool (*attem
  * Sleeps until the lock is there. A call from within a transaction asks for a lock that its thread holds: it
  * waits for itself then, as documented.
  */
-static void wait_at_gate(struct bzd_rwlock *lock, bool (*enter)(struct bzd_rwlock *)) {
+static void wait_in_queue(struct bzd_rwlock *lock, bool (*enter)(struct bzd_rwlock *)) {
     int cancel = bzd_cancel_disable();
-    bzd_mutex_acquire(&lock->gate->mutex);
+    bzd_mutex_acquire(&lock->waiters->mutex);
     (void)atomic_fetch_or_explicit(&lock->state, BZD_RWLOCK_QUEUE, memory_order_relaxed);
     while (!enter(lock)) /* a post may be left from before */
-        bzd_wakeup_wait(&lock->gate->left);
-    bzd_mutex_release(&lock->gate->mutex);
+        bzd_wakeup_wait(&lock->waiters->left);
+    bzd_mutex_release(&lock->waiters->mutex);
     bzd_cancel_restore(cancel);
 }
 
 void bzd_rwlock_wake(struct bzd_rwlock *lock) {
-    bzd_wakeup_post(&lock->gate->left);
+    bzd_wakeup_post(&lock->waiters->left);
 }
 
 /** Lets the first of the queue read as soon as nobody writes. */
@@ -73,13 +73,13 @@ static bool enter_writing(struct bzd_rwlock *lock) {
 
 void bzd_rwlock_read_wait(struct bzd_rwlock *lock) {
     if (!try_again(lock, BZD_RWLOCK_QUEUE, bzd_rwlock_read_try))
-        wait_at_gate(lock, enter_reading);
+        wait_in_queue(lock, enter_reading);
 }
 
 void bzd_rwlock_write_wait(struct bzd_rwlock *lock) {
     if (try_again(lock, 1, bzd_rwlock_write_try))
         return;
-    wait_at_gate(lock, enter_writing);
+    wait_in_queue(lock, enter_writing);
 #ifndef NDEBUG
     lock->writer = bzd_thread_id();
     lock->write_held = true;

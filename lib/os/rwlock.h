@@ -26,7 +26,7 @@ enum {
 };
 
 /** Where those wait who cannot have the lock. */
-struct bzd_gate {
+struct bzd_rwlock_waiters {
     struct bzd_mutex mutex; /**< held by the one who is next */
     struct bzd_wakeup left; /**< posted when the lock may be free for it */
 };
@@ -37,11 +37,11 @@ struct bzd_rwlock {
     _Bool write_held; /**< changed by the holder only */
     uintptr_t writer; /**< valid while `write_held` */
 #endif
-    struct bzd_gate *gate;
+    struct bzd_rwlock_waiters *waiters;
 };
 
 /** The gate belongs to the lock until bzd_rwlock_deinit(). */
-blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_gate *gate);
+blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters);
 void bzd_rwlock_deinit(struct bzd_rwlock *lock);
 
 /* The unusual cases: waiting for the lock, and waking who waits. */

@@ -2,7 +2,7 @@
 #include "pages/tree.h"
 
 /** A page, with its items chained by tag. Links count from 1. */
-struct sieve {
+struct tag_lookup {
     unsigned count;
     struct bzd_cell cells[BZD_PAGE_ITEMS];
     uint8_t first[256];
@@ -10,13 +10,13 @@ struct sieve {
     bool is_common[BZD_PAGE_ITEMS];
 };
 
-static void fill(struct sieve *sieve, const struct bzd_page *page) {
-    sieve->count = bzd_page_cells(page, sieve->cells);
-    memset(sieve->first, 0, sizeof sieve->first);
-    memset(sieve->is_common, 0, sizeof sieve->is_common);
-    for (unsigned i = 0, count = sieve->count; i < count; i++) {
-        sieve->next[i] = sieve->first[page->bytes[i]];
-        sieve->first[page->bytes[i]] = (uint8_t)(i + 1);
+static void fill(struct tag_lookup *tag_lookup, const struct bzd_page *page) {
+    tag_lookup->count = bzd_page_cells(page, tag_lookup->cells);
+    memset(tag_lookup->first, 0, sizeof tag_lookup->first);
+    memset(tag_lookup->is_common, 0, sizeof tag_lookup->is_common);
+    for (unsigned i = 0, count = tag_lookup->count; i < count; i++) {
+        tag_lookup->next[i] = tag_lookup->first[page->bytes[i]];
+        tag_lookup->first[page->bytes[i]] = (uint8_t)(i + 1);
     }
 }
 
@@ -25,18 +25,18 @@ static struct bzd_slice bytes_of(const struct bzd_heap *heap, const struct bzd_c
 }
 
 /** Marks what another page has too. Its candidates are picked without a branch: one in three is one. */
-static void mark(struct sieve *sieve, const struct bzd_heap *heap, const struct bzd_page *page) {
+static void mark(struct tag_lookup *tag_lookup, const struct bzd_heap *heap, const struct bzd_page *page) {
     struct bzd_cell picked[BZD_PAGE_ITEMS];
     const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
     unsigned count = 0;
     for (unsigned i = 0, end = page->head.count; i < end; body += bzd_body_size(sizes[i++])) {
         picked[count] = (struct bzd_cell){body, sizes[i], page->bytes[i]};
-        count += sieve->first[page->bytes[i]] != 0;
+        count += tag_lookup->first[page->bytes[i]] != 0;
     }
     for (unsigned i = 0; i < count; i++)
-        for (unsigned link = sieve->first[picked[i].tag]; link != 0; link = sieve->next[link - 1])
-            sieve->is_common[link - 1] |=
-                bzd_slice_equal(bytes_of(heap, &picked[i]), bytes_of(heap, &sieve->cells[link - 1]));
+        for (unsigned link = tag_lookup->first[picked[i].tag]; link != 0; link = tag_lookup->next[link - 1])
+            tag_lookup->is_common[link - 1] |=
+                bzd_slice_equal(bytes_of(heap, &picked[i]), bytes_of(heap, &tag_lookup->cells[link - 1]));
 }
 
 /** The greatest hash of a page, or more. */
@@ -47,18 +47,18 @@ static uint64_t last_hash(const struct bzd_place *place) {
 int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
                          int (*see)(void *user, struct bzd_slice item), void *user) {
     struct bzd_place here, there;
-    struct sieve sieve;
+    struct tag_lookup tag_lookup;
     int answer = 0;
     bzd_place_at_rank(&here, tree, 0);
     bzd_place_at_rank(&there, other, 0);
     do {
-        fill(&sieve, here.page);
+        fill(&tag_lookup, here.page);
         do
-            mark(&sieve, here.heap, there.page);
+            mark(&tag_lookup, here.heap, there.page);
         while (last_hash(&there) < last_hash(&here) && bzd_place_turn_page(&there, false));
-        for (unsigned i = 0; i < sieve.count && answer == 0; i++)
-            if (sieve.is_common[i])
-                answer = see(user, bytes_of(here.heap, &sieve.cells[i]));
+        for (unsigned i = 0; i < tag_lookup.count && answer == 0; i++)
+            if (tag_lookup.is_common[i])
+                answer = see(user, bytes_of(here.heap, &tag_lookup.cells[i]));
     } while (answer == 0 && bzd_place_turn_page(&here, false));
     return answer;
 }

@@ -30,7 +30,7 @@ void bzd_bulk_deinit(struct bzd_bulk *bulk) {
 }
 
 void bzd_bulk_add(struct bzd_bulk *bulk, const struct bzd_record *record) {
-    BZD_ASSERT(!bzd_bulk_is_full(bulk) && bzd_record_stands_alone(record->type));
+    BZD_ASSERT(!bzd_bulk_is_full(bulk) && bzd_record_is_independent(record->type));
     struct bzd_bulk_item *item = &bulk->items[bulk->count++];
     item->hash = bzd_store_hash(bulk->store, record->keyspace, record->key);
     item->record = *record;

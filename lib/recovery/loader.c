@@ -116,7 +116,7 @@ static blitzdb_status apply_in_turn(const struct worker *worker, const struct bz
 
 static blitzdb_status take_record(void *user, const struct bzd_record *record) {
     struct worker *worker = user;
-    if (!bzd_record_stands_alone(record->type))
+    if (!bzd_record_is_independent(record->type))
         return apply_in_turn(worker, record);
     blitzdb_status status = BLITZDB_OK;
     if (bzd_bulk_is_full(&worker->bulk))

@@ -170,7 +170,7 @@ blitzdb_status bzd_replay_take(void *user, const struct bzd_record *record) {
     replay->records++;
     if (record->type == BZD_RECORD_BATCH)
         return BLITZDB_OK;
-    if (bzd_record_stands_alone(record->type) && record->key.size + record->value.size <= COPIED_MAX)
+    if (bzd_record_is_independent(record->type) && record->key.size + record->value.size <= COPIED_MAX)
         return copy_record(replay, record);
     blitzdb_status status = catch_up(replay);
     return status == BLITZDB_OK ? bzd_store_apply(replay->store, record) : status;

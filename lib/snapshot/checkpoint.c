@@ -132,7 +132,7 @@ static blitzdb_status end_window(struct attempt *attempt, blitzdb_error *error) 
     return BLITZDB_OK;
 }
 
-static blitzdb_status end_agreed_window(struct attempt *attempt) {
+static blitzdb_status end_consensus_window(struct attempt *attempt) {
     struct bzd_checkpoint *checkpoint = attempt->checkpoint;
     bzd_store_write_acquire_all(checkpoint->store);
     checkpoint->window = BZD_WINDOW_CLOSED;
@@ -166,7 +166,7 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
         status = bzd_collect(writer, attempt->checkpoint->store, &attempt->checkpoint->copy_sources,
                              pause_collecting, attempt, error);
     blitzdb_status window_status = attempt->request->close_window != NULL
-                                       ? end_agreed_window(attempt)
+                                       ? end_consensus_window(attempt)
                                        : end_window(attempt, status == BLITZDB_OK ? error : NULL);
     bzd_copy_sources_end(&attempt->checkpoint->copy_sources);
     if (status == BLITZDB_OK)
@@ -375,7 +375,7 @@ static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error)
 }
 
 /** Gives a feed the snapshot, and the position at which it is complete. */
-static blitzdb_status make_agreed(struct attempt *attempt, blitzdb_error *error) {
+static blitzdb_status make_consensus_snapshot(struct attempt *attempt, blitzdb_error *error) {
     const struct bzd_checkpoint_request *request = attempt->request;
     bzd_store_write_acquire_all(attempt->checkpoint->store);
     blitzdb_status status = request->open_window(request->user, &attempt->info.start_position);
@@ -397,7 +397,7 @@ static blitzdb_status run(struct attempt *attempt, blitzdb_error *error) {
     attempt->frozen = !checkpoint->window_only && atomic_load(&checkpoint->log->status) == BLITZDB_LOG_FAILED;
     attempt->dir = checkpoint->dir;
     if (attempt->request->feed != NULL)
-        return attempt->request->open_window != NULL ? make_agreed(attempt, error)
+        return attempt->request->open_window != NULL ? make_consensus_snapshot(attempt, error)
                                                      : make_stream(attempt, error);
     if (attempt->request->dir == NULL)
         return make_snapshot(attempt, error);

@@ -57,7 +57,7 @@ static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry
     bzd_value_of_entry(&value, walk->shard->home, entry);
     if (bzd_value_bytes(&value) > BZD_PART_BYTES)
         return freeze(walk, &value, &record);
-    blitzdb_status status = bzd_record_whole(&value, &walk->edits, &record);
+    blitzdb_status status = bzd_record_of_collection(&value, &walk->edits, &record);
     return status == BLITZDB_OK ? bzd_snapshot_writer_add(walk->writer, &record) : status;
 }
 

@@ -10,8 +10,8 @@ target_sources(
             attachment.c
             store.c
             flush.c
-            follower.c
-            kept.c
+            observer.c
+            tracked_key.c
             patched.c
             apply.c
             compact.c

@@ -135,16 +135,16 @@ void bzd_flush_detach(struct bzd_store *store, unsigned keyspace) {
     const bool is_all = keyspace == BZD_ALL_KEYSPACES;
     const uint64_t keys = is_all ? bzd_store_count_all(store, NULL) : bzd_store_count(store, keyspace, NULL);
     const unsigned end = is_all ? store->keyspaces.end : keyspace + 1;
-    struct bzd_guard *guard = store->followers.guard;
-    if (store->followers.order != NULL)
-        store->followers.order->flush(store->followers.order, keyspace);
+    struct bzd_guard *guard = store->observers.guard;
+    if (store->observers.order != NULL)
+        store->observers.order->flush(store->observers.order, keyspace);
     if (guard != NULL)
         guard->flush(guard, keyspace);
     for (unsigned i = is_all ? 0 : keyspace; i < end; i++) {
         struct bzd_detached_list tables = {NULL, NULL};
         uint64_t bytes =
             empty_keyspace(store, bzd_keyspaces_find(&store->keyspaces, i), keys > FEW_KEYS, &tables);
-        if (guard != NULL && store->followers.is_guarded[i])
+        if (guard != NULL && store->observers.is_guarded[i])
             guard->retire_tables(guard, &tables, bytes);
         bzd_flush_enqueue(store, &tables);
     }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the store calls of its followers (follower.h). The shard is locked for writing; in a flush,
+ * @brief What the store calls of its followers (observer.h). The shard is locked for writing; in a flush,
  * all.
  */
 #ifndef BZD_HOOKS_H
@@ -24,21 +24,21 @@ struct bzd_detached_list {
 };
 
 /** Follows keys. It is not told when a value changes in place, which leaves the key's expiry as it is. */
-struct bzd_follower {
+struct bzd_observer {
     /** A key had the bytes `before` (NULL: it is new), and has the entry `after` now (0: it is gone). */
-    void (*change)(struct bzd_follower *follower, struct bzd_shard *shard, const uint8_t *before,
+    void (*change)(struct bzd_observer *observer, struct bzd_shard *shard, const uint8_t *before,
                    bzd_ref after);
     /** A stored keyspace, or all of them, is about to be emptied. Its keys may still be told as gone. */
-    void (*flush)(struct bzd_follower *follower, unsigned keyspace);
+    void (*flush)(struct bzd_observer *observer, unsigned keyspace);
     /** By stored keyspace: it has found that nothing there can expire. A deadline of an element clears it. */
-    _Atomic bool is_timeless[BLITZDB_KEYSPACES_MAX];
+    _Atomic bool has_no_deadlines[BLITZDB_KEYSPACES_MAX];
 };
 
 /** What has become of an entry that was to leave its table. */
-enum bzd_fate {
-    BZD_FATE_FREE,
-    BZD_FATE_KEPT,      /**< somebody may read it: it is to be retired */
-    BZD_FATE_EXCHANGED, /**< it stays, having exchanged its bytes with the one that was to come */
+enum bzd_disposal {
+    BZD_DISPOSAL_FREE,
+    BZD_DISPOSAL_RETIRE,    /**< somebody may read it: it is to be retired */
+    BZD_DISPOSAL_EXCHANGED, /**< it stays, having exchanged its bytes with the one that was to come */
 };
 
 /** Follows values, and reads them without the lock of their shard: only the guard changes in place what it
@@ -47,8 +47,8 @@ struct bzd_guard {
     /** Of a ::blitzdb_type; with 0, whether a value of any type might have a unique field. */
     bool (*covers)(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type);
     /** One of the entries may be 0. */
-    enum bzd_fate (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
-                            bzd_ref new_ref, bool may_exchange);
+    enum bzd_disposal (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
+                                bzd_ref new_ref, bool may_exchange);
     /** Does bzd_string_blob_rewrite() on the private blob of a covered entry. Unless it `must`, it returns
      * false and does nothing if somebody may be reading the entry, or if a unique field would change. */
     bool (*rewrite)(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
@@ -71,8 +71,8 @@ struct bzd_guard {
 };
 
 /** Each may be NULL. Changes under the write locks of all shards. */
-struct bzd_followers {
-    struct bzd_follower *order;
+struct bzd_observers {
+    struct bzd_observer *order;
     struct bzd_guard *guard;
     /* by stored keyspace: whether it concerns them */
     _Atomic bool

@@ -2,7 +2,7 @@
 
 static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch, size_t size, bool must) {
     const uint8_t *entry = bzd_arena_at(shard->arena, ref);
-    struct bzd_guard *guard = bzd_shard_guards(shard, ref) ? shard->followers->guard : NULL;
+    struct bzd_guard *guard = bzd_shard_guards(shard, ref) ? shard->observers->guard : NULL;
     if (guard != NULL)
         return guard->rewrite(guard, shard, entry, &patch, size, must);
     bzd_string_blob_rewrite(bzd_entry_blob(entry), patch, size);

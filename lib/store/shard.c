@@ -9,7 +9,7 @@
 enum { EXPIRY_UNIT_MS = 256 };
 
 /** Makes a partition that was initialized a part of its keyspace. */
-static void enrol_partition(struct bzd_shard *shard, struct bzd_partition *partition, unsigned stored) {
+static void register_partition(struct bzd_shard *shard, struct bzd_partition *partition, unsigned stored) {
     struct bzd_keyspace *keyspace = bzd_keyspaces_find(shard->keyspaces, stored);
     partition->keyspace = stored;
     partition->slot_counts = keyspace->slot_counts;
@@ -21,10 +21,10 @@ blitzdb_status bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key
     const blitzdb_env *env = shard->arena->env;
     shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
     bzd_partition_init(&shard->first, shard->arena, hash_key, table_claim);
-    enrol_partition(shard, &shard->first, 0);
+    register_partition(shard, &shard->first, 0);
     bzd_deadlines_init(&shard->schedule);
     shard->due_ms = BZD_NEVER;
-    return bzd_rwlock_init(&shard->lock, &shard->gate);
+    return bzd_rwlock_init(&shard->lock, &shard->waiters);
 }
 
 void bzd_shard_deinit(struct bzd_shard *shard) {
@@ -49,7 +49,7 @@ static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_s
     bzd_partition_init(partition, shard->arena, shard->first.table.hash_key, shard->first.table_claim);
     partition->shard_totals = shard->other_totals;
     atomic_init(&partition->next, bzd_partition_next(&shard->first));
-    enrol_partition(shard, partition, keyspace);
+    register_partition(shard, partition, keyspace);
     atomic_store_explicit(&shard->first.next, partition, memory_order_release);
     return partition;
 }
@@ -79,9 +79,9 @@ static inline void note_deadlines(struct bzd_shard *shard, const struct bzd_valu
     if (!bzd_value_has_deadlines(value) || shard->has_deadlines)
         return;
     atomic_store_explicit(&shard->has_deadlines, true, memory_order_relaxed);
-    struct bzd_follower *order = shard->followers != NULL ? shard->followers->order : NULL;
+    struct bzd_observer *order = shard->observers != NULL ? shard->observers->order : NULL;
     for (unsigned keyspace = 0; order != NULL && keyspace < BLITZDB_KEYSPACES_MAX; keyspace++)
-        atomic_store_explicit(&order->is_timeless[keyspace], false, memory_order_relaxed);
+        atomic_store_explicit(&order->has_no_deadlines[keyspace], false, memory_order_relaxed);
 }
 
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
@@ -276,26 +276,26 @@ static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *p
 }
 
 static inline bool is_followed(const struct bzd_shard *shard, const struct bzd_partition *partition) {
-    const struct bzd_followers *followers = shard->followers;
-    return followers != NULL &&
-           (followers->is_ordered[partition->keyspace] || followers->is_guarded[partition->keyspace]);
+    const struct bzd_observers *observers = shard->observers;
+    return observers != NULL &&
+           (observers->is_ordered[partition->keyspace] || observers->is_guarded[partition->keyspace]);
 }
 
 /** Puts one entry in the place of another, either of which may be 0, and tells the followers. Returns the one
  * that the table has now. */
-static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref,
+static bzd_ref change_observed(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref,
                                bool may_exchange) {
-    struct bzd_guard *guard = shard->followers->guard;
-    struct bzd_follower *order = shard->followers->order;
+    struct bzd_guard *guard = shard->observers->guard;
+    struct bzd_observer *order = shard->observers->order;
     struct bzd_partition *partition = partition_of(shard, old_ref != 0 ? old_ref : new_ref);
-    enum bzd_fate fate = BZD_FATE_FREE;
+    enum bzd_disposal disposal = BZD_DISPOSAL_FREE;
     const uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     if (before != NULL)
         count_entry(shard, partition, hash, before, bzd_entry_block_size(before), (uint64_t)-1);
     if (guard != NULL)
-        fate = guard->change(guard, shard, old_ref, new_ref, may_exchange);
-    bzd_ref stays = fate == BZD_FATE_EXCHANGED ? old_ref : new_ref;
-    if (fate == BZD_FATE_EXCHANGED)
+        disposal = guard->change(guard, shard, old_ref, new_ref, may_exchange);
+    bzd_ref stays = disposal == BZD_DISPOSAL_EXCHANGED ? old_ref : new_ref;
+    if (disposal == BZD_DISPOSAL_EXCHANGED)
         before = bzd_arena_at(shard->arena, new_ref);
     else if (old_ref == 0)
         bzd_table_insert(&partition->table, hash, new_ref);
@@ -305,10 +305,10 @@ static bzd_ref change_followed(struct bzd_shard *shard, uint64_t hash, bzd_ref o
         bzd_table_replace(&partition->table, hash, old_ref, new_ref);
     if (order != NULL)
         order->change(order, shard, before, stays);
-    if (fate == BZD_FATE_KEPT)
+    if (disposal == BZD_DISPOSAL_RETIRE)
         guard->retire(guard, shard, old_ref, new_ref);
     else
-        bzd_shard_drop_entry(shard, fate == BZD_FATE_EXCHANGED ? new_ref : old_ref);
+        bzd_shard_drop_entry(shard, disposal == BZD_DISPOSAL_EXCHANGED ? new_ref : old_ref);
     return stays;
 }
 
@@ -321,22 +321,22 @@ bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /** Another block with the same bytes, counted in; 0: no memory. */
-static bzd_ref make_twin(struct bzd_shard *shard, bzd_ref ref) {
+static bzd_ref duplicate_entry(struct bzd_shard *shard, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     struct bzd_entry entry;
-    bzd_ref twin = 0;
+    bzd_ref duplicate = 0;
     bzd_entry_decode_general(block, &entry);
-    if (bzd_shard_make_entry(shard, &entry, &twin) != BLITZDB_OK)
+    if (bzd_shard_make_entry(shard, &entry, &duplicate) != BLITZDB_OK)
         return 0;
-    count_entry(shard, partition_of(shard, ref), hash_of(shard, ref), bzd_arena_at(shard->arena, twin),
+    count_entry(shard, partition_of(shard, ref), hash_of(shard, ref), bzd_arena_at(shard->arena, duplicate),
                 bzd_entry_size(&entry), 1);
     if (entry.collection != 0)
-        count_new_collection(shard, twin);
-    return twin;
+        count_new_collection(shard, duplicate);
+    return duplicate;
 }
 
 bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref) {
-    return bzd_shard_guards(shard, ref) ? make_twin(shard, ref) : ref;
+    return bzd_shard_guards(shard, ref) ? duplicate_entry(shard, ref) : ref;
 }
 
 bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
@@ -345,7 +345,7 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
     bzd_shard_recount(shard, edited, value);
     if (edited == ref)
         return ref;
-    return change_followed(shard, hash_of(shard, ref), ref, edited, true);
+    return change_observed(shard, hash_of(shard, ref), ref, edited, true);
 }
 
 /** Returns true for a short string without an expiry in keyspace 0, which has no flag set. */
@@ -362,7 +362,7 @@ static inline bool put_plain(struct bzd_shard *shard, uint64_t hash, bzd_ref old
     struct bzd_partition *first = &shard->first;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     const uint8_t *old_block = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : block;
-    if (!is_plain(block) || !is_plain(old_block) || shard->followers != NULL || first->slot_counts != NULL)
+    if (!is_plain(block) || !is_plain(old_block) || shard->observers != NULL || first->slot_counts != NULL)
         return false;
     const size_t size = plain_size(block), old_size = old_ref != 0 ? plain_size(old_block) : 0;
     bzd_counter_add(&first->totals[BZD_TOTAL_ENTRY_BYTES], (uint64_t)size - old_size);
@@ -394,7 +394,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         add_deadline(shard, hash, new_ref, BZD_KEY_DEADLINES);
     bzd_table_expect_size(&partition->table, size);
     if (is_followed(shard, partition)) {
-        (void)change_followed(shard, hash, old_ref, new_ref, true);
+        (void)change_observed(shard, hash, old_ref, new_ref, true);
         return;
     }
     if (old_ref == 0) {
@@ -422,7 +422,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     if (partition->slot_counts != NULL)
         count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
     if (is_followed(shard, partition)) {
-        (void)change_followed(shard, hash, ref, 0, false);
+        (void)change_observed(shard, hash, ref, 0, false);
         return;
     }
     bzd_table_remove(&partition->table, hash, ref);
@@ -449,8 +449,8 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     struct bzd_partition *partition = partition_of(shard, ref);
     if (is_followed(shard, partition)) {
-        bzd_ref twin = make_twin(shard, ref);
-        return twin != 0 && change_followed(shard, hash, ref, twin, false) == twin;
+        bzd_ref duplicate = duplicate_entry(shard, ref);
+        return duplicate != 0 && change_observed(shard, hash, ref, duplicate, false) == duplicate;
     }
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);

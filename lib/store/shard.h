@@ -35,7 +35,7 @@ struct bzd_shard {
     uint32_t index;                  /**< among the shards */
     uint64_t watched; /**< a bit for each remainder by 64 that a watched hash has had since nobody watched */
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
-    const struct bzd_followers *followers; /**< of the store; NULL: it has none */
+    const struct bzd_observers *observers; /**< of the store; NULL: it has none */
     struct bzd_home home;                  /**< of the pages that writes to its collections make */
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
     struct bzd_partition *sweep_partition; /**< where the sweep is; NULL: between two passes */
@@ -48,11 +48,11 @@ struct bzd_shard {
     /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
      * buckets. */
     struct bzd_deadlines schedule;
-    uint32_t schedule_size; /**< Every keyspace in the schedule is below this. */
-    blitzdb_key_fn key_fn;  /**< told about keys that come and go by themselves; NULL: nobody is */
-    void *key_user;         /**< handed to it */
-    struct bzd_gate gate;   /**< of `lock` */
-    uint64_t expiry_epoch;  /**< constant: the time of its creation, in the unit of `expiry_sum` */
+    uint32_t schedule_size;            /**< Every keyspace in the schedule is below this. */
+    blitzdb_key_fn key_fn;             /**< told about keys that come and go by themselves; NULL: nobody is */
+    void *key_user;                    /**< handed to it */
+    struct bzd_rwlock_waiters waiters; /**< of `lock` */
+    uint64_t expiry_epoch;             /**< constant: the time of its creation, in the unit of `expiry_sum` */
     /* written under `lock`, read without */
     _Atomic uint64_t other_totals[BZD_TOTALS]; /**< of all partitions but the first */
     _Atomic int64_t due_ms;                    /**< the earliest time in `schedule` */
@@ -148,14 +148,14 @@ static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
 
 /** NULL: there is none. */
 static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
-    return __builtin_expect(shard->followers != NULL, 0) ? shard->followers->guard : NULL;
+    return __builtin_expect(shard->observers != NULL, 0) ? shard->observers->guard : NULL;
 }
 
 /** Whether a guard covers the value of this type under a key. */
 static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
                                         struct bzd_slice key, unsigned type) {
     const struct bzd_guard *guard = bzd_shard_guard(shard);
-    return guard != NULL && shard->followers->is_guarded[keyspace] &&
+    return guard != NULL && shard->observers->is_guarded[keyspace] &&
            guard->covers(guard, keyspace, key, type);
 }
 

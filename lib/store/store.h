@@ -42,10 +42,10 @@ struct bzd_store {
     struct bzd_parts *parts; /**< a list, while records are applied; see apply.h */
     /* changes under all write locks */
     struct bzd_attachment *attachments;
-    struct bzd_followers followers;
+    struct bzd_observers observers;
     /* atomic; changes when a table grows or shrinks */
     _Atomic uint64_t table_claim; /**< bytes of all tables and followers, and what tables are about to take */
-    _Atomic uint64_t follower_bytes;
+    _Atomic uint64_t observer_bytes;
     _Atomic uint64_t retired_bytes; /**< kept for the guard's readers: no eviction would free them */
     /** The tables that wait to be freed after a flush (flush.h). */
     struct {

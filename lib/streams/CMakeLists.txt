@@ -2,7 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE rows.c
-            revision.c
+            stream_update.c
             db_stream_read.c
             db_stream_add.c
             db_stream_remove.c

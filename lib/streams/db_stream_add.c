@@ -4,31 +4,31 @@
 /** Lists of fields stay as long as their stream, so there are few and short ones. */
 enum { LISTS_MAX = 32, LIST_SIZE_MAX = 2048 };
 
-static blitzdb_status choose_id(struct bzd_revision *revision, blitzdb_stream_id last,
+static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream_id last,
                                 blitzdb_stream_id *id_out) {
-    const blitzdb_stream_id given = revision->call.order->options.id;
+    const blitzdb_stream_id given = update->call.operation->options.id;
     blitzdb_stream_id next = last;
     if (!bzd_id_advance(&next))
         return BLITZDB_OUT_OF_RANGE;
-    if (bzd_revision_has(revision, BLITZDB_STREAM_GIVEN_ID)) {
+    if (bzd_stream_update_has(update, BLITZDB_STREAM_GIVEN_ID)) {
         *id_out = given;
-    } else if (bzd_revision_has(revision, BLITZDB_STREAM_GIVEN_MS)) {
+    } else if (bzd_stream_update_has(update, BLITZDB_STREAM_GIVEN_MS)) {
         *id_out = given.ms == next.ms ? next : (blitzdb_stream_id){given.ms, 0};
     } else {
-        const uint64_t now_ms = (uint64_t)bzd_editing_now_ms(revision->editing);
+        const uint64_t now_ms = (uint64_t)bzd_editing_now_ms(update->editing);
         *id_out = now_ms > last.ms ? (blitzdb_stream_id){now_ms, 0} : next;
     }
     return bzd_id_is_less(last, *id_out) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
 /** The number of the entry's list of fields, which is put if it is new; 0: it gets none. */
-static uint8_t share_list(struct bzd_revision *revision) {
-    const struct bzd_slice list = revision->call.list;
+static uint8_t share_list(struct bzd_stream_update *update) {
+    const struct bzd_slice list = update->call.list;
     struct bzd_place place;
     uint8_t number = 1;
-    if (list.size > LIST_SIZE_MAX || revision->status != BLITZDB_OK)
+    if (list.size > LIST_SIZE_MAX || update->status != BLITZDB_OK)
         return 0;
-    for (bzd_place_at_rank(&place, revision->now->trees, 0); bzd_place_step(&place, false); number++) {
+    for (bzd_place_at_rank(&place, update->now->trees, 0); bzd_place_step(&place, false); number++) {
         const blitzdb_element row = bzd_row_at(&place);
         if (*(const uint8_t *)row.data != BZD_ROW_FIELDS)
             break;
@@ -37,37 +37,38 @@ static uint8_t share_list(struct bzd_revision *revision) {
         if (number == LISTS_MAX)
             return 0;
     }
-    bzd_revision_put(revision, (struct bzd_row_name){.size = 2, .bytes = {BZD_ROW_FIELDS, number}}, &list, 1);
+    bzd_stream_update_put(update, (struct bzd_row_name){.size = 2, .bytes = {BZD_ROW_FIELDS, number}}, &list,
+                          1);
     return number;
 }
 
-static void put_entry(struct bzd_revision *revision, blitzdb_stream_id id, uint8_t list) {
+static void put_entry(struct bzd_stream_update *update, blitzdb_stream_id id, uint8_t list) {
     uint8_t front[1 + BZD_VARINT_MAX] = {list};
-    struct bzd_slice parts[] = {{front, 1}, {NULL, 0}, revision->call.values};
+    struct bzd_slice parts[] = {{front, 1}, {NULL, 0}, update->call.values};
     if (list == 0) {
-        parts[1] = revision->call.list;
+        parts[1] = update->call.list;
         parts[0].size = (size_t)(bzd_put_varint(front + 1, parts[1].size) - front);
     }
-    bzd_revision_put(revision, bzd_name_of_entry(id), parts, 3);
+    bzd_stream_update_put(update, bzd_name_of_entry(id), parts, 3);
 }
 
-static blitzdb_status run_add(struct bzd_revision *revision) {
-    if (bzd_revision_lacks_stream(revision))
+static blitzdb_status run_add(struct bzd_stream_update *update) {
+    if (bzd_stream_update_lacks_stream(update))
         return BLITZDB_NOT_FOUND;
-    struct bzd_stream_head head = bzd_rows_head(revision->now);
-    blitzdb_status status = choose_id(revision, head.last_id, &revision->outcome.id);
+    struct bzd_stream_head head = bzd_rows_head(update->now);
+    blitzdb_status status = choose_id(update, head.last_id, &update->outcome.id);
     if (status != BLITZDB_OK)
         return status;
-    if (revision->before.trees->root == 0)
-        bzd_revision_put_head(revision, &head);
-    head.last_id = revision->outcome.id;
-    const uint8_t list = share_list(revision);
-    const struct bzd_ranks excess = bzd_stream_excess(revision, &head.last_id);
-    const bool is_trimmed = bzd_stream_trim_ahead(revision, head, excess);
-    revision->sequel = is_trimmed ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
-    put_entry(revision, head.last_id, list);
+    if (update->before.trees->root == 0)
+        bzd_stream_update_put_head(update, &head);
+    head.last_id = update->outcome.id;
+    const uint8_t list = share_list(update);
+    const struct bzd_ranks excess = bzd_stream_excess(update, &head.last_id);
+    const bool is_trimmed = bzd_stream_trim_ahead(update, head, excess);
+    update->next_edit = is_trimmed ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
+    put_entry(update, head.last_id, list);
     if (!is_trimmed)
-        bzd_stream_trim(revision, &head, excess);
+        bzd_stream_trim(update, &head, excess);
     return BLITZDB_OK;
 }
 
@@ -105,35 +106,35 @@ static void encode_fields(size_t count, const blitzdb_element fields[], uint8_t 
 blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size, size_t count,
                                   const blitzdb_element fields[], const blitzdb_stream_options *options,
                                   blitzdb_stream_outcome *outcome_out) {
-    struct bzd_stream_order order = {.run = run_add, .grows = true};
-    struct bzd_stream_call call = {.order = &order};
+    struct bzd_stream_operation operation = {.run = run_add, .grows = true};
+    struct bzd_stream_call call = {.operation = &operation};
     uint8_t room[1024];
     size_t size;
     blitzdb_status status = bzd_enter_any(db);
     if (status == BLITZDB_OK)
-        status =
-            bzd_stream_take_options(options, &order) ? measure_fields(count, fields, &size) : BLITZDB_INVALID;
+        status = bzd_stream_take_options(options, &operation) ? measure_fields(count, fields, &size)
+                                                              : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     uint8_t *bytes = size <= sizeof room ? room : bzd_alloc(&db->core->env, size);
     if (bytes == NULL)
         return BLITZDB_NO_MEMORY;
     encode_fields(count, fields, bytes, &call);
-    status = bzd_revision_submit(&call, db, key, key_size, outcome_out);
+    status = bzd_stream_update_submit(&call, db, key, key_size, outcome_out);
     if (bytes != room)
         bzd_free(&db->core->env, bytes);
     return status;
 }
 
-static blitzdb_status run_set_ids(struct bzd_revision *revision) {
-    const blitzdb_stream_info *info = &revision->call.order->info;
-    const bool keeps = (revision->call.order->flags & BLITZDB_STREAM_KEEP_COUNTERS) != 0;
+static blitzdb_status run_set_ids(struct bzd_stream_update *update) {
+    const blitzdb_stream_info *info = &update->call.operation->info;
+    const bool keeps = (update->call.operation->flags & BLITZDB_STREAM_KEEP_COUNTERS) != 0;
     struct bzd_rows entries;
-    if (bzd_revision_lacks_stream(revision))
+    if (bzd_stream_update_lacks_stream(update))
         return BLITZDB_NOT_FOUND;
-    const struct bzd_stream_head old = bzd_rows_head(revision->now);
-    bzd_rows_of_entries(&entries, revision->now, BZD_ID_MIN, info->last_id);
-    if (entries.ranks.end < bzd_value_count(revision->now) ||
+    const struct bzd_stream_head old = bzd_rows_head(update->now);
+    bzd_rows_of_entries(&entries, update->now, BZD_ID_MIN, info->last_id);
+    if (entries.ranks.end < bzd_value_count(update->now) ||
         (keeps && bzd_id_is_less(info->last_id, old.max_removed_id)))
         return BLITZDB_CONDITION_FAILED;
     if (info->added < bzd_rows_left(&entries))
@@ -143,7 +144,7 @@ static blitzdb_status run_set_ids(struct bzd_revision *revision) {
     const struct bzd_stream_head head = {
         keeps_added ? old.gone : info->added - bzd_rows_left(&entries), info->last_id,
         keeps_removed_id ? old.max_removed_id : info->max_removed_id, old.groups_ever};
-    bzd_revision_put_head(revision, &head);
+    bzd_stream_update_put_head(update, &head);
     return BLITZDB_OK;
 }
 
@@ -151,6 +152,8 @@ blitzdb_status blitzdb_stream_set_ids(blitzdb *db, const void *key, size_t key_s
                                       const blitzdb_stream_info *info, unsigned flags) {
     if (info == NULL || (flags & ~(unsigned)(BLITZDB_STREAM_EXISTING | BLITZDB_STREAM_KEEP_COUNTERS)) != 0)
         return BLITZDB_INVALID;
-    const struct bzd_stream_order order = {.run = run_set_ids, .grows = true, .flags = flags, .info = *info};
-    return bzd_revision_submit(&(struct bzd_stream_call){.order = &order}, db, key, key_size, NULL);
+    const struct bzd_stream_operation operation = {
+        .run = run_set_ids, .grows = true, .flags = flags, .info = *info};
+    return bzd_stream_update_submit(&(struct bzd_stream_call){.operation = &operation}, db, key, key_size,
+                                    NULL);
 }

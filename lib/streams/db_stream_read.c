@@ -8,7 +8,7 @@ enum { SEARCHING = 16 };
 
 static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, const void *key,
                             size_t key_size) {
-    return bzd_reading_begin_whole(reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_STREAM);
+    return bzd_reading_begin_collection(reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_STREAM);
 }
 
 static blitzdb_status end(struct bzd_reading *reading, blitzdb_status status) {

@@ -14,38 +14,38 @@ static bool has_both(unsigned flags, unsigned pair) {
 enum hold { HOLD_NONE, HOLD_PENDING, HOLD_UNREAD };
 
 /** Has all groups let go of an id, or tells what holds it, as the flags say. */
-static enum hold release(struct bzd_revision *revision, blitzdb_stream_id id) {
+static enum hold release(struct bzd_stream_update *update, blitzdb_stream_id id) {
     enum hold hold = HOLD_NONE;
     struct bzd_rows groups;
     struct bzd_found found;
-    if (!bzd_revision_has(revision, MINDS_GROUPS))
+    if (!bzd_stream_update_has(update, MINDS_GROUPS))
         return HOLD_NONE;
-    for (bzd_rows_of_groups(&groups, &revision->before); bzd_rows_next(&groups);) {
+    for (bzd_rows_of_groups(&groups, &update->before); bzd_rows_next(&groups);) {
         const blitzdb_element row = bzd_row_at(&groups.place);
         const struct bzd_stream_group group = bzd_group_of_row(&row);
-        if (bzd_revision_has(revision, BLITZDB_STREAM_DROP_PENDING))
-            (void)bzd_revision_remove(revision, bzd_name_of_pending(group.number, id));
+        if (bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING))
+            (void)bzd_stream_update_remove(update, bzd_name_of_pending(group.number, id));
         else if (bzd_id_is_less(group.last_id, id))
             return HOLD_UNREAD;
-        else if (bzd_rows_find(revision->now, bzd_name_of_pending(group.number, id), &found) != NULL)
+        else if (bzd_rows_find(update->now, bzd_name_of_pending(group.number, id), &found) != NULL)
             hold = HOLD_PENDING;
     }
     return hold;
 }
 
 /** Counts what was removed in the head, which keeps the last id from now on. */
-static void note_removed(struct bzd_revision *revision, struct bzd_stream_head *head) {
-    head->gone += revision->outcome.removed;
-    if (revision->outcome.removed > 0)
-        bzd_revision_put_head(revision, head);
+static void note_removed(struct bzd_stream_update *update, struct bzd_stream_head *head) {
+    head->gone += update->outcome.removed;
+    if (update->outcome.removed > 0)
+        bzd_stream_update_put_head(update, head);
 }
 
 /* -- Trimming ---------------------------------------------------------------------------------------- */
 
-bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_order *order) {
-    if (!bzd_stream_take_struct(given, &order->options, sizeof order->options))
+bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_operation *operation) {
+    if (!bzd_stream_take_struct(given, &operation->options, sizeof operation->options))
         return false;
-    const unsigned flags = order->flags = order->options.flags;
+    const unsigned flags = operation->flags = operation->options.flags;
     return flags < 2 * BLITZDB_STREAM_ONLY_ACKED && !has_both(flags, HOW_MANY) &&
            !has_both(flags, MINDS_GROUPS) &&
            !has_both(flags, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_GIVEN_MS);
@@ -89,19 +89,19 @@ static void extend_within_page(struct step *step, struct bzd_place *place, uint6
  * Returns how many of the `excess` entries from rank `first` on make up complete steps. A step is complete if
  * the next entry does not fit into it. After the last entry of the tree comes the one that is being added.
  */
-static uint64_t count_whole_steps(const struct bzd_revision *revision, uint64_t first, uint64_t excess) {
+static uint64_t count_whole_steps(const struct bzd_stream_update *update, uint64_t first, uint64_t excess) {
     enum { MEASURED_MAX = 10000, ID_SIZE = 8 };
-    struct step step = {.options = &revision->call.order->options};
+    struct step step = {.options = &update->call.operation->options};
     /* Only the end of a very long range is measured, so that the cost stays bounded. */
     uint64_t whole = excess > MEASURED_MAX ? excess - MEASURED_MAX : 0;
     whole -= whole % step.options->step;
     struct bzd_place place;
-    bzd_place_at_rank(&place, revision->now->trees, first + whole);
-    bool is_in_tree = first + whole < bzd_value_count(revision->now);
+    bzd_place_at_rank(&place, update->now->trees, first + whole);
+    bool is_in_tree = first + whole < bzd_value_count(update->now);
     while (whole + step.count <= excess) {
         if (is_in_tree && (step.count <= 1 || place.index == 0))
             extend_within_page(&step, &place, excess - whole - step.count);
-        const size_t size = is_in_tree ? bzd_place_item(&place).size : ID_SIZE + revision->call.values.size;
+        const size_t size = is_in_tree ? bzd_place_item(&place).size : ID_SIZE + update->call.values.size;
         if (!extend_step(&step, 1, size)) {
             whole += step.count;
             step = (struct step){step.options, 1, size + ENTRY_OVERHEAD};
@@ -111,123 +111,125 @@ static uint64_t count_whole_steps(const struct bzd_revision *revision, uint64_t 
     return whole;
 }
 
-struct bzd_ranks bzd_stream_excess(const struct bzd_revision *revision, const blitzdb_stream_id *coming) {
-    const blitzdb_stream_options *options = &revision->call.order->options;
-    if (!bzd_revision_has(revision, HOW_MANY))
+struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const blitzdb_stream_id *coming) {
+    const blitzdb_stream_options *options = &update->call.operation->options;
+    if (!bzd_stream_update_has(update, HOW_MANY))
         return (struct bzd_ranks){0};
-    const uint64_t there = bzd_value_shown_count(revision->now), length = there + (coming != NULL);
-    const uint64_t first = bzd_value_count(revision->now) - there;
+    const uint64_t there = bzd_value_shown_count(update->now), length = there + (coming != NULL);
+    const uint64_t first = bzd_value_count(update->now) - there;
     uint64_t kept = options->max_length;
-    if (bzd_revision_has(revision, BLITZDB_STREAM_MIN_ID)) {
+    if (bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID)) {
         struct bzd_rows rows;
-        bzd_rows_of_entries(&rows, revision->now, options->min_id, BZD_ID_MAX);
+        bzd_rows_of_entries(&rows, update->now, options->min_id, BZD_ID_MAX);
         kept = bzd_rows_left(&rows) + (coming != NULL && !bzd_id_is_less(*coming, options->min_id));
     }
     uint64_t excess = length > kept ? length - kept : 0;
     if (options->limit != 0 && excess > options->limit)
         excess = options->limit;
     if (excess > 0 && excess < length && options->step > 1)
-        excess = options->step_bytes != 0 ? count_whole_steps(revision, first, excess)
+        excess = options->step_bytes != 0 ? count_whole_steps(update, first, excess)
                                           : excess - excess % options->step;
     return (struct bzd_ranks){first, first + excess};
 }
 
 /** Goes on behind entries that are pending, up to the first that a group has not read. */
-static void trim_one_by_one(struct bzd_revision *revision, uint64_t excess) {
-    const blitzdb_stream_options *options = &revision->call.order->options;
+static void trim_one_by_one(struct bzd_stream_update *update, uint64_t excess) {
+    const blitzdb_stream_options *options = &update->call.operation->options;
     blitzdb_stream_id id = BZD_ID_MIN;
     enum hold hold;
     do {
         struct bzd_rows rows;
-        bzd_rows_of_entries(&rows, revision->now, id, BZD_ID_MAX);
-        if (revision->status != BLITZDB_OK || !bzd_rows_next(&rows))
+        bzd_rows_of_entries(&rows, update->now, id, BZD_ID_MAX);
+        if (update->status != BLITZDB_OK || !bzd_rows_next(&rows))
             return;
         id = bzd_rows_id(&rows);
-        if (bzd_revision_has(revision, BLITZDB_STREAM_MIN_ID) && !bzd_id_is_less(id, options->min_id))
+        if (bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID) && !bzd_id_is_less(id, options->min_id))
             return;
-        hold = release(revision, id);
+        hold = release(update, id);
         if (hold == HOLD_NONE)
-            revision->outcome.removed += bzd_revision_remove(revision, bzd_name_of_entry(id));
-    } while (hold != HOLD_UNREAD && revision->outcome.removed < excess && bzd_id_advance(&id));
+            update->outcome.removed += bzd_stream_update_remove(update, bzd_name_of_entry(id));
+    } while (hold != HOLD_UNREAD && update->outcome.removed < excess && bzd_id_advance(&id));
 }
 
-void bzd_stream_trim(struct bzd_revision *revision, struct bzd_stream_head *head, struct bzd_ranks excess) {
+void bzd_stream_trim(struct bzd_stream_update *update, struct bzd_stream_head *head,
+                     struct bzd_ranks excess) {
     if (excess.begin == excess.end)
         return;
-    if (bzd_revision_has(revision, MINDS_GROUPS) && head->groups_ever > 0) {
-        trim_one_by_one(revision, excess.end - excess.begin);
+    if (bzd_stream_update_has(update, MINDS_GROUPS) && head->groups_ever > 0) {
+        trim_one_by_one(update, excess.end - excess.begin);
     } else {
-        bzd_revision_cut(revision, excess);
-        revision->outcome.removed = excess.end - excess.begin;
+        bzd_stream_update_cut(update, excess);
+        update->outcome.removed = excess.end - excess.begin;
     }
-    note_removed(revision, head);
+    note_removed(update, head);
 }
 
-bool bzd_stream_trim_ahead(struct bzd_revision *revision, struct bzd_stream_head head,
+bool bzd_stream_trim_ahead(struct bzd_stream_update *update, struct bzd_stream_head head,
                            struct bzd_ranks excess) {
-    if (excess.end - excess.begin != 1 || excess.end > bzd_value_count(revision->now) ||
-        bzd_revision_has(revision, MINDS_GROUPS))
+    if (excess.end - excess.begin != 1 || excess.end > bzd_value_count(update->now) ||
+        bzd_stream_update_has(update, MINDS_GROUPS))
         return excess.begin == excess.end;
 
     head.last_id = BZD_ID_MIN; /* the new entry has it, and the head keeps its size */
-    revision->sequel = BZD_THEN_A_PUT;
-    revision->outcome.removed = 1;
-    note_removed(revision, &head);
-    bzd_revision_cut(revision, excess);
+    update->next_edit = BZD_THEN_A_PUT;
+    update->outcome.removed = 1;
+    note_removed(update, &head);
+    bzd_stream_update_cut(update, excess);
     return true;
 }
 
-static blitzdb_status run_trim(struct bzd_revision *revision) {
-    struct bzd_stream_head head = bzd_rows_head(revision->now);
-    bzd_stream_trim(revision, &head, bzd_stream_excess(revision, NULL));
+static blitzdb_status run_trim(struct bzd_stream_update *update) {
+    struct bzd_stream_head head = bzd_rows_head(update->now);
+    bzd_stream_trim(update, &head, bzd_stream_excess(update, NULL));
     return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key, size_t key_size,
                                    const blitzdb_stream_options *options,
                                    blitzdb_stream_outcome *outcome_out) {
-    struct bzd_stream_order order = {.run = run_trim};
-    if (options == NULL || !bzd_stream_take_options(options, &order))
+    struct bzd_stream_operation operation = {.run = run_trim};
+    if (options == NULL || !bzd_stream_take_options(options, &operation))
         return BLITZDB_INVALID;
-    return bzd_revision_submit(&(struct bzd_stream_call){.order = &order}, db, key, key_size, outcome_out);
+    return bzd_stream_update_submit(&(struct bzd_stream_call){.operation = &operation}, db, key, key_size,
+                                    outcome_out);
 }
 
 /* -- By id ------------------------------------------------------------------------------------------- */
 
-static int32_t remove_entry(struct bzd_revision *revision, struct bzd_stream_head *head,
+static int32_t remove_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
                             blitzdb_stream_id id) {
-    if (release(revision, id) != HOLD_NONE)
+    if (release(update, id) != HOLD_NONE)
         return BLITZDB_ENTRY_KEPT;
-    if (!bzd_revision_remove(revision, bzd_name_of_entry(id)))
+    if (!bzd_stream_update_remove(update, bzd_name_of_entry(id)))
         return BLITZDB_ENTRY_ABSENT;
-    revision->outcome.removed++;
+    update->outcome.removed++;
     if (bzd_id_is_less(head->max_removed_id, id))
         head->max_removed_id = id;
     return BLITZDB_ENTRY_DONE;
 }
 
-static int32_t acknowledge(struct bzd_revision *revision, struct bzd_stream_head *head,
+static int32_t acknowledge(struct bzd_stream_update *update, struct bzd_stream_head *head,
                            blitzdb_stream_id id) {
-    if (!bzd_revision_remove(revision, bzd_name_of_pending(revision->group.number, id)))
+    if (!bzd_stream_update_remove(update, bzd_name_of_pending(update->group.number, id)))
         return BLITZDB_ENTRY_ABSENT;
-    revision->outcome.settled++;
-    bool is_kept = bzd_revision_has(revision, BLITZDB_STREAM_REMOVE) &&
-                   remove_entry(revision, head, id) == BLITZDB_ENTRY_KEPT;
+    update->outcome.settled++;
+    bool is_kept = bzd_stream_update_has(update, BLITZDB_STREAM_REMOVE) &&
+                   remove_entry(update, head, id) == BLITZDB_ENTRY_KEPT;
     return is_kept ? BLITZDB_ENTRY_KEPT : BLITZDB_ENTRY_DONE;
 }
 
-static blitzdb_status run_by_id(struct bzd_revision *revision) {
-    const struct bzd_stream_call *call = &revision->call;
-    const bool removes = bzd_revision_has(revision, BLITZDB_STREAM_REMOVE);
-    struct bzd_stream_head head = removes ? bzd_rows_head(revision->now) : (struct bzd_stream_head){0};
+static blitzdb_status run_by_id(struct bzd_stream_update *update) {
+    const struct bzd_stream_call *call = &update->call;
+    const bool removes = bzd_stream_update_has(update, BLITZDB_STREAM_REMOVE);
+    struct bzd_stream_head head = removes ? bzd_rows_head(update->now) : (struct bzd_stream_head){0};
     for (size_t i = 0; i < call->count; i++) {
-        revision->sequel = !removes && i + 1 == call->count ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
-        int32_t result = call->order->needs_group ? acknowledge(revision, &head, call->ids[i])
-                                                  : remove_entry(revision, &head, call->ids[i]);
+        update->next_edit = !removes && i + 1 == call->count ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
+        int32_t result = call->operation->needs_group ? acknowledge(update, &head, call->ids[i])
+                                                      : remove_entry(update, &head, call->ids[i]);
         if (call->results != NULL)
             call->results[i] = result;
     }
-    note_removed(revision, &head);
+    note_removed(update, &head);
     return BLITZDB_OK;
 }
 
@@ -238,9 +240,10 @@ static bool are_flags_of_removal(unsigned flags) {
 blitzdb_status blitzdb_stream_remove(blitzdb *db, const void *key, size_t key_size, size_t count,
                                      const blitzdb_stream_id ids[], unsigned flags, int32_t results_out[],
                                      blitzdb_stream_outcome *outcome_out) {
-    const struct bzd_stream_order order = {.run = run_by_id, .flags = flags | BLITZDB_STREAM_REMOVE};
-    const struct bzd_stream_call call = {.order = &order, .count = count, .ids = ids, .results = results_out};
-    return are_flags_of_removal(flags) ? bzd_revision_submit(&call, db, key, key_size, outcome_out)
+    const struct bzd_stream_operation operation = {.run = run_by_id, .flags = flags | BLITZDB_STREAM_REMOVE};
+    const struct bzd_stream_call call = {
+        .operation = &operation, .count = count, .ids = ids, .results = results_out};
+    return are_flags_of_removal(flags) ? bzd_stream_update_submit(&call, db, key, key_size, outcome_out)
                                        : BLITZDB_INVALID;
 }
 
@@ -248,10 +251,13 @@ blitzdb_status blitzdb_stream_acknowledge(blitzdb *db, const void *key, size_t k
                                           size_t group_size, size_t count, const blitzdb_stream_id ids[],
                                           unsigned flags, int32_t results_out[],
                                           blitzdb_stream_outcome *outcome_out) {
-    const struct bzd_stream_order order = {.run = run_by_id, .needs_group = true, .flags = flags};
-    const struct bzd_stream_call call = {
-        .order = &order, .group = {group, group_size}, .count = count, .ids = ids, .results = results_out};
+    const struct bzd_stream_operation operation = {.run = run_by_id, .needs_group = true, .flags = flags};
+    const struct bzd_stream_call call = {.operation = &operation,
+                                         .group = {group, group_size},
+                                         .count = count,
+                                         .ids = ids,
+                                         .results = results_out};
     if (flags != 0 && !are_flags_of_removal(flags ^ BLITZDB_STREAM_REMOVE))
         return BLITZDB_INVALID;
-    return bzd_revision_submit(&call, db, key, key_size, outcome_out);
+    return bzd_stream_update_submit(&call, db, key, key_size, outcome_out);
 }

@@ -12,15 +12,15 @@
 enum { BZD_DIFFERENCES_GAP = 4 };
 
 /** Returns the string of a draft, which is empty if the key is absent. */
-static inline struct bzd_slice bzd_draft_string(const struct bzd_draft *draft) {
-    return draft->present ? draft->now.value : bzd_slice_of(NULL, 0);
+static inline struct bzd_slice bzd_txn_key_string(const struct bzd_txn_key *txn_key) {
+    return txn_key->present ? txn_key->now.value : bzd_slice_of(NULL, 0);
 }
 
 /** Returns OK if a draft shows a string, and otherwise NOT_FOUND or WRONG_TYPE. */
-static inline blitzdb_status bzd_draft_string_status(const struct bzd_draft *draft) {
-    if (!draft->present)
+static inline blitzdb_status bzd_txn_key_string_status(const struct bzd_txn_key *txn_key) {
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    return bzd_draft_is_collection(draft) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+    return bzd_txn_key_is_collection(txn_key) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
 }
 
 /**
@@ -34,6 +34,6 @@ blitzdb_status bzd_differences_find(struct bzd_buffer *patches, struct bzd_slice
 /** Stages such an array, which is in ascending order, in the `run` of a call. If a patch fails after another
  * was staged, the transaction can no longer commit. */
 blitzdb_status bzd_differences_stage(const struct bzd_buffer *patches, const blitzdb *inside,
-                                     struct bzd_draft *draft);
+                                     struct bzd_txn_key *txn_key);
 
 #endif

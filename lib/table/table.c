@@ -181,7 +181,7 @@ static struct place make_place(struct bzd_table *table, struct bzd_bucket *bucke
     return (struct place){head, 0};
 }
 
-void bzd_pile_add(struct bzd_table *table, struct bzd_bucket *bucket, struct bzd_table_item item) {
+void bzd_chain_add(struct bzd_table *table, struct bzd_bucket *bucket, struct bzd_table_item item) {
     fill_place(bucket, make_place(table, bucket), item);
 }
 
@@ -243,7 +243,7 @@ void bzd_table_insert(struct bzd_table *table, uint64_t hash, bzd_ref ref) {
     BZD_ASSERT(table->bucket_count > 0);
     struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
     uint8_t split_bits = bzd_split_bits_of(hash, bzd_split_base(bucket));
-    bzd_pile_add(table, bucket, (struct bzd_table_item){ref, bzd_tag_of(hash), 0, split_bits});
+    bzd_chain_add(table, bucket, (struct bzd_table_item){ref, bzd_tag_of(hash), 0, split_bits});
     table->entry_count++;
 }
 

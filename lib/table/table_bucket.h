@@ -222,7 +222,7 @@ static inline uint32_t bzd_table_bucket_of(const struct bzd_table *table, uint64
 /* -- Piles --------------------------------------------------------------------------------------- */
 
 /** Adds an item; a node for it was reserved. */
-void bzd_pile_add(struct bzd_table *table, struct bzd_bucket *bucket, struct bzd_table_item item);
+void bzd_chain_add(struct bzd_table *table, struct bzd_bucket *bucket, struct bzd_table_item item);
 
 /** Hash of an entry's key. */
 uint64_t bzd_table_hash_entry(const struct bzd_table *table, bzd_ref ref);

@@ -34,7 +34,7 @@ static unsigned walk_slots(struct walk *walk, struct slots slots, unsigned clock
 }
 
 /** Goes over one pile. Lines that stay as they are are not written. */
-static void walk_pile(struct bzd_table *table, struct bzd_bucket *bucket, struct walk *walk) {
+static void walk_chain(struct bzd_table *table, struct bzd_bucket *bucket, struct walk *walk) {
     unsigned before = atomic_load_explicit(&bucket->clock, memory_order_relaxed);
     struct slots slots = {bucket->tags, (const uint8_t(*)[BZD_REF_SIZE])bucket->refs, BZD_BUCKET_SLOTS};
     unsigned after = walk_slots(walk, slots, before);
@@ -58,7 +58,7 @@ void bzd_table_clock(struct bzd_table *table, bzd_table_clock_fn decide, void *u
         table->hand_place = 0;
     }
     struct walk walk = {.decide = decide, .user = user, .first = table->hand_place};
-    walk_pile(table, bzd_bucket_at(table, table->hand_bucket), &walk);
+    walk_chain(table, bzd_bucket_at(table, table->hand_bucket), &walk);
     table->hand_place = walk.stopped ? walk.place : 0;
     table->hand_bucket += !walk.stopped;
 }

@@ -78,24 +78,25 @@ static void move_item(struct bzd_table *table, const struct targets *targets, st
     if (targets->is_rehashed)
         item.split_bits = bzd_split_bits_of(bzd_table_hash_entry(table, item.ref), targets->base);
     bool is_high = targets->high != NULL && (item.split_bits >> targets->bit & 1) != 0;
-    bzd_pile_add(table, is_high ? targets->high : targets->low, item);
+    bzd_chain_add(table, is_high ? targets->high : targets->low, item);
 }
 
 /**
  * Moves the items of a pile, whose bucket was copied and emptied before. Nodes are released before their
  * items find a new place, so that a split needs no new ones.
  */
-static void move_pile(struct bzd_table *table, const struct bzd_bucket *pile, const struct targets *targets) {
-    unsigned clock = atomic_load_explicit(&pile->clock, memory_order_relaxed);
+static void move_chain(struct bzd_table *table, const struct bzd_bucket *chain,
+                       const struct targets *targets) {
+    unsigned clock = atomic_load_explicit(&chain->clock, memory_order_relaxed);
     for (unsigned i = 0; i < BZD_BUCKET_SLOTS; i++) {
-        struct bzd_table_item item = {bzd_bucket_ref(pile, i), pile->tags[i],
+        struct bzd_table_item item = {bzd_bucket_ref(chain, i), chain->tags[i],
                                       (uint8_t)bzd_marks_of(clock, i, BZD_BUCKET_SLOTS),
-                                      bzd_split_bits_at(pile->split_bits, i)};
+                                      bzd_split_bits_at(chain->split_bits, i)};
         if (item.tag != 0)
             move_item(table, targets, item);
     }
     uint32_t next;
-    for (uint32_t index = pile->overflow; index != 0; index = next) {
+    for (uint32_t index = chain->overflow; index != 0; index = next) {
         struct bzd_overflow node;
         memcpy(&node, bzd_overflow_at(table, index), sizeof node);
         next = node.next;
@@ -111,7 +112,7 @@ static void move_pile(struct bzd_table *table, const struct bzd_bucket *pile, co
 }
 
 /** Copies a bucket and empties it. */
-static void detach_pile(struct bzd_bucket *bucket, struct bzd_bucket *pile_out) {
+static void detach_chain(struct bzd_bucket *bucket, struct bzd_bucket *pile_out) {
     memcpy(pile_out, bucket, sizeof *bucket);
     memset(bucket, 0, sizeof *bucket);
 }
@@ -143,11 +144,11 @@ static bool split_bucket(struct bzd_table *table) {
     if (targets.is_rehashed)
         bzd_table_visit_bucket(table, low, prefetch_visit, table);
 
-    struct bzd_bucket pile;
-    detach_pile(targets.low, &pile);
+    struct bzd_bucket chain;
+    detach_chain(targets.low, &chain);
     set_split_base(targets.low, targets.base);
     set_split_base(targets.high, targets.base);
-    move_pile(table, &pile, &targets);
+    move_chain(table, &chain, &targets);
     return true;
 }
 
@@ -157,11 +158,11 @@ static bool merge_bucket(struct bzd_table *table) {
         return false;
     uint32_t high = table->bucket_count - 1;
     struct targets targets = {.low = bzd_bucket_at(table, high - (UINT32_C(1) << bzd_level_of(high)))};
-    struct bzd_bucket pile;
-    detach_pile(bzd_bucket_at(table, high), &pile);
+    struct bzd_bucket chain;
+    detach_chain(bzd_bucket_at(table, high), &chain);
     targets.base = bzd_split_base(targets.low);
-    targets.is_rehashed = targets.base != bzd_split_base(&pile);
-    move_pile(table, &pile, &targets);
+    targets.is_rehashed = targets.base != bzd_split_base(&chain);
+    move_chain(table, &chain, &targets);
     drop_bucket(table);
     return true;
 }

@@ -69,7 +69,7 @@ uint64_t bzd_table_scan(const struct bzd_table *table, uint64_t cursor, bzd_tabl
 /* -- Validity --------------------------------------------------------------------------------------- */
 
 /** What a check of one pile looks at. */
-struct pile_check {
+struct chain_check {
     const struct bzd_table *table;
     uint32_t index;
     uint64_t entries;
@@ -77,7 +77,7 @@ struct pile_check {
 };
 
 static void check_entry(void *user, bzd_ref ref) {
-    struct pile_check *check = user;
+    struct chain_check *check = user;
     const struct bzd_table *table = check->table;
     const struct bzd_bucket *bucket = bzd_bucket_at(table, check->index);
     check->entries++;
@@ -157,7 +157,7 @@ bool bzd_table_is_valid(const struct bzd_table *table) {
     for (uint32_t index = 0; index < table->bucket_count; index++) {
         if (!chain_is_valid(table, bzd_bucket_at(table, index), &nodes))
             return false;
-        struct pile_check check = {table, index, 0, true};
+        struct chain_check check = {table, index, 0, true};
         bzd_table_visit_bucket(table, index, check_entry, &check);
         if (!check.is_valid)
             return false;

@@ -161,8 +161,8 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     return true;
 }
 
-blitzdb_status bzd_record_whole(const struct bzd_value *value, struct bzd_buffer *edits,
-                                struct bzd_record *record) {
+blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,
+                                        struct bzd_record *record) {
     uint64_t rank = 0;
     edits->size = 0;
     blitzdb_status status = bzd_value_save(value, &rank, SIZE_MAX, edits);

@@ -131,7 +131,7 @@ static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
 }
 
 /** Whether it needs nothing but its own key, so that others can be applied beside it. */
-static inline bool bzd_record_stands_alone(enum bzd_record_type type) {
+static inline bool bzd_record_is_independent(enum bzd_record_type type) {
     return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT ||
            bzd_record_is_patch(type);
 }
@@ -163,8 +163,8 @@ bool bzd_record_next_range(struct bzd_cursor *cursor, struct bzd_patch *patch_ou
 
 struct bzd_value;
 
-blitzdb_status bzd_record_whole(const struct bzd_value *value, struct bzd_buffer *edits,
-                                struct bzd_record *record);
+blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,
+                                        struct bzd_record *record);
 /** `rank` is where it begins, and moves on. */
 blitzdb_status bzd_record_next_part(const struct bzd_value *value, uint64_t *rank, struct bzd_buffer *edits,
                                     struct bzd_record *record);

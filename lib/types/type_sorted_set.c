@@ -11,7 +11,7 @@
  */
 #include "types/type.h"
 
-enum { MEMBERS, LEADS }; /* the trees */
+enum { MEMBERS, NAME_INDEX }; /* the trees */
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
 
 struct member {
@@ -51,7 +51,7 @@ static inline struct member member_of(struct bzd_slice item) {
 }
 
 /** The name is empty if the lead has none. */
-static struct member member_of_lead(struct bzd_slice item) {
+static struct member member_of_index_item(struct bzd_slice item) {
     const uint8_t *at = item.data;
     if (item.size < NAME_AT)
         return (struct member){.bits =
@@ -70,7 +70,7 @@ static uint64_t key_of_member(const struct bzd_heap *heap, struct bzd_slice item
     return key_of_bits(member_of(item).bits);
 }
 
-static uint64_t hash_of_lead(const struct bzd_heap *heap, struct bzd_slice item) {
+static uint64_t hash_of_index_item(const struct bzd_heap *heap, struct bzd_slice item) {
     (void)heap;
     return bzd_load_u32(item.data);
 }
@@ -91,9 +91,9 @@ static bool seek(struct bzd_place *place, const struct bzd_tree *trees, struct m
                               &(struct bzd_bound){key_of_bits(member.bits), is_below, member.name});
 }
 
-static struct bzd_slice follow(const struct bzd_tree *trees, struct bzd_slice lead) {
+static struct bzd_slice follow(const struct bzd_tree *trees, struct bzd_slice index_item) {
     struct bzd_place place;
-    (void)seek(&place, trees, member_of_lead(lead));
+    (void)seek(&place, trees, member_of_index_item(index_item));
     return bzd_place_item(&place);
 }
 
@@ -106,7 +106,7 @@ static inline bool has_name(const struct bzd_place *place, struct bzd_slice name
     return bzd_slice_equal(member_of(item).name, name);
 }
 
-static bool find_in_turn(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
+static bool find_by_scan(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
     bzd_place_at_rank(place, &trees[MEMBERS], 0);
     bool is_member = place->page != NULL;
     while (is_member && !has_name(place, name))
@@ -114,14 +114,15 @@ static bool find_in_turn(const struct bzd_tree *trees, struct bzd_slice name, st
     return is_member;
 }
 
-static bool find_by_lead(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
-    struct bzd_place *place = &out->places[LEADS];
+static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
+    struct bzd_place *place = &out->places[NAME_INDEX];
     out->hash = bzd_heap_hash(trees->home.heap, name);
-    bzd_place_at_hash(place, &trees[LEADS], out->hash);
+    bzd_place_at_hash(place, &trees[NAME_INDEX], out->hash);
     for (unsigned i = 0; bzd_place_match(place, i, out->hash); i = place->index + 1) {
-        struct bzd_slice lead = bzd_place_item(place);
-        if (bzd_load_u32(lead.data) == out->hash &&
-            seek(&out->places[MEMBERS], trees, member_of_lead(lead)) && has_name(&out->places[MEMBERS], name))
+        struct bzd_slice index_item = bzd_place_item(place);
+        if (bzd_load_u32(index_item.data) == out->hash &&
+            seek(&out->places[MEMBERS], trees, member_of_index_item(index_item)) &&
+            has_name(&out->places[MEMBERS], name))
             return true;
     }
     return false;
@@ -129,8 +130,8 @@ static bool find_by_lead(const struct bzd_tree *trees, struct bzd_slice name, st
 
 static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
     out->room = 0;
-    out->is_there = trees[LEADS].root != 0 ? find_by_lead(trees, name, out)
-                                           : find_in_turn(trees, name, &out->places[MEMBERS]);
+    out->is_there = trees[NAME_INDEX].root != 0 ? find_by_index(trees, name, out)
+                                                : find_by_scan(trees, name, &out->places[MEMBERS]);
     if (out->is_there)
         decode(bzd_place_item(&out->places[MEMBERS]), &out->it);
 }
@@ -166,8 +167,8 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
 /* -- Leads ------------------------------------------------------------------------------------------- */
 
 /** Writes the lead of a member where the search for it has ended. */
-static blitzdb_status put_lead(struct bzd_tree *trees, struct member member, bool is_tied,
-                               struct bzd_found *found) {
+static blitzdb_status put_index_item(struct bzd_tree *trees, struct member member, bool is_tied,
+                                     struct bzd_found *found) {
     uint8_t front[NAME_AT] = {0};
     size_t size = HASH_SIZE + put_score(bzd_put_u32(front, found->hash), member.bits);
     struct bzd_item item = {
@@ -175,8 +176,8 @@ static blitzdb_status put_lead(struct bzd_tree *trees, struct member member, boo
     if (is_tied)
         item.parts[1] = member.name;
     if (found->is_there)
-        return bzd_tree_replace(&trees[LEADS], &found->places[LEADS], &item);
-    return bzd_tree_insert(&trees[LEADS], &found->places[LEADS], &item);
+        return bzd_tree_replace(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
+    return bzd_tree_insert(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
 }
 
 /** Goes a step; whether there is a member with this score. */
@@ -191,17 +192,17 @@ static bool shares_score(const struct bzd_place *place) {
 }
 
 /** Makes the index. Lack of memory is harmless: searches take longer until the next attempt. */
-static void make_leads(struct bzd_tree *trees, uint32_t room) {
+static void build_name_index(struct bzd_tree *trees, uint32_t room) {
     struct bzd_place place;
     struct bzd_found found = {.is_there = false, .room = room};
     bzd_place_at_rank(&place, &trees[MEMBERS], 0);
     do {
         struct member member = member_of(bzd_place_item(&place));
         found.hash = bzd_heap_hash(place.heap, member.name);
-        bzd_place_at_hash(&found.places[LEADS], &trees[LEADS], found.hash);
-        if (put_lead(trees, member, shares_score(&place), &found) != BLITZDB_OK) {
-            bzd_heap_release(trees->home.heap, trees[LEADS].root);
-            trees[LEADS].root = 0;
+        bzd_place_at_hash(&found.places[NAME_INDEX], &trees[NAME_INDEX], found.hash);
+        if (put_index_item(trees, member, shares_score(&place), &found) != BLITZDB_OK) {
+            bzd_heap_release(trees->home.heap, trees[NAME_INDEX].root);
+            trees[NAME_INDEX].root = 0;
             return;
         }
     } while (bzd_place_step(&place, false));
@@ -217,8 +218,8 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
     found.room = 0;
-    found.is_there = find_by_lead(trees, other.name, &found);
-    return put_lead(trees, other, true, &found);
+    found.is_there = find_by_index(trees, other.name, &found);
+    return put_index_item(trees, other, true, &found);
 }
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
@@ -232,7 +233,7 @@ static blitzdb_status add(struct bzd_tree *trees, struct member member, struct b
     struct bzd_place place;
     (void)seek(&place, trees, member);
     *rank_out = bzd_place_rank(&place);
-    if (trees[LEADS].root == 0)
+    if (trees[NAME_INDEX].root == 0)
         return bzd_tree_insert(&trees[MEMBERS], &place, &item);
     bool is_tied;
     blitzdb_status status = prepare_tie(trees, place, member.bits, &is_tied);
@@ -240,7 +241,7 @@ static blitzdb_status add(struct bzd_tree *trees, struct member member, struct b
         status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
     if (status != BLITZDB_OK)
         return status;
-    status = put_lead(trees, member, is_tied, found);
+    status = put_index_item(trees, member, is_tied, found);
     if (status != BLITZDB_OK)
         (void)bzd_tree_cut(&trees[MEMBERS], *rank_out, 1); /* the way is owned */
     return status;
@@ -258,23 +259,23 @@ static blitzdb_status move(struct bzd_tree *trees, struct member member, struct 
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
     blitzdb_status status = bzd_tree_own(&trees[MEMBERS], &found->places[MEMBERS]);
-    if (status == BLITZDB_OK && trees[LEADS].root != 0)
-        status = bzd_tree_remove(&trees[LEADS], &found->places[LEADS]);
+    if (status == BLITZDB_OK && trees[NAME_INDEX].root != 0)
+        status = bzd_tree_remove(&trees[NAME_INDEX], &found->places[NAME_INDEX]);
     return status == BLITZDB_OK ? bzd_tree_remove(&trees[MEMBERS], &found->places[MEMBERS]) : status;
 }
 
 static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count) {
     if (count == bzd_tree_count(trees->home.heap, trees[MEMBERS].root)) {
-        bzd_heap_release(trees->home.heap, trees[LEADS].root);
-        trees[LEADS].root = 0;
+        bzd_heap_release(trees->home.heap, trees[NAME_INDEX].root);
+        trees[NAME_INDEX].root = 0;
     }
-    if (trees[LEADS].root == 0)
+    if (trees[NAME_INDEX].root == 0)
         return bzd_tree_cut(&trees[MEMBERS], rank, count);
     blitzdb_status status = BLITZDB_OK;
     for (; count > 0 && status == BLITZDB_OK; count--) {
         struct bzd_found found;
         bzd_place_at_rank(&found.places[MEMBERS], &trees[MEMBERS], rank);
-        (void)find_by_lead(trees, member_of(bzd_place_item(&found.places[MEMBERS])).name, &found);
+        (void)find_by_index(trees, member_of(bzd_place_item(&found.places[MEMBERS])).name, &found);
         status = take_out(trees, &found);
     }
     return status;
@@ -290,8 +291,8 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
         return member.bits == bits_of(found->it.element.score) ? BLITZDB_OK : move(trees, member, found);
     uint64_t rank;
     blitzdb_status status = add(trees, member, found, &rank);
-    if (trees[LEADS].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
-        make_leads(trees, found->room);
+    if (trees[NAME_INDEX].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
+        build_name_index(trees, found->room);
     return status;
 }
 
@@ -301,7 +302,7 @@ const struct bzd_type bzd_type_sorted_set = {
     .parts = BZD_PART_SCORE,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE | 1 << BZD_EDIT_CUT,
     .tree_count = 2,
-    .shapes = {{.key = key_of_member}, {.is_hashed = true, .key = hash_of_lead}},
+    .shapes = {{.key = key_of_member}, {.is_hashed = true, .key = hash_of_index_item}},
     .decode = decode,
     .follow = follow,
     .find = find,

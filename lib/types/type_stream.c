@@ -206,17 +206,17 @@ static uint64_t length(const struct bzd_tree *trees) {
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
 /** The item of a pending row in the second tree. */
-static struct bzd_row_name twin_of(const blitzdb_element *row) {
+static struct bzd_row_name index_item_of(const blitzdb_element *row) {
     struct bzd_cursor value = bzd_cursor_over(bzd_slice_of(row->value, row->value_size));
-    struct bzd_row_name twin =
+    struct bzd_row_name index_item =
         bzd_row_owner(number_at(row->data) - BZD_ROW_PENDING, bzd_cursor_varint(&value));
-    bzd_row_add_id(&twin, bzd_row_id(bzd_element_name(row), id_offset(row->data)));
-    return twin;
+    bzd_row_add_id(&index_item, bzd_row_id(bzd_element_name(row), id_offset(row->data)));
+    return index_item;
 }
 
-static blitzdb_status remove_twin(struct bzd_tree *trees, const struct bzd_row_name *twin) {
+static blitzdb_status remove_index_item(struct bzd_tree *trees, const struct bzd_row_name *index_item) {
     struct bzd_place place;
-    (void)seek(&trees[1], twin, &place);
+    (void)seek(&trees[1], index_item, &place);
     return bzd_tree_remove(&trees[1], &place);
 }
 
@@ -233,26 +233,28 @@ static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row
 /** The twin that has to go in the end, the old or the new one, is owned by then. */
 static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element *row,
                                   struct bzd_found *found) {
-    const struct bzd_row_name twin = twin_of(row), old = found->is_there ? twin_of(&found->it.element) : twin;
+    const struct bzd_row_name index_item = index_item_of(row),
+                              old = found->is_there ? index_item_of(&found->it.element) : index_item;
     struct bzd_place place;
     if (found->is_there && seek(&trees[1], &old, &place) && bzd_tree_own(&trees[1], &place) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    if (seek(&trees[1], &twin, &place))
+    if (seek(&trees[1], &index_item, &place))
         return put_row(trees, row, found);
-    blitzdb_status status =
-        bzd_tree_insert(&trees[1], &place, &(struct bzd_item){.parts = {{twin.bytes, twin.size}}});
+    blitzdb_status status = bzd_tree_insert(
+        &trees[1], &place, &(struct bzd_item){.parts = {{index_item.bytes, index_item.size}}});
     if (status != BLITZDB_OK)
         return status;
     status = put_row(trees, row, found);
     if (status != BLITZDB_OK || found->is_there)
-        (void)remove_twin(trees, status == BLITZDB_OK ? &old : &twin);
+        (void)remove_index_item(trees, status == BLITZDB_OK ? &old : &index_item);
     return status;
 }
 
 static blitzdb_status remove_row(struct bzd_tree *trees, struct bzd_found *found) {
     if (is_pending(found->it.element.data)) {
-        const struct bzd_row_name twin = twin_of(&found->it.element);
-        if (bzd_tree_own(trees, found->places) != BLITZDB_OK || remove_twin(trees, &twin) != BLITZDB_OK)
+        const struct bzd_row_name index_item = index_item_of(&found->it.element);
+        if (bzd_tree_own(trees, found->places) != BLITZDB_OK ||
+            remove_index_item(trees, &index_item) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
     }
     return bzd_tree_remove(trees, found->places);
@@ -263,13 +265,13 @@ static blitzdb_status remove_row(struct bzd_tree *trees, struct bzd_found *found
 static blitzdb_status cut_pending(struct bzd_tree *trees, struct bzd_found *found, uint64_t *count) {
     const uint64_t section = number_at(found->it.element.data);
     const struct bzd_row_name prefix = bzd_row_section(section),
-                              twins = bzd_row_owner(section - BZD_ROW_PENDING, 0);
+                              index_items = bzd_row_owner(section - BZD_ROW_PENDING, 0);
     const struct bzd_ranks all = bzd_row_span(trees, &prefix, BZD_ID_MIN, BZD_ID_MAX);
     *count =
         all.begin == bzd_place_rank(found->places) && all.end - all.begin <= *count ? all.end - all.begin : 1;
     if (*count == 1)
         return remove_row(trees, found);
-    blitzdb_status status = bzd_tree_cut(&trees[1], bzd_row_rank(&trees[1], &twins), *count);
+    blitzdb_status status = bzd_tree_cut(&trees[1], bzd_row_rank(&trees[1], &index_items), *count);
     return status == BLITZDB_OK ? bzd_tree_cut(trees, all.begin, *count) : status;
 }
 

@@ -2,18 +2,18 @@
 # transactions, and what falls due by itself.
 target_sources(
     blitzdb_internal
-    PRIVATE lane.c
+    PRIVATE fast_path.c
             core.c
             section.c
-            tentative.c
-            journal.c
+            optimistic.c
+            txn_log.c
             reclaim.c
             evict.c
             admit.c
             txn_events.c
             txn.c
             patch.c
-            whole.c
+            assignment.c
             distinct.c
             change.c
             expire.c sweep.c

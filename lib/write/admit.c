@@ -2,7 +2,7 @@
 
 #include "store/flush.h"
 #include "write/evict.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 /** The locks are held: room is not made here, but behind the end. */
 static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
@@ -21,7 +21,7 @@ static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth) {
     if (db->section != NULL)
         return admit_to_section(db, growth);
-    blitzdb_status status = bzd_journal_admit(db->core);
+    blitzdb_status status = bzd_txn_log_admit(db->core);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_evict_make_room(db->core, growth);
@@ -29,7 +29,7 @@ blitzdb_status bzd_admit(const blitzdb *db, size_t growth) {
     return growth == 0 ? BLITZDB_OK : status;
 }
 
-void bzd_admit_behind(const blitzdb *db) {
+void bzd_admit_after_write(const blitzdb *db) {
     if (db->section == NULL)
         (void)bzd_evict_make_room(db->core, 0);
 }

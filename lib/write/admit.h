@@ -12,7 +12,7 @@
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 
 /** Makes room behind a write that may have passed the limit; in a section its end does that. */
-void bzd_admit_behind(const blitzdb *db);
+void bzd_admit_after_write(const blitzdb *db);
 
 /** Makes room after a write that set an expiry, because the first one in a shard allocates its index of
  * deadlines unannounced. `claim_before` is the store's `table_claim` before the write. */

@@ -4,13 +4,13 @@
 #include "types/string.h"
 #include "write/patch.h"
 
-static int64_t expiry_of(const struct bzd_draft *draft) {
-    return draft->present ? draft->now.expire_at_ms : 0;
+static int64_t expiry_of(const struct bzd_txn_key *txn_key) {
+    return txn_key->present ? txn_key->now.expire_at_ms : 0;
 }
 
 /** What the functions of a type take: NULL if the key is absent. */
-static const struct bzd_slice *value_of(const struct bzd_draft *draft) {
-    return draft->present ? &draft->now.value : NULL;
+static const struct bzd_slice *value_of(const struct bzd_txn_key *txn_key) {
+    return txn_key->present ? &txn_key->now.value : NULL;
 }
 
 blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_set_options *options_out) {
@@ -34,87 +34,89 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
     return BLITZDB_OK;
 }
 
-static bool condition_holds(const struct bzd_draft *draft, const blitzdb_set_options *options) {
+static bool condition_holds(const struct bzd_txn_key *txn_key, const blitzdb_set_options *options) {
     switch (options->condition) {
     case BLITZDB_IF_ABSENT:
-        return !draft->present;
+        return !txn_key->present;
     case BLITZDB_IF_PRESENT:
-        return draft->present;
+        return txn_key->present;
     case BLITZDB_IF_EQUAL:
-        return draft->present &&
-               bzd_slice_equal(draft->now.value, bzd_slice_of(options->expected, options->expected_size));
+        return txn_key->present &&
+               bzd_slice_equal(txn_key->now.value, bzd_slice_of(options->expected, options->expected_size));
     case BLITZDB_IF_NOT_EQUAL:
-        return !draft->present ||
-               !bzd_slice_equal(draft->now.value, bzd_slice_of(options->expected, options->expected_size));
+        return !txn_key->present ||
+               !bzd_slice_equal(txn_key->now.value, bzd_slice_of(options->expected, options->expected_size));
     default:
         return true;
     }
 }
 
-blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
+blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                               const blitzdb_set_options *options) {
-    if (options->condition >= BLITZDB_IF_EQUAL && bzd_draft_is_collection(draft))
+    if (options->condition >= BLITZDB_IF_EQUAL && bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
-    if (!condition_holds(draft, options))
+    if (!condition_holds(txn_key, options))
         return BLITZDB_CONDITION_FAILED;
     int64_t expire_at_ms = options->expire_at_ms;
     if (options->ttl_ms != 0)
         expire_at_ms = bzd_txn_now_ms(txn) + options->ttl_ms;
     else if (options->keep_ttl != 0)
-        expire_at_ms = expiry_of(draft);
+        expire_at_ms = expiry_of(txn_key);
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    return bzd_txn_set(txn, draft, value, expire_at_ms);
+    return bzd_txn_set(txn, txn_key, value, expire_at_ms);
 }
 
-blitzdb_status bzd_change_del(struct bzd_draft *draft) {
-    if (!draft->present)
+blitzdb_status bzd_change_del(struct bzd_txn_key *txn_key) {
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    bzd_txn_del(draft);
+    bzd_txn_del(txn_key);
     return BLITZDB_OK;
 }
 
 /** Stages another value; the expiry stays. */
-static blitzdb_status replace(struct bzd_txn *txn, struct bzd_draft *draft, const void *data, size_t size) {
-    return bzd_txn_set(txn, draft, bzd_slice_of(data, size), expiry_of(draft));
+static blitzdb_status replace(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const void *data,
+                              size_t size) {
+    return bzd_txn_set(txn, txn_key, bzd_slice_of(data, size), expiry_of(txn_key));
 }
 
-blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_draft *draft, int64_t delta,
+blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t delta,
                                     int64_t *result_out) {
-    if (bzd_draft_is_collection(draft))
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     struct bzd_string_number value;
-    blitzdb_status status = bzd_string_increment(value_of(draft), delta, &value, result_out);
-    return status == BLITZDB_OK ? replace(txn, draft, value.text, value.size) : status;
+    blitzdb_status status = bzd_string_increment(value_of(txn_key), delta, &value, result_out);
+    return status == BLITZDB_OK ? replace(txn, txn_key, value.text, value.size) : status;
 }
 
-blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_draft *draft, double delta,
+blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_txn_key *txn_key, double delta,
                                            double *result_out) {
-    if (bzd_draft_is_collection(draft))
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     struct bzd_string_number value;
-    blitzdb_status status = bzd_string_increment_double(value_of(draft), delta, &value, result_out);
-    return status == BLITZDB_OK ? replace(txn, draft, value.text, value.size) : status;
+    blitzdb_status status = bzd_string_increment_double(value_of(txn_key), delta, &value, result_out);
+    return status == BLITZDB_OK ? replace(txn, txn_key, value.text, value.size) : status;
 }
 
-blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice data,
+blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice data,
                                  size_t *value_size_out) {
-    if (bzd_draft_is_collection(draft))
+    if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
-    const size_t size = draft->present ? draft->now.value.size : 0;
+    const size_t size = txn_key->present ? txn_key->now.value.size : 0;
     *value_size_out = size + data.size;
     if (data.size > 0)
-        return bzd_patch_stage(txn, draft, (struct bzd_patch){size, data});
-    if (!draft->present || draft->change == BZD_CHANGE_SET)
-        return draft->present ? BLITZDB_OK : replace(txn, draft, NULL, 0);
+        return bzd_patch_stage(txn, txn_key, (struct bzd_patch){size, data});
+    if (!txn_key->present || txn_key->change == BZD_CHANGE_SET)
+        return txn_key->present ? BLITZDB_OK : replace(txn, txn_key, NULL, 0);
     /* Appending nothing counts as a write. The cheapest record that says so repeats the expiry. */
-    return bzd_txn_stage_entry(draft, draft->now, BZD_CHANGE_EXPIRY);
+    return bzd_txn_stage_entry(txn_key, txn_key->now, BZD_CHANGE_EXPIRY);
 }
 
-blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch) {
+blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                    struct bzd_patch patch) {
     if (patch.bytes.size > 0)
-        return bzd_patch_stage(txn, draft, patch);
-    return bzd_draft_is_collection(draft) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+        return bzd_patch_stage(txn, txn_key, patch);
+    return bzd_txn_key_is_collection(txn_key) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
 }
 
 bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags) {
@@ -127,25 +129,25 @@ bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags
     return (flags & BLITZDB_EXPIRE_IF_LESS) == 0 || present_ms == 0 || wanted_ms < present_ms;
 }
 
-blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms,
+blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms,
                                     unsigned flags) {
     if ((flags & BLITZDB_EXPIRE_FROM_NOW) != 0 && expire_at_ms <= BLITZDB_EXPIRE_MAX_MS)
         expire_at_ms += bzd_txn_now_ms(txn);
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    if (!draft->present)
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    if (!bzd_expiry_is_allowed(draft->now.expire_at_ms, expire_at_ms, flags))
+    if (!bzd_expiry_is_allowed(txn_key->now.expire_at_ms, expire_at_ms, flags))
         return BLITZDB_CONDITION_FAILED;
     if (expire_at_ms <= 0)
         expire_at_ms = 1; /* long past; 0 would mean never */
-    return bzd_txn_expire_at(txn, draft, expire_at_ms);
+    return bzd_txn_expire_at(txn, txn_key, expire_at_ms);
 }
 
-blitzdb_status bzd_change_persist(struct bzd_txn *txn, struct bzd_draft *draft) {
-    if (!draft->present)
+blitzdb_status bzd_change_persist(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+    if (!txn_key->present)
         return BLITZDB_NOT_FOUND;
-    if (draft->now.expire_at_ms == 0)
+    if (txn_key->now.expire_at_ms == 0)
         return BLITZDB_CONDITION_FAILED;
-    return bzd_txn_expire_at(txn, draft, 0);
+    return bzd_txn_expire_at(txn, txn_key, 0);
 }

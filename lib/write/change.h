@@ -18,18 +18,18 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
 bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags);
 
 /** Sets; the options were read. The old value is not handed out here. */
-blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
+blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                               const blitzdb_set_options *options);
-blitzdb_status bzd_change_del(struct bzd_draft *draft);
-blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_draft *draft, int64_t delta,
+blitzdb_status bzd_change_del(struct bzd_txn_key *txn_key);
+blitzdb_status bzd_change_increment(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t delta,
                                     int64_t *result_out);
-blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_draft *draft, double delta,
+blitzdb_status bzd_change_increment_double(struct bzd_txn *txn, struct bzd_txn_key *txn_key, double delta,
                                            double *result_out);
-blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice data,
+blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice data,
                                  size_t *value_size_out);
-blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch);
-blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms,
+blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_patch patch);
+blitzdb_status bzd_change_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms,
                                     unsigned flags);
-blitzdb_status bzd_change_persist(struct bzd_txn *txn, struct bzd_draft *draft);
+blitzdb_status bzd_change_persist(struct bzd_txn *txn, struct bzd_txn_key *txn_key);
 
 #endif

@@ -17,14 +17,14 @@
 
 #include "base/alloc.h"
 #include "base/logger.h"
-#include "log/agreement.h"
+#include "log/consensus_log.h"
 #include "order/orders.h"
 #include "os/event.h"
 #include "os/path.h"
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
 #include "store/compact.h"
-#include "write/lane.h"
+#include "write/fast_path.h"
 
 /** Values of ::blitzdb_durability. */
 enum { BZD_DURABILITIES = BLITZDB_DURABILITY_ALWAYS + 1 };
@@ -37,16 +37,16 @@ struct bzd_section;
  * but for those of a section or a scope. */
 struct blitzdb {
     struct bzd_core *core;
-    unsigned keyspace;                   /**< as selected, not as stored */
-    unsigned durability;                 /**< of writes that do not say; default: the database's */
-    struct bzd_section *section;         /**< that calls through it are part of; NULL: none. See section.h. */
-    const struct bzd_lane *_Atomic lane; /**< closed for those */
-    const struct bzd_scope *scope;       /**< of a transaction, a batch or a value; NULL: none */
-    const char **refusal;                /**< for blitzdb_handle_error(); NULL: threads may share it */
+    unsigned keyspace;           /**< as selected, not as stored */
+    unsigned durability;         /**< of writes that do not say; default: the database's */
+    struct bzd_section *section; /**< that calls through it are part of; NULL: none. See section.h. */
+    const struct bzd_fast_path *_Atomic fast_path; /**< closed for those */
+    const struct bzd_scope *scope;                 /**< of a transaction, a batch or a value; NULL: none */
+    const char **refusal; /**< for blitzdb_handle_error(); NULL: threads may share it */
 };
 
 /** How far a copy has followed its source. */
-struct bzd_copy {
+struct bzd_replica {
     _Atomic uint64_t complete_to; /**< `position` once the snapshot is complete, 0 before */
     _Atomic int64_t sweep_ms;     /**< what had expired by then is needed by no later change */
     _Atomic bool is_busy;         /**< who sets it may use the rest */
@@ -56,9 +56,9 @@ struct bzd_copy {
     uint8_t source_id[BZD_DATABASE_ID_SIZE];
     struct bzd_buffer arrived; /**< of the next frame */
     /* of an agreed database, whose snapshots read them */
-    _Atomic uint64_t complete_at; /**< where its data mean something; UINT64_MAX amid a snapshot's frames */
-    _Atomic uint64_t reach;       /**< behind the frame that is being applied, or was last */
-    _Atomic bool is_intricate;    /**< a frame is being applied with a record that needs more than its key */
+    _Atomic uint64_t complete_at;  /**< where its data mean something; UINT64_MAX amid a snapshot's frames */
+    _Atomic uint64_t reach;        /**< behind the frame that is being applied, or was last */
+    _Atomic bool needs_other_keys; /**< a frame is being applied with a record that needs more than its key */
 };
 
 /** The calls of blitzdb/wait.h that were given a timeout. */
@@ -92,23 +92,23 @@ struct bzd_core {
     struct bzd_logger logger;
     uint32_t keyspace_count;
     struct blitzdb *handles[BZD_DURABILITIES]; /**< by selected keyspace; they are in `handle_room` */
-    struct bzd_lanes *lanes;
+    struct bzd_fast_paths *fast_paths;
     uint32_t durability;
     uint32_t sync_interval_ms;
     uint32_t snapshot_interval_s;
     uint64_t snapshot_min_changes;
     uint64_t snapshot_log_bytes;
-    bool has_thread; /**< the background thread runs */
-    bool has_log;    /**< writes are logged at all times */
-    bool is_agreed;  /**< its log has no files (log/agreement.h); it is a copy while it follows */
-    char *dir;       /**< NULL: memory only */
+    bool has_thread;     /**< the background thread runs */
+    bool has_log;        /**< writes are logged at all times */
+    bool uses_consensus; /**< its log has no files (log/consensus_log.h); it is a copy while it follows */
+    char *dir;           /**< NULL: memory only */
     blitzdb_file *lock_file;
     struct bzd_recovery_result recovered;
     /* atomic; every call reads them, so they stand apart from what calls write */
     _Atomic uint64_t memory_limit;
     _Atomic uint32_t eviction;
     _Atomic bool tracks_use; /**< there is a limit, and its policy asks which entries are used */
-    _Atomic bool is_copy;    /**< no write is admitted */
+    _Atomic bool is_replica; /**< no write is admitted */
     /* locks of their own */
     struct bzd_store store;
     struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
@@ -125,8 +125,8 @@ struct bzd_core {
     _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
     _Atomic uint32_t sweep_shard;       /**< next shard to search for entries to move */
     _Atomic uint32_t expire_shard;      /**< next shard to search for expired entries */
-    _Atomic int64_t sweep_beat;         /**< when it last looked around beside a compaction */
-    _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see journal.c */
+    _Atomic int64_t sweep_tick;         /**< when it last looked around beside a compaction */
+    _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see txn_log.c */
     _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
     _Atomic uint64_t random;            /**< counter behind the choice of random keys */
     struct bzd_waits waits;
@@ -139,28 +139,28 @@ struct bzd_core {
     struct bzd_thread_end owner;
     blitzdb_txn *own_txn;         /**< that it is in */
     blitzdb_section *own_section; /**< that it is in */
-    /* while `is_copy` */
-    struct bzd_copy copy;
+    /* while `is_replica` */
+    struct bzd_replica replica;
     struct bzd_proposal proposal; /**< while an agreed one leads; for who has set `copy.is_busy` */
     struct blitzdb handle_room[];
 };
 
 /** Points all handles to the lanes of their keyspaces. Every shard is locked for writing, or nobody else uses
  * the database yet. */
-void bzd_core_choose_lanes(struct bzd_core *core);
+void bzd_core_choose_fast_paths(struct bzd_core *core);
 
 /** Under the same condition. The short path of a write asks for no admission, but is left where `logging` is
  * not `has_log`: so copies cost it nothing. */
-static inline void bzd_core_set_copy(struct bzd_core *core, bool is_copy) {
-    core->logging = core->has_log != is_copy;
-    core->is_copy = is_copy;
+static inline void bzd_core_set_replica(struct bzd_core *core, bool is_replica) {
+    core->logging = core->has_log != is_replica;
+    core->is_replica = is_replica;
 }
 
 /** Checks a handle of any kind; anything but OK must be returned as it is. */
 static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     if (db == NULL)
         return BLITZDB_INVALID;
-    return db->core->lanes->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
+    return db->core->fast_paths->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
 }
 
 /** Returns INVALID for a call that this handle cannot take, and keeps the reason, which is a static text. */

@@ -14,14 +14,14 @@ blitzdb_status bzd_distinct_init(struct bzd_distinct *distinct, const struct bzd
     size_t table_size = 2;
     while (table_size < 2 * capacity)
         table_size *= 2;
-    size_t drafts_bytes = capacity * sizeof(struct bzd_draft);
+    size_t txn_keys_bytes = capacity * sizeof(struct bzd_txn_key);
     size_t index_bytes = (capacity + table_size) * sizeof(uint32_t);
-    distinct->memory = bzd_alloc(store->env, drafts_bytes + index_bytes);
+    distinct->memory = bzd_alloc(store->env, txn_keys_bytes + index_bytes);
     if (distinct->memory == NULL)
         return BLITZDB_NO_MEMORY;
-    distinct->drafts = distinct->memory;
-    distinct->draft_of = (uint32_t *)(void *)((uint8_t *)distinct->memory + drafts_bytes);
-    distinct->table = distinct->draft_of + capacity;
+    distinct->txn_keys = distinct->memory;
+    distinct->txn_key_of = (uint32_t *)(void *)((uint8_t *)distinct->memory + txn_keys_bytes);
+    distinct->table = distinct->txn_key_of + capacity;
     distinct->table_mask = (uint32_t)table_size - 1;
     memset(distinct->table, 0, table_size * sizeof *distinct->table);
     return BLITZDB_OK;
@@ -37,18 +37,18 @@ static inline uint32_t place_of(const struct bzd_distinct *distinct, unsigned se
                                 uint64_t hash) {
     uint32_t at = (uint32_t)hash & distinct->table_mask;
     for (; distinct->table[at] != 0; at = (at + 1) & distinct->table_mask) {
-        const struct bzd_draft *draft = &distinct->drafts[distinct->table[at] - 1];
-        if (draft->selected == selected && bzd_slice_equal(draft->key, key))
+        const struct bzd_txn_key *txn_key = &distinct->txn_keys[distinct->table[at] - 1];
+        if (txn_key->selected == selected && bzd_slice_equal(txn_key->key, key))
             break;
     }
     return at;
 }
 
-struct bzd_draft *bzd_distinct_find(const struct bzd_distinct *distinct, unsigned selected,
-                                    struct bzd_slice key) {
+struct bzd_txn_key *bzd_distinct_find(const struct bzd_distinct *distinct, unsigned selected,
+                                      struct bzd_slice key) {
     uint32_t number =
         distinct->table[place_of(distinct, selected, key, bzd_hash(distinct->hash_key, selected, key))];
-    return number != 0 ? &distinct->drafts[number - 1] : NULL;
+    return number != 0 ? &distinct->txn_keys[number - 1] : NULL;
 }
 
 void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key) {
@@ -56,23 +56,23 @@ void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct b
     uint64_t hash = bzd_hash(distinct->hash_key, selected, key);
     uint32_t at = place_of(distinct, selected, key, hash);
     if (distinct->table[at] == 0) {
-        distinct->drafts[distinct->draft_count] =
-            (struct bzd_draft){.key = key, .selected = selected, .is_hashed = true, .hash = hash};
-        distinct->table[at] = (uint32_t)++distinct->draft_count;
+        distinct->txn_keys[distinct->txn_key_count] =
+            (struct bzd_txn_key){.key = key, .selected = selected, .is_hashed = true, .hash = hash};
+        distinct->table[at] = (uint32_t)++distinct->txn_key_count;
     }
-    distinct->draft_of[distinct->count++] = distinct->table[at] - 1;
+    distinct->txn_key_of[distinct->count++] = distinct->table[at] - 1;
 }
 
 blitzdb_status bzd_distinct_own_keys(struct bzd_distinct *distinct) {
     size_t size = 0;
-    for (size_t i = 0; i < distinct->draft_count; i++)
-        size += distinct->drafts[i].key.size;
+    for (size_t i = 0; i < distinct->txn_key_count; i++)
+        size += distinct->txn_keys[i].key.size;
     uint8_t *to = bzd_alloc(distinct->env, size);
     if (to == NULL)
         return BLITZDB_NO_MEMORY;
     distinct->key_bytes = to;
-    for (size_t i = 0; i < distinct->draft_count; i++) {
-        struct bzd_slice *key = &distinct->drafts[i].key;
+    for (size_t i = 0; i < distinct->txn_key_count; i++) {
+        struct bzd_slice *key = &distinct->txn_keys[i].key;
         if (key->size > 0)
             memcpy(to, key->data, key->size);
         key->data = to;

@@ -3,8 +3,8 @@
 #include "store/flush.h"
 #include "store/key_events.h"
 #include "store/victim.h"
-#include "write/journal.h"
 #include "write/reclaim.h"
+#include "write/txn_log.h"
 
 enum {
     /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */
@@ -63,7 +63,7 @@ bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth) {
 static blitzdb_status evict_entry(struct bzd_core *core, struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
-    blitzdb_status status = bzd_journal_append_removal(core, &entry);
+    blitzdb_status status = bzd_txn_log_append_removal(core, &entry);
     if (status != BLITZDB_OK)
         return status;
     uint64_t hash = bzd_store_hash(&core->store, entry.keyspace, entry.key);
@@ -140,7 +140,7 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
  */
 static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand) {
     bzd_reclaim_review_overhead(core, limit);
-    if (core->is_copy || collect_dropped(core, limit, demand))
+    if (core->is_replica || collect_dropped(core, limit, demand))
         return BLITZDB_OK;
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
     if (!can_make_room(eviction, limit, demand))
@@ -179,11 +179,11 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
     if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes)
         bzd_reclaim_reset(&core->reclaim);
-    for (unsigned i = 0; i < BZD_LANES; i++) {
-        atomic_store(&core->lanes->of[i].tracks_use, core->tracks_use);
+    for (unsigned i = 0; i < BZD_FAST_PATHS; i++) {
+        atomic_store(&core->fast_paths->of[i].tracks_use, core->tracks_use);
         do { /* again if another thread has set the limit meanwhile */
             limit_bytes = core->memory_limit;
-            bzd_lane_set_detour(&core->lanes->of[i], BZD_DETOUR_LIMIT, limit_bytes > 0);
+            bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_LIMIT, limit_bytes > 0);
         } while (limit_bytes != core->memory_limit);
     }
 }

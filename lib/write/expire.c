@@ -10,7 +10,7 @@
 
 #include "store/key_events.h"
 #include "store/shard_deadlines.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 enum {
     /* Work is counted in units of reading one entry. */
@@ -121,8 +121,9 @@ static void expire_elements(struct piece *piece, bzd_ref ref) {
     }
     uint64_t count = bzd_value_count(&value);
     unsigned pages = 0;
-    while (pages < PAGES_PER_PIECE && (piece->core->is_agreed ? expire_logged(piece, ref, &value)
-                                                              : bzd_tree_expire(value.trees, piece->now_ms)))
+    while (pages < PAGES_PER_PIECE &&
+           (piece->core->uses_consensus ? expire_logged(piece, ref, &value)
+                                        : bzd_tree_expire(value.trees, piece->now_ms)))
         pages++;
     piece->cost += COST_PAGE * pages;
     piece->has_failed |= pages == 0;
@@ -138,7 +139,7 @@ static void expire_key(struct piece *piece, bzd_ref ref) {
     struct bzd_shard *shard = piece->shard;
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
-    if (piece->core->is_agreed && bzd_journal_append_removal(piece->core, &entry) != BLITZDB_OK) {
+    if (piece->core->uses_consensus && bzd_txn_log_append_removal(piece->core, &entry) != BLITZDB_OK) {
         bzd_shard_add_deadlines(shard, ref);
         piece->has_failed = true;
         return;
@@ -221,7 +222,7 @@ static void begin_piece(struct piece *piece, struct bzd_core *core, struct bzd_s
     /* By its own clock a copy would remove what a change on its way keeps alive. */
     *piece = (struct piece){.core = core,
                             .shard = shard,
-                            .now_ms = core->is_copy ? core->copy.sweep_ms : now_ms,
+                            .now_ms = core->is_replica ? core->replica.sweep_ms : now_ms,
                             .mappings = bzd_arena_mappings(shard->arena)};
 }
 
@@ -251,7 +252,7 @@ static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int6
 
 bool bzd_expire_round(struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
-    int64_t now_ms = core->is_copy ? core->copy.sweep_ms : bzd_now_ms(core);
+    int64_t now_ms = core->is_replica ? core->replica.sweep_ms : bzd_now_ms(core);
     uint32_t cost = 0;
     bool has_failed = false;
     uint32_t index = atomic_load_explicit(&core->expire_shard, memory_order_relaxed);
@@ -267,7 +268,7 @@ bool bzd_expire_round(struct bzd_core *core) {
 
 int64_t bzd_expire_next_ms(const struct bzd_core *core) {
     int64_t earliest_ms = BZD_NEVER;
-    for (uint32_t i = 0; i < core->store.shard_count && !core->is_copy; i++) {
+    for (uint32_t i = 0; i < core->store.shard_count && !core->is_replica; i++) {
         int64_t due_ms = bzd_shard_due_ms(&core->store.shards[i]);
         earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
     }

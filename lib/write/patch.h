@@ -13,12 +13,13 @@
 
 /** Stages a patch that is not empty; an absent key counts as an empty string. WRONG_TYPE, TOO_LARGE,
  * MEMORY_LIMIT and NO_MEMORY stage nothing. */
-blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_patch patch);
+blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_patch patch);
 
 /** Returns true if the memory limit allows `taken` bytes in the place of `freed` ones. */
 bool bzd_patch_has_room(const struct bzd_txn *txn, size_t taken, size_t freed);
 
 /** Stages the string and the expiry of `from` under another key. */
-blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_draft *from, struct bzd_draft *to);
+blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_txn_key *from,
+                                    struct bzd_txn_key *to);
 
 #endif

@@ -31,11 +31,11 @@ struct bzd_section {
     struct bzd_shard_set shards;
     struct bzd_buffer records; /**< encoded one behind the other */
     uint32_t record_count;
-    bool is_lost;                    /**< the log has failed since the first of them */
-    size_t promised;                 /**< bytes that the log keeps free for them; 0: nothing was logged */
-    struct bzd_tentative *tentative; /**< NULL: it is not; see tentative.h */
-    struct bzd_guard *held_guard;    /**< to be released at the end */
-    const char *refusal;             /**< for blitzdb_handle_error() */
+    bool is_lost;                      /**< the log has failed since the first of them */
+    size_t promised;                   /**< bytes that the log keeps free for them; 0: nothing was logged */
+    struct bzd_optimistic *optimistic; /**< NULL: it is not; see optimistic.h */
+    struct bzd_guard *held_guard;      /**< to be released at the end */
+    const char *refusal;               /**< for blitzdb_handle_error() */
     struct blitzdb *handles; /**< by keyspace; the first, and those that were asked for, are filled in */
 };
 
@@ -43,7 +43,7 @@ static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned 
     section->handles[keyspace] = (struct blitzdb){.core = section->core,
                                                   .keyspace = keyspace,
                                                   .section = section,
-                                                  .lane = &bzd_lane_closed,
+                                                  .fast_path = &bzd_fast_path_closed,
                                                   .refusal = &section->refusal};
     return &section->handles[keyspace];
 }

@@ -224,10 +224,10 @@ static void look_around(struct bzd_core *core, unsigned looks, uint32_t *cost) {
 }
 
 static unsigned looks_due(struct bzd_core *core, int64_t now_ms) {
-    int64_t beat = now_ms / LOOK_EVERY_MS;
+    int64_t tick = now_ms / LOOK_EVERY_MS;
     if (any_is_busy(&core->store))
         return LOOKS_IF_BUSY;
-    return core->compaction.has_more ? atomic_exchange(&core->sweep_beat, beat) != beat : LOOKS;
+    return core->compaction.has_more ? atomic_exchange(&core->sweep_tick, tick) != tick : LOOKS;
 }
 
 /** Gives each busy shard a piece in turn. */

@@ -5,9 +5,9 @@
 #include "table/table_lookup.h"
 #include "write/admit.h"
 #include "write/evict.h"
-#include "write/journal.h"
-#include "write/tentative.h"
+#include "write/optimistic.h"
 #include "write/txn_events.h"
+#include "write/txn_log.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
@@ -18,14 +18,14 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
 }
 
 /** Finds hash and shard of a draft under the present keyspace map; returns the shard's number. */
-static uint32_t place_draft(struct bzd_store *store, struct bzd_draft *draft) {
-    draft->keyspace = bzd_store_keyspace(store, draft->selected);
-    if (!draft->is_hashed || draft->keyspace != draft->selected) {
-        draft->hash = bzd_store_hash(store, draft->keyspace, draft->key);
-        draft->is_hashed = draft->keyspace == draft->selected;
+static uint32_t place_txn_key(struct bzd_store *store, struct bzd_txn_key *txn_key) {
+    txn_key->keyspace = bzd_store_keyspace(store, txn_key->selected);
+    if (!txn_key->is_hashed || txn_key->keyspace != txn_key->selected) {
+        txn_key->hash = bzd_store_hash(store, txn_key->keyspace, txn_key->key);
+        txn_key->is_hashed = txn_key->keyspace == txn_key->selected;
     }
-    uint32_t index = bzd_store_shard_index(store, draft->hash);
-    draft->shard = &store->shards[index];
+    uint32_t index = bzd_store_shard_index(store, txn_key->hash);
+    txn_key->shard = &store->shards[index];
     return index;
 }
 
@@ -33,13 +33,13 @@ static uint32_t place_draft(struct bzd_store *store, struct bzd_draft *draft) {
 static void acquire(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->count == 1) {
-        (void)place_draft(store, &txn->drafts[0]);
-        bzd_rwlock_write_acquire(&txn->drafts[0].shard->lock);
+        (void)place_txn_key(store, &txn->txn_keys[0]);
+        bzd_rwlock_write_acquire(&txn->txn_keys[0].shard->lock);
         return;
     }
     memset(&txn->shards, 0, sizeof txn->shards);
     for (size_t i = 0; i < txn->count; i++)
-        bzd_shard_set_add(&txn->shards, place_draft(store, &txn->drafts[i]));
+        bzd_shard_set_add(&txn->shards, place_txn_key(store, &txn->txn_keys[i]));
     bzd_store_write_acquire(store, &txn->shards);
 }
 
@@ -47,25 +47,25 @@ static inline void unlock(struct bzd_txn *txn) {
     if (txn->db->section != NULL)
         return;
     if (txn->count == 1)
-        bzd_rwlock_write_release(&txn->drafts[0].shard->lock);
+        bzd_rwlock_write_release(&txn->txn_keys[0].shard->lock);
     else
         bzd_store_write_release(&txn->core->store, &txn->shards);
 }
 
 /** Places all drafts in shards that a section has locked; INVALID: it has not. */
-static blitzdb_status find_drafts(struct bzd_txn *txn) {
+static blitzdb_status find_txn_keys(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     for (size_t i = 0; i < txn->count; i++)
-        if (!bzd_shard_set_has(&txn->db->section->shards, place_draft(store, &txn->drafts[i])))
+        if (!bzd_shard_set_has(&txn->db->section->shards, place_txn_key(store, &txn->txn_keys[i])))
             return bzd_section_refuse_key(txn->db);
     return BLITZDB_OK;
 }
 
 /** Locks the shards; again if two keyspaces were exchanged in between. */
-static blitzdb_status lock_drafts(struct bzd_txn *txn) {
+static blitzdb_status lock_txn_keys(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->db->section != NULL)
-        return find_drafts(txn);
+        return find_txn_keys(txn);
     for (;;) {
         uint64_t version = bzd_store_map_version(store);
         acquire(txn);
@@ -77,7 +77,7 @@ static blitzdb_status lock_drafts(struct bzd_txn *txn) {
 
 static inline void release(struct bzd_txn *txn) {
     for (size_t i = 0; txn->has_undo && i < txn->count; i++)
-        bzd_undo_clear(&txn->drafts[i].undo, &txn->core->env);
+        bzd_undo_clear(&txn->txn_keys[i].undo, &txn->core->env);
     if (txn->promised > 0)
         bzd_log_withdraw(&txn->core->log, txn->promised);
     unlock(txn);
@@ -88,56 +88,57 @@ static inline void release(struct bzd_txn *txn) {
 }
 
 /** Shows a draft the entry of its key, which was looked up. */
-static void show(struct bzd_txn *txn, struct bzd_draft *draft) {
-    draft->present = draft->had_expired = false;
-    draft->expired_fields = 0;
-    draft->change = BZD_CHANGE_NONE;
-    draft->has_records = false;
-    draft->staged = 0;
-    draft->undo = NULL;
-    if (draft->old_ref == 0)
+static void show(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+    txn_key->present = txn_key->had_expired = false;
+    txn_key->expired_fields = 0;
+    txn_key->change = BZD_CHANGE_NONE;
+    txn_key->has_records = false;
+    txn_key->staged = 0;
+    txn_key->undo = NULL;
+    if (txn_key->old_ref == 0)
         return;
-    bzd_entry_decode(draft->old_block, &draft->now);
-    draft->present = !bzd_shard_may_expire(draft->shard, draft->old_block) ||
-                     !bzd_shard_has_expired(draft->shard, draft->old_block, bzd_txn_now_ms(txn));
-    draft->had_expired = !draft->present;
-    if (draft->had_expired)
-        bzd_core_report_expired(txn->core, draft->shard, draft->keyspace, draft->hash);
-    bzd_touch(txn->core, draft->shard, draft->keyspace, draft->hash, draft->old_ref);
+    bzd_entry_decode(txn_key->old_block, &txn_key->now);
+    txn_key->present = !bzd_shard_may_expire(txn_key->shard, txn_key->old_block) ||
+                       !bzd_shard_has_expired(txn_key->shard, txn_key->old_block, bzd_txn_now_ms(txn));
+    txn_key->had_expired = !txn_key->present;
+    if (txn_key->had_expired)
+        bzd_core_report_expired(txn->core, txn_key->shard, txn_key->keyspace, txn_key->hash);
+    bzd_touch(txn->core, txn_key->shard, txn_key->keyspace, txn_key->hash, txn_key->old_ref);
 }
 
-static void look_up_one(struct bzd_txn *txn, struct bzd_draft *draft) {
-    const struct bzd_partition *partition = bzd_shard_partition(draft->shard, draft->keyspace);
-    bzd_deadlines_prefetch(&partition->deadlines[BZD_KEY_DEADLINES], draft->hash);
-    draft->old_ref = bzd_table_look_up(&partition->table, draft->hash, draft->key, &draft->old_block);
-    show(txn, draft);
+static void look_up_one(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+    const struct bzd_partition *partition = bzd_shard_partition(txn_key->shard, txn_key->keyspace);
+    bzd_deadlines_prefetch(&partition->deadlines[BZD_KEY_DEADLINES], txn_key->hash);
+    txn_key->old_ref = bzd_table_look_up(&partition->table, txn_key->hash, txn_key->key, &txn_key->old_block);
+    show(txn, txn_key);
 }
 
 /** Looks all drafts up, some at a time so that their cache misses overlap. */
 static void look_up_all(struct bzd_txn *txn) {
     struct bzd_probe probes[PROBES_MAX];
     for (size_t begin = 0, count; begin < txn->count; begin += count) {
-        struct bzd_draft *drafts = txn->drafts + begin;
+        struct bzd_txn_key *txn_keys = txn->txn_keys + begin;
         count = txn->count - begin < PROBES_MAX ? txn->count - begin : PROBES_MAX;
         for (size_t i = 0; i < count; i++)
-            bzd_probe_begin(&probes[i], bzd_shard_table(drafts[i].shard, drafts[i].keyspace), drafts[i].hash);
+            bzd_probe_begin(&probes[i], bzd_shard_table(txn_keys[i].shard, txn_keys[i].keyspace),
+                            txn_keys[i].hash);
         bzd_probe_entries(probes, count);
         for (size_t i = 0; i < count; i++) {
-            drafts[i].old_ref = bzd_probe_finish(&probes[i], drafts[i].key, &drafts[i].old_block);
-            show(txn, &drafts[i]);
+            txn_keys[i].old_ref = bzd_probe_finish(&probes[i], txn_keys[i].key, &txn_keys[i].old_block);
+            show(txn, &txn_keys[i]);
         }
     }
 }
 
-blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_draft *drafts, size_t count,
-                             size_t growth) {
+blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
+                             size_t count, size_t growth) {
     struct bzd_core *core = db->core;
     blitzdb_status status = bzd_admit(db, growth);
     if (status != BLITZDB_OK)
         return status;
     txn->db = db;
     txn->core = core;
-    txn->drafts = drafts;
+    txn->txn_keys = txn_keys;
     txn->count = count;
     txn->published = false;
     txn->may_grow = true;
@@ -148,70 +149,71 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->record_count = txn->format = 0;
     txn->promised = 0;
     txn->held_guard = NULL;
-    status = lock_drafts(txn);
+    status = lock_txn_keys(txn);
     if (status != BLITZDB_OK)
         return status;
     if (count == 1)
-        look_up_one(txn, drafts);
+        look_up_one(txn, txn_keys);
     else
         look_up_all(txn);
     return BLITZDB_OK;
 }
 
-void bzd_txn_stage(struct bzd_draft *draft, bzd_ref ref, enum bzd_change change) {
-    bzd_shard_drop_entry(draft->shard, draft->staged);
-    draft->staged = ref;
-    draft->change = change;
-    draft->present = true;
-    bzd_entry_decode(bzd_arena_at(draft->shard->arena, ref), &draft->now);
+void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change change) {
+    bzd_shard_drop_entry(txn_key->shard, txn_key->staged);
+    txn_key->staged = ref;
+    txn_key->change = change;
+    txn_key->present = true;
+    bzd_entry_decode(bzd_arena_at(txn_key->shard->arena, ref), &txn_key->now);
 }
 
-blitzdb_status bzd_txn_stage_entry(struct bzd_draft *draft, struct bzd_entry entry, enum bzd_change change) {
-    entry.keyspace = draft->keyspace;
-    entry.key = draft->key;
+blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry entry,
+                                   enum bzd_change change) {
+    entry.keyspace = txn_key->keyspace;
+    entry.key = txn_key->key;
     bzd_ref ref;
-    blitzdb_status status = bzd_shard_make_entry(draft->shard, &entry, &ref);
+    blitzdb_status status = bzd_shard_make_entry(txn_key->shard, &entry, &ref);
     if (status == BLITZDB_OK)
-        bzd_txn_stage(draft, ref, change);
+        bzd_txn_stage(txn_key, ref, change);
     return status;
 }
 
 /** Whether a value can wait in the transaction, and be written over the entry in the table: a counter. */
-static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_draft *draft, size_t size,
+static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, size_t size,
                           int64_t expire_at_ms) {
-    return txn->count == 1 && draft->present && draft->change == BZD_CHANGE_NONE && size > 0 &&
-           size <= sizeof txn->short_value && bzd_entry_is_small(draft->old_block) &&
-           draft->now.value.size == size && draft->now.expire_at_ms == expire_at_ms &&
-           !bzd_draft_is_guarded(draft, BLITZDB_TYPE_STRING);
+    return txn->count == 1 && txn_key->present && txn_key->change == BZD_CHANGE_NONE && size > 0 &&
+           size <= sizeof txn->short_value && bzd_entry_is_small(txn_key->old_block) &&
+           txn_key->now.value.size == size && txn_key->now.expire_at_ms == expire_at_ms &&
+           !bzd_txn_key_is_guarded(txn_key, BLITZDB_TYPE_STRING);
 }
 
-blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_draft *draft, struct bzd_slice value,
+blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                            int64_t expire_at_ms) {
-    if (can_overwrite(txn, draft, value.size, expire_at_ms)) {
+    if (can_overwrite(txn, txn_key, value.size, expire_at_ms)) {
         memcpy(txn->short_value, value.data, value.size);
-        draft->now.value.data = txn->short_value;
-        draft->change = BZD_CHANGE_SET;
+        txn_key->now.value.data = txn->short_value;
+        txn_key->change = BZD_CHANGE_SET;
         return BLITZDB_OK;
     }
     if (expire_at_ms == 0 || expire_at_ms > bzd_txn_now_ms(txn))
-        return bzd_txn_stage_entry(draft, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
+        return bzd_txn_stage_entry(txn_key, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
                                    BZD_CHANGE_SET);
-    bzd_txn_del(draft);
+    bzd_txn_del(txn_key);
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_draft *draft, int64_t expire_at_ms) {
-    BZD_ASSERT(draft->present);
+blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms) {
+    BZD_ASSERT(txn_key->present);
     if (expire_at_ms != 0 && expire_at_ms <= bzd_txn_now_ms(txn)) {
-        bzd_txn_del(draft);
+        bzd_txn_del(txn_key);
         return BLITZDB_OK;
     }
-    if (expire_at_ms == 0 && draft->now.expire_at_ms == 0)
+    if (expire_at_ms == 0 && txn_key->now.expire_at_ms == 0)
         return BLITZDB_OK; /* as it is: no record, and no change for who watches */
-    enum bzd_change change = draft->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
-    struct bzd_entry entry = draft->now;
+    enum bzd_change change = txn_key->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
+    struct bzd_entry entry = txn_key->now;
     entry.expire_at_ms = expire_at_ms;
-    return bzd_txn_stage_entry(draft, entry, change);
+    return bzd_txn_stage_entry(txn_key, entry, change);
 }
 
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
@@ -219,37 +221,37 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
         return BLITZDB_OK;
     size_t size = bzd_record_size(record);
     blitzdb_status status = bzd_buffer_reserve(&txn->records, size);
-    return status == BLITZDB_OK && is_all ? bzd_journal_promise(txn->db, size, 1, &txn->promised) : status;
+    return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;
 }
 
-static struct bzd_spot spot_of(const struct bzd_draft *draft) {
-    return (struct bzd_spot){draft->shard, draft->keyspace, draft->hash};
+static struct bzd_spot spot_of(const struct bzd_txn_key *txn_key) {
+    return (struct bzd_spot){txn_key->shard, txn_key->keyspace, txn_key->hash};
 }
 
 blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
-                                    const struct bzd_draft *from, size_t element_size) {
+                                    const struct bzd_txn_key *from, size_t element_size) {
     const struct bzd_spot spot = spot_of(from);
-    struct bzd_kept *kept = NULL;
-    blitzdb_status status = bzd_is_tentative(txn->db)
-                                ? bzd_tentative_find(txn->db->section, &spot, from->key, &kept)
+    struct bzd_tracked_key *tracked = NULL;
+    blitzdb_status status = bzd_is_optimistic(txn->db)
+                                ? bzd_optimistic_find(txn->db->section, &spot, from->key, &tracked)
                                 : BLITZDB_OK;
-    if (status == BLITZDB_OK && kept != NULL)
-        status = bzd_kept_reserve(kept, element_size);
+    if (status == BLITZDB_OK && tracked != NULL)
+        status = bzd_tracked_key_reserve(tracked, element_size);
     if (status != BLITZDB_OK || !txn->core->logging)
         return status;
     size_t size = bzd_record_size(&records[0]) + bzd_record_size(&records[1]);
     status = bzd_buffer_reserve(&txn->records, size);
-    return status == BLITZDB_OK ? bzd_journal_promise(txn->db, size, 2, &txn->promised) : status;
+    return status == BLITZDB_OK ? bzd_txn_log_promise(txn->db, size, 2, &txn->promised) : status;
 }
 
-blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_draft *draft, struct bzd_value *value,
+blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found) {
-    if (!bzd_is_tentative(txn->db) || draft->staged != 0)
+    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
         return value->type->apply(value->trees, edit, found);
-    const struct bzd_spot spot = spot_of(draft);
-    struct bzd_kept *kept;
-    blitzdb_status status = bzd_tentative_find(txn->db->section, &spot, draft->key, &kept);
-    return status == BLITZDB_OK ? bzd_kept_edit(kept, value, edit, found) : status;
+    const struct bzd_spot spot = spot_of(txn_key);
+    struct bzd_tracked_key *tracked;
+    blitzdb_status status = bzd_optimistic_find(txn->db->section, &spot, txn_key->key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_edit(tracked, value, edit, found) : status;
 }
 
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format) {
@@ -257,28 +259,28 @@ void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format) {
         return;
     txn->format = format;
     /* After a change of role during a pause, the format may no longer be allowed. */
-    if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && bzd_is_tentative(txn->db))
-        txn->db->section->tentative->needs_window = true;
+    if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && bzd_is_optimistic(txn->db))
+        txn->db->section->optimistic->needs_window = true;
 }
 
-void bzd_txn_record(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_record *record) {
+void bzd_txn_record(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_record *record) {
     struct bzd_buffer *records = &txn->records;
-    draft->has_records = true;
-    if (draft->change != BZD_CHANGE_EXPIRY)
-        draft->change = BZD_CHANGE_RECORDED;
-    if (draft->staged == 0 && draft->now.collection != 0)
-        bzd_shard_note_put(draft->shard, draft->hash);
+    txn_key->has_records = true;
+    if (txn_key->change != BZD_CHANGE_EXPIRY)
+        txn_key->change = BZD_CHANGE_RECORDED;
+    if (txn_key->staged == 0 && txn_key->now.collection != 0)
+        bzd_shard_note_put(txn_key->shard, txn_key->hash);
     if (!txn->core->logging)
         return;
-    if (bzd_is_tentative(txn->db) && (record->type == BZD_RECORD_ADOPT || bzd_record_is_copy(record->type)))
-        txn->db->section->tentative->needs_window = true;
+    if (bzd_is_optimistic(txn->db) && (record->type == BZD_RECORD_ADOPT || bzd_record_is_copy(record->type)))
+        txn->db->section->optimistic->needs_window = true;
     records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
     txn->record_count++;
     txn->last_patched = NULL;
     bzd_txn_need_format(txn, bzd_record_format_of(record));
 }
 
-blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_value *value,
+blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_value *value,
                            const struct bzd_record *record) {
     uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
     struct bzd_entry entry = {.value = bzd_value_anchor(value, anchor),
@@ -286,78 +288,79 @@ blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_draft *draft, const s
                               .collection = value->type->number};
     blitzdb_status status = bzd_txn_reserve(txn, record, false);
     if (status == BLITZDB_OK)
-        status = bzd_txn_stage_entry(draft, entry, draft->change);
+        status = bzd_txn_stage_entry(txn_key, entry, txn_key->change);
     if (status == BLITZDB_OK)
-        bzd_txn_record(txn, draft, record);
+        bzd_txn_record(txn, txn_key, record);
     return status;
 }
 
-void bzd_txn_del(struct bzd_draft *draft) {
-    bool was_there = draft->old_ref != 0 || draft->has_records;
-    bzd_shard_drop_entry(draft->shard, draft->staged);
-    draft->staged = 0;
-    draft->present = false;
-    draft->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
+void bzd_txn_del(struct bzd_txn_key *txn_key) {
+    bool was_there = txn_key->old_ref != 0 || txn_key->has_records;
+    bzd_shard_drop_entry(txn_key->shard, txn_key->staged);
+    txn_key->staged = 0;
+    txn_key->present = false;
+    txn_key->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
 }
 
 /** Reverts the patches that were made in place since the draft's undo log was `end`. */
-static void revert_patches(const struct bzd_txn *txn, struct bzd_draft *draft, const struct bzd_undo *end) {
-    while (draft->undo != end) {
-        bzd_patched_revert(draft->shard, draft->old_ref, draft->undo);
-        bzd_undo_pop(&draft->undo, &txn->core->env);
+static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                           const struct bzd_undo *end) {
+    while (txn_key->undo != end) {
+        bzd_patched_revert(txn_key->shard, txn_key->old_ref, txn_key->undo);
+        bzd_undo_pop(&txn_key->undo, &txn->core->env);
     }
 }
 
-struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_draft *draft) {
+struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     txn->last_patched = NULL; /* the records so far must stay as they are */
-    const struct bzd_savepoint saved = {*draft, txn->records.size, txn->record_count};
-    draft->staged = 0;
+    const struct bzd_savepoint saved = {*txn_key, txn->records.size, txn->record_count};
+    txn_key->staged = 0;
     return saved;
 }
 
-blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_draft *draft,
+blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                        const struct bzd_savepoint *saved, blitzdb_status status) {
     if (status != BLITZDB_OK) {
-        bzd_shard_drop_entry(draft->shard, draft->staged);
-        revert_patches(txn, draft, saved->draft.undo);
-        *draft = saved->draft;
+        bzd_shard_drop_entry(txn_key->shard, txn_key->staged);
+        revert_patches(txn, txn_key, saved->txn_key.undo);
+        *txn_key = saved->txn_key;
         txn->last_patched = NULL;
         txn->records.size = saved->records_size;
         txn->record_count = saved->record_count;
-    } else if (draft->present && draft->staged == 0) { /* it was not changed */
-        draft->staged = saved->draft.staged;
+    } else if (txn_key->present && txn_key->staged == 0) { /* it was not changed */
+        txn_key->staged = saved->txn_key.staged;
     } else {
-        bzd_shard_drop_entry(draft->shard, saved->draft.staged);
+        bzd_shard_drop_entry(txn_key->shard, saved->txn_key.staged);
     }
     return status;
 }
 
-static bool needs_record(const struct bzd_draft *draft) {
-    return draft->change != BZD_CHANGE_NONE && draft->change != BZD_CHANGE_RECORDED;
+static bool needs_record(const struct bzd_txn_key *txn_key) {
+    return txn_key->change != BZD_CHANGE_NONE && txn_key->change != BZD_CHANGE_RECORDED;
 }
 
 /** Takes the record of a draft's change together. */
-static struct bzd_record record_of(const struct bzd_draft *draft) {
-    struct bzd_record record = {.keyspace = draft->keyspace, .key = draft->key};
-    if (draft->change == BZD_CHANGE_DEL) {
+static struct bzd_record record_of(const struct bzd_txn_key *txn_key) {
+    struct bzd_record record = {.keyspace = txn_key->keyspace, .key = txn_key->key};
+    if (txn_key->change == BZD_CHANGE_DEL) {
         record.type = BZD_RECORD_DEL;
         return record;
     }
-    record.value = draft->now.value;
-    record.expire_at_ms = draft->now.expire_at_ms;
+    record.value = txn_key->now.value;
+    record.expire_at_ms = txn_key->now.expire_at_ms;
     record.type = BZD_RECORD_SET_EXPIRING;
-    if (draft->change == BZD_CHANGE_EXPIRY)
+    if (txn_key->change == BZD_CHANGE_EXPIRY)
         record.type = BZD_RECORD_EXPIRE_AT;
     else if (record.expire_at_ms == 0)
         record.type = BZD_RECORD_SET;
     return record;
 }
 
-blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_draft *draft) {
-    const struct bzd_record record = record_of(draft);
+blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+    const struct bzd_record record = record_of(txn_key);
     blitzdb_status status = bzd_txn_reserve(txn, &record, false);
     if (status == BLITZDB_OK)
-        bzd_txn_record(txn, draft, &record);
+        bzd_txn_record(txn, txn_key, &record);
     return status;
 }
 
@@ -365,27 +368,27 @@ blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_draft *draft) 
 static blitzdb_status reserve_room(struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < txn->count; i++) {
-        struct bzd_draft *draft = &txn->drafts[i];
-        bool inserts = draft->staged != 0 && draft->old_ref == 0;
-        if (draft->keyspace >= BZD_NARROW_KEYSPACES && draft->change != BZD_CHANGE_NONE &&
+        struct bzd_txn_key *txn_key = &txn->txn_keys[i];
+        bool inserts = txn_key->staged != 0 && txn_key->old_ref == 0;
+        if (txn_key->keyspace >= BZD_NARROW_KEYSPACES && txn_key->change != BZD_CHANGE_NONE &&
             status == BLITZDB_OK)
-            status = bzd_journal_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
+            status = bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
         if (inserts && status == BLITZDB_OK)
-            status = bzd_shard_reserve(draft->shard, draft->keyspace, ++draft->shard->pending_inserts);
+            status = bzd_shard_reserve(txn_key->shard, txn_key->keyspace, ++txn_key->shard->pending_inserts);
     }
     for (size_t i = 0; i < txn->count; i++)
-        txn->drafts[i].shard->pending_inserts = 0;
+        txn->txn_keys[i].shard->pending_inserts = 0;
     return status;
 }
 
 /** Lets a tentative section keep the entries that are about to go. */
-static blitzdb_status keep_way_back(const struct bzd_txn *txn) {
+static blitzdb_status save_rollback_state(const struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++) {
-        const struct bzd_draft *draft = &txn->drafts[i];
-        const struct bzd_spot spot = spot_of(draft);
-        if (draft->staged != 0 || needs_record(draft))
-            status = bzd_tentative_save(txn->db->section, &spot, draft->key);
+        const struct bzd_txn_key *txn_key = &txn->txn_keys[i];
+        const struct bzd_spot spot = spot_of(txn_key);
+        if (txn_key->staged != 0 || needs_record(txn_key))
+            status = bzd_optimistic_save(txn->db->section, &spot, txn_key->key);
     }
     return status;
 }
@@ -395,9 +398,9 @@ static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
     size_t size = txn->records.size;
     *count_out = txn->record_count;
     for (size_t i = 0; i < txn->count; i++) {
-        if (!needs_record(&txn->drafts[i]))
+        if (!needs_record(&txn->txn_keys[i]))
             continue;
-        struct bzd_record record = record_of(&txn->drafts[i]);
+        struct bzd_record record = record_of(&txn->txn_keys[i]);
         size += bzd_record_size(&record);
         ++*count_out;
     }
@@ -411,9 +414,9 @@ static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
         to += txn->records.size;
     }
     for (size_t i = 0; i < txn->count; i++) {
-        if (!needs_record(&txn->drafts[i]))
+        if (!needs_record(&txn->txn_keys[i]))
             continue;
-        struct bzd_record record = record_of(&txn->drafts[i]);
+        struct bzd_record record = record_of(&txn->txn_keys[i]);
         to = bzd_record_encode(to, &record);
     }
 }
@@ -423,12 +426,12 @@ static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out
     uint32_t count;
     uint8_t *to;
     size_t size = measure_records(txn, &count);
-    blitzdb_status status = bzd_journal_append_begin(txn->db, size, count, txn->promised, &to);
+    blitzdb_status status = bzd_txn_log_append_begin(txn->db, size, count, txn->promised, &to);
     txn->promised = 0;
     if (status != BLITZDB_OK || to == NULL)
         return status;
     encode_records(txn, to);
-    bzd_journal_append_end(txn->db, size, count, position_out);
+    bzd_txn_log_append_end(txn->db, size, count, position_out);
     return BLITZDB_OK;
 }
 
@@ -436,36 +439,36 @@ static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out
  * room. */
 static void publish(struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count; i++) {
-        struct bzd_draft *draft = &txn->drafts[i];
-        if (draft->change == BZD_CHANGE_NONE)
+        struct bzd_txn_key *txn_key = &txn->txn_keys[i];
+        if (txn_key->change == BZD_CHANGE_NONE)
             continue;
-        if (bzd_txn_events_are_possible(draft))
-            bzd_txn_events_report(txn->db, draft, txn->now_ms);
-        if (draft->staged != 0)
-            bzd_shard_put(draft->shard, draft->hash, draft->old_ref, draft->staged);
-        else if (draft->present && draft->now.blob != NULL) /* it was patched in place */
-            bzd_shard_note_put(draft->shard, draft->hash);
-        else if (draft->change == BZD_CHANGE_SET)
-            bzd_shard_overwrite(draft->shard, draft->hash, draft->old_ref, draft->now.value);
-        else if (!draft->present && draft->old_ref != 0)
-            bzd_shard_remove(draft->shard, draft->hash, draft->old_ref);
-        draft->staged = 0;
-        bzd_shard_count_write(draft->shard);
+        if (bzd_txn_events_are_possible(txn_key))
+            bzd_txn_events_report(txn->db, txn_key, txn->now_ms);
+        if (txn_key->staged != 0)
+            bzd_shard_put(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->staged);
+        else if (txn_key->present && txn_key->now.blob != NULL) /* it was patched in place */
+            bzd_shard_note_put(txn_key->shard, txn_key->hash);
+        else if (txn_key->change == BZD_CHANGE_SET)
+            bzd_shard_overwrite(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->now.value);
+        else if (!txn_key->present && txn_key->old_ref != 0)
+            bzd_shard_remove(txn_key->shard, txn_key->hash, txn_key->old_ref);
+        txn_key->staged = 0;
+        bzd_shard_count_write(txn_key->shard);
     }
     for (size_t i = 0; i < txn->count; i++)
-        if (txn->drafts[i].change != BZD_CHANGE_NONE)
-            bzd_shard_maintain(txn->drafts[i].shard, txn->drafts[i].keyspace);
+        if (txn->txn_keys[i].change != BZD_CHANGE_NONE)
+            bzd_shard_maintain(txn->txn_keys[i].shard, txn->txn_keys[i].keyspace);
 }
 
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
     size_t taken = 0; /* counted as used already: the blocks are there */
     size_t freed = 0;
     for (size_t i = 0; i < txn->count; i++) {
-        const struct bzd_draft *draft = &txn->drafts[i];
-        taken += bzd_shard_memory_of(draft->shard, draft->staged);
-        bool replaces = draft->change != BZD_CHANGE_NONE &&
-                        (draft->staged != 0 || !draft->present || draft->now.blob == NULL);
-        freed += replaces ? bzd_shard_memory_of(draft->shard, draft->old_ref) : 0;
+        const struct bzd_txn_key *txn_key = &txn->txn_keys[i];
+        taken += bzd_shard_memory_of(txn_key->shard, txn_key->staged);
+        bool replaces = txn_key->change != BZD_CHANGE_NONE &&
+                        (txn_key->staged != 0 || !txn_key->present || txn_key->now.blob == NULL);
+        freed += replaces ? bzd_shard_memory_of(txn_key->shard, txn_key->old_ref) : 0;
     }
     if (taken <= freed || (txn->db->section != NULL && txn->db->section->passes_limit) ||
         bzd_evict_has_room(txn->core, 0))
@@ -476,7 +479,7 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
 
 static bool has_changes(const struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count; i++)
-        if (txn->drafts[i].change != BZD_CHANGE_NONE)
+        if (txn->txn_keys[i].change != BZD_CHANGE_NONE)
             return true;
     return false;
 }
@@ -486,7 +489,7 @@ static blitzdb_status settle(const struct bzd_txn *txn, uint64_t position, unsig
     if (position == 0)
         return BLITZDB_OK; /* nothing was logged */
     bool says = durability != BLITZDB_DURABILITY_DEFAULT;
-    return bzd_journal_settle(txn->core, position, says ? durability : txn->db->durability);
+    return bzd_txn_log_settle(txn->core, position, says ? durability : txn->db->durability);
 }
 
 blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
@@ -497,11 +500,11 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     }
     uint64_t position = 0;
     blitzdb_status status = reserve_room(txn);
-    struct bzd_guard *guard = core->unique_indexes_made > 0 ? core->store.followers.guard : NULL;
+    struct bzd_guard *guard = core->unique_indexes_made > 0 ? core->store.observers.guard : NULL;
     if (guard != NULL && status == BLITZDB_OK)
         status = guard->admit(guard, txn);
-    if (status == BLITZDB_OK && bzd_is_tentative(txn->db))
-        status = keep_way_back(txn);
+    if (status == BLITZDB_OK && bzd_is_optimistic(txn->db))
+        status = save_rollback_state(txn);
     if (status == BLITZDB_OK && core->logging)
         status = append_records(txn, &position);
     if (status != BLITZDB_OK) {
@@ -523,8 +526,8 @@ blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {
 
 void bzd_txn_abort(struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count; i++) {
-        revert_patches(txn, &txn->drafts[i], NULL);
-        bzd_shard_drop_entry(txn->drafts[i].shard, txn->drafts[i].staged);
+        revert_patches(txn, &txn->txn_keys[i], NULL);
+        bzd_shard_drop_entry(txn->txn_keys[i].shard, txn->txn_keys[i].staged);
     }
     release(txn);
 }

@@ -7,15 +7,15 @@
 #define BZD_TXN_EVENTS_H
 
 #include "store/key_events.h"
-#include "write/draft.h"
+#include "write/txn_key.h"
 
 /** Returns false for most drafts, which then need no call of bzd_txn_events_report(). */
-static inline bool bzd_txn_events_are_possible(const struct bzd_draft *draft) {
-    return draft->had_expired || draft->expired_fields > 0 || bzd_key_events_wanted(draft->shard);
+static inline bool bzd_txn_events_are_possible(const struct bzd_txn_key *txn_key) {
+    return txn_key->had_expired || txn_key->expired_fields > 0 || bzd_key_events_wanted(txn_key->shard);
 }
 
 /** Reports the events of a changed draft, just before it is published. `now_ms` is the moment of the
  * transaction, which is known if the draft `had_expired`. */
-void bzd_txn_events_report(const blitzdb *db, const struct bzd_draft *draft, int64_t now_ms);
+void bzd_txn_events_report(const blitzdb *db, const struct bzd_txn_key *txn_key, int64_t now_ms);
 
 #endif

@@ -1,9 +1,9 @@
 #include "write/upkeep.h"
 
 #include "write/expire.h"
-#include "write/journal.h"
 #include "write/reclaim.h"
 #include "write/sweep.h"
+#include "write/txn_log.h"
 
 enum {
     PUMP_INTERVAL_MS = 100, /* longest pause between two rounds */
@@ -41,7 +41,7 @@ static bool repair_is_due(struct bzd_core *core) {
 
 static bool snapshot_is_due(struct bzd_core *core) {
     struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    if (core->dir == NULL || core->is_copy || bzd_checkpoint_is_running(checkpoint))
+    if (core->dir == NULL || core->is_replica || bzd_checkpoint_is_running(checkpoint))
         return false;
     if (repair_is_due(core))
         return true;
@@ -67,7 +67,7 @@ struct long_work {
 static void do_due_work(void *user) {
     struct long_work *work = user;
     prepare_memory(work->core);
-    (void)bzd_journal_sync_if_due(work->core); /* its status is the log's */
+    (void)bzd_txn_log_sync_if_due(work->core); /* its status is the log's */
     if (bzd_ms_since(work->core, work->expired_ns) >= EXPIRY_PAUSE_MS && !bzd_expire_round(work->core))
         work->expired_ns = work->core->env.monotonic_ns(work->core->env.user);
     if (bzd_ms_since(work->core, work->swept_ns) < PUMP_INTERVAL_MS)
@@ -95,7 +95,7 @@ static uint32_t pause_ms(const struct bzd_core *core) {
 
 blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     prepare_memory(core);
-    blitzdb_status status = bzd_journal_sync_if_due(core);
+    blitzdb_status status = bzd_txn_log_sync_if_due(core);
     bool busy = bzd_sweep_round(core);
     busy |= bzd_reclaim_round(core);
     busy |= bzd_orders_upkeep(&core->orders);

@@ -472,7 +472,7 @@ static void give_all_back(void) {
     bool may_strand =
         run.fails_for_good && world->keys > 100; /* more may leave a view than it has spare notes for */
     expect(stats.keys == 0 && (stats.entry_bytes == 0 || may_strand), "no entry is left");
-    expect(run.db->core->store.follower_bytes == 0 && run.db->core->store.retired_bytes == 0, "nor counted");
+    expect(run.db->core->store.observer_bytes == 0 && run.db->core->store.retired_bytes == 0, "nor counted");
 }
 
 static void begin_run(uint64_t run_seed) {

@@ -9,7 +9,7 @@ enum { THREADS = 8, ROUNDS = 20000, WRITES_AMONG_READERS = 200 };
 
 struct shared {
     struct bzd_rwlock lock;
-    struct bzd_gate gate;
+    struct bzd_rwlock_waiters gate;
     uint64_t left;            /* guarded by `lock`; always equal to `right` when it is free */
     uint64_t right;           /* guarded by `lock` */
     _Atomic unsigned readers; /* that have begun */

@@ -3,7 +3,7 @@
 
 #include "mem_env.h"
 #include "operation.h"
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 #define IS(call, name) is_status(call, BLITZDB_##name, __LINE__)
 #define OK(call) IS(call, OK)
@@ -233,7 +233,7 @@ Test(db_consensus, lost_write) {
     compare(one);
     OK(blitzdb_sync(db));
     cr_assert_geq(blitzdb_durable_position(db), position);
-    IS(bzd_agreement_await(&db->core->log, appended), LOG_FAILED);
+    IS(bzd_consensus_log_await(&db->core->log, appended), LOG_FAILED);
 }
 
 static blitzdb_section *paused_write(void) {
@@ -303,7 +303,7 @@ Test(db_consensus, leftover_parts) {
     const struct bzd_record part = {
         .type = BZD_RECORD_PART, .collection = BLITZDB_TYPE_SET, .number = 1, .value = {"\1\1a", 3}};
     for (int changes = 0; changes <= 1; changes++) {
-        OK(bzd_journal_append(leader->db, &part, &(uint64_t){0}));
+        OK(bzd_txn_log_append(leader->db, &part, &(uint64_t){0}));
         compare(one);
         IS(load(one, two, NULL), BUSY);
         OK(changes ? catch_up(two) : load(leader, two, NULL));

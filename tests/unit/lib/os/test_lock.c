@@ -9,7 +9,7 @@
 /* Readers share; who writes holds it alone and is known for it. */
 Test(rwlock, read_and_write) {
     struct bzd_rwlock lock;
-    struct bzd_gate gate;
+    struct bzd_rwlock_waiters gate;
     cr_assert_eq(bzd_rwlock_init(&lock, &gate), BLITZDB_OK);
 
     bzd_rwlock_read_acquire(&lock);

@@ -158,7 +158,7 @@ Test(flush, leaves_the_trees_of_an_index_to_the_pump) {
         status = blitzdb_hash_set(db, &key, sizeof key, "n", 1, "1", 1);
     OK(status);
 
-    expect_freed_later(db->core->store.follower_bytes);
+    expect_freed_later(db->core->store.observer_bytes);
 }
 
 Test(flush, leaves_even_a_few_large_values_to_the_pump) {

@@ -2,8 +2,8 @@
  * @file
  * @brief A draft: one key of a transaction, with what the transaction sees of it and what it will do to it.
  */
-#ifndef BZD_DRAFT_H
-#define BZD_DRAFT_H
+#ifndef BZD_TXN_KEY_H
+#define BZD_TXN_KEY_H
 
 #include "write/core.h"
 
@@ -17,7 +17,7 @@ enum bzd_change {
 };
 
 /** One key of a transaction. */
-struct bzd_draft {
+struct bzd_txn_key {
     /* filled by the caller of begin */
     struct bzd_slice key; /**< borrowed until the end */
     unsigned selected;    /**< keyspace as selected */
@@ -41,13 +41,13 @@ struct bzd_draft {
 };
 
 /** Whether a call on a string has to answer WRONG_TYPE. */
-static inline bool bzd_draft_is_collection(const struct bzd_draft *draft) {
-    return draft->present && draft->now.collection != 0;
+static inline bool bzd_txn_key_is_collection(const struct bzd_txn_key *txn_key) {
+    return txn_key->present && txn_key->now.collection != 0;
 }
 
 /** Whether a value of this type under its key must not be changed in place. */
-static inline bool bzd_draft_is_guarded(const struct bzd_draft *draft, unsigned type) {
-    return bzd_shard_guards_key(draft->shard, draft->keyspace, draft->key, type);
+static inline bool bzd_txn_key_is_guarded(const struct bzd_txn_key *txn_key, unsigned type) {
+    return bzd_shard_guards_key(txn_key->shard, txn_key->keyspace, txn_key->key, type);
 }
 
 #endif

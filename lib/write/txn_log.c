@@ -1,4 +1,4 @@
-#include "write/journal.h"
+#include "write/txn_log.h"
 
 #include "base/invariant.h"
 
@@ -10,8 +10,8 @@ static blitzdb_status refuse(struct bzd_core *core, blitzdb_status status) {
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_journal_admit(struct bzd_core *core) {
-    if (atomic_load_explicit(&core->is_copy, memory_order_relaxed))
+blitzdb_status bzd_txn_log_admit(struct bzd_core *core) {
+    if (atomic_load_explicit(&core->is_replica, memory_order_relaxed))
         return BLITZDB_UNSUPPORTED;
     if (core->has_log)
         return bzd_log_admit(&core->log);
@@ -23,53 +23,54 @@ blitzdb_status bzd_journal_admit(struct bzd_core *core) {
 /* -- Appending -------------------------------------------------------------------------------------- */
 
 /** What stands in front of several records that are one change. */
-static struct bzd_record bracket_of(uint32_t count) {
+static struct bzd_record batch_header_of(uint32_t count) {
     return (struct bzd_record){.type = BZD_RECORD_BATCH, .number = count};
 }
 
 /** A single record needs none. */
-static size_t bracket_size(uint32_t count) {
+static size_t batch_header_size(uint32_t count) {
     if (count <= 1)
         return 0;
-    struct bzd_record bracket = bracket_of(count);
-    return bzd_record_size(&bracket);
+    struct bzd_record header = batch_header_of(count);
+    return bzd_record_size(&header);
 }
 
-blitzdb_status bzd_journal_promise(const blitzdb *db, size_t size, uint32_t count, size_t *promised_out) {
+blitzdb_status bzd_txn_log_promise(const blitzdb *db, size_t size, uint32_t count, size_t *promised_out) {
     uint8_t *to;
-    size += bracket_size(count);
+    size += batch_header_size(count);
     blitzdb_status status = db->section != NULL ? bzd_section_append_begin(db->section, size, &to)
                                                 : bzd_log_promise(&db->core->log, size);
     *promised_out = status == BLITZDB_OK && db->section == NULL ? size : 0;
     return status == BLITZDB_OK ? status : refuse(db->core, status);
 }
 
-blitzdb_status bzd_journal_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
+blitzdb_status bzd_txn_log_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
                                         uint8_t **to_out) {
     struct bzd_core *core = db->core;
     blitzdb_status status = BLITZDB_OK;
     *to_out = promised > 0 ? bzd_log_append_anyway(&core->log, promised) : NULL;
     if (promised == 0)
-        status = db->section != NULL ? bzd_section_append_begin(db->section, size, to_out)
-                                     : bzd_log_append_begin(&core->log, bracket_size(count) + size, to_out);
+        status = db->section != NULL
+                     ? bzd_section_append_begin(db->section, size, to_out)
+                     : bzd_log_append_begin(&core->log, batch_header_size(count) + size, to_out);
     if (status != BLITZDB_OK)
         return refuse(core, status);
     if (db->section == NULL && count > 1) {
-        struct bzd_record bracket = bracket_of(count);
-        *to_out = bzd_record_encode(*to_out, &bracket);
+        struct bzd_record header = batch_header_of(count);
+        *to_out = bzd_record_encode(*to_out, &header);
     }
     return BLITZDB_OK;
 }
 
-void bzd_journal_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out) {
+void bzd_txn_log_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out) {
     if (db->section != NULL) {
         bzd_section_append_end(db->section, size, count);
         return;
     }
-    *position_out = bzd_log_append_end(&db->core->log, bracket_size(count) + size, count + (count > 1));
+    *position_out = bzd_log_append_end(&db->core->log, batch_header_size(count) + size, count + (count > 1));
 }
 
-blitzdb_status bzd_journal_need_format(const blitzdb *db, uint32_t format) {
+blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format) {
     if (!db->core->logging)
         return BLITZDB_OK;
     if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && db->core->logs_whole_values)
@@ -79,31 +80,31 @@ blitzdb_status bzd_journal_need_format(const blitzdb *db, uint32_t format) {
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_journal_append(const blitzdb *db, const struct bzd_record *record,
+blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *record,
                                   uint64_t *position_out) {
     uint8_t *to;
     if (!db->core->logging)
         return BLITZDB_OK;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = bzd_journal_need_format(db, bzd_record_format_of(record));
+    blitzdb_status status = bzd_txn_log_need_format(db, bzd_record_format_of(record));
     if (status == BLITZDB_OK)
-        status = bzd_journal_append_begin(db, size, 1, 0, &to);
+        status = bzd_txn_log_append_begin(db, size, 1, 0, &to);
     if (status != BLITZDB_OK || to == NULL)
         return status;
     (void)bzd_record_encode(to, record);
-    bzd_journal_append_end(db, size, 1, position_out);
+    bzd_txn_log_append_end(db, size, 1, position_out);
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_journal_append_removal(struct bzd_core *core, const struct bzd_entry *entry) {
+blitzdb_status bzd_txn_log_append_removal(struct bzd_core *core, const struct bzd_entry *entry) {
     const struct bzd_record record = {.type = BZD_RECORD_DEL, .keyspace = entry->keyspace, .key = entry->key};
     uint64_t position;
-    return bzd_journal_append(&core->handles[0][0], &record, &position);
+    return bzd_txn_log_append(&core->handles[0][0], &record, &position);
 }
 
-blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t *position_out) {
+blitzdb_status bzd_txn_log_append_section(struct bzd_section *section, uint64_t *position_out) {
     struct bzd_log *log = &section->core->log;
-    size_t size = bracket_size(section->record_count) + section->records.size;
+    size_t size = batch_header_size(section->record_count) + section->records.size;
     uint8_t *to;
     if (section->promised == 0)
         return BLITZDB_OK;
@@ -116,8 +117,8 @@ blitzdb_status bzd_journal_append_section(struct bzd_section *section, uint64_t 
     if (status != BLITZDB_OK)
         return refuse(section->core, status);
     if (section->record_count > 1) {
-        struct bzd_record bracket = bracket_of(section->record_count);
-        to = bzd_record_encode(to, &bracket);
+        struct bzd_record header = batch_header_of(section->record_count);
+        to = bzd_record_encode(to, &header);
     }
     memcpy(to, section->records.data, section->records.size);
     *position_out = bzd_log_append_end(log, size, section->record_count + (section->record_count > 1));
@@ -136,7 +137,7 @@ static uint64_t interval_position(struct bzd_core *core) {
 /** True if something waits for a sync and the last one is `intervals` intervals ago. */
 static bool sync_is_due(struct bzd_core *core, unsigned intervals) {
     struct bzd_log *log = &core->log;
-    if (!core->has_log || core->is_agreed ||
+    if (!core->has_log || core->uses_consensus ||
         interval_position(core) <= atomic_load_explicit(&log->durable, memory_order_relaxed))
         return false;
     uint64_t last_sync_ns = atomic_load_explicit(&log->last_sync_ns, memory_order_relaxed);
@@ -152,14 +153,15 @@ static void raise_interval_position(struct bzd_core *core, uint64_t position) {
         continue;
 }
 
-blitzdb_status bzd_journal_sync(struct bzd_core *core, uint64_t position) {
-    return core->is_agreed ? bzd_agreement_await(&core->log, position) : bzd_log_sync(&core->log, position);
+blitzdb_status bzd_txn_log_sync(struct bzd_core *core, uint64_t position) {
+    return core->uses_consensus ? bzd_consensus_log_await(&core->log, position)
+                                : bzd_log_sync(&core->log, position);
 }
 
 /** Ends a logged write as its durability asks. */
 static blitzdb_status settle(struct bzd_core *core, uint64_t position, unsigned durability) {
     if (durability == BLITZDB_DURABILITY_ALWAYS)
-        return bzd_journal_sync(core, position);
+        return bzd_txn_log_sync(core, position);
     if (durability == BLITZDB_DURABILITY_INTERVAL) {
         if (core->durability == BLITZDB_DURABILITY_NONE)
             raise_interval_position(core, position);
@@ -172,7 +174,7 @@ static blitzdb_status settle(struct bzd_core *core, uint64_t position, unsigned 
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_journal_settle(struct bzd_core *core, uint64_t position, unsigned durability) {
+blitzdb_status bzd_txn_log_settle(struct bzd_core *core, uint64_t position, unsigned durability) {
     if (!core->has_log) { /* the log runs for a snapshot, which waits for it by itself */
         bzd_log_relieve(&core->log);
         return BLITZDB_OK;
@@ -183,12 +185,12 @@ blitzdb_status bzd_journal_settle(struct bzd_core *core, uint64_t position, unsi
     return status == BLITZDB_NO_MEMORY ? BLITZDB_IO : status;
 }
 
-blitzdb_status bzd_journal_sync_if_due(struct bzd_core *core) {
+blitzdb_status bzd_txn_log_sync_if_due(struct bzd_core *core) {
     if (!sync_is_due(core, 1))
         return BLITZDB_OK;
     return bzd_log_sync(&core->log, atomic_load(&core->log.position));
 }
 
-void bzd_journal_pause(void *core) {
-    (void)bzd_journal_sync_if_due(core); /* its status is the log's */
+void bzd_txn_log_pause(void *core) {
+    (void)bzd_txn_log_sync_if_due(core); /* its status is the log's */
 }

@@ -1,4 +1,4 @@
-#include "collections/stretch.h"
+#include "collections/rank_range.h"
 
 #include <math.h>
 
@@ -26,8 +26,8 @@ uint64_t bzd_rank_of_index(int64_t index, bool is_behind, uint64_t length) {
     return (uint64_t)index < length ? (uint64_t)index + is_behind : length;
 }
 
-blitzdb_status bzd_stretch_find(const struct bzd_value *value, const blitzdb_range *range, int64_t now_ms,
-                                struct bzd_stretch *stretch_out) {
+blitzdb_status bzd_rank_range_find(const struct bzd_value *value, const blitzdb_range *range, int64_t now_ms,
+                                   struct bzd_rank_range *ranks_out) {
     bool backwards = (range->flags & BLITZDB_RANGE_REVERSE) != 0;
     uint64_t expired = now_ms != 0 ? bzd_tree_count_expired(value->trees, now_ms) : 0;
     uint64_t length = bzd_value_count(value) - expired;
@@ -48,29 +48,29 @@ blitzdb_status bzd_stretch_find(const struct bzd_value *value, const blitzdb_ran
     if (range->limit != 0 && range->limit < count)
         count = range->limit;
     uint64_t rank = backwards ? end - range->offset - count : begin + range->offset;
-    *stretch_out = (struct bzd_stretch){count > 0 ? rank : 0, count, backwards, expired, now_ms};
+    *ranks_out = (struct bzd_rank_range){count > 0 ? rank : 0, count, backwards, expired, now_ms};
     return BLITZDB_OK;
 }
 
-int bzd_stretch_show(const struct bzd_value *value, const struct bzd_stretch *stretch, blitzdb_element_fn see,
-                     void *user) {
-    if (stretch->count == 0)
+int bzd_rank_range_show(const struct bzd_value *value, const struct bzd_rank_range *ranks,
+                        blitzdb_element_fn see, void *user) {
+    if (ranks->count == 0)
         return 0;
-    uint64_t start = stretch->backwards ? stretch->rank + stretch->count - 1 : stretch->rank;
+    uint64_t start = ranks->backwards ? ranks->rank + ranks->count - 1 : ranks->rank;
     uint64_t skipped = 0;
-    if (stretch->expired > 0) { /* the tree counts them: the way has to be gone from its end */
+    if (ranks->expired > 0) { /* the tree counts them: the way has to be gone from its end */
         uint64_t last = bzd_value_count(value) - 1;
-        skipped = stretch->backwards ? last - stretch->expired - start : start;
-        start = stretch->backwards ? last : 0;
+        skipped = ranks->backwards ? last - ranks->expired - start : start;
+        start = ranks->backwards ? last : 0;
     }
     struct bzd_place place;
     bzd_place_at_rank(&place, value->trees, start);
-    if (stretch->count > 8)
+    if (ranks->count > 8)
         bzd_page_prefetch(place.page);
-    for (uint64_t left = skipped + stretch->count;; (void)bzd_place_step(&place, stretch->backwards)) {
+    for (uint64_t left = skipped + ranks->count;; (void)bzd_place_step(&place, ranks->backwards)) {
         struct bzd_decoded decoded;
         value->type->decode(bzd_place_item(&place), &decoded);
-        if (bzd_is_past(decoded.element.expire_at_ms, stretch->now_ms) || left-- > stretch->count)
+        if (bzd_is_past(decoded.element.expire_at_ms, ranks->now_ms) || left-- > ranks->count)
             continue;
         int answer = see(user, &decoded.element);
         if (answer != 0 || left == 0)

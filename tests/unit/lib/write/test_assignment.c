@@ -4,7 +4,7 @@
 #include "collections/scope.h"
 #include "db_fixture.h"
 #include "operation.h"
-#include "write/whole.h"
+#include "write/assignment.h"
 
 enum { STORY_MAX = 6 };
 
@@ -98,67 +98,67 @@ static void tell_everywhere(struct story told) {
 }
 
 /* An edit that the snapshot has seen is not made a second time: ranks would mean other elements. */
-Test(whole, edits_bear_repetition) {
+Test(assignment, edits_bear_repetition) {
     tell_everywhere((struct story){{STEP_CUT, STEP_ADD, STEP_RAISE, STEP_PUSH, STEP_MOVE}, OPERATION_SINGLE});
 }
 
 /* The snapshot may have the value under both keys, or under neither. */
-Test(whole, a_rename_loses_nothing) {
+Test(assignment, a_rename_loses_nothing) {
     tell_everywhere((struct story){{STEP_RENAME}, OPERATION_SINGLE});
     tell_everywhere((struct story){{STEP_RENAME, STEP_ADD}, OPERATION_SECTION});
 }
 
 /* A copy or a union is of its sources as they were, not as the snapshot has them. */
-Test(whole, derived_values_are_not_made_again) {
+Test(assignment, derived_values_are_not_made_again) {
     tell_everywhere((struct story){{STEP_COPY, STEP_ADD}, OPERATION_SINGLE});
     tell_everywhere((struct story){{STEP_UNITE, STEP_ADD}, OPERATION_SINGLE});
 }
 
 /* The same where the log names the source, and the snapshot freezes it. */
-Test(whole, a_frozen_source_is_as_it_was) {
+Test(assignment, a_frozen_source_is_as_it_was) {
     has_room = true;
     tell_everywhere((struct story){{STEP_ADD, STEP_COPY, STEP_CUT, STEP_RENAME, STEP_ADD}, OPERATION_SINGLE});
 }
 
 /** Logs the parts of a large value, as a thread does that is then held up before it locks its key. */
-static blitzdb_value *prepare(struct bzd_whole *whole_out) {
+static blitzdb_value *prepare(struct bzd_assignment *assignment_out) {
     blitzdb_value *value;
     struct operation copy = operation_large(STEP_COPY, BLITZDB_TYPE_LIST);
     begin(1, 0);
     perform(operation_large(STEP_ADD, BLITZDB_TYPE_LIST));
     cr_assert_eq(operation_apply(&model, &copy, MEM_ENV_START_MS), BLITZDB_OK);
     cr_assert_eq(blitzdb_value_freeze(db, "l0", 2, BLITZDB_TYPE_LIST, &value), BLITZDB_OK);
-    *whole_out = (struct bzd_whole){.value = value->value};
-    bzd_whole_prepare(whole_out, db);
-    cr_assert_neq(whole_out->number, 0);
+    *assignment_out = (struct bzd_assignment){.value = value->value};
+    bzd_assignment_prepare(assignment_out, db);
+    cr_assert_neq(assignment_out->number, 0);
     return value;
 }
 
-static void store(void *whole, enum mem_env_call call, const char *path) {
+static void store(void *assignment, enum mem_env_call call, const char *path) {
     (void)call;
     (void)path;
     mem_env_before_change(disk, NULL, NULL);
-    cr_assert_eq(bzd_whole_store(whole, db, bzd_slice_of("l1", 2), true), BLITZDB_OK);
+    cr_assert_eq(bzd_assignment_store(assignment, db, bzd_slice_of("l1", 2), true), BLITZDB_OK);
 }
 
 /* Replay would begin behind the parts and before their ADOPT. */
-Test(whole, parts_before_a_snapshot_are_logged_again) {
-    struct bzd_whole whole;
-    blitzdb_value *value = prepare(&whole);
+Test(assignment, parts_before_a_snapshot_are_logged_again) {
+    struct bzd_assignment assignment;
+    blitzdb_value *value = prepare(&assignment);
 
     cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
-    store(&whole, MEM_CALL_KINDS, "");
+    store(&assignment, MEM_CALL_KINDS, "");
 
     blitzdb_value_destroy(value);
     cr_assert(ends_as_the_model());
 }
 
 /* The same while the group with the parts is being written, and the snapshot has not chosen its start yet. */
-Test(whole, parts_do_not_count_while_a_window_opens) {
-    struct bzd_whole whole;
-    blitzdb_value *value = prepare(&whole);
+Test(assignment, parts_do_not_count_while_a_window_opens) {
+    struct bzd_assignment assignment;
+    blitzdb_value *value = prepare(&assignment);
 
-    mem_env_before_change(disk, store, &whole);
+    mem_env_before_change(disk, store, &assignment);
     cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
 
     blitzdb_value_destroy(value);
@@ -166,7 +166,7 @@ Test(whole, parts_do_not_count_while_a_window_opens) {
 }
 
 /* Outside a snapshot, neither an edit nor a rename logs the elements that stay. */
-Test(whole, records_of_a_large_value_are_small) {
+Test(assignment, records_of_a_large_value_are_small) {
     for (type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_LIST; type++) {
         begin(1, 0);
         perform(operation_large(STEP_STORE, type));

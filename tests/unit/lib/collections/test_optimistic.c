@@ -4,7 +4,7 @@
 #include "collection_fixture.h"
 #include "rng.h"
 
-TestSuite(tentative, .init = fixture_open, .fini = fixture_close, .timeout = 120);
+TestSuite(optimistic, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
 static const char *const keys[] = {"string", "number", "hash", "set", "sorted", "list", "stream"};
 enum { KEYS = sizeof keys / sizeof *keys };
@@ -172,17 +172,17 @@ static void play(bool with_faults) {
 }
 
 /* In memory and in the log, whatever the type and the edit. */
-Test(tentative, is_whole_or_gone) {
+Test(optimistic, is_whole_or_gone) {
     play(false);
 }
 
 /* The same when any one allocation fails. */
-Test(tentative, is_whole_or_gone_without_memory) {
+Test(optimistic, is_whole_or_gone_without_memory) {
     play(true);
 }
 
 /* Other keys do not matter, and neither does a snapshot. */
-Test(tentative, outlives_what_does_not_concern_it) {
+Test(optimistic, outlives_what_does_not_concern_it) {
     pause_after_seeing("seen");
     for (unsigned i = 0; i < 1000; i++)
         OK(blitzdb_set(db, &i, sizeof i, T("")));
@@ -195,7 +195,7 @@ Test(tentative, outlives_what_does_not_concern_it) {
 }
 
 /* Each way in which what it has seen can end. */
-Test(tentative, loses_to_every_change) {
+Test(optimistic, loses_to_every_change) {
     for (unsigned way = 0; way < 7; way++) {
         OK(blitzdb_flush_all(db));
         OK(add(db, "seen", HASH, "a=1 b=2", 0));
@@ -217,7 +217,7 @@ Test(tentative, loses_to_every_change) {
 }
 
 /* By its own clock the key lives, and others have seen it gone. */
-Test(tentative, does_not_meet_a_key_that_expired_during_a_pause) {
+Test(optimistic, does_not_meet_a_key_that_expired_during_a_pause) {
     OK(blitzdb_set(db, T("any"), T("1")));
     OK(blitzdb_expire_at(db, T("any"), mem_env_now_ms(disk) + 20, 0));
     pause_after_seeing("seen");
@@ -228,7 +228,7 @@ Test(tentative, does_not_meet_a_key_that_expired_during_a_pause) {
 }
 
 /* The record of a large copy names its source, which a snapshot does not allow. */
-Test(tentative, a_large_copy_loses_to_a_snapshot) {
+Test(optimistic, a_large_copy_loses_to_a_snapshot) {
     fill("large", SET, 0, 5000, 0);
     OK(begin());
     OK(blitzdb_section_add_keys(section, NULL, 0));
@@ -241,7 +241,7 @@ Test(tentative, a_large_copy_loses_to_a_snapshot) {
 }
 
 /* A run that was taken back does not spoil the watch of the next. */
-Test(tentative, watches_hear_of_final_changes_only) {
+Test(optimistic, watches_hear_of_final_changes_only) {
     blitzdb_watch *watch;
     const blitzdb_section_options options = {
         .struct_size = sizeof options, .watches = &watch, .watch_count = 1};
@@ -259,7 +259,7 @@ Test(tentative, watches_hear_of_final_changes_only) {
 }
 
 /* What it had put aside is flushed too. */
-Test(tentative, a_flush_makes_it_ordinary) {
+Test(optimistic, a_flush_makes_it_ordinary) {
     pause_after_seeing("seen");
     OK(reach("seen"));
     cr_assert_eq(blitzdb_set(inside, T("written"), T("not reached for")), BLITZDB_INVALID);
@@ -283,7 +283,7 @@ static bool move_without_memory(blitzdb *handle, unsigned nth) {
 }
 
 /* Both lists are edited in place: outside, taken back, and to the end. */
-Test(tentative, a_move_is_whole_or_gone) {
+Test(optimistic, a_move_is_whole_or_gone) {
     unsigned moved = 0;
     fill("b", LIST, 0, 300, 0);
     fill("a", LIST, 300, 600, 0);

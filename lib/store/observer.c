@@ -1,6 +1,6 @@
-#include "store/follower.h"
+#include "store/observer.h"
 
-void bzd_follower_acquire_for(struct bzd_follower_lock *lock, const struct bzd_shard *shard) {
+void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_shard *shard) {
     size_t index = (size_t)(shard - lock->store->shards);
     _Atomic uint64_t *word = &lock->touched[index / 64];
     bzd_rwlock_write_acquire(&lock->lock);
@@ -9,7 +9,7 @@ void bzd_follower_acquire_for(struct bzd_follower_lock *lock, const struct bzd_s
 }
 
 /** Forgets the touched shards that no writer has; returns the lock of another one, NULL: there is none. */
-static struct bzd_rwlock *find_unsettled(struct bzd_follower_lock *lock) {
+static struct bzd_rwlock *find_unsettled(struct bzd_observer_lock *lock) {
     for (uint32_t word = 0; word * 64 < lock->store->shard_count; word++)
         for (uint64_t bits = atomic_load(&lock->touched[word]); bits != 0;) {
             struct bzd_shard *shard = &lock->store->shards[word * 64 + (uint32_t)__builtin_ctzll(bits)];
@@ -21,7 +21,7 @@ static struct bzd_rwlock *find_unsettled(struct bzd_follower_lock *lock) {
     return NULL;
 }
 
-void bzd_follower_acquire_settled(struct bzd_follower_lock *lock, bool shares) {
+void bzd_observer_acquire_settled(struct bzd_observer_lock *lock, bool shares) {
     enum { ATTEMPTS = 4 }; /* then all writers are stopped for a moment */
     void (*acquire)(struct bzd_rwlock *) = shares ? bzd_rwlock_read_acquire : bzd_rwlock_write_acquire;
     struct bzd_store *store = lock->store;
@@ -41,8 +41,8 @@ void bzd_follower_acquire_settled(struct bzd_follower_lock *lock, bool shares) {
         bzd_rwlock_read_release(&store->shards[i].lock);
 }
 
-void bzd_followers_announce(struct bzd_store *store) {
-    bool has_any = store->followers.order != NULL || store->followers.guard != NULL;
+void bzd_observers_announce(struct bzd_store *store) {
+    bool has_any = store->observers.order != NULL || store->observers.guard != NULL;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        store->shards[i].followers = has_any ? &store->followers : NULL;
+        store->shards[i].observers = has_any ? &store->observers : NULL;
 }

@@ -10,16 +10,16 @@
  *
  * The shard of the key is locked for writing in all calls.
  */
-#ifndef BZD_KEPT_H
-#define BZD_KEPT_H
+#ifndef BZD_TRACKED_KEY_H
+#define BZD_TRACKED_KEY_H
 
 #include "store/store.h"
 
-struct bzd_kept {
-    struct bzd_watch name;  /**< by which its section finds it */
-    struct bzd_watch watch; /**< in its shard, from the first pause on */
-    struct bzd_kept *next;  /**< of its section */
-    struct bzd_kept *next_in_use;
+struct bzd_tracked_key {
+    struct bzd_watch name;        /**< by which its section finds it */
+    struct bzd_watch watch;       /**< in its shard, from the first pause on */
+    struct bzd_tracked_key *next; /**< of its section */
+    struct bzd_tracked_key *next_in_use;
     bool is_in_use; /**< the table has the section's state */
     struct bzd_spot spot;
     bool has_other;
@@ -36,27 +36,28 @@ struct bzd_kept {
 };
 
 /** NULL: no memory. */
-struct bzd_kept *bzd_kept_create(const blitzdb_env *env, const struct bzd_spot *spot, struct bzd_slice key);
-void bzd_kept_destroy(struct bzd_kept *kept);
+struct bzd_tracked_key *bzd_tracked_key_create(const blitzdb_env *env, const struct bzd_spot *spot,
+                                               struct bzd_slice key);
+void bzd_tracked_key_destroy(struct bzd_tracked_key *tracked);
 
-static inline bool bzd_kept_is_changed(const struct bzd_kept *kept) {
-    return kept->has_other || kept->edits.size > 0;
+static inline bool bzd_tracked_key_is_changed(const struct bzd_tracked_key *tracked) {
+    return tracked->has_other || tracked->edits.size > 0;
 }
 
 /** The entry in the table, expired or not; NULL: none. */
-const uint8_t *bzd_kept_entry(const struct bzd_kept *kept);
+const uint8_t *bzd_tracked_key_entry(const struct bzd_tracked_key *tracked);
 /** Keeps the way back, before the entry in the table is replaced or removed. NO_MEMORY. */
-blitzdb_status bzd_kept_save(struct bzd_kept *kept);
+blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked);
 /** Makes an edit of one element to the collection in the table, as its type's `apply`, and keeps the way
  * back. */
-blitzdb_status bzd_kept_edit(struct bzd_kept *kept, struct bzd_value *value, const struct bzd_edit *edit,
-                             struct bzd_found *found);
+blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
+                                    const struct bzd_edit *edit, struct bzd_found *found);
 /** Makes sure that the way back of one element of this size can be kept. NO_MEMORY. */
-static inline blitzdb_status bzd_kept_reserve(struct bzd_kept *kept, size_t size) {
-    return bzd_buffer_reserve(&kept->edits, BZD_EDIT_NUMBERS_MAX + size + sizeof size);
+static inline blitzdb_status bzd_tracked_key_reserve(struct bzd_tracked_key *tracked, size_t size) {
+    return bzd_buffer_reserve(&tracked->edits, BZD_EDIT_NUMBERS_MAX + size + sizeof size);
 }
 
 /** Exchanges the two states of all keys from `first` up to `end` along `next_in_use`. NO_MEMORY: of none. */
-blitzdb_status bzd_kept_exchange(struct bzd_kept *first, const struct bzd_kept *end);
+blitzdb_status bzd_tracked_key_exchange(struct bzd_tracked_key *first, const struct bzd_tracked_key *end);
 
 #endif

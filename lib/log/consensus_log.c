@@ -1,4 +1,4 @@
-#include "log/agreement.h"
+#include "log/consensus_log.h"
 
 /** What a group that is cut has in the place of its header. */
 struct label {
@@ -7,12 +7,12 @@ struct label {
     uint32_t previous_link;
 };
 
-void bzd_agreement_lead(struct bzd_log *log) {
-    bzd_agreement_move(log, bzd_log_position(log));
+void bzd_consensus_log_lead(struct bzd_log *log) {
+    bzd_consensus_log_move(log, bzd_log_position(log));
     bzd_log_clear(log);
 }
 
-void bzd_agreement_resign(struct bzd_log *log) {
+void bzd_consensus_log_step_down(struct bzd_log *log) {
     bzd_mutex_acquire(&log->mutex);
     log->status = BLITZDB_LOG_FAILED;
     log->written = INT64_MAX;
@@ -26,7 +26,7 @@ void bzd_agreement_resign(struct bzd_log *log) {
     bzd_mutex_release(&log->mutex);
 }
 
-void bzd_agreement_move(struct bzd_log *log, uint64_t position) {
+void bzd_consensus_log_move(struct bzd_log *log, uint64_t position) {
     bzd_mutex_acquire(&log->mutex);
     log->taken = position;
     atomic_store_explicit(&log->position, (log->position & ~BZD_LOG_POSITION_MAX) | position,
@@ -59,7 +59,7 @@ static blitzdb_status cut(struct bzd_log *log, struct bzd_buffer *into) {
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_agreement_refresh(struct bzd_log *log) {
+blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log) {
     bzd_mutex_acquire(&log->mutex);
     blitzdb_status status = cut(log, &log->group);
     log->is_fresh |= status == BLITZDB_OK;
@@ -68,10 +68,10 @@ blitzdb_status bzd_agreement_refresh(struct bzd_log *log) {
 }
 
 static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal) {
-    const struct bzd_buffer *group = &proposal->group;
+    const struct bzd_buffer *group = &proposal->wal_group;
     struct label label;
     memcpy(&label, group->data, sizeof label);
-    const struct bzd_frame frame = {.kind = BZD_FRAME_GROUP,
+    const struct bzd_frame frame = {.kind = BZD_FRAME_WAL_GROUP,
                                     .format = atomic_load(&log->format),
                                     .previous_link = label.previous_link,
                                     .database_id = log->writer.database_id,
@@ -82,39 +82,40 @@ static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal
     proposal->given = 0;
 }
 
-blitzdb_status bzd_agreement_take(struct bzd_log *log, struct bzd_proposal *proposal) {
+blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal) {
     blitzdb_status status = BLITZDB_OK;
     bzd_mutex_acquire(&log->mutex);
     if (log->group.size > 0)
-        exchange(&log->group, &proposal->group);
+        exchange(&log->group, &proposal->wal_group);
     else
-        status = cut(log, &proposal->group);
-    if (proposal->group.size > 0)
+        status = cut(log, &proposal->wal_group);
+    if (proposal->wal_group.size > 0)
         log->taken = proposal->end = bzd_log_position(log) - log->collecting.size;
     bzd_mutex_release(&log->mutex);
-    if (proposal->group.size > 0)
+    if (proposal->wal_group.size > 0)
         make_header(log, proposal);
     return status;
 }
 
-size_t bzd_proposal_give(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
+size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
     enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE }; /* a frame than its group */
     size_t done = 0;
-    while (done < size && proposal->group.size > 0) {
-        size_t at = proposal->given, end = proposal->group.size + LONGER;
+    while (done < size && proposal->wal_group.size > 0) {
+        size_t at = proposal->given, end = proposal->wal_group.size + LONGER;
         bool is_header = at < BZD_FRAME_HEADER_SIZE;
         size_t left = (is_header ? BZD_FRAME_HEADER_SIZE : end) - at;
         size_t count = left < size - done ? left : size - done;
-        memcpy(to + done, is_header ? proposal->header + at : proposal->group.data + (at - LONGER), count);
+        memcpy(to + done, is_header ? proposal->header + at : proposal->wal_group.data + (at - LONGER),
+               count);
         done += count;
         proposal->given += count;
         if (proposal->given == end)
-            bzd_buffer_clear(&proposal->group, BZD_LOG_KEPT_BYTES);
+            bzd_buffer_clear(&proposal->wal_group, BZD_LOG_KEPT_BYTES);
     }
     return done;
 }
 
-blitzdb_status bzd_agreement_commit(struct bzd_log *log, uint64_t position) {
+blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position) {
     bzd_mutex_acquire(&log->mutex);
     bool is_taken = position <= log->taken;
     if (is_taken && position > log->durable) {
@@ -125,17 +126,17 @@ blitzdb_status bzd_agreement_commit(struct bzd_log *log, uint64_t position) {
     return is_taken ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
-blitzdb_status bzd_agreement_await(struct bzd_log *log, uint64_t position) {
-    bool is_agreed = false;
+blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position) {
+    bool is_committed = false;
     int cancel = bzd_cancel_disable();
     bzd_mutex_acquire(&log->mutex);
     while ((log->position ^ position) <= BZD_LOG_POSITION_MAX) {
-        is_agreed = log->durable >= (position & BZD_LOG_POSITION_MAX);
-        if (is_agreed || log->status != BLITZDB_OK)
+        is_committed = log->durable >= (position & BZD_LOG_POSITION_MAX);
+        if (is_committed || log->status != BLITZDB_OK)
             break;
         bzd_condition_wait(&log->changed, &log->mutex);
     }
     bzd_mutex_release(&log->mutex);
     bzd_cancel_restore(cancel);
-    return is_agreed ? BLITZDB_OK : BLITZDB_LOG_FAILED;
+    return is_committed ? BLITZDB_OK : BLITZDB_LOG_FAILED;
 }

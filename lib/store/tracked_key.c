@@ -1,0 +1,223 @@
+#include "store/tracked_key.h"
+
+#include "base/alloc.h"
+#include "table/table_lookup.h"
+
+struct bzd_tracked_key *bzd_tracked_key_create(const blitzdb_env *env, const struct bzd_spot *spot,
+                                               struct bzd_slice key) {
+    struct bzd_tracked_key *tracked = bzd_alloc(env, sizeof *tracked + key.size);
+    if (tracked == NULL)
+        return NULL;
+    *tracked = (struct bzd_tracked_key){.name.hash = spot->hash,
+                                        .watch.hash = spot->hash,
+                                        .spot = *spot,
+                                        .edits.env = env,
+                                        .key = {tracked + 1, key.size}};
+    if (key.size > 0)
+        memcpy(tracked + 1, key.data, key.size);
+    return tracked;
+}
+
+static void value_of(const struct bzd_tracked_key *tracked, const uint8_t *copy,
+                     struct bzd_value *value_out) {
+    struct bzd_entry entry;
+    bzd_entry_decode(copy, &entry);
+    bzd_value_of_entry(value_out, tracked->spot.shard->home, &entry);
+}
+
+static void free_copy(const struct bzd_tracked_key *tracked, uint8_t *copy) {
+    if (copy != NULL && bzd_entry_has_anchor(copy))
+        bzd_value_release_anchor(tracked->spot.shard->home, copy);
+    bzd_free(tracked->edits.env, copy);
+}
+
+void bzd_tracked_key_destroy(struct bzd_tracked_key *tracked) {
+    const blitzdb_env *env = tracked->edits.env;
+    free_copy(tracked, tracked->other);
+    bzd_undo_clear(&tracked->undo, env);
+    bzd_free(env, tracked->edits.data);
+    bzd_free(env, tracked);
+}
+
+static bzd_ref look_up(const struct bzd_tracked_key *tracked, const uint8_t **block_out) {
+    const struct bzd_spot *spot = &tracked->spot;
+    return bzd_table_look_up(bzd_spot_table(spot), spot->hash, tracked->key, block_out);
+}
+
+const uint8_t *bzd_tracked_key_entry(const struct bzd_tracked_key *tracked) {
+    const uint8_t *block;
+    return look_up(tracked, &block) != 0 ? block : NULL;
+}
+
+/** Copies the entry in the table, if there is one; false: no memory. */
+static bool copy_entry(const struct bzd_tracked_key *tracked, uint8_t **copy_out) {
+    const uint8_t *block = bzd_tracked_key_entry(tracked);
+    if (block == NULL)
+        return true;
+    size_t size = bzd_entry_block_size(block);
+    *copy_out = bzd_alloc(tracked->edits.env, size);
+    if (*copy_out == NULL)
+        return false;
+    memcpy(*copy_out, block, size);
+    if (bzd_entry_has_anchor(block))
+        bzd_value_retain_anchor(tracked->spot.shard->home, block);
+    return true;
+}
+
+blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked) {
+    tracked->has_other = tracked->has_other || copy_entry(tracked, &tracked->other);
+    return tracked->has_other ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+}
+
+/* -- Edits in reverse -------------------------------------------------------------------------------- */
+
+/** The edit that will take one back; its bytes may lie in `room`. */
+static struct bzd_edit reverse_of(const struct bzd_value *value, const struct bzd_edit *edit,
+                                  const struct bzd_found *found, struct bzd_decoded *room) {
+    bool has_names = value->type->find != NULL;
+    if (edit->kind == BZD_EDIT_CUT || edit->kind == BZD_EDIT_REPLACE) {
+        enum bzd_edit_kind kind = edit->kind == BZD_EDIT_CUT ? BZD_EDIT_INSERT : BZD_EDIT_REPLACE;
+        bzd_value_at(value, edit->rank, room);
+        return (struct bzd_edit){has_names ? BZD_EDIT_PUT : kind, room->element, edit->rank, 0};
+    }
+    if (!has_names)
+        return (struct bzd_edit){.kind = BZD_EDIT_CUT,
+                                 .rank = edit->kind == BZD_EDIT_PUT ? bzd_value_count(value) : edit->rank,
+                                 .count = 1};
+    if (edit->kind == BZD_EDIT_EXPIRE)
+        return bzd_edit_of_expiry(&found->it.element);
+    if (found->is_there)
+        return (struct bzd_edit){.kind = BZD_EDIT_PUT, .element = found->it.element};
+    return (struct bzd_edit){.kind = BZD_EDIT_REMOVE,
+                             .element = {.data = edit->element.data, .size = edit->element.size}};
+}
+
+/** Returns true if an edit changes the order of a compact collection, which no reverse edit can restore. */
+static bool loses_order(const struct bzd_value *value, const struct bzd_edit *edit,
+                        const struct bzd_found *found) {
+    if (!value->trees->shape->starts_compact)
+        return false;
+    if (edit->kind == BZD_EDIT_REMOVE)
+        return bzd_tree_is_compact(value->trees);
+    return bzd_outgrows_compact(value->trees, value->type->number, !found->is_there, &edit->element);
+}
+
+blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
+                                    const struct bzd_edit *edit, struct bzd_found *found) {
+    if (!tracked->has_other && loses_order(value, edit, found) && bzd_tracked_key_save(tracked) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    if (tracked->has_other)
+        return value->type->apply(value->trees, edit, found);
+    struct bzd_decoded room;
+    const struct bzd_edit reverse = reverse_of(value, edit, found, &room);
+    const size_t offset = tracked->edits.size;
+    if (offset == 0)
+        tracked->version = value->version;
+    blitzdb_status status = bzd_edit_append(&tracked->edits, &reverse);
+    if (status == BLITZDB_OK)
+        status = bzd_buffer_append(&tracked->edits, &offset, sizeof offset);
+    if (status == BLITZDB_OK)
+        status = value->type->apply(value->trees, edit, found);
+    if (status != BLITZDB_OK)
+        tracked->edits.size = offset;
+    return status;
+}
+
+/** Makes the last of the edits to the other state. */
+static blitzdb_status step_back(struct bzd_tracked_key *tracked) {
+    size_t offset, end = tracked->edits.size - sizeof offset;
+    uint8_t room[BZD_ANCHOR_SIZE_MAX];
+    struct bzd_value value;
+    memcpy(&offset, tracked->edits.data + end, sizeof offset);
+    value_of(tracked, tracked->other, &value);
+    blitzdb_status status = bzd_value_apply(&value, bzd_slice_of(tracked->edits.data + offset, end - offset));
+    value.version = tracked->version;
+    bzd_entry_overwrite(tracked->other, bzd_value_anchor(&value, room));
+    if (status == BLITZDB_OK)
+        tracked->edits.size = offset;
+    return status;
+}
+
+/** Applies the undo log to the other state, unless the exchange can apply it to the blob that both share. */
+static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
+    const struct bzd_shard *shard = tracked->spot.shard;
+    const uint8_t *block;
+    const bzd_ref ref = look_up(tracked, &block);
+    struct bzd_string_blob *blob = bzd_entry_blob(tracked->other);
+    const bool is_in_table = ref != 0 && bzd_entry_blob(block) == blob;
+    if (is_in_table && tracked->undo_cost <= blob->size && !bzd_shard_guards(shard, ref) &&
+        bzd_string_blob_is_private(shard->home.heap, blob, 2))
+        return BLITZDB_OK;
+    if (!bzd_string_blob_is_private(shard->home.heap, blob, 1)) {
+        struct bzd_string_blob *copy = bzd_undo_copy_blob(tracked->undo, shard->home, blob);
+        if (copy == NULL)
+            return BLITZDB_NO_MEMORY;
+        bzd_entry_set_blob(tracked->other, copy);
+        bzd_string_blob_release(shard->home.heap, blob);
+    }
+    (void)bzd_undo_swap(&tracked->undo, bzd_entry_blob(tracked->other));
+    bzd_undo_clear(&tracked->undo, tracked->edits.env);
+    return BLITZDB_OK;
+}
+
+/* -- Changing places --------------------------------------------------------------------------------- */
+
+/** Takes all the memory that an exchange needs. */
+static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
+    struct bzd_shard *shard = tracked->spot.shard;
+    blitzdb_status status = bzd_tracked_key_save(tracked);
+    while (status == BLITZDB_OK && tracked->edits.size > 0)
+        status = step_back(tracked);
+    if (status == BLITZDB_OK && tracked->undo != NULL)
+        status = undo_patches(tracked);
+    if (status != BLITZDB_OK || !copy_entry(tracked, &tracked->leaving))
+        return BLITZDB_NO_MEMORY;
+    if (tracked->other == NULL)
+        return BLITZDB_OK;
+    struct bzd_entry entry;
+    bzd_entry_decode(tracked->other, &entry);
+    if (tracked->leaving == NULL)
+        status = bzd_shard_reserve(shard, tracked->spot.keyspace, ++shard->pending_inserts);
+    return status == BLITZDB_OK ? bzd_shard_make_entry(shard, &entry, &tracked->coming) : status;
+}
+
+static void exchange(struct bzd_tracked_key *tracked) {
+    const uint8_t *block;
+    bzd_ref ref = look_up(tracked, &block);
+    if (tracked->undo != NULL)
+        tracked->undo_cost += bzd_undo_swap(&tracked->undo, bzd_entry_blob(tracked->other));
+    if (tracked->coming != 0)
+        bzd_shard_put(tracked->spot.shard, tracked->spot.hash, ref, tracked->coming);
+    else if (ref != 0)
+        bzd_shard_remove(tracked->spot.shard, tracked->spot.hash, ref);
+    uint8_t *used = tracked->other;
+    tracked->other = tracked->leaving;
+    tracked->leaving = used;
+    tracked->coming = 0;
+}
+
+/** The table is resized behind all exchanges: that may use reserved room. */
+static void clear_up(struct bzd_tracked_key *tracked) {
+    struct bzd_shard *shard = tracked->spot.shard;
+    bzd_shard_drop_entry(shard, tracked->coming);
+    free_copy(tracked, tracked->leaving);
+    tracked->coming = 0;
+    tracked->leaving = NULL;
+    shard->pending_inserts = 0;
+    bzd_shard_maintain(shard, tracked->spot.keyspace);
+}
+
+blitzdb_status bzd_tracked_key_exchange(struct bzd_tracked_key *first, const struct bzd_tracked_key *end) {
+    blitzdb_status status = BLITZDB_OK;
+    for (struct bzd_tracked_key *tracked = first; tracked != end && status == BLITZDB_OK;
+         tracked = tracked->next_in_use)
+        status = bzd_tracked_key_is_changed(tracked) ? prepare(tracked) : BLITZDB_OK;
+    for (struct bzd_tracked_key *tracked = first; tracked != end && status == BLITZDB_OK;
+         tracked = tracked->next_in_use)
+        if (tracked->has_other)
+            exchange(tracked);
+    for (struct bzd_tracked_key *tracked = first; tracked != end; tracked = tracked->next_in_use)
+        if (tracked->has_other)
+            clear_up(tracked);
+    return status;
+}

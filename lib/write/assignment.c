@@ -1,0 +1,165 @@
+#include "write/assignment.h"
+
+#include "write/evict.h"
+#include "write/optimistic.h"
+#include "write/txn_log.h"
+
+enum { UNSYNCED_MAX = 1024 * 1024 };
+
+bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core) {
+    uint64_t bytes = bzd_value_bytes(&assignment->value);
+    return bytes == 0 || bzd_evict_has_room(core, 0) || bzd_evict_can_make_room(core, bytes);
+}
+
+static bool is_large(const struct bzd_assignment *assignment) {
+    return bzd_value_bytes(&assignment->value) > BZD_PART_BYTES;
+}
+
+/** A part belongs to no section and no batch: without its ADOPT it means nothing. Some shard is locked. */
+static blitzdb_status append_part(struct bzd_core *core, const struct bzd_assignment *assignment,
+                                  const struct bzd_record *part) {
+    uint64_t position;
+    if (!core->logging || core->checkpoint.windows != assignment->windows)
+        return BLITZDB_CANCELED;
+    return bzd_txn_log_append(&core->handles[0][0], part, &position);
+}
+
+/** The same by a thread that holds no lock, and so can wait for the log. */
+static blitzdb_status append_part_outside(struct bzd_core *core, const struct bzd_assignment *assignment,
+                                          const struct bzd_record *part) {
+    blitzdb_status status = bzd_txn_log_admit(core);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_rwlock_read_acquire(&core->store.shards->lock);
+    status = append_part(core, assignment, part);
+    bzd_rwlock_read_release(&core->store.shards->lock);
+    if (core->uses_consensus)
+        return status;
+    bzd_log_relieve(&core->log);
+    /* Others write beside this sync. They would wait for the one that ends a segment, which is so
+     * kept short. */
+    uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
+    return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)
+                                                                    : status;
+}
+
+static blitzdb_status log_parts(struct bzd_core *core, struct bzd_assignment *assignment, bool is_locked) {
+    struct bzd_record part = {.number = atomic_fetch_add(&core->values, 1) + 1};
+    struct bzd_buffer edits = {.env = &core->env};
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_value_count(&assignment->value);) {
+        status = bzd_record_next_part(&assignment->value, &rank, &edits, &part);
+        if (status == BLITZDB_OK)
+            status = is_locked ? append_part(core, assignment, &part)
+                               : append_part_outside(core, assignment, &part);
+    }
+    bzd_buffer_deinit(&edits);
+    if (!is_locked)
+        assignment->unused = part.number;
+    assignment->number = status == BLITZDB_OK ? part.number : 0;
+    return status;
+}
+
+void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db) {
+    enum { ATTEMPTS = 2 };
+    struct bzd_core *core = db->core;
+    blitzdb_status status = db->section == NULL && is_large(assignment) ? BLITZDB_CANCELED : BLITZDB_OK;
+    for (unsigned i = 0; i < ATTEMPTS && status == BLITZDB_CANCELED; i++) {
+        bzd_rwlock_read_acquire(&core->store.shards->lock);
+        bool is_logging = core->logging;
+        assignment->windows = core->checkpoint.windows;
+        bzd_rwlock_read_release(&core->store.shards->lock);
+        status = is_logging ? log_parts(core, assignment, false) : BLITZDB_OK;
+    }
+}
+
+void bzd_assignment_forget(const struct bzd_assignment *assignment, struct bzd_core *core) {
+    const struct bzd_record end = {.type = BZD_RECORD_FORGET, .number = assignment->unused};
+    if (assignment->unused != 0) /* a failure costs memory at the next open, and nothing else */
+        (void)append_part_outside(core, assignment, &end);
+}
+
+/** Returns false if the table has a state of the key that a rollback may still take back. */
+static bool is_committed(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, bool *is_new_out) {
+    const struct bzd_spot spot = {txn_key->shard, txn_key->keyspace, txn_key->hash};
+    struct bzd_tracked_key *tracked;
+    *is_new_out = txn_key->old_ref == 0;
+    if (!bzd_is_optimistic(txn->db))
+        return true;
+    if (bzd_optimistic_find(txn->db->section, &spot, txn_key->key, &tracked) != BLITZDB_OK)
+        return false;
+    *is_new_out |= tracked->has_other && tracked->other == NULL;
+    return !bzd_tracked_key_is_changed(tracked);
+}
+
+bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_key *source) {
+    struct bzd_checkpoint *checkpoint = &txn->core->checkpoint;
+    struct bzd_copy_sources *sources = &checkpoint->copy_sources;
+    if (source->change == BZD_CHANGE_SET) /* its record would come after the copy */
+        return false;
+    if (checkpoint->window != BZD_WINDOW_OPEN)
+        return checkpoint->window == BZD_WINDOW_CLOSED;
+    bool is_new; /* then the records before the copy make all of its value */
+    const bool can_freeze = is_committed(txn, source, &is_new) && bzd_copy_sources_have_room(sources);
+    if (is_new || bzd_copy_sources_cover(sources, source->shard, source->old_block))
+        return true;
+    return can_freeze && bzd_copy_sources_add(sources, source->shard, source->old_ref) == BLITZDB_OK;
+}
+
+/** Completes the record that gives the key the collection. */
+static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *assignment,
+                                    struct bzd_buffer *edits, struct bzd_record *record) {
+    const blitzdb *db = txn->db;
+    struct bzd_core *core = db->core;
+    const struct bzd_checkpoint *checkpoint = &core->checkpoint;
+    if (is_large(assignment) && assignment->source != NULL &&
+        bzd_assignment_may_name_source(txn, assignment->source)) {
+        record->type = BZD_RECORD_COPY;
+        record->number = assignment->source->keyspace;
+        record->value = assignment->source->key;
+        return BLITZDB_OK;
+    }
+    if (assignment->is_one_record || !is_large(assignment) || checkpoint->window == BZD_WINDOW_OPENING)
+        return bzd_record_of_collection(&assignment->value, edits, record);
+    if (core->uses_consensus &&
+        bzd_is_optimistic(db)) /* parts that it left would hold up followers' snapshots */
+        return bzd_record_of_collection(&assignment->value, edits, record);
+    bool has_parts = assignment->number != 0 && assignment->windows == checkpoint->windows;
+    assignment->windows = checkpoint->windows;
+    blitzdb_status status = has_parts ? BLITZDB_OK : log_parts(core, assignment, true);
+    bzd_record_adoption(&assignment->value, record);
+    record->number = assignment->number;
+    return status;
+}
+
+blitzdb_status bzd_assignment_stage(struct bzd_assignment *assignment, struct bzd_txn *txn,
+                                    struct bzd_txn_key *txn_key) {
+    int64_t now_ms = bzd_txn_now_ms(txn);
+    if (bzd_value_is_spent(&assignment->value, now_ms) || bzd_is_past(assignment->expire_at_ms, now_ms)) {
+        bzd_txn_del(txn_key);
+        return BLITZDB_OK;
+    }
+    struct bzd_record record = {
+        .keyspace = txn_key->keyspace, .key = txn_key->key, .expire_at_ms = assignment->expire_at_ms};
+    struct bzd_buffer edits = {.env = &txn->core->env};
+    blitzdb_status status = txn->core->logging ? choose_record(txn, assignment, &edits, &record) : BLITZDB_OK;
+    if (status == BLITZDB_OK)
+        status = bzd_txn_put(txn, txn_key, &assignment->value, &record);
+    if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT && record.number == assignment->unused)
+        assignment->unused = 0;
+    bzd_buffer_deinit(&edits);
+    return status;
+}
+
+blitzdb_status bzd_assignment_store(struct bzd_assignment *assignment, const blitzdb *db,
+                                    struct bzd_slice key, bool replaces) {
+    struct bzd_txn_key txn_key = {.key = key, .selected = db->keyspace};
+    struct bzd_txn txn;
+    /* Its pages count already. */
+    size_t growth = bzd_value_count(&assignment->value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0;
+    blitzdb_status status = bzd_txn_begin(&txn, db, &txn_key, 1, growth);
+    if (status != BLITZDB_OK)
+        return status;
+    return bzd_txn_end(&txn, txn_key.present && !replaces ? BLITZDB_CONDITION_FAILED
+                                                          : bzd_assignment_stage(assignment, &txn, &txn_key));
+}

@@ -1,0 +1,336 @@
+#include "write/optimistic.h"
+
+#include "base/alloc.h"
+#include "table/table_lookup.h"
+
+/* -- Keys -------------------------------------------------------------------------------------------- */
+
+/** Notes how long the entry in the table is what the section has seen. */
+static void note_presence(struct bzd_section *section, struct bzd_tracked_key *tracked) {
+    const uint8_t *block = bzd_tracked_key_entry(tracked);
+    tracked->watch.was_present =
+        block != NULL && !bzd_shard_has_expired(tracked->spot.shard, block, section->now_ms);
+    int64_t due_ms = tracked->watch.was_present ? bzd_entry_expire_at(block) : 0;
+    if (due_ms != 0 && due_ms < section->optimistic->due_ms)
+        section->optimistic->due_ms = due_ms;
+}
+
+static void list_in_use(struct bzd_optimistic *optimistic, struct bzd_tracked_key *tracked) {
+    if (tracked->is_in_use)
+        return;
+    tracked->is_in_use = true;
+    tracked->next_in_use = optimistic->in_use;
+    optimistic->in_use = tracked;
+}
+
+static void unlist_up_to(struct bzd_optimistic *optimistic, const struct bzd_tracked_key *end) {
+    for (; optimistic->in_use != end; optimistic->in_use = optimistic->in_use->next_in_use)
+        optimistic->in_use->is_in_use = false;
+}
+
+/** A new key is in use. NULL: no memory. */
+static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
+                                           struct bzd_slice key) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    for (struct bzd_watch *name = bzd_watchers_chain(optimistic->names, spot->hash); name != NULL;
+         name = name->next) {
+        struct bzd_tracked_key *tracked = (struct bzd_tracked_key *)name;
+        if (name->hash == spot->hash && tracked->spot.keyspace == spot->keyspace &&
+            bzd_slice_equal(tracked->key, key))
+            return tracked;
+    }
+    struct bzd_tracked_key *tracked = bzd_tracked_key_create(&section->core->env, spot, key);
+    if (tracked == NULL)
+        return NULL;
+    if (bzd_watchers_add(&optimistic->names, &section->core->env, &tracked->name) != BLITZDB_OK) {
+        bzd_tracked_key_destroy(tracked);
+        return NULL;
+    }
+    bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash); /* loads its bucket */
+    tracked->next = optimistic->keys;
+    optimistic->keys = tracked;
+    list_in_use(optimistic, tracked);
+    if (optimistic->resumed_ms != 0) {
+        note_presence(section, tracked);
+        optimistic->absent_bytes += tracked->watch.was_present ? 0 : sizeof *tracked + key.size;
+    }
+    return tracked;
+}
+
+blitzdb_status bzd_optimistic_find(struct bzd_section *section, const struct bzd_spot *spot,
+                                   struct bzd_slice key, struct bzd_tracked_key **tracked_out) {
+    *tracked_out = find_or_add(section, spot, key);
+    if (*tracked_out == NULL)
+        return BLITZDB_NO_MEMORY;
+    section->optimistic->has_changes = true;
+    return (*tracked_out)->is_in_use ? BLITZDB_OK : BLITZDB_INVALID;
+}
+
+blitzdb_status bzd_optimistic_save(struct bzd_section *section, const struct bzd_spot *spot,
+                                   struct bzd_slice key) {
+    struct bzd_tracked_key *tracked;
+    blitzdb_status status = bzd_optimistic_find(section, spot, key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_save(tracked) : status;
+}
+
+/** Puts the section's state of a key into its table. */
+static blitzdb_status use(struct bzd_optimistic *optimistic, struct bzd_tracked_key *tracked) {
+    if (tracked->is_in_use)
+        return BLITZDB_OK;
+    list_in_use(optimistic, tracked);
+    blitzdb_status status = bzd_tracked_key_exchange(tracked, tracked->next_in_use);
+    if (status != BLITZDB_OK)
+        unlist_up_to(optimistic, tracked->next_in_use);
+    return status;
+}
+
+static blitzdb_status use_all(struct bzd_optimistic *optimistic) {
+    blitzdb_status status = BLITZDB_OK;
+    for (struct bzd_tracked_key *tracked = optimistic->keys; tracked != NULL && status == BLITZDB_OK;
+         tracked = tracked->next)
+        status = use(optimistic, tracked);
+    return status;
+}
+
+/* -- Locks ------------------------------------------------------------------------------------------- */
+
+/** Takes the locks that it wants and lacks; false: one that comes out of order is taken. */
+static bool lock(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    struct bzd_store *store = &section->core->store;
+    for (uint32_t word = 0; word * 64 < store->shard_count; word++)
+        for (uint64_t bits = optimistic->shards.words[word] & ~section->shards.words[word]; bits != 0;
+             bits &= bits - 1) {
+            uint32_t index = word * 64 + (uint32_t)__builtin_ctzll(bits);
+            if (index >= optimistic->locked_end) {
+                bzd_rwlock_write_acquire(&store->shards[index].lock);
+                optimistic->locked_end = index + 1;
+            } else if (!bzd_rwlock_write_try(&store->shards[index].lock)) {
+                return false;
+            }
+            store->shards[index].is_muted = true;
+            bzd_shard_set_add(&section->shards, index);
+        }
+    return true;
+}
+
+static void unmute(struct bzd_section *section) {
+    struct bzd_store *store = &section->core->store;
+    for (uint32_t word = 0; word * 64 < store->shard_count; word++)
+        for (uint64_t bits = section->shards.words[word]; bits != 0; bits &= bits - 1)
+            store->shards[word * 64 + (uint32_t)__builtin_ctzll(bits)].is_muted = false;
+}
+
+static void unlock(struct bzd_section *section) {
+    unmute(section);
+    bzd_store_write_release(&section->core->store, &section->shards);
+    section->shards = (struct bzd_shard_set){0};
+    section->whole = false;
+    section->optimistic->locked_end = 0;
+    section->optimistic->is_working = false;
+}
+
+/* -- Pauses ------------------------------------------------------------------------------------------ */
+
+/** Changes whenever a snapshot begins or ends. */
+static uint64_t window_of(const struct bzd_core *core) {
+    return (uint64_t)core->checkpoint.windows << 2 | core->checkpoint.window;
+}
+
+static blitzdb_status watch_keys_in_use(struct bzd_section *section) {
+    for (struct bzd_tracked_key *tracked = section->optimistic->in_use; tracked != NULL;
+         tracked = tracked->next_in_use) {
+        tracked->watch.alarm = &section->optimistic->has_conflict;
+        if (tracked->watch.link == NULL &&
+            bzd_shard_watch(tracked->spot.shard, &section->core->env, &tracked->watch) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+    }
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    struct bzd_core *core = section->core;
+    if (!optimistic->is_working)
+        return BLITZDB_OK;
+    if (watch_keys_in_use(section) != BLITZDB_OK ||
+        bzd_tracked_key_exchange(optimistic->in_use, NULL) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    for (struct bzd_tracked_key *tracked = optimistic->in_use; tracked != NULL;
+         tracked = tracked->next_in_use)
+        note_presence(section, tracked);
+    unlist_up_to(optimistic, NULL);
+    if (section->promised > 0)
+        bzd_log_withdraw(&core->log, section->promised);
+    section->promised = 0;
+    section->is_lost = false;
+    optimistic->unique_indexes_made = core->unique_indexes_made;
+    optimistic->window = window_of(core);
+    optimistic->writes = optimistic->has_seen_all ? bzd_store_count_writes(&core->store) : 0;
+    unlock(section);
+    return BLITZDB_OK;
+}
+
+static bool has_seen_something(const struct bzd_optimistic *optimistic) {
+    return optimistic->keys != NULL || optimistic->has_seen_all;
+}
+
+/** Whether all is as it was before the pause, and the log will take the records. */
+static bool can_resume(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    struct bzd_core *core = section->core;
+    uint8_t *to;
+    optimistic->resumed_ms = bzd_now_ms(core);
+    if (atomic_load(&optimistic->has_conflict) || optimistic->due_ms <= optimistic->resumed_ms)
+        return false;
+    if (optimistic->has_seen_all && optimistic->writes != bzd_store_count_writes(&core->store))
+        return false;
+    if (optimistic->has_changes && optimistic->unique_indexes_made != core->unique_indexes_made)
+        return false;
+    if (optimistic->has_changes && (optimistic->needs_window || !core->has_log) &&
+        optimistic->window != window_of(core))
+        return false;
+    return section->record_count == 0 || bzd_section_append_begin(section, 0, &to) == BLITZDB_OK;
+}
+
+/** Has all the locks that it wants, if need be by way of a pause. */
+static blitzdb_status work(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    while (!lock(section))
+        if (bzd_optimistic_pause(section) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+    if (optimistic->is_working)
+        return BLITZDB_OK;
+    if (optimistic->map_version != bzd_store_map_version(&section->core->store) ||
+        (has_seen_something(optimistic) && !can_resume(section))) {
+        atomic_store(&optimistic->has_conflict, has_seen_something(optimistic));
+        unlock(section);
+        return BLITZDB_CONDITION_FAILED;
+    }
+    if (!has_seen_something(optimistic))
+        section->now_ms = bzd_now_ms(section->core);
+    optimistic->is_working = true;
+    return BLITZDB_OK;
+}
+
+/* -- Reaching ---------------------------------------------------------------------------------------- */
+
+static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_key *key) {
+    struct bzd_spot spot;
+    bzd_store_find_spot(&section->core->store, key->keyspace, bzd_slice_of(key->data, key->size), &spot);
+    return spot;
+}
+
+/** Who has seen nothing cannot lose: it follows an exchange of keyspaces. */
+static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    const struct bzd_store *store = &section->core->store;
+    for (;;) {
+        if (!has_seen_something(optimistic))
+            optimistic->map_version = bzd_store_map_version(store);
+        for (size_t i = 0; i < (keys != NULL ? count : store->shard_count); i++)
+            bzd_shard_set_add(&optimistic->shards,
+                              keys != NULL ? bzd_store_shard_index(store, spot_of(section, &keys[i]).hash)
+                                           : (uint32_t)i);
+        blitzdb_status status = work(section);
+        if (status != BLITZDB_CONDITION_FAILED || has_seen_something(optimistic))
+            return status;
+    }
+}
+
+/** Most calls are about one of the last keys, which is found without a hash. */
+static bool is_recent_key(const struct bzd_section *section, const blitzdb_key *key) {
+    const struct bzd_optimistic *optimistic = section->optimistic;
+    enum { LAST_KEYS = 4 };
+    const struct bzd_tracked_key *tracked =
+        optimistic->due_ms > optimistic->resumed_ms ? optimistic->in_use : NULL;
+    for (unsigned i = 0; i < LAST_KEYS && tracked != NULL; i++, tracked = tracked->next_in_use)
+        if (bzd_slice_equal(tracked->key, bzd_slice_of(key->data, key->size)))
+            return tracked->spot.keyspace == bzd_store_keyspace(&section->core->store, key->keyspace);
+    return false;
+}
+
+/** Whether one of the keys may have a unique field: what it can be set to depends on all others. */
+static bool needs_all_shards(const struct bzd_section *section, const blitzdb_key *keys, size_t count) {
+    const struct bzd_guard *guard = section->core->store.observers.guard;
+    for (size_t i = 0; guard != NULL && i < count; i++)
+        if (guard->covers(guard, bzd_store_keyspace(&section->core->store, keys[i].keyspace),
+                          bzd_slice_of(keys[i].data, keys[i].size), 0))
+            return true;
+    return false;
+}
+
+blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    if (keys != NULL && (count == 0 || (count == 1 && is_recent_key(section, keys))))
+        return BLITZDB_OK;
+    blitzdb_status status = lock_keys(section, keys, count);
+    bool wants_all = keys == NULL;
+    if (status == BLITZDB_OK && !wants_all && !section->whole && needs_all_shards(section, keys, count)) {
+        wants_all = true;
+        status = lock_keys(section, NULL, 0);
+    }
+    if (status == BLITZDB_OK && wants_all && !section->whole) {
+        optimistic->has_seen_all = true;
+        status = use_all(optimistic);
+        section->whole = status == BLITZDB_OK;
+    }
+    for (size_t i = 0; keys != NULL && i < count && status == BLITZDB_OK; i++) {
+        struct bzd_spot spot = spot_of(section, &keys[i]);
+        struct bzd_tracked_key *tracked =
+            find_or_add(section, &spot, bzd_slice_of(keys[i].data, keys[i].size));
+        status = tracked != NULL ? use(optimistic, tracked) : BLITZDB_NO_MEMORY;
+    }
+    /* A key that lives by the section's clock, and that others may have seen expired. */
+    if (status == BLITZDB_OK && optimistic->due_ms <= optimistic->resumed_ms)
+        return bzd_optimistic_pause(section) == BLITZDB_OK ? BLITZDB_CONDITION_FAILED : BLITZDB_NO_MEMORY;
+    return status;
+}
+
+/* -- Ending ------------------------------------------------------------------------------------------ */
+
+/** What is in use is final. The shards of all keys are locked. */
+static void become_ordinary(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    const blitzdb_env *env = &section->core->env;
+    unmute(section);
+    for (struct bzd_tracked_key *tracked = optimistic->keys, *next; tracked != NULL; tracked = next) {
+        struct bzd_shard *shard = tracked->spot.shard;
+        bool is_final = tracked->is_in_use && bzd_tracked_key_is_changed(tracked);
+        next = tracked->next;
+        if (tracked->watch.link != NULL)
+            bzd_shard_unwatch(shard, env, &tracked->watch);
+        if (is_final)
+            bzd_shard_note_put(shard, tracked->spot.hash);
+        if (is_final && tracked->expired_keys + tracked->expired_fields > 0) {
+            shard->expired += tracked->expired_keys;
+            shard->expired_elements += tracked->expired_fields;
+        }
+        if (is_final && optimistic->resumed_ms != 0) /* for who began to count during a pause */
+            bzd_shard_count_write(shard);
+        bzd_tracked_key_destroy(tracked);
+    }
+    bzd_free(env, optimistic->names);
+    section->optimistic = NULL;
+}
+
+blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
+    struct bzd_optimistic *optimistic = section->optimistic;
+    if (!optimistic->is_working && !optimistic->has_changes) {
+        bzd_optimistic_discard(section); /* it took place before the pause */
+        return BLITZDB_OK;
+    }
+    blitzdb_status status = optimistic->is_working ? BLITZDB_OK : work(section);
+    /* With a part of it in the store and no memory for either way, nothing is left but to try again. */
+    while (status == BLITZDB_OK && use_all(optimistic) != BLITZDB_OK)
+        if (bzd_optimistic_pause(section) == BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+    if (status == BLITZDB_OK)
+        become_ordinary(section);
+    return status;
+}
+
+void bzd_optimistic_discard(struct bzd_section *section) {
+    (void)lock(section); /* all in order */
+    become_ordinary(section);
+}
