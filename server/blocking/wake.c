@@ -1,10 +1,25 @@
 #include "blocking/wake.h"
 
+#include <assert.h>
+
 #include "blocking/queues/ready_streams.h"
 #include "catalog/key_search.h"
 #include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/routing.h"
+
+static void reply_timeout(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
+                          struct bzs_reply *reply) {
+    (void)wait;
+    (void)state;
+    bzs_reply_null_array(reply);
+}
+
+static const struct bzs_suspend_reason for_keys = {.resumption = BZS_RESUME_BACKGROUND,
+                                                   .shown_as = BZS_BLOCKED,
+                                                   .is_open_ended = true,
+                                                   .reply = reply_timeout};
+static const struct bzs_suspend_reason for_retry = {.resumption = BZS_RESUME_DISPATCH};
 
 /** Makes the queues of a command's keys ready. Takes the mutex for the first of them, unless it is held, and
  * tells whether it is held then. */
@@ -56,6 +71,7 @@ static bool has_news(blitzdb *db, const struct bzs_key_queue_entry *entry,
 static struct bzs_background *claim_next(struct bzs_key_queue *queue, const struct bzs_background *newcomer) {
     uint32_t type = BLITZDB_TYPE_NONE;
     const struct bzs_key_queue_entry *in_vain = NULL;
+    assert(!bzs_link_is_alone(&queue->entries));
     blitzdb *db = background_at(queue->entries.next)->db;
     if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
         (type == BLITZDB_TYPE_NONE && queue->consumers == 0))
@@ -90,6 +106,8 @@ static void run_if_permitted(struct bzs_call *call) {
 static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queue *queue,
                   struct bzs_background *background) {
     const struct bzs_queued *queued = background->queued;
+    assert(background->session->blocked == BZS_BEING_SERVED);
+    assert(background->reply.size == 0);
     background->offered = (struct bzs_slice){queue->key, queue->size};
     bzs_proxy_session_run_with(background, run_if_permitted);
     if (background->reply.size == 0 && !background->reply.failed) {
@@ -140,16 +158,15 @@ static void signal_for(struct bzs_blocked_clients *clients, const struct bzs_bac
 
 bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition *condition) {
     struct bzs_blocked_clients *clients = &call->server->blocked_clients;
-    struct bzs_background *background = bzs_background_of_call(call);
+    struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
     pthread_mutex_lock(&clients->mutex);
     bool has_joined = join(clients, background, condition);
     if (has_joined) {
         call->session->background = background;
-        call->session->wait =
-            (struct bzs_wait){.kind = BZS_WAIT_KEYS, .needs_time = true, .until_ms = condition->until_ms};
-        bzs_session_block(call->session, BZS_BLOCKED);
+        bzs_session_suspend(call,
+                            (struct bzs_suspension){.reason = &for_keys, .until_ms = condition->until_ms});
     }
     signal_for(clients, background);
     serve_ready(clients, background);
@@ -159,9 +176,29 @@ bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition 
     return has_joined;
 }
 
+bool bzs_wake_is_awaited(const struct bzs_session *session) {
+    return bzs_session_is_waiting(session) && session->suspension.reason == &for_keys;
+}
+
+bool bzs_wake_to_retry(struct bzs_session *session) {
+    struct bzs_background *background = session->background;
+    if (!bzs_wake_is_awaited(session) ||
+        !bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
+        return false;
+    size_t size;
+    const struct bzs_queued *blocked = background->queued;
+    struct bzs_queued *copy = bzs_queued_create(blocked->command, blocked->argv, blocked->argc, &size);
+    (void)bzs_session_wake(session);
+    bzs_session_cancel_suspension(session);
+    session->suspension.queued = copy;
+    session->suspension.reason = copy != NULL ? &for_retry : NULL;
+    session->close_when_sent |= copy == NULL;
+    return true;
+}
+
 void bzs_wake_if_stream_is_gone(struct bzs_session *session) {
     struct bzs_blocked_clients *clients = &session->worker->server->blocked_clients;
-    if (session->wait.kind != BZS_WAIT_KEYS || session->background->type != BLITZDB_TYPE_STREAM)
+    if (!bzs_wake_is_awaited(session) || session->background->type != BLITZDB_TYPE_STREAM)
         return;
     pthread_mutex_lock(&clients->mutex);
     if (session->background->client.group.data != NULL)

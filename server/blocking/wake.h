@@ -28,6 +28,15 @@ struct bzs_wake_condition {
 /** Lets the session wait; false: no memory. */
 bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition *condition);
 
+/** Returns true if the session is waiting in a blocking command. */
+bool bzs_wake_is_awaited(const struct bzs_session *session);
+
+/**
+ * Wakes a blocked client so that its command is dispatched again. Returns false if the session is not blocked
+ * on keys, or if its command has already run.
+ */
+bool bzs_wake_to_retry(struct bzs_session *session);
+
 /** Ends the wait of a consumer whose stream went without a command: it expired, or was evicted. For the
  * session's worker. */
 void bzs_wake_if_stream_is_gone(struct bzs_session *session);

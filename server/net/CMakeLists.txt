@@ -7,6 +7,7 @@ target_sources(
             network.c
             admission.c
             certificate_login.c
+            suspended.c
             role_epoch.c
             durability.c
             delivery.c

@@ -121,7 +121,7 @@ void bzs_connection_discard_replies(struct bzs_connection *connection) {
                        held ? connection->held_first.output_begin : connection->iteration_begin);
     connection->held_first = nothing_held;
     connection->held_last = nothing_held;
-    bzs_session_give_up(&connection->session);
+    bzs_session_cancel_suspension(&connection->session);
     connection->commands_left = false;
     connection->session.close_when_sent = true;
 }

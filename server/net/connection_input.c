@@ -172,8 +172,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
                           size_t size) {
     struct bzs_session *session = &connection->session;
     uint64_t errors = connection->reply.errors;
-    if ((session->postponed != NULL || session->background != NULL) && !bzs_session_is_waiting(session) &&
-        !bzs_session_is_over(session))
+    if (bzs_session_is_woken(session) && !bzs_session_is_over(session))
         bzs_session_resume(session);
     if (bzs_input_size(&connection->input) > 0) {
         keep_input(connection, data, size);

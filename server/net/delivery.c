@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "blocking/wake.h"
+#include "net/suspended.h"
 #include "pubsub/output_limit.h"
 #include "pubsub/peer.h"
 #include "session/background.h"
@@ -183,19 +184,6 @@ static void close_if_killed(void *user, struct bzs_session *session) {
         schedule_close(session);
 }
 
-/** The sessions whose background commands are back go on with their next run, which answers them. */
-static void take_completed(struct bzs_loop *loop) {
-    for (struct bzs_background *background = bzs_background_collect(&loop->worker); background != NULL;
-         background = background->next) {
-        struct bzs_connection *connection = bzs_connection_of(background->session);
-        (void)bzs_session_end_wait(background->session);
-        atomic_store_explicit(&background->session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
-        connection->commands_left = true;
-        if (bzs_link_is_alone(&connection->active))
-            bzs_link_append(&loop->runnable, &connection->active);
-    }
-}
-
 void bzs_delivery_answer_calls(struct bzs_loop *loop) {
     if (atomic_load_explicit(&loop->worker.events, memory_order_acquire) == 0)
         return;
@@ -204,8 +192,8 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
         bzs_wake_after_host_writes(loop->worker.server);
     if ((calls & BZS_WORKER_MAIL) != 0)
         bzs_delivery_take_mail(loop);
-    if ((calls & BZS_WORKER_ERRANDS) != 0)
-        take_completed(loop);
+    if ((calls & BZS_WORKER_BACKGROUND) != 0)
+        bzs_suspended_collect(loop);
     if ((calls & BZS_WORKER_KILL) != 0)
         bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
     if ((calls & BZS_WORKER_WAITS) != 0)

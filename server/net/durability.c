@@ -1,8 +1,8 @@
 #include "net/durability.h"
 
 #include "net/role_epoch.h"
+#include "net/suspended.h"
 #include "raft/group/group.h"
-#include "session/dispatch/modes.h"
 #include "session/routing.h"
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
@@ -80,13 +80,14 @@ void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *co
 
 void bzs_durability_note_wait(struct bzs_loop *loop, struct bzs_session *session) {
     struct bzs_worker *worker = &loop->worker;
-    if (!bzs_session_is_waiting(session) || !bzs_link_is_alone(&session->waiting))
+    struct bzs_suspension *suspension = &session->suspension;
+    if (!suspension->is_waiting || !bzs_link_is_alone(&suspension->link))
         return;
     begin_waiting(loop);
-    bzs_session_begin_wait(session);
-    if (session->wait.until_ms < worker->wait_until_ms)
-        worker->wait_until_ms = session->wait.until_ms;
-    loop->must_sync |= session->wait.needs_log;
+    bzs_link_append(&worker->waiting, &suspension->link);
+    if (suspension->until_ms < worker->wait_until_ms)
+        worker->wait_until_ms = suspension->until_ms;
+    loop->must_sync |= suspension->needs_sync;
 }
 
 void bzs_durability_write_log(struct bzs_loop *loop) {
@@ -115,31 +116,6 @@ static void release_held(struct bzs_loop *loop, uint64_t durable, bool failed) {
         if (released || failed)
             bzs_link_remove(&connection->held);
         bzs_link_append(&loop->active, &connection->active);
-    }
-}
-
-/** Answers the sessions whose wait is over, and finds out when to look again. */
-static void end_waits(struct bzs_loop *loop, uint64_t durable, bool failed) {
-    struct bzs_worker *worker = &loop->worker;
-    struct bzs_wait_state state = {.raft_status = worker->server->raft_status,
-                                   .role_epoch = worker->role_epoch.number,
-                                   .has_log = worker->server->logs_writes,
-                                   .durable = durable,
-                                   .failed = failed,
-                                   .stopping = loop->stop_by_ms != 0,
-                                   .tick_ms = worker->tick_ms};
-    struct bzs_link *next;
-    worker->wait_until_ms = INT64_MAX;
-    for (struct bzs_link *link = worker->waiting.next; link != &worker->waiting; link = next) {
-        next = link->next;
-        struct bzs_session *session = BZS_LINK_OWNER(link, struct bzs_session, waiting);
-        if (bzs_wait_is_over(&session->wait, &state) || bzs_modes_is_unblocked(session)) {
-            bool is_answered = bzs_modes_end_wait(session, &state);
-            bzs_link_append(is_answered ? &loop->active : &loop->runnable,
-                            &bzs_connection_of(session)->active);
-        } else if (session->wait.until_ms < worker->wait_until_ms) {
-            worker->wait_until_ms = session->wait.until_ms;
-        }
     }
 }
 
@@ -182,7 +158,7 @@ static void follow_raft(struct bzs_loop *loop) {
         release_held(loop, progress.committed, false);
     if (progress.is_over) {
         discard_held(loop);
-        end_waits(loop, progress.committed, false);
+        bzs_suspended_poll(loop, progress.committed, false);
         bzs_role_epoch_renew(loop);
     }
     bzs_role_epoch_follow_slots(loop);
@@ -202,7 +178,7 @@ static void update_member(struct bzs_loop *loop, bool is_drained) {
         follow_raft(loop);
     bzs_deferred_release_committed(server);
     if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
-        end_waits(loop, worker->role_epoch.committed, false);
+        bzs_suspended_poll(loop, worker->role_epoch.committed, false);
     if (loop->must_sync)
         request_sync(loop, is_drained);
 }
@@ -231,7 +207,7 @@ void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     if (has_advanced)
         release_held(loop, durable, failed);
     if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
-        end_waits(loop, durable, failed);
+        bzs_suspended_poll(loop, durable, failed);
     loop->durable_seen = durable;
     loop->failures_seen = failures;
     if (loop->must_sync && !bzs_syncer_is_busy(syncer))

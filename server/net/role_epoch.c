@@ -1,6 +1,8 @@
 #include "net/role_epoch.h"
 
+#include "blocking/wake.h"
 #include "catalog/key_search.h"
+#include "net/suspended.h"
 #include "pubsub/peer.h"
 #include "scripting/function_store.h"
 #include "session/background.h"
@@ -39,25 +41,6 @@ static bool listens_to_keys(const struct bzs_session *session) {
 }
 
 /**
- * Unblocks a session and has its command dispatched again. Returns false if the command has already run or is
- * running.
- */
-static bool retry_blocked_command(struct bzs_session *session) {
-    struct bzs_background *background = session->background;
-    if (session->wait.kind != BZS_WAIT_KEYS ||
-        !bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
-        return false;
-    size_t size;
-    session->postponed = bzs_queued_create(background->queued->command, background->queued->argv,
-                                           background->queued->argc, &size);
-    session->close_when_sent |= session->postponed == NULL;
-    (void)bzs_session_end_wait(session);
-    bzs_session_give_up(session);
-    bzs_connection_of(session)->commands_left = true;
-    return true;
-}
-
-/**
  * Invalidates the watches of a session. If it needs more work, it is added to the loop's turn, because the
  * waiters must not be locked while the list of sessions is locked.
  */
@@ -78,7 +61,7 @@ static void review_session(void *user, struct bzs_session *session) {
 static bool awaits_lost_key(const struct bzs_session *session) {
     const struct bzs_queued *queued = session->background->queued;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
-    return session->wait.kind == BZS_WAIT_KEYS &&
+    return bzs_wake_is_awaited(session) &&
            bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
            bzs_router_is_foreign_key(session->worker->server->cluster, queued->argv[ranges[0].first]);
 }
@@ -86,8 +69,8 @@ static bool awaits_lost_key(const struct bzs_session *session) {
 static void end_background_commands(struct bzs_loop *loop) {
     for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
         struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
-        if (session->background != NULL && session->is_on_data && !retry_blocked_command(session)) {
-            bzs_session_give_up(session);
+        if (session->background != NULL && session->is_on_data && !bzs_suspended_retry(loop, session)) {
+            bzs_session_cancel_suspension(session);
             session->close_when_sent = true;
         }
     }
@@ -132,6 +115,6 @@ void bzs_role_epoch_follow_slots(struct bzs_loop *loop) {
     for (struct bzs_link *link = loop->active.next; link != &loop->active; link = link->next) {
         struct bzs_session *session = &BZS_LINK_OWNER(link, struct bzs_connection, active)->session;
         if (session->background != NULL && awaits_lost_key(session))
-            (void)retry_blocked_command(session);
+            (void)bzs_suspended_retry(loop, session);
     }
 }

@@ -174,7 +174,7 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
         session->background->has_input_ended = true;
     bool is_done = !connection->commands_left && !bzs_session_is_waiting(session);
     session->close_when_sent |=
-        connection->stream.has_ended && (is_done || bzs_wait_is_for_others(&session->wait));
+        connection->stream.has_ended && (is_done || bzs_session_wait_is_open_ended(session));
     if (!session->close_now)
         update_interest(loop, connection);
     if (session->close_now || (session->close_when_sent && bzs_reply_pending(&connection->reply) == 0)) {

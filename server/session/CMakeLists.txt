@@ -1,7 +1,7 @@
 # Who a client is, and what its commands leave behind.
 target_sources(
     blitzdb_server_core
-    PRIVATE waiting.c
+    PRIVATE suspend.c
             address.c
             status.c
             background.c

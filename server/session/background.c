@@ -1,5 +1,6 @@
 #include "session/background.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,24 +25,53 @@ static struct bzs_queued *borrow(const struct bzs_command *command, const struct
     return queued;
 }
 
-struct bzs_background *bzs_background_create(struct bzs_worker *worker, const struct bzs_command *command,
-                                             const struct bzs_slice *argv, size_t argc) {
+struct bzs_background *bzs_background_create(const struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    struct bzs_worker *worker = session->worker;
     size_t size;
+    /* Private arguments are wiped from the input while the background command is still running. */
+    bool wants_input =
+        (call->command->traits & BZS_PRIVATE) == 0 && fills_input(worker, call->argv, call->argc);
     struct bzs_background *background = malloc(sizeof(*background));
     if (background == NULL)
         return NULL;
-    bool is_wiped =
-        (command->traits & BZS_PRIVATE) != 0; /* in the input, while the background command is under way */
-    *background = (struct bzs_background){.worker = worker,
-                                          .wants_input = !is_wiped && fills_input(worker, argv, argc)};
+    *background = (struct bzs_background){
+        .worker = worker,
+        .queued = wants_input ? borrow(call->command, call->argv, call->argc)
+                              : bzs_queued_create(call->command, call->argv, call->argc, &size),
+        .db = call->db,
+        .session_id = session->id,
+        .since_ms = bzs_clock_ms(CLOCK_MONOTONIC),
+        .leader_epoch = worker->role_epoch.leads ? worker->role_epoch.number : 0,
+        .session = session,
+        .wants_input = wants_input,
+        .keyspace = session->keyspace};
+    if (background->queued == NULL) {
+        free(background);
+        return NULL;
+    }
+    background->caller = bzs_user_retain(session->user);
     bzs_reply_init(&background->reply);
     bzs_reply_init(&background->behind);
-    background->queued =
-        background->wants_input ? borrow(command, argv, argc) : bzs_queued_create(command, argv, argc, &size);
-    if (background->queued != NULL)
-        return background;
-    free(background);
-    return NULL;
+    background->reply.protocol = call->reply->protocol;
+    background->behind.protocol = call->reply->protocol;
+    return background;
+}
+
+bool bzs_background_submit(const struct bzs_call *call, struct bzs_background *background,
+                           enum bzs_job_class job_class) {
+    if (!bzs_job_pool_submit(&call->server->jobs, job_class, &background->job)) {
+        bzs_background_destroy(background);
+        return false;
+    }
+    bzs_background_await(call, background);
+    return true;
+}
+
+void bzs_background_await(const struct bzs_call *call, struct bzs_background *background) {
+    call->session->background = background;
+    bzs_session_suspend(
+        call, (struct bzs_suspension){.reason = &bzs_suspend_for_background, .until_ms = INT64_MAX});
 }
 
 static void release(struct bzs_job *job) {
@@ -56,6 +86,7 @@ static void release(struct bzs_job *job) {
 }
 
 void bzs_background_destroy(struct bzs_background *background) {
+    assert(background->client.entry_count == 0);
     struct bzs_server *server = background->worker->server;
     bool is_large =
         background->input != NULL || bzs_reply_pending(&background->reply) >= BZS_BACKGROUND_LARGE_SIZE;
@@ -70,7 +101,7 @@ void bzs_background_complete(struct bzs_background *background) {
     do
         background->next = first;
     while (!atomic_compare_exchange_weak(&worker->completed, &first, background));
-    bzs_worker_notify(worker, BZS_WORKER_ERRANDS);
+    bzs_worker_notify(worker, BZS_WORKER_BACKGROUND);
 }
 
 struct bzs_background *bzs_background_collect(struct bzs_worker *worker) {
@@ -80,10 +111,13 @@ struct bzs_background *bzs_background_collect(struct bzs_worker *worker) {
          background = next) {
         next = background->next;
         background->next = awaited;
-        if (background->session != NULL)
-            awaited = background;
-        else
+        if (background->session == NULL) {
             bzs_background_destroy(background);
+            continue;
+        }
+        assert(background->session->background == background);
+        (void)bzs_session_wake(background->session);
+        awaited = background;
     }
     return awaited;
 }

@@ -16,8 +16,7 @@
 
 #include "blocking/queues/blocked_clients.h"
 #include "jobs/job_pool.h"
-#include "session/multi.h"
-#include "session/shared/worker.h"
+#include "session/call.h"
 
 /** From this size on, copying or releasing bytes is worth avoiding in the thread of a worker. */
 #define BZS_BACKGROUND_LARGE_SIZE ((size_t)256 * 1024)
@@ -65,9 +64,15 @@ struct bzs_background {
     struct bzs_background *next; /**< among those that are back */
 };
 
-/** Copies a command, or leaves huge arguments where they are; see `wants_input`. NULL: no memory. */
-struct bzs_background *bzs_background_create(struct bzs_worker *worker, const struct bzs_command *command,
-                                             const struct bzs_slice *argv, size_t argc);
+/** Copies a call, or leaves huge arguments where they are (see `wants_input`). NULL means no memory. */
+struct bzs_background *bzs_background_create(const struct bzs_call *call);
+
+/** Submits the `job` and awaits it. If the pool has no thread, it destroys the command and returns false. */
+bool bzs_background_submit(const struct bzs_call *call, struct bzs_background *background,
+                           enum bzs_job_class job_class);
+
+/** Suspends the session of the call until another thread has completed its background command. */
+void bzs_background_await(const struct bzs_call *call, struct bzs_background *background);
 
 /** Releases it; a large one in a side thread. */
 void bzs_background_destroy(struct bzs_background *background);

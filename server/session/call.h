@@ -39,15 +39,9 @@ static inline void bzs_call_miss(const struct bzs_call *call) {
     bzs_counter_add(&call->session->worker->counters.misses, 1);
 }
 
-/** Keeps a command to run it when its wait is over. Without memory for that the session ends. */
-static inline void bzs_session_put_off(struct bzs_session *session, const struct bzs_call *call,
-                                       int64_t until_ms) {
-    size_t size;
-    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
-    if (session->postponed == NULL)
-        session->close_now = true;
-    else
-        session->wait = (struct bzs_wait){.kind = BZS_WAIT_PAUSE, .needs_time = true, .until_ms = until_ms};
+/** Returns false if the command must be answered at once: inside a transaction, or without an event loop. */
+static inline bool bzs_call_may_suspend(const struct bzs_call *call) {
+    return !call->session->in_exec && call->session->worker->owner->has_gone != NULL;
 }
 
 #endif

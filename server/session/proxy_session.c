@@ -4,35 +4,6 @@
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 
-struct bzs_background *bzs_background_of_call(const struct bzs_call *call) {
-    struct bzs_session *session = call->session;
-    struct bzs_background *background =
-        bzs_background_create(session->worker, call->command, call->argv, call->argc);
-    if (background == NULL)
-        return NULL;
-    background->session = session;
-    background->session_id = session->id;
-    background->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    background->leader_epoch = session->worker->role_epoch.leads ? session->worker->role_epoch.number : 0;
-    background->caller = bzs_user_retain(session->user);
-    background->db = call->db;
-    background->keyspace = session->keyspace;
-    background->reply.protocol = call->reply->protocol;
-    background->behind.protocol = call->reply->protocol;
-    return background;
-}
-
-bool bzs_background_submit(struct bzs_background *background, enum bzs_job_class job_class) {
-    struct bzs_session *session = background->session;
-    if (!bzs_job_pool_submit(&background->worker->server->jobs, job_class, &background->job)) {
-        bzs_background_destroy(background);
-        return false;
-    }
-    session->background = background;
-    session->wait = BZS_WAIT_FOR_BACKGROUND;
-    return true;
-}
-
 void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler) {
     struct bzs_worker worker = {.server = background->worker->server, .owner = &bzs_worker_owner_none};
     struct bzs_session session = {.worker = &worker,

@@ -96,10 +96,23 @@ bool bzs_routing_has_leader(const struct bzs_worker *worker) {
     return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, &leader);
 }
 
-bool bzs_routing_should_retry(const struct bzs_session *session) {
-    return session->wait.raft_status_changes != session->worker->role_epoch.status_changes_seen ||
-           (session->wait.is_for_room && has_room(session->worker));
+static bool has_status_changed(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return wait->value != state->worker->role_epoch.status_changes_seen;
 }
+
+static bool may_have_room(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return has_status_changed(wait, state) || has_room(state->worker);
+}
+
+/* The `value` of these suspensions is the number of changes of the Raft status that the worker had seen. */
+static const struct bzs_suspend_reason for_status = {.resumption = BZS_RESUME_DISPATCH,
+                                                     .at_shutdown = BZS_SHUTDOWN_WAKES,
+                                                     .shown_as = BZS_POSTPONED,
+                                                     .is_over = has_status_changed};
+static const struct bzs_suspend_reason for_room = {.resumption = BZS_RESUME_DISPATCH,
+                                                   .at_shutdown = BZS_SHUTDOWN_WAKES,
+                                                   .shown_as = BZS_POSTPONED,
+                                                   .is_over = may_have_room};
 
 /** Cluster clients expect the error itself from EXEC, not EXECABORT. */
 static void refuse(struct bzs_call *call, const char *error) {
@@ -110,15 +123,13 @@ static void refuse(struct bzs_call *call, const char *error) {
     }
 }
 
-static void put_off(struct bzs_call *call, int64_t until_ms) {
-    struct bzs_session *session = call->session;
-    if (call->server->stopping) {
+static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *reason, int64_t until_ms) {
+    uint64_t changes = call->session->worker->role_epoch.status_changes_seen;
+    if (call->server->stopping)
         refuse(call, "CLUSTERDOWN This member is stopping");
-        return;
-    }
-    bzs_session_put_off(session, call, until_ms);
-    session->wait.is_for_group = true;
-    session->wait.raft_status_changes = session->worker->role_epoch.status_changes_seen;
+    else
+        bzs_session_suspend(
+            call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = changes});
 }
 
 /** The patience is the worker's, or each command of a pipeline would wait anew. */
@@ -130,7 +141,7 @@ static void await_leader(struct bzs_call *call) {
     int64_t until_ms =
         worker->role_epoch.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
     if (worker->tick_ms < until_ms)
-        put_off(call, until_ms);
+        postpone(call, &for_status, until_ms);
     else
         refuse(call, "CLUSTERDOWN The cluster is down");
 }
@@ -173,8 +184,7 @@ static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) 
 static bool admit_as_leader(struct bzs_call *call, enum need need) {
     if (need != ROOM || has_room(call->session->worker))
         return true;
-    put_off(call, call->session->worker->tick_ms + ROOM_LOOK_MS);
-    call->session->wait.is_for_room = true;
+    postpone(call, &for_room, call->session->worker->tick_ms + ROOM_LOOK_MS);
     return false;
 }
 
@@ -210,7 +220,7 @@ static bool passes_gate(struct bzs_call *call) {
     if (verdict == BZS_ROUTER_REFUSED)
         refuse(call, error);
     else if (verdict == BZS_ROUTER_WAIT)
-        put_off(call, worker->tick_ms + call->server->config->group.election_ms);
+        postpone(call, &for_status, worker->tick_ms + call->server->config->group.election_ms);
     return verdict == BZS_ROUTER_ADMITTED;
 }
 

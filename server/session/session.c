@@ -5,7 +5,6 @@
 #include "acl/check.h"
 #include "pubsub/peer.h"
 #include "pubsub/tracking.h"
-#include "session/background.h"
 #include "session/multi.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -92,7 +91,6 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
                                     .authenticated = true,
                                     .protocol = 2,
                                     .multi_commands = -1};
-    bzs_link_init(&session->waiting);
     bzs_link_init(&session->all);
     follow_user(session);
 }
@@ -100,12 +98,11 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
 void bzs_session_deinit(struct bzs_session *session) {
     struct bzs_peer *peer = atomic_load(&session->peer);
     bzs_session_leave(session);
-    bzs_session_give_up(session);
+    bzs_session_cancel_suspension(session);
     if (peer != NULL)
         bzs_peer_retire(peer);
     bzs_multi_destroy(session->multi);
     bzs_session_set_authenticated(session, true); /* nobody who is out any more */
-    bzs_queued_destroy(session->postponed);
     bzs_user_release(session->user);
     free(session->name);
     free(session->library_name);
@@ -237,45 +234,6 @@ void bzs_session_save_flush(struct bzs_session *session) {
         return;
     session->must_save = false;
     (void)bzs_keeper_snapshot_next(&session->worker->server->keeper);
-}
-
-void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how) {
-    atomic_store(&session->has_timeout, how == BZS_BLOCKED && session->wait.until_ms != INT64_MAX);
-    atomic_store(&session->blocked, (uint8_t)how);
-    atomic_fetch_add_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
-}
-
-enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
-    enum bzs_session_blocked blocked = atomic_exchange(&session->blocked, BZS_NOT_BLOCKED);
-    if (blocked != BZS_NOT_BLOCKED)
-        atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
-    return blocked;
-}
-
-/** Who waits for keys was blocked when it joined their queues, and may have been served since. */
-void bzs_session_begin_wait(struct bzs_session *session) {
-    bzs_link_append(&session->worker->waiting, &session->waiting);
-    if (session->wait.kind != BZS_WAIT_LOGIN && session->background == NULL)
-        bzs_session_block(session, session->wait.kind == BZS_WAIT_PAUSE ? BZS_POSTPONED : BZS_BLOCKED);
-}
-
-enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session) {
-    session->wait.kind = BZS_WAIT_NONE;
-    bzs_link_remove(&session->waiting);
-    return bzs_session_unblock(session);
-}
-
-void bzs_session_give_up(struct bzs_session *session) {
-    struct bzs_background *background = session->background;
-    if (background != NULL) {
-        if (!bzs_session_is_waiting(session) ||
-            bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
-            bzs_background_destroy(background);
-        else
-            background->session = NULL;
-    }
-    session->background = NULL;
-    (void)bzs_session_end_wait(session);
 }
 
 void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visit, void *user) {

@@ -24,7 +24,7 @@
 
 #include "base/link.h"
 #include "protocol/reply.h"
-#include "session/waiting.h"
+#include "session/suspend.h"
 
 struct bzs_command;
 struct bzs_background;
@@ -55,16 +55,6 @@ enum bzs_session_modes {
     BZS_MODE_NO_TOUCH = 128,       /**< CLIENT NO-TOUCH; shown, nothing more */
 };
 
-/** Whether a session waits, and who ends it; values of `blocked`. */
-enum bzs_session_blocked {
-    BZS_NOT_BLOCKED = 0,
-    BZS_POSTPONED,    /**< by CLIENT PAUSE or a claim, whose end alone ends it */
-    BZS_BEING_SERVED, /**< its key has come, and some thread runs its command */
-    BZS_BLOCKED,
-    BZS_UNBLOCK_TIMEOUT, /**< CLIENT UNBLOCK: as if the time was up */
-    BZS_UNBLOCK_ERROR,   /**< CLIENT UNBLOCK ERROR */
-};
-
 /** The addresses of a session that has none. */
 #define BZS_NO_ADDRESS "?:0\0?:0"
 
@@ -82,14 +72,12 @@ struct bzs_session {
     struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
     uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
     int64_t unauthenticated_since_ms; /**< since when it is not logged in, on the clock of `tick_ms` */
-    struct bzs_wait wait;    /**< what the last command waits for; those behind it do not run meanwhile */
-    struct bzs_link waiting; /**< in the worker's list of sessions that wait */
-    struct bzs_queued *postponed;      /**< the command to run when the server pauses no more; NULL: none */
-    struct bzs_background *background; /**< the command that another thread runs for it; NULL: none */
-    int fd;                            /**< number of the socket, shown by CLIENT LIST; -1: none */
-    uint8_t durability;                /**< ::bzs_durability */
-    uint8_t login_stage;               /**< see session/dispatch/login.h */
-    bool holds_replies;                /**< writes are answered after their sync */
+    struct bzs_suspension suspension;
+    /** The background command that the suspension waits for, or NULL. A proxy session has the one it runs. */
+    struct bzs_background *background;
+    int fd;                   /**< number of the socket, shown by CLIENT LIST; -1: none */
+    uint8_t durability;       /**< ::bzs_durability */
+    bool holds_replies;       /**< writes are answered after their sync */
     bool authenticated;       /**< true from the start if no password is set; see below who sets it */
     bool in_exec;             /**< the commands of a transaction or script run: none may wait */
     bool wrote;               /**< a write command ran in this turn */
@@ -104,8 +92,8 @@ struct bzs_session {
     bool ends_server : 1;     /**< by SHUTDOWN: its peer sees the end once the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
-    _Atomic uint16_t keyspace;
     _Atomic uint8_t protocol;
+    _Atomic uint16_t keyspace;
     _Atomic uint8_t modes;        /**< ::bzs_session_modes */
     _Atomic uint8_t blocked;      /**< ::bzs_session_blocked; others may end it */
     _Atomic bool has_timeout;     /**< while it is blocked: the wait has a time limit */
@@ -197,32 +185,30 @@ static inline void bzs_session_note_write(struct bzs_session *session, bool writ
     session->must_hold |= writes && session->holds_replies;
 }
 
-/** True while the last command waits. */
+/** Returns true while the session is suspended and has not been woken. */
 static inline bool bzs_session_is_waiting(const struct bzs_session *session) {
-    return session->wait.kind != BZS_WAIT_NONE;
+    return session->suspension.is_waiting;
 }
 
-/** True while a stranger waits for the slow hash of its password. Nothing more is read from it meanwhile, and
- * what came with the login is not held against it. */
+/** Returns true if the session has been woken and not yet resumed. */
+static inline bool bzs_session_is_woken(const struct bzs_session *session) {
+    return session->suspension.reason != NULL && !session->suspension.is_waiting;
+}
+
+/** Returns true if the session may wait without limit, so that it is not kept once its input has ended. */
+static inline bool bzs_session_wait_is_open_ended(const struct bzs_session *session) {
+    const struct bzs_suspension *suspension = &session->suspension;
+    return suspension->is_waiting && (suspension->reason->is_open_ended || suspension->replicas > 0);
+}
+
+/**
+ * Returns true while an unauthenticated client waits for the slow hash of its password. Nothing more is read
+ * from it meanwhile, and the input that came with the login is exempt from the limit for such clients.
+ */
 static inline bool bzs_session_awaits_hash(const struct bzs_session *session) {
-    return !session->authenticated &&
-           (session->background != NULL || (session->postponed != NULL && session->wait.is_for_hash));
+    const struct bzs_suspend_reason *reason = session->suspension.reason;
+    return !session->authenticated && reason != NULL && (session->background != NULL || reason->awaits_hash);
 }
-
-/** Shows and counts it as blocked. */
-void bzs_session_block(struct bzs_session *session, enum bzs_session_blocked how);
-
-/** Ends that, and tells what it was. Also for the thread that serves it. */
-enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session);
-
-/** Joins the sessions of the worker that wait, for what `wait` says. */
-void bzs_session_begin_wait(struct bzs_session *session);
-
-/** Waits no more; tells whether somebody else has ended it. */
-enum bzs_session_blocked bzs_session_end_wait(struct bzs_session *session);
-
-/** Waits no more, and wants no answer. */
-void bzs_session_give_up(struct bzs_session *session);
 
 /** The address of this side. */
 static inline const char *bzs_session_local_address(const struct bzs_session *session) {

@@ -1,5 +1,6 @@
 #include "blocking/queues/blocked_clients.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +13,8 @@ void bzs_blocked_clients_init(struct bzs_blocked_clients *clients) {
 }
 
 void bzs_blocked_clients_deinit(struct bzs_blocked_clients *clients) {
+    assert(clients->queue_count == 0);
+    assert(clients->consumer_queue_count == 0);
     bzs_map_deinit(&clients->queues);
     pthread_mutex_destroy(&clients->mutex);
 }
@@ -48,6 +51,8 @@ static struct bzs_key_queue *create_queue(struct bzs_blocked_clients *clients, u
 }
 
 static void destroy_queue(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue) {
+    assert(queue->consumers == 0);
+    assert(clients->counters[queue->node.hash % BZS_BLOCKED_CLIENTS_COUNTERS] > 0);
     bzs_key_watcher_remove(&queue->watched);
     atomic_fetch_sub(&clients->queue_count, 1);
     atomic_fetch_sub(&clients->counters[queue->node.hash % BZS_BLOCKED_CLIENTS_COUNTERS], 1);
@@ -78,6 +83,7 @@ void bzs_blocked_clients_mark_ready(struct bzs_blocked_clients *clients, struct 
 
 bool bzs_blocked_clients_add(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client,
                              unsigned keyspace, const struct bzs_slice *keys, size_t count) {
+    assert(client->entry_count == 0);
     *client = (struct bzs_blocked_client){.entries = calloc(count, sizeof(*client->entries))};
     if (client->entries == NULL)
         return false;
@@ -97,6 +103,7 @@ bool bzs_blocked_clients_add(struct bzs_blocked_clients *clients, struct bzs_blo
 
 void bzs_blocked_clients_set_group(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client,
                                    struct bzs_slice group) {
+    assert(client->group.data == NULL);
     client->group = group;
     for (size_t i = 0; i < client->entry_count; i++)
         if (client->entries[i].queue->consumers++ == 0)
@@ -106,6 +113,7 @@ void bzs_blocked_clients_set_group(struct bzs_blocked_clients *clients, struct b
 void bzs_blocked_clients_remove(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client) {
     for (size_t i = 0; i < client->entry_count; i++) {
         struct bzs_key_queue_entry *entry = &client->entries[i];
+        assert(entry->client == client);
         bzs_link_remove(&entry->link);
         if (client->group.data != NULL && --entry->queue->consumers == 0)
             atomic_fetch_sub(&clients->consumer_queue_count, 1);

@@ -23,28 +23,72 @@ static bool read_until(struct bzs_call *call, size_t index, int64_t *until_ms_ou
     return false;
 }
 
-/** Answers at once if there is nothing to wait for, else stops the connection. */
-static void wait_or_answer(struct bzs_call *call, struct bzs_wait *wait, int64_t replicas) {
+/* The `value` of these suspensions is the WAL position up to which the session has written. */
+
+static bool is_durable(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return state->worker->server->logs_writes && state->durable >= wait->value;
+}
+
+static struct bzs_commit_progress progress_of(const struct bzs_suspension *wait,
+                                              const struct bzs_wait_state *state) {
+    const struct bzs_worker *worker = state->worker;
+    if (worker->server->raft_status == NULL)
+        return (struct bzs_commit_progress){0};
+    return bzs_raft_status_progress(worker->server->raft_status, worker->role_epoch.number, wait->value);
+}
+
+/** A shutdown ends the wait for replicas, but not the wait for a sync, which does not take long. */
+static bool is_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    struct bzs_commit_progress progress = progress_of(wait, state);
+    if ((wait->needs_sync && state->failed) || progress.is_over)
+        return true;
+    if (progress.replicas < wait->replicas)
+        return state->stopping;
+    return !wait->needs_sync || is_durable(wait, state);
+}
+
+static void reply_to_wait(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
+                          struct bzs_reply *reply) {
+    bzs_reply_integer(reply, progress_of(wait, state).replicas);
+}
+
+static void reply_to_waitaof(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
+                             struct bzs_reply *reply) {
+    if (wait->needs_sync && state->failed && !is_durable(wait, state)) {
+        bzs_reply_error(reply, "MISCONF Errors writing to the AOF file: it could not be synced");
+        return;
+    }
+    bzs_reply_array(reply, 2);
+    bzs_reply_integer(reply, is_durable(wait, state) ? 1 : 0);
+    bzs_reply_integer(reply, progress_of(wait, state).replicas);
+}
+
+static const struct bzs_suspend_reason for_wait = {
+    .at_shutdown = BZS_SHUTDOWN_WAITS, .shown_as = BZS_BLOCKED, .is_over = is_over, .reply = reply_to_wait};
+static const struct bzs_suspend_reason for_waitaof = {.at_shutdown = BZS_SHUTDOWN_WAITS,
+                                                      .shown_as = BZS_BLOCKED,
+                                                      .is_over = is_over,
+                                                      .reply = reply_to_waitaof};
+
+/** Replies at once if there is nothing to wait for, and otherwise suspends the session. */
+static void wait_or_answer(struct bzs_call *call, struct bzs_suspension *wait, int64_t replicas) {
     wait->replicas = (uint8_t)(replicas < 0 ? 0 : replicas < UINT8_MAX ? replicas : UINT8_MAX);
-    wait->log_position = bzs_session_log_position(call->session);
-    if (wait->log_position == 0) /* who has written nothing is told how many members are up to date */
-        wait->log_position = call->session->worker->role_epoch.committed;
-    struct bzs_wait_state state = {.raft_status = call->server->raft_status,
-                                   .role_epoch = call->session->worker->role_epoch.number,
-                                   .has_log = call->server->logs_writes,
-                                   .durable = blitzdb_durable_position(call->server->db),
-                                   .tick_ms = call->session->worker->tick_ms};
+    wait->value = bzs_session_log_position(call->session);
+    if (wait->value == 0) /* A session without writes is told how many members are up to date. */
+        wait->value = call->session->worker->role_epoch.committed;
+    struct bzs_wait_state state = {.worker = call->session->worker,
+                                   .durable = blitzdb_durable_position(call->server->db)};
     if (bzs_server_follows(call->server))
         bzs_reply_error(call->reply, "ERR %s cannot be used with replica instances.",
-                        wait->kind == BZS_WAIT_LOG ? "WAITAOF" : "WAIT");
-    else if (bzs_wait_is_over(wait, &state) || call->session->in_exec)
-        bzs_wait_answer(wait, &state, call->reply);
+                        wait->reason == &for_waitaof ? "WAITAOF" : "WAIT");
+    else if (call->session->in_exec || is_over(wait, &state))
+        wait->reason->reply(wait, &state, call->reply);
     else
-        call->session->wait = *wait;
+        bzs_session_suspend(call, *wait);
 }
 
 static void run_wait(struct bzs_call *call) {
-    struct bzs_wait wait = {.kind = BZS_WAIT_REPLICAS};
+    struct bzs_suspension wait = {.reason = &for_wait};
     int64_t replicas;
     if (!bzs_arg_integer(call, 1, &replicas) || !read_until(call, 2, &wait.until_ms))
         return;
@@ -52,7 +96,7 @@ static void run_wait(struct bzs_call *call) {
 }
 
 static void run_waitaof(struct bzs_call *call) {
-    struct bzs_wait wait = {.kind = BZS_WAIT_LOG};
+    struct bzs_suspension wait = {.reason = &for_waitaof};
     int64_t logs, replicas;
     if (!bzs_arg_integer(call, 1, &logs))
         return;
@@ -71,7 +115,7 @@ static void run_waitaof(struct bzs_call *call) {
                         "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
         return;
     }
-    wait.needs_log = logs > 0;
+    wait.needs_sync = logs > 0;
     wait_or_answer(call, &wait, replicas);
 }
 

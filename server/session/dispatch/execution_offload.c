@@ -87,7 +87,7 @@ static bool send_off(const struct bzs_execution *execution, struct bzs_backgroun
 /** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
 static bool go_aside(const struct bzs_execution *execution) {
     struct bzs_session *session = execution->call->session;
-    struct bzs_background *background = bzs_background_of_call(execution->call);
+    struct bzs_background *background = bzs_background_create(execution->call);
     if (background == NULL)
         return false;
     if (!send_off(execution, background)) {
@@ -96,8 +96,7 @@ static bool go_aside(const struct bzs_execution *execution) {
     }
     if (execution->queue != NULL)
         session->multi = NULL;
-    session->background = background;
-    session->wait = BZS_WAIT_FOR_BACKGROUND;
+    bzs_background_await(execution->call, background);
     return true;
 }
 

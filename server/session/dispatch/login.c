@@ -1,7 +1,7 @@
 #include "session/dispatch/login.h"
 
 #include "session/address.h"
-#include "session/proxy_session.h"
+#include "session/background.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
 
@@ -27,24 +27,16 @@ static bool takes_fast_path(struct bzs_call *call, const struct bzs_user *user, 
     return false;
 }
 
-static void delay(struct bzs_call *call, bool is_for_hash) {
-    struct bzs_session *session = call->session;
-    size_t size;
-    if (session->in_exec) {
+static const struct bzs_suspend_reason for_throttle = {.resumption = BZS_RESUME_LOGIN};
+static const struct bzs_suspend_reason for_permit = {.resumption = BZS_RESUME_LOGIN, .awaits_hash = true};
+
+static void delay(struct bzs_call *call, const struct bzs_suspend_reason *reason, int64_t delay_ms) {
+    if (call->session->in_exec)
         bzs_reply_error(call->reply, "ERR too many wrong passwords: log in outside of a transaction");
-        return;
-    }
-    session->postponed = bzs_queued_create(call->command, call->argv, call->argc, &size);
-    if (session->postponed == NULL) {
-        session->close_now = true;
-        return;
-    }
-    session->login_stage = BZS_LOGIN_DELAYED;
-    int64_t delay_ms = is_for_hash ? BZS_LOGIN_RETRY_MS : BZS_LOGIN_DELAY_MS;
-    session->wait = (struct bzs_wait){.kind = BZS_WAIT_LOGIN,
-                                      .needs_time = true,
-                                      .is_for_hash = is_for_hash,
-                                      .until_ms = session->worker->tick_ms + delay_ms};
+    else
+        bzs_session_suspend(
+            call,
+            (struct bzs_suspension){.reason = reason, .until_ms = call->session->worker->tick_ms + delay_ms});
 }
 
 /** Counts a failure, and says once that somebody guesses. */
@@ -75,7 +67,7 @@ static void unseal(struct bzs_job *job) {
 
 static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
                       struct bzs_login_permit *place) {
-    struct bzs_background *background = bzs_background_of_call(call);
+    struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
     bzs_user_release(background->caller);
@@ -83,7 +75,7 @@ static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t passw
     background->user = &background->queued->argv[password_at];
     background->login_place = place;
     background->job.run = unseal;
-    return bzs_background_submit(background, BZS_JOB_PASSWORD);
+    return bzs_background_submit(call, background, BZS_JOB_PASSWORD);
 }
 
 /** Lets the session wait for the slow hashes; false: they have to be made here. */
@@ -94,7 +86,7 @@ static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t passwo
     bzs_address_key(call->session->address, key);
     struct bzs_login_permit *place = bzs_login_limit_take_permit(&call->server->login_limit, key);
     if (place == NULL) {
-        delay(call, true);
+        delay(call, &for_permit, BZS_LOGIN_RETRY_MS);
     } else if (!hand_over(call, user, password_at, place)) {
         place->is_taken = false;
         return false;
@@ -115,7 +107,7 @@ static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t
 }
 
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
-    enum bzs_login_stage stage = call->session->login_stage;
+    enum bzs_login_stage stage = call->session->suspension.login_stage;
     struct bzs_user *user = bzs_access_find(&call->server->access, name);
     enum bzs_match match = BZS_MATCH_UNKNOWN;
     if (stage != BZS_LOGIN_NEW || !is_suspect(call->session))
@@ -123,7 +115,7 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
     else if (takes_fast_path(call, user, name, call->argv[password_at]))
         match = BZS_MATCH_YES;
     else
-        delay(call, false);
+        delay(call, &for_throttle, BZS_LOGIN_DELAY_MS);
     if (match == BZS_MATCH_YES)
         bzs_session_set_user(call->session, bzs_user_retain(user));
     else if (match == BZS_MATCH_NO)

@@ -5,7 +5,6 @@
 
 #include "catalog/key_search.h"
 #include "pubsub/tracking.h"
-#include "session/background.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/monitor.h"
 #include "session/dispatch/scope.h"
@@ -61,13 +60,22 @@ static bool is_read_only(const struct bzs_call *call) {
 }
 
 /** When the pause ends that concerns the command; 0: none does. */
-static int64_t paused_until(const struct bzs_session *session, bool reads_only) {
-    const struct bzs_server *server = session->worker->server;
-    int64_t tick_ms = session->worker->tick_ms;
+static int64_t paused_until(const struct bzs_worker *worker, bool reads_only) {
+    const struct bzs_server *server = worker->server;
     int64_t until_ms = atomic_load(&server->hub.pause_until_ms);
     bool concerned = atomic_load(&server->hub.pause_all) || !reads_only;
-    return concerned && until_ms > tick_ms ? until_ms : 0;
+    return concerned && until_ms > worker->tick_ms ? until_ms : 0;
 }
+
+static bool is_pause_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return paused_until(state->worker, wait->value != 0) == 0;
+}
+
+/** CLIENT PAUSE is in effect. The suspension's `value` is 1 if the command only reads. */
+static const struct bzs_suspend_reason for_pause = {.resumption = BZS_RESUME_DISPATCH,
+                                                    .shown_as = BZS_POSTPONED,
+                                                    .is_open_ended = true,
+                                                    .is_over = is_pause_over};
 
 /** Puts the command off if the server pauses. Who finds that the time is up takes the pause back, so that
  * commands need not look at it any more. */
@@ -79,11 +87,11 @@ static bool postpones(struct bzs_call *call) {
     if (atomic_load(&hub->pause_until_ms) <= session->worker->tick_ms)
         bzs_hub_end_old_pause(hub, session->worker->tick_ms);
     bool reads_only = is_read_only(call);
-    int64_t until_ms = paused_until(session, reads_only);
+    int64_t until_ms = paused_until(session->worker, reads_only);
     if (until_ms == 0)
         return false;
-    bzs_session_put_off(session, call, until_ms);
-    session->wait.is_read_only = reads_only;
+    bzs_session_suspend(
+        call, (struct bzs_suspension){.reason = &for_pause, .until_ms = until_ms, .value = reads_only});
     return true;
 }
 
@@ -104,6 +112,14 @@ static struct bzs_blocking_claim obstacle_of(const struct bzs_call *call) {
     return obstacle;
 }
 
+static bool is_claim_released(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return wait->value != state->worker->server->offloaded_scripts.releases;
+}
+
+/** An offloaded script has claimed the keys. The suspension's `value` is the count of releases so far. */
+static const struct bzs_suspend_reason for_claim = {
+    .resumption = BZS_RESUME_DISPATCH, .shown_as = BZS_POSTPONED, .is_over = is_claim_released};
+
 /** Puts the command off, or refuses it, if a long script claims its keys. */
 static bool yields_to_claim(struct bzs_call *call) {
     if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
@@ -117,9 +133,8 @@ static bool yields_to_claim(struct bzs_call *call) {
         bzs_transaction_refuse(call, "%s", obstacle.busy);
         return true;
     }
-    bzs_session_put_off(call->session, call, obstacle.until_ms);
-    call->session->wait.is_for_claim = true;
-    call->session->wait.releases = releases;
+    bzs_session_suspend(call, (struct bzs_suspension){
+                                  .reason = &for_claim, .until_ms = obstacle.until_ms, .value = releases});
     return true;
 }
 
@@ -176,7 +191,8 @@ static bool is_push(const struct bzs_call *call, uint64_t output_begin) {
 static void forget_caching(const struct bzs_call *call) {
     bool is_client = call->command != NULL && (call->command->traits & BZS_KEEPS_CACHING) != 0;
     bool is_queueing = bzs_multi_is_open(call->session->multi);
-    bool is_postponed = call->session->wait.kind == BZS_WAIT_PAUSE;
+    const struct bzs_suspend_reason *reason = call->session->suspension.reason;
+    bool is_postponed = reason != NULL && reason->resumption == BZS_RESUME_DISPATCH;
     if (!is_client && !is_queueing && !is_postponed)
         bzs_session_set_mode(call->session, BZS_MODE_CACHING, false);
 }
@@ -200,57 +216,4 @@ void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin) {
     if ((call->session->modes & BZS_MODE_CACHING) != 0)
         forget_caching(call);
     mute(call, output_begin);
-}
-
-bool bzs_modes_is_unblocked(const struct bzs_session *session) {
-    if (session->wait.is_for_group)
-        return bzs_routing_should_retry(session);
-    if (session->wait.kind == BZS_WAIT_PAUSE && session->wait.is_for_claim)
-        return session->wait.releases != session->worker->server->offloaded_scripts.releases;
-    return atomic_load(&session->blocked) > BZS_BLOCKED ||
-           (session->wait.kind == BZS_WAIT_PAUSE && paused_until(session, session->wait.is_read_only) == 0);
-}
-
-static void answer_wait(const struct bzs_wait *wait, const struct bzs_wait_state *state,
-                        enum bzs_session_blocked blocked, struct bzs_reply *reply) {
-    if (blocked == BZS_UNBLOCK_ERROR)
-        bzs_reply_error(reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
-    else
-        bzs_wait_answer(wait, state, reply);
-}
-
-/** Who was served at the last moment waits on, for what is on its way. */
-static void end_wait_for_keys(struct bzs_session *session, const struct bzs_wait_state *state) {
-    struct bzs_server *server = session->worker->server;
-    struct bzs_background *background = session->background;
-    if (bzs_blocked_clients_withdraw(&server->blocked_clients, &background->client)) {
-        answer_wait(&session->wait, state, bzs_session_unblock(session), &background->reply);
-        background->log_begin = bzs_server_log_position(server);
-        bzs_background_complete(background);
-        session->close_when_sent |= state->stopping; /* without an answer: its time is not up */
-    }
-    session->wait = BZS_WAIT_FOR_BACKGROUND;
-}
-
-bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state) {
-    if (session->wait.kind == BZS_WAIT_KEYS) {
-        end_wait_for_keys(session, state);
-        return false;
-    }
-    struct bzs_wait wait = session->wait;
-    uint64_t output_begin = bzs_reply_stream_end(session->reply);
-    enum bzs_session_blocked blocked = bzs_session_end_wait(session);
-    if (session->postponed != NULL && (!state->stopping || wait.is_for_group))
-        return false;
-    if (session->postponed != NULL) { /* nobody ended the pause: the command never runs */
-        bzs_queued_destroy(session->postponed);
-        session->postponed = NULL;
-        session->close_when_sent = true;
-        return true;
-    }
-    answer_wait(&wait, state, blocked, session->reply);
-    if ((session->modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0)
-        bzs_reply_truncate(session->reply, output_begin);
-    bzs_session_set_mode(session, BZS_MODE_REPLY_SKIP, false);
-    return true;
 }

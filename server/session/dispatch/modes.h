@@ -37,10 +37,4 @@ void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
  * says so. */
 void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin);
 
-/** True if CLIENT UNBLOCK has ended the client's wait, or there is no pause any more that it waits for. */
-bool bzs_modes_is_unblocked(const struct bzs_session *session);
-
-/** Ends a wait that is over and answers; false: that is left to bzs_session_resume(). */
-bool bzs_modes_end_wait(struct bzs_session *session, const struct bzs_wait_state *state);
-
 #endif

@@ -87,6 +87,7 @@ void bzs_monitor_show_always(const struct bzs_call *call) {
 }
 
 void bzs_monitor_show(const struct bzs_call *call) {
-    if ((call->command->flags & (BZS_ADMIN | BZS_SKIP_MONITOR)) == 0 && call->session->postponed == NULL)
+    if ((call->command->flags & (BZS_ADMIN | BZS_SKIP_MONITOR)) == 0 &&
+        call->session->suspension.queued == NULL)
         bzs_monitor_show_always(call);
 }

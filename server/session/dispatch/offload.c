@@ -23,12 +23,12 @@ bool bzs_offload_if_long(struct bzs_call *call) {
 }
 
 bool bzs_offload(struct bzs_call *call) {
-    struct bzs_background *background = bzs_background_of_call(call);
+    struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
     background->job.run = run;
     uint64_t ticket = background->ticket = bzs_router_take_ticket(call->server->cluster, call->command);
-    if (bzs_background_submit(background, BZS_JOB_COMMAND))
+    if (bzs_background_submit(call, background, BZS_JOB_COMMAND))
         return true;
     bzs_router_return_ticket(call->server->cluster, ticket);
     return false;

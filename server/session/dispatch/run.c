@@ -1,5 +1,6 @@
 #include "session/dispatch/run.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -179,10 +180,9 @@ static struct bzs_call call_of(struct bzs_session *session, const struct bzs_que
 }
 
 static void continue_login(struct bzs_call *call, uint8_t stage) {
-    call->session->login_stage = stage;
+    call->session->suspension.login_stage = stage;
     call->command->handler(call);
-    if (call->session->postponed == NULL)
-        call->session->login_stage = BZS_LOGIN_NEW;
+    call->session->suspension.login_stage = BZS_LOGIN_NEW;
 }
 
 /** Unlike other commands that were put off, it has been admitted, shown and counted. */
@@ -216,17 +216,20 @@ static void conclude_background(struct bzs_session *session) {
 }
 
 void bzs_session_resume(struct bzs_session *session) {
-    struct bzs_queued *postponed = session->postponed;
-    if (session->background != NULL)
+    assert(bzs_session_is_woken(session));
+    enum bzs_resumption resumption = session->suspension.reason->resumption;
+    struct bzs_queued *queued = session->suspension.queued;
+    session->suspension.reason = NULL; /* The command may suspend the session again. */
+    session->suspension.queued = NULL;
+    if (resumption == BZS_RESUME_BACKGROUND) {
         conclude_background(session);
-    if (postponed == NULL)
         return;
-    session->postponed = NULL;
-    bzs_account_begin(session); /* the pause is nobody's time */
-    if (session->login_stage == BZS_LOGIN_DELAYED)
-        conclude_delayed_login(session, postponed);
+    }
+    bzs_account_begin(session); /* The wait does not count as the command's time. */
+    if (resumption == BZS_RESUME_LOGIN)
+        conclude_delayed_login(session, queued);
     else
-        bzs_session_run(session, postponed->argv, postponed->argc);
+        bzs_session_run(session, queued->argv, queued->argc);
     bzs_account_close(session);
-    bzs_queued_destroy(postponed);
+    bzs_queued_destroy(queued);
 }

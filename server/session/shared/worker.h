@@ -32,11 +32,11 @@ struct bzs_worker;
 
 /** What others ask of a worker; flags of `calls`. */
 enum bzs_worker_events {
-    BZS_WORKER_MAIL = 1,    /**< there are envelopes */
-    BZS_WORKER_KILL = 2,    /**< sessions have to be ended */
-    BZS_WORKER_WAITS = 4,   /**< a wait may be over */
-    BZS_WORKER_ERRANDS = 8, /**< background commands have come back */
-    BZS_WORKER_KEYS = 16,   /**< keys that somebody waits for were written, perhaps by no command */
+    BZS_WORKER_MAIL = 1,       /**< there are envelopes */
+    BZS_WORKER_KILL = 2,       /**< sessions have to be ended */
+    BZS_WORKER_WAITS = 4,      /**< a wait may be over */
+    BZS_WORKER_BACKGROUND = 8, /**< background commands have come back */
+    BZS_WORKER_KEYS = 16,      /**< keys that somebody waits for were written, perhaps by no command */
     BZS_WORKER_BARRIER =
         32, /**< nothing: that the flag goes shows that the worker was between two commands */
 };

@@ -254,7 +254,6 @@ static void await(struct talk *talk) {
     cr_assert_not_null(talk->session.background);
     while (bzs_background_collect(&worker) == NULL)
         sem_wait(&is_back);
-    (void)bzs_session_end_wait(&talk->session);
     bzs_session_resume(&talk->session);
 }
 
@@ -288,9 +287,9 @@ Test(users, share_the_slow_hashes) {
     ask(&admin, "AUTH u y");
     await(&admin);
     for (int round = 0; round < 2; round++) {
-        cr_assert_eq(guest.session.login_stage, BZS_LOGIN_DELAYED);
+        cr_assert_eq(guest.session.suspension.reason->resumption, BZS_RESUME_LOGIN);
         place->is_taken = round == 0;
-        (void)bzs_session_end_wait(&guest.session);
+        (void)bzs_session_wake(&guest.session);
         bzs_session_resume(&guest.session);
     }
     await(&guest);

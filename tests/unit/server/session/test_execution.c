@@ -42,7 +42,6 @@ static bool run_with(struct talk *talk, const char *name, int allocations) {
     if (talk->session.background != NULL) {
         sem_wait(&is_back);
         (void)bzs_background_collect(&worker);
-        (void)bzs_session_end_wait(&talk->session);
         bzs_session_resume(&talk->session);
     }
     bool suffices = allocations_left > 0;

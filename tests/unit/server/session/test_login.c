@@ -38,9 +38,10 @@ Test(login, waits_after_many_failures) {
     cr_assert_str_eq(ask(&talk, "HELLO 3 AUTH default secret SETNAME late"), "");
     cr_assert(bzs_session_is_waiting(&talk.session));
     cr_assert_not(talk.session.authenticated);
-    struct bzs_wait_state state = {.tick_ms = talk.session.wait.until_ms};
-    cr_assert(bzs_wait_is_over(&talk.session.wait, &state));
-    cr_assert_not(bzs_modes_end_wait(&talk.session, &state));
+    worker.tick_ms = talk.session.suspension.until_ms - 1;
+    cr_assert_not(bzs_session_poll(&talk.session, &(struct bzs_wait_state){.worker = &worker}));
+    worker.tick_ms++;
+    cr_assert(bzs_session_poll(&talk.session, &(struct bzs_wait_state){.worker = &worker}));
     bzs_session_resume(&talk.session);
     cr_assert(talk.session.authenticated);
     cr_assert_eq(talk.reply.data[talk.reply.sent], '%', "the map of HELLO in RESP3");

@@ -1,0 +1,43 @@
+#include "net/suspended.h"
+
+#include "blocking/wake.h"
+#include "session/background.h"
+
+/** Schedules the connection of a session that has just been woken. */
+static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
+    struct bzs_connection *connection = bzs_connection_of(session);
+    bool must_resume = bzs_session_is_woken(session); /* Otherwise it has its reply, or has to be closed. */
+    /* The wait is not idle time, for which the sweep could close the connection before it has its reply. */
+    atomic_store_explicit(&session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
+    connection->commands_left |=
+        must_resume; /* This makes an active connection runnable after it has sent. */
+    if (bzs_link_is_alone(&connection->active))
+        bzs_link_append(must_resume ? &loop->runnable : &loop->active, &connection->active);
+}
+
+void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
+    struct bzs_worker *worker = &loop->worker;
+    const struct bzs_wait_state state = {worker, durable, failed, .stopping = loop->stop_by_ms != 0};
+    struct bzs_link *next;
+    worker->wait_until_ms = INT64_MAX;
+    for (struct bzs_link *link = worker->waiting.next; link != &worker->waiting; link = next) {
+        next = link->next;
+        struct bzs_session *session = BZS_LINK_OWNER(link, struct bzs_session, suspension.link);
+        if (bzs_session_poll(session, &state))
+            schedule(loop, session);
+        else if (session->suspension.until_ms < worker->wait_until_ms)
+            worker->wait_until_ms = session->suspension.until_ms;
+    }
+}
+
+void bzs_suspended_collect(struct bzs_loop *loop) {
+    for (struct bzs_background *done = bzs_background_collect(&loop->worker); done != NULL; done = done->next)
+        schedule(loop, done->session);
+}
+
+bool bzs_suspended_retry(struct bzs_loop *loop, struct bzs_session *session) {
+    if (!bzs_wake_to_retry(session))
+        return false;
+    schedule(loop, session);
+    return true;
+}
