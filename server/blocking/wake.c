@@ -45,7 +45,7 @@ static struct bzs_background *background_at(struct bzs_link *entry) {
 }
 
 /** Its own worker may not have noticed yet, and the element would be lost. */
-static bool has_gone(struct bzs_background *background) {
+static bool is_disconnected(struct bzs_background *background) {
     if (!background->is_disconnected)
         background->is_disconnected =
             background->session->killed || background->worker->owner->has_gone(background->session);
@@ -58,19 +58,21 @@ static bool claim(struct bzs_session *session) {
     return atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)BZS_BEING_SERVED);
 }
 
-/** Many wait for the same, so `in_vain` keeps the last one for whom there was nothing. */
-static bool has_news(blitzdb *db, const struct bzs_key_queue_entry *entry,
-                     const struct bzs_key_queue_entry **in_vain) {
-    if ((*in_vain == NULL || !bzs_stream_waits_are_equal(entry, *in_vain)) && bzs_stream_is_ready(db, entry))
+/** Many wait for the same, so `last_unready` keeps the last one for whom there was nothing. */
+static bool is_stream_ready(blitzdb *db, const struct bzs_key_queue_entry *entry,
+                            const struct bzs_key_queue_entry **last_unready) {
+    if ((*last_unready == NULL || !bzs_stream_waits_are_equal(entry, *last_unready)) &&
+        bzs_stream_is_ready(db, entry))
         return true;
-    *in_vain = entry;
+    *last_unready = entry;
     return false;
 }
 
-/** Claims the first in a queue for whom the key has something; for a newcomer that may be WRONGTYPE. */
-static struct bzs_background *claim_next(struct bzs_key_queue *queue, const struct bzs_background *newcomer) {
+/** Claims the first in a queue for whom the key has something; for a new_client that may be WRONGTYPE. */
+static struct bzs_background *claim_next(struct bzs_key_queue *queue,
+                                         const struct bzs_background *new_client) {
     uint32_t type = BLITZDB_TYPE_NONE;
-    const struct bzs_key_queue_entry *in_vain = NULL;
+    const struct bzs_key_queue_entry *last_unready = NULL;
     assert(!bzs_link_is_alone(&queue->entries));
     blitzdb *db = background_at(queue->entries.next)->db;
     if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
@@ -78,10 +80,12 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue, const stru
         return NULL;
     for (struct bzs_link *entry = queue->entries.next; entry != &queue->entries; entry = entry->next) {
         struct bzs_background *background = background_at(entry);
-        bool is_due = background->type == BLITZDB_TYPE_STREAM
-                          ? has_news(db, BZS_LINK_OWNER(entry, struct bzs_key_queue_entry, link), &in_vain)
-                          : background->type == type || (background == newcomer && type != BLITZDB_TYPE_NONE);
-        if (is_due && (background == newcomer || !has_gone(background)) && claim(background->session))
+        bool is_due =
+            background->type == BLITZDB_TYPE_STREAM
+                ? is_stream_ready(db, BZS_LINK_OWNER(entry, struct bzs_key_queue_entry, link), &last_unready)
+                : background->type == type || (background == new_client && type != BLITZDB_TYPE_NONE);
+        if (is_due && (background == new_client || !is_disconnected(background)) &&
+            claim(background->session))
             return background;
     }
     return NULL;
@@ -98,7 +102,7 @@ static void run_if_permitted(struct bzs_call *call) {
         background->caller = proxy->user;
     }
     if (!bzs_rights_refuse(proxy, call, BZS_FROM_CLIENT) &&
-        (call->server->cluster == NULL || bzs_routing_admit_part(call, false)))
+        (call->server->cluster == NULL || bzs_routing_admit_nested(call, false)))
         call->command->handler(call);
 }
 
@@ -108,7 +112,7 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     const struct bzs_queued *queued = background->queued;
     assert(background->session->blocked == BZS_BEING_SERVED);
     assert(background->reply.size == 0);
-    background->offered = (struct bzs_slice){queue->key, queue->size};
+    background->ready_key = (struct bzs_slice){queue->key, queue->size};
     bzs_proxy_session_run_with(background, run_if_permitted);
     if (background->reply.size == 0 && !background->reply.failed) {
         atomic_store(&background->session->blocked, BZS_BLOCKED);
@@ -121,10 +125,10 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     bzs_background_complete(background);
 }
 
-static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_background *newcomer) {
+static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_background *new_client) {
     while (!bzs_link_is_alone(&clients->ready)) {
         struct bzs_key_queue *queue = BZS_LINK_OWNER(clients->ready.next, struct bzs_key_queue, ready);
-        struct bzs_background *background = claim_next(queue, newcomer);
+        struct bzs_background *background = claim_next(queue, new_client);
         if (background != NULL)
             serve(clients, queue, background);
         else
@@ -176,13 +180,13 @@ bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition 
     return has_joined;
 }
 
-bool bzs_wake_is_awaited(const struct bzs_session *session) {
+bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session) {
     return bzs_session_is_waiting(session) && session->suspension.reason == &for_keys;
 }
 
 bool bzs_wake_to_retry(struct bzs_session *session) {
     struct bzs_background *background = session->background;
-    if (!bzs_wake_is_awaited(session) ||
+    if (!bzs_wake_is_blocked_on_keys(session) ||
         !bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
         return false;
     size_t size;
@@ -198,7 +202,7 @@ bool bzs_wake_to_retry(struct bzs_session *session) {
 
 void bzs_wake_if_stream_is_gone(struct bzs_session *session) {
     struct bzs_blocked_clients *clients = &session->worker->server->blocked_clients;
-    if (!bzs_wake_is_awaited(session) || session->background->type != BLITZDB_TYPE_STREAM)
+    if (!bzs_wake_is_blocked_on_keys(session) || session->background->type != BLITZDB_TYPE_STREAM)
         return;
     pthread_mutex_lock(&clients->mutex);
     if (session->background->client.group.data != NULL)

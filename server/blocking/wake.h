@@ -29,7 +29,7 @@ struct bzs_wake_condition {
 bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition *condition);
 
 /** Returns true if the session is waiting in a blocking command. */
-bool bzs_wake_is_awaited(const struct bzs_session *session);
+bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
 
 /**
  * Wakes a blocked client so that its command is dispatched again. Returns false if the session is not blocked

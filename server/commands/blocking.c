@@ -77,8 +77,8 @@ static bool take_from(struct bzs_call *call, const struct bzs_block *block, cons
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
     const struct bzs_background *background = call->session->background;
     const struct bzs_slice *keys = &call->argv[block->first];
-    if (background != NULL && background->offered.data != NULL) {
-        take_from(call, block, &background->offered, 1);
+    if (background != NULL && background->ready_key.data != NULL) {
+        take_from(call, block, &background->ready_key, 1);
         return true;
     }
     bool may_wait = block->until_ms != 0 && bzs_call_may_suspend(call);

@@ -31,7 +31,7 @@ bool bzs_long_keys(const struct bzs_call *call) {
 }
 
 /** A rank counted from the first element, and brought into the collection. */
-static int64_t place_of(int64_t rank, int64_t length) {
+static int64_t index_of(int64_t rank, int64_t length) {
     if (rank < 0)
         return rank < -length ? 0 : rank + length;
     return rank < length ? rank : length;
@@ -44,7 +44,7 @@ bool bzs_long_ranks(const struct bzs_call *call) {
     if ((first < 0) == (last < 0) && last - first < BZS_LONG_ELEMENTS)
         return false;
     int64_t length = length_of(call, call->argv[1]);
-    return place_of(last, length) - place_of(first, length) >= BZS_LONG_ELEMENTS;
+    return index_of(last, length) - index_of(first, length) >= BZS_LONG_ELEMENTS;
 }
 
 bool bzs_long_count(const struct bzs_call *call) {

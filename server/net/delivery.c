@@ -94,7 +94,7 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
         return;
     bool is_reading =
         session->background != NULL && (session->background->queued->command->flags & BZS_WRITE) == 0;
-    struct bzs_reply *reply = is_reading ? &session->background->behind : session->reply;
+    struct bzs_reply *reply = is_reading ? &session->background->invalidations : session->reply;
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);

@@ -61,7 +61,7 @@ static void review_session(void *user, struct bzs_session *session) {
 static bool awaits_lost_key(const struct bzs_session *session) {
     const struct bzs_queued *queued = session->background->queued;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
-    return bzs_wake_is_awaited(session) &&
+    return bzs_wake_is_blocked_on_keys(session) &&
            bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
            bzs_router_is_foreign_key(session->worker->server->cluster, queued->argv[ranges[0].first]);
 }

@@ -52,9 +52,9 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
     }
     background->caller = bzs_user_retain(session->user);
     bzs_reply_init(&background->reply);
-    bzs_reply_init(&background->behind);
+    bzs_reply_init(&background->invalidations);
     background->reply.protocol = call->reply->protocol;
-    background->behind.protocol = call->reply->protocol;
+    background->invalidations.protocol = call->reply->protocol;
     return background;
 }
 
@@ -77,7 +77,7 @@ void bzs_background_await(const struct bzs_call *call, struct bzs_background *ba
 static void release(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     bzs_reply_deinit(&background->reply);
-    bzs_reply_deinit(&background->behind);
+    bzs_reply_deinit(&background->invalidations);
     bzs_reply_deinit(&background->tally);
     bzs_queued_destroy(background->queued);
     bzs_user_release(background->caller);
@@ -122,7 +122,7 @@ struct bzs_background *bzs_background_collect(struct bzs_worker *worker) {
     return awaited;
 }
 
-static void keep(void *background) {
+static void keep_bytes(void *background) {
     (void)background;
 }
 
@@ -139,14 +139,14 @@ static bool lend(struct bzs_reply *reply, struct bzs_slice bytes, void (*when_se
 
 /** The first and the last byte are copied: what is lent stands between bytes of the buffer. The last
  * piece that is sent takes the background command with it. */
-static bool lend_answer(struct bzs_background *background, struct bzs_reply *reply) {
+static bool lend_reply(struct bzs_background *background, struct bzs_reply *reply) {
     const struct bzs_reply *answer = &background->reply;
     size_t at = 1;
     bzs_reply_raw(reply, answer->data, at);
     for (size_t i = 0; answer->values != NULL && i < answer->values->end; i++) {
         const struct bzs_reply_value *value = &answer->values->list[i];
-        lend(reply, (struct bzs_slice){answer->data + at, (size_t)value->offset - at}, keep, NULL);
-        lend(reply, (struct bzs_slice){value->data, value->size}, keep, NULL);
+        lend(reply, (struct bzs_slice){answer->data + at, (size_t)value->offset - at}, keep_bytes, NULL);
+        lend(reply, (struct bzs_slice){value->data, value->size}, keep_bytes, NULL);
         at = (size_t)value->offset;
     }
     struct bzs_slice rest = {answer->data + at, answer->size - 1 - at};
@@ -161,7 +161,7 @@ void bzs_background_append_reply(struct bzs_background *background, struct bzs_r
     reply->errors += answer->errors;
     if (answer->values == NULL && answer->size < BZS_BACKGROUND_LARGE_SIZE)
         bzs_reply_raw(reply, answer->data, answer->size);
-    else if (!reply->failed && lend_answer(background, reply))
+    else if (!reply->failed && lend_reply(background, reply))
         return;
     bzs_background_destroy(background);
 }

@@ -33,7 +33,7 @@ struct bzs_background {
     uint64_t leader_epoch;   /**< in which a leader has admitted it; else 0 */
     struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
     void *user;              /**< of who runs it */
-    struct bzs_login_permit *login_place;
+    struct bzs_login_permit *login_permit;
 
     /** NULL: it has ended; never while the background command is in a queue of waiters. Only its worker
      * follows it. */
@@ -41,15 +41,15 @@ struct bzs_background {
     _Atomic bool has_input_ended; /**< its client has gone, or only sends no more: TCP does not tell which */
 
     /* For the thread of the worker */
-    bool wants_input;        /**< the arguments stand in the connection's input, which it has to be given */
-    char *input;             /**< that input */
-    struct bzs_reply behind; /**< invalidations: before the answer they would leave it in a cache */
+    bool wants_input; /**< the arguments stand in the connection's input, which it has to be given */
+    char *input;      /**< that input */
+    struct bzs_reply invalidations; /**< invalidations: before the answer they would leave it in a cache */
 
     /* Of a blocked one; guarded by the mutex of the waiters */
     struct bzs_blocked_client client;
-    uint32_t type;            /**< the ::blitzdb_type that it waits for */
-    bool is_disconnected;     /**< its client was seen to have gone */
-    struct bzs_slice offered; /**< the key that it is run for */
+    uint32_t type;              /**< the ::blitzdb_type that it waits for */
+    bool is_disconnected;       /**< its client was seen to have gone */
+    struct bzs_slice ready_key; /**< the key that it is run for */
 
     /* For who runs it, then for the worker */
     struct bzs_reply reply;

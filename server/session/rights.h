@@ -17,7 +17,7 @@ static inline bool bzs_rights_are_all(const struct bzs_session *session) {
 }
 
 /** Ends the sessions of deleted users; that of the call once it has its answer. */
-void bzs_rights_dismiss(const struct bzs_call *call);
+void bzs_rights_disconnect_deleted_users(const struct bzs_call *call);
 
 /** Where a call comes from. */
 enum bzs_origin { BZS_FROM_CLIENT, BZS_FROM_QUEUE, BZS_FROM_SCRIPT };

@@ -9,8 +9,8 @@
 #include "sharding/router.h"
 
 enum {
-    PATIENCE_TIMEOUTS = 3,
-    ROOM_LOOK_MS = 100,               /* the publish queue can drain without a notification */
+    LEADER_WAIT_TIMEOUTS = 3,
+    ROOM_POLL_MS = 100,               /* the publish queue can drain without a notification */
     UNCOMMITTED_BYTES_MAX = 16 << 20, /* beside one command a thread */
 };
 
@@ -139,7 +139,7 @@ static void await_leader(struct bzs_call *call) {
         worker->role_epoch.number != call->server->raft_status->role_epoch)
         worker->role_epoch.down_since_ms = worker->tick_ms;
     int64_t until_ms =
-        worker->role_epoch.down_since_ms + PATIENCE_TIMEOUTS * call->server->config->group.election_ms;
+        worker->role_epoch.down_since_ms + LEADER_WAIT_TIMEOUTS * call->server->config->group.election_ms;
     if (worker->tick_ms < until_ms)
         postpone(call, &for_status, until_ms);
     else
@@ -161,7 +161,7 @@ static bool reads_unnamed_keys(const struct bzs_call *call) {
     return ((queue != NULL ? queue->traits : call->command->traits) & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0;
 }
 
-static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) {
+static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
     const struct bzs_slice *key = key_of(call);
     struct bzs_member_address leader;
@@ -184,11 +184,11 @@ static bool admit_as_other(struct bzs_call *call, enum need need, bool follows) 
 static bool admit_as_leader(struct bzs_call *call, enum need need) {
     if (need != ROOM || has_room(call->session->worker))
         return true;
-    postpone(call, &for_room, call->session->worker->tick_ms + ROOM_LOOK_MS);
+    postpone(call, &for_room, call->session->worker->tick_ms + ROOM_POLL_MS);
     return false;
 }
 
-static struct bzs_router_call passage_of(const struct bzs_call *call, char *error) {
+static struct bzs_router_call router_call_of(const struct bzs_call *call, char *error) {
     return (struct bzs_router_call){call->command,           call->argv,  call->argc,
                                     call->session->keyspace, BZS_NO_SLOT, error};
 }
@@ -203,19 +203,19 @@ static bool knows_losses(struct bzs_worker *worker) {
     return false;
 }
 
-static bool passes_gate(struct bzs_call *call) {
+static bool passes_router(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     const struct bzs_multi *queue = queue_of(call);
     char error[BZS_ROUTER_ERROR_SIZE];
-    struct bzs_router_call passage = passage_of(call, error);
+    struct bzs_router_call routed = router_call_of(call, error);
     enum bzs_router_verdict verdict = call->session->is_on_data && !knows_losses(worker)
                                           ? BZS_ROUTER_WAIT
-                                          : bzs_router_admit(call->server->cluster, &passage);
+                                          : bzs_router_admit(call->server->cluster, &routed);
     for (size_t i = 0; verdict == BZS_ROUTER_ADMITTED && queue != NULL && i < queue->command_count; i++) {
-        passage.command = queue->commands[i]->command;
-        passage.argv = queue->commands[i]->argv;
-        passage.argc = queue->commands[i]->argc;
-        verdict = bzs_router_admit(call->server->cluster, &passage);
+        routed.command = queue->commands[i]->command;
+        routed.argv = queue->commands[i]->argv;
+        routed.argc = queue->commands[i]->argc;
+        verdict = bzs_router_admit(call->server->cluster, &routed);
     }
     if (verdict == BZS_ROUTER_REFUSED)
         refuse(call, error);
@@ -225,11 +225,11 @@ static bool passes_gate(struct bzs_call *call) {
 }
 
 /** A script may have written already, so it must get no error that makes a client send it again. */
-bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script) {
+bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     char error[BZS_ROUTER_ERROR_SIZE];
-    struct bzs_router_call passage = passage_of(call, error);
+    struct bzs_router_call routed = router_call_of(call, error);
     if (!bzs_router_is_sharded(call->server->cluster) ||
-        bzs_router_admit_nested(call->server->cluster, &passage))
+        bzs_router_admit_nested(call->server->cluster, &routed))
         return true;
     if (!is_of_script)
         bzs_reply_error(call->reply, "%s", error);
@@ -249,11 +249,11 @@ bool bzs_routing_admit(struct bzs_call *call) {
     call->session->is_on_data = need != NOTHING;
     bool leads = has_fresh_role(worker, BZS_ROLE_LEADER);
     bool follows = !leads && has_fresh_role(worker, BZS_ROLE_FOLLOWER);
-    if ((leads || follows) && !passes_gate(call))
+    if ((leads || follows) && !passes_router(call))
         return false;
     if (need == NOTHING)
         return true;
-    bool runs = leads ? admit_as_leader(call, need) : admit_as_other(call, need, follows);
+    bool runs = leads ? admit_as_leader(call, need) : admit_as_non_leader(call, need, follows);
     worker->role_epoch.saw_data |= runs;
     return runs;
 }

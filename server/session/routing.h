@@ -14,7 +14,7 @@
 bool bzs_routing_admit(struct bzs_call *call);
 
 /** For a call of a script, or a blocked command that is served; false: the error has been answered. */
-bool bzs_routing_admit_part(struct bzs_call *call, bool is_of_script);
+bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script);
 
 /** True if the member leads with a lease, or knows who leads. */
 bool bzs_routing_has_leader(const struct bzs_worker *worker);

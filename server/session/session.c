@@ -11,18 +11,18 @@
 
 /* ---- Its user ---- */
 
-static void become(struct bzs_session *session, struct bzs_user *user) {
+static void replace_user(struct bzs_session *session, struct bzs_user *user) {
     bzs_user_release(session->user);
     session->user = user;
 }
 
 static void log_in(struct bzs_session *session, struct bzs_user *user) {
-    become(session, user);
+    replace_user(session, user);
     bzs_session_set_authenticated(session, user != session->worker->server->access.nobody);
 }
 
 /** Who a session is without a login, held for the caller. */
-static struct bzs_user *first_user(struct bzs_access *access) {
+static struct bzs_user *initial_user(struct bzs_access *access) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
     if (user->is_on && user->needs_no_password)
         return user;
@@ -32,7 +32,7 @@ static struct bzs_user *first_user(struct bzs_access *access) {
 
 void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user) {
     pthread_mutex_lock(&session->worker->sessions_mutex);
-    log_in(session, user != NULL ? user : first_user(&session->worker->server->access));
+    log_in(session, user != NULL ? user : initial_user(&session->worker->server->access));
     pthread_mutex_unlock(&session->worker->sessions_mutex);
 }
 
@@ -61,10 +61,10 @@ static bool has_lost_channel(const struct bzs_session *session) {
 static void follow_user(struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if (session->user == NULL || (!session->authenticated && access->is_open))
-        log_in(session, first_user(access));
+        log_in(session, initial_user(access));
     if (!session->user->is_outdated)
         return;
-    become(session, bzs_access_current_version(access, session->user));
+    replace_user(session, bzs_access_current_version(access, session->user));
     if (has_lost_channel(session) || (session->user == access->nobody && !session->close_when_sent))
         bzs_session_kill(session, NULL);
 }

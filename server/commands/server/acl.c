@@ -140,7 +140,7 @@ static void run_load(struct bzs_call *call) {
                         error.text);
         return;
     }
-    bzs_rights_dismiss(call);
+    bzs_rights_disconnect_deleted_users(call);
     bzs_server_refresh_sessions(server);
     bzs_reply_simple(call->reply, "OK");
 }
@@ -187,7 +187,7 @@ static void run_deluser(struct bzs_call *call) {
     int64_t count = 0;
     for (size_t i = 2; i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
-    bzs_rights_dismiss(call);
+    bzs_rights_disconnect_deleted_users(call);
     bzs_server_refresh_sessions(call->server); /* for who has logged in at this moment */
     bzs_reply_integer(call->reply, count);
 }

@@ -83,7 +83,7 @@ static char sign_of(const struct bzs_call *call, const struct bzs_wake_condition
 }
 
 static bool has_waited(const struct bzs_call *call) {
-    return call->session->background != NULL && call->session->background->offered.data != NULL;
+    return call->session->background != NULL && call->session->background->ready_key.data != NULL;
 }
 
 /** Fills in the cursor of a key. Returns false, without a reply, if its id is not valid in this command. */

@@ -211,7 +211,7 @@ static bool admits(struct bzs_execution *execution, struct bzs_call *call) {
     const char *error = objection(call);
     if (error == NULL && bzs_rights_refuse(execution->call->session, call, BZS_FROM_SCRIPT))
         return false;
-    if (error == NULL && call->server->cluster != NULL && !bzs_routing_admit_part(call, true))
+    if (error == NULL && call->server->cluster != NULL && !bzs_routing_admit_nested(call, true))
         return false;
     if (error == NULL && (execution->script.flags & BZS_EXECUTION_NO_WRITES) != 0 &&
         ((call->command->flags & BZS_WRITE) != 0 || (call->command->traits & BZS_PUBLISHES) != 0))

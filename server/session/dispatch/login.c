@@ -6,7 +6,7 @@
 #include "session/shared/shared.h"
 
 /** Who may do everything has nothing to guess. */
-static bool is_suspect(const struct bzs_session *session) {
+static bool is_throttled(const struct bzs_session *session) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     bzs_address_key(session->address, key);
     return !bzs_rights_are_all(session) &&
@@ -53,54 +53,54 @@ static void fail(struct bzs_call *call, struct bzs_slice name) {
     bzs_reply_error(call->reply, "WRONGPASS invalid username-password pair or user is disabled.");
 }
 
-static void unseal(struct bzs_job *job) {
+static void run_hash_job(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     const struct bzs_slice *password = background->user;
     bool is_awaited = background->session != NULL &&
                       !bzs_job_pool_is_stopping(&background->worker->server->jobs, BZS_JOB_PASSWORD);
     bool is_right =
         is_awaited && bzs_user_check_password(background->caller, *password, true) == BZS_MATCH_YES;
-    background->login_stage = is_right ? BZS_LOGIN_UNSEALED : BZS_LOGIN_REFUTED;
-    background->login_place->is_taken = false;
+    background->login_stage = is_right ? BZS_LOGIN_VERIFIED : BZS_LOGIN_REJECTED;
+    background->login_permit->is_taken = false;
     bzs_background_complete(background);
 }
 
-static bool hand_over(struct bzs_call *call, struct bzs_user *user, size_t password_at,
-                      struct bzs_login_permit *place) {
+static bool submit_hash(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                        struct bzs_login_permit *permit) {
     struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
     bzs_user_release(background->caller);
     background->caller = bzs_user_retain(user);
     background->user = &background->queued->argv[password_at];
-    background->login_place = place;
-    background->job.run = unseal;
+    background->login_permit = permit;
+    background->job.run = run_hash_job;
     return bzs_background_submit(call, background, BZS_JOB_PASSWORD);
 }
 
 /** Lets the session wait for the slow hashes; false: they have to be made here. */
-static bool go_aside(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
+static bool offload_hash(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     if (!bzs_call_may_suspend(call))
         return false;
     bzs_address_key(call->session->address, key);
-    struct bzs_login_permit *place = bzs_login_limit_take_permit(&call->server->login_limit, key);
-    if (place == NULL) {
+    struct bzs_login_permit *permit = bzs_login_limit_take_permit(&call->server->login_limit, key);
+    if (permit == NULL) {
         delay(call, &for_permit, BZS_LOGIN_RETRY_MS);
-    } else if (!hand_over(call, user, password_at, place)) {
-        place->is_taken = false;
+    } else if (!submit_hash(call, user, password_at, permit)) {
+        permit->is_taken = false;
         return false;
     }
     return true;
 }
 
 /** After the wait the user is asked again, who may have changed meanwhile. Unknown: the session waits. */
-static enum bzs_match judge(struct bzs_call *call, struct bzs_user *user, size_t password_at,
-                            enum bzs_login_stage stage) {
-    if (user == NULL || stage == BZS_LOGIN_REFUTED)
+static enum bzs_match check_password(struct bzs_call *call, struct bzs_user *user, size_t password_at,
+                                     enum bzs_login_stage stage) {
+    if (user == NULL || stage == BZS_LOGIN_REJECTED)
         return BZS_MATCH_NO;
     enum bzs_match match = bzs_user_check_password(user, call->argv[password_at], false);
-    if (match != BZS_MATCH_UNKNOWN || (stage != BZS_LOGIN_UNSEALED && go_aside(call, user, password_at)))
+    if (match != BZS_MATCH_UNKNOWN || (stage != BZS_LOGIN_VERIFIED && offload_hash(call, user, password_at)))
         return match;
     return bzs_user_check_password(user, call->argv[password_at], true) == BZS_MATCH_YES ? BZS_MATCH_YES
                                                                                          : BZS_MATCH_NO;
@@ -110,8 +110,8 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
     enum bzs_login_stage stage = call->session->suspension.login_stage;
     struct bzs_user *user = bzs_access_find(&call->server->access, name);
     enum bzs_match match = BZS_MATCH_UNKNOWN;
-    if (stage != BZS_LOGIN_NEW || !is_suspect(call->session))
-        match = judge(call, user, password_at, stage);
+    if (stage != BZS_LOGIN_NEW || !is_throttled(call->session))
+        match = check_password(call, user, password_at, stage);
     else if (takes_fast_path(call, user, name, call->argv[password_at]))
         match = BZS_MATCH_YES;
     else

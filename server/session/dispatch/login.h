@@ -14,7 +14,7 @@
 #include "session/call.h"
 
 /** How far a login has come when its handler runs. */
-enum bzs_login_stage { BZS_LOGIN_NEW, BZS_LOGIN_DELAYED, BZS_LOGIN_UNSEALED, BZS_LOGIN_REFUTED };
+enum bzs_login_stage { BZS_LOGIN_NEW, BZS_LOGIN_DELAYED, BZS_LOGIN_VERIFIED, BZS_LOGIN_REJECTED };
 
 /** Logs the session in, by the password in an argument; false: the error is answered, or the session waits.
  */

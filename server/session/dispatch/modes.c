@@ -95,7 +95,7 @@ static bool postpones(struct bzs_call *call) {
     return true;
 }
 
-static struct bzs_blocking_claim obstacle_of(const struct bzs_call *call) {
+static struct bzs_blocking_claim blocking_claim_of(const struct bzs_call *call) {
     const struct bzs_multi *multi = call->session->multi;
     bool writes = bzs_command_may_write(call->command) && !bzs_multi_is_open(multi);
     struct bzs_scope scope;
@@ -105,11 +105,11 @@ static struct bzs_blocking_claim obstacle_of(const struct bzs_call *call) {
     } else {
         bzs_scope_of_call(&scope, call);
     }
-    struct bzs_intended_access intent = {NULL, writes && (scope.whole || scope.count > 0), scope.keys,
-                                         scope.count};
-    struct bzs_blocking_claim obstacle = bzs_offloaded_scripts_find_claim(call->server, &intent);
+    struct bzs_intended_access intended = {NULL, writes && (scope.whole || scope.count > 0), scope.keys,
+                                           scope.count};
+    struct bzs_blocking_claim claim = bzs_offloaded_scripts_find_claim(call->server, &intended);
     bzs_scope_deinit(&scope);
-    return obstacle;
+    return claim;
 }
 
 static bool is_claim_released(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
@@ -121,25 +121,25 @@ static const struct bzs_suspend_reason for_claim = {
     .resumption = BZS_RESUME_DISPATCH, .shown_as = BZS_POSTPONED, .is_over = is_claim_released};
 
 /** Puts the command off, or refuses it, if a long script claims its keys. */
-static bool yields_to_claim(struct bzs_call *call) {
+static bool waits_for_claim(struct bzs_call *call) {
     if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
         (call->command->flags & BZS_ALLOW_BUSY) != 0)
         return false;
     uint64_t releases = call->server->offloaded_scripts.releases; /* first: no release goes unnoticed */
-    struct bzs_blocking_claim obstacle = obstacle_of(call);
-    if (obstacle.busy == NULL)
+    struct bzs_blocking_claim claim = blocking_claim_of(call);
+    if (claim.busy == NULL)
         return false;
-    if (obstacle.until_ms <= call->session->worker->tick_ms) {
-        bzs_transaction_refuse(call, "%s", obstacle.busy);
+    if (claim.until_ms <= call->session->worker->tick_ms) {
+        bzs_transaction_refuse(call, "%s", claim.busy);
         return true;
     }
-    bzs_session_suspend(call, (struct bzs_suspension){
-                                  .reason = &for_claim, .until_ms = obstacle.until_ms, .value = releases});
+    bzs_session_suspend(
+        call, (struct bzs_suspension){.reason = &for_claim, .until_ms = claim.until_ms, .value = releases});
     return true;
 }
 
 bool bzs_modes_admit(struct bzs_call *call) {
-    return !refuses_mode(call) && !postpones(call) && !yields_to_claim(call) &&
+    return !refuses_mode(call) && !postpones(call) && !waits_for_claim(call) &&
            (call->server->raft_status == NULL || bzs_routing_admit(call));
 }
 

@@ -197,12 +197,12 @@ static void conclude_delayed_login(struct bzs_session *session, const struct bzs
 /** Ends the command of a background command as if it had just run here. */
 static void conclude_background(struct bzs_session *session) {
     struct bzs_background *background = session->background;
-    struct bzs_reply behind = background->behind;
+    struct bzs_reply invalidations = background->invalidations;
     uint64_t output = bzs_reply_stream_end(session->reply);
     struct bzs_call call = call_of(session, background->queued);
     session->background = NULL;
     session->worker->role_epoch.saw_data |= session->is_on_data;
-    bzs_reply_init(&background->behind);
+    bzs_reply_init(&background->invalidations);
     bzs_session_note_write(session, background->wrote || (call.command->flags & BZS_WRITE) != 0);
     bzs_session_select(session, background->keyspace);
     bzs_modes_track(&call);
@@ -212,7 +212,7 @@ static void conclude_background(struct bzs_session *session) {
     bzs_background_append_reply(background, session->reply);
     bzs_account_failed(&call, output);
     bzs_modes_conclude(&call, output);
-    bzs_reply_take(session->reply, &behind);
+    bzs_reply_take(session->reply, &invalidations);
 }
 
 void bzs_session_resume(struct bzs_session *session) {
