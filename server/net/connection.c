@@ -97,6 +97,12 @@ bool bzs_connection_is_paused(const struct bzs_connection *connection) {
     return pending > PENDING_OUTPUT_MAX && !may_run_into_limit(connection, pending);
 }
 
+bool bzs_connection_wants_input(const struct bzs_connection *connection) {
+    return !connection->stream.has_ended && !connection->session.close_when_sent &&
+           !connection->session.close_now && !bzs_session_awaits_hash(&connection->session) &&
+           !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
+}
+
 void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position) {
     if (!bzs_connection_is_held(connection)) {
         connection->held_first = (struct bzs_held){connection->iteration_begin, log_position};

@@ -110,6 +110,12 @@ void bzs_connection_discard_replies(struct bzs_connection *connection);
  */
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 
+/**
+ * A client that waits for the syncer is not read. One that has many replies unread is, up to the limit of its
+ * input: it may be busy sending all of a pipeline before it reads the first answer.
+ */
+bool bzs_connection_wants_input(const struct bzs_connection *connection);
+
 /** Refreshes the numbers that CLIENT LIST shows; more than 4 GiB are shown as that. */
 void bzs_connection_update_stats(struct bzs_connection *connection);
 

@@ -105,15 +105,12 @@ void bzs_durability_write_log(struct bzs_loop *loop) {
 }
 
 /** Lets go the replies that are durable, and takes back those whose sync failed. */
-static void release_held(struct bzs_loop *loop, uint64_t durable, bool failed) {
+static void release_held(struct bzs_loop *loop, uint64_t durable) {
     struct bzs_link *next;
     for (struct bzs_link *link = loop->held.next; link != &loop->held; link = next) {
         next = link->next;
         struct bzs_connection *connection = BZS_LINK_OWNER(link, struct bzs_connection, held);
-        bool released = bzs_connection_release(connection, durable);
-        if (!released && failed)
-            bzs_connection_discard_replies(connection);
-        if (released || failed)
+        if (bzs_connection_release(connection, durable))
             bzs_link_remove(&connection->held);
         bzs_link_append(&loop->active, &connection->active);
     }
@@ -155,7 +152,7 @@ static void follow_raft(struct bzs_loop *loop) {
     role_epoch->committed = progress.committed;
     role_epoch->in_doubt = role_epoch->in_doubt && !has_lease(worker);
     if (!role_epoch->in_doubt)
-        release_held(loop, progress.committed, false);
+        release_held(loop, progress.committed);
     if (progress.is_over) {
         discard_held(loop);
         bzs_suspended_poll(loop, progress.committed, false);
@@ -205,7 +202,9 @@ void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     bool failed = failures != loop->failures_seen;
     bool has_advanced = failed || durable != loop->durable_seen;
     if (has_advanced)
-        release_held(loop, durable, failed);
+        release_held(loop, durable);
+    if (failed)
+        discard_held(loop);
     if (has_advanced || worker->tick_ms >= worker->wait_until_ms || loop->stop_by_ms != 0)
         bzs_suspended_poll(loop, durable, failed);
     loop->durable_seen = durable;

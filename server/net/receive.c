@@ -1,6 +1,7 @@
 #include "net/receive.h"
 
 #include <errno.h>
+#include <sys/epoll.h>
 
 #include <blitzdb/blitzdb.h>
 
@@ -53,7 +54,7 @@ static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *
     return size > 0;
 }
 
-void bzs_receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
+static void receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_transfer transfer = {&connection->stream, {loop->read_buffer, BZS_READ_SIZE}, 0};
     size_t room_size;
     char *room = bzs_connection_input_space(connection, &room_size);
@@ -72,11 +73,11 @@ void bzs_receive_now(struct bzs_loop *loop, struct bzs_connection *connection) {
     }
 }
 
-void bzs_receive_enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
+static void enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_receive_batch *receive_batch = &loop->receive_batch;
     struct bzs_stream *stream = &connection->stream;
     if (stream->sends_much || stream->has_fragment) {
-        bzs_receive_now(loop, connection);
+        receive_now(loop, connection);
         return;
     }
     char *room = loop->read_buffer + BZS_READ_SIZE + receive_batch->count * BZS_SHORT_READ_SIZE;
@@ -111,7 +112,7 @@ void bzs_receive_flush(struct bzs_loop *loop) {
     struct bzs_receive_batch *receive_batch = &loop->receive_batch;
     if (receive_batch->count == 1) { /* nobody to share the call with: the whole buffer is its own */
         receive_batch->count = 0;
-        bzs_receive_now(loop, connection_of(&receive_batch->transfers[0]));
+        receive_now(loop, connection_of(&receive_batch->transfers[0]));
     }
     bzs_ring_transfer(loop->ring, BZS_RECEIVE, receive_batch->transfers, receive_batch->count);
     if (receive_batch->count >= KEYS_MIN)
@@ -126,4 +127,27 @@ void bzs_receive_flush(struct bzs_loop *loop) {
 
 void bzs_receive_run_buffered(struct bzs_loop *loop, struct bzs_connection *connection) {
     run(loop, connection, NULL, 0);
+}
+
+/** True if the connection has run in this turn: a second run would hide what the first one wrote. */
+static bool has_run(const struct bzs_connection *connection) {
+    return !bzs_link_is_alone(&connection->active);
+}
+
+/** The answers of a turn leave together at its end: one after the other, each would wake a peer that has gone
+ * to sleep again, which costs a twentieth of the time at pipeline 16. */
+void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events) {
+    bool broken = (events & (EPOLLERR | EPOLLHUP)) != 0;
+    if (!has_run(connection) && bzs_connection_wants_input(connection) && (broken || (events & EPOLLIN) != 0))
+        enqueue(loop, connection);
+    else if (broken && !bzs_connection_wants_input(connection))
+        connection->session.close_now = true;
+    bzs_link_append(&loop->active, &connection->active);
+}
+
+void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection) {
+    if (!has_run(connection) && bzs_connection_wants_input(connection))
+        receive_now(loop, connection);
+    connection->stream.has_ended = true;
+    bzs_link_append(&loop->active, &connection->active);
 }

@@ -13,11 +13,11 @@
 
 #include "net/loop.h"
 
-/** Receives what has arrived. It has run at the latest when bzs_receive_flush() returns. */
-void bzs_receive_enqueue(struct bzs_loop *loop, struct bzs_connection *connection);
+/** Receives what epoll has told of, or nothing if the connection has had its turn. */
+void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events);
 
-/** The same at once, with all the room that one turn has for a connection. */
-void bzs_receive_now(struct bzs_loop *loop, struct bzs_connection *connection);
+/** Receives once more what has arrived: the loop ends. */
+void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection);
 
 /** Receives and runs what waits for that. */
 void bzs_receive_flush(struct bzs_loop *loop);

@@ -5,7 +5,6 @@
 
 #include "net/admission.h"
 #include "net/delivery.h"
-#include "net/receive.h"
 #include "session/background.h"
 #include "session/shared/shared.h"
 
@@ -15,39 +14,6 @@ enum {
     LINGER_READS_MAX = 16,             /* input thrown away before a close, in reads */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* unread replies a client may have before it has logged in */
 };
-
-/**
- * A client that waits for the syncer is not read. One that has many replies unread is, up to the limit of its
- * input: it may be busy sending all of a pipeline before it reads the first answer.
- */
-static bool wants_input(const struct bzs_connection *connection) {
-    return !connection->stream.has_ended && !connection->session.close_when_sent &&
-           !connection->session.close_now && !bzs_session_awaits_hash(&connection->session) &&
-           !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
-}
-
-/** True if the connection has run in this turn: a second run would hide what the first one wrote. */
-static bool has_run(const struct bzs_connection *connection) {
-    return !bzs_link_is_alone(&connection->active);
-}
-
-/** The answers of a turn leave together at its end: one after the other, each would wake a peer that has gone
- * to sleep again, which costs a twentieth of the time at pipeline 16. */
-void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events) {
-    bool broken = (events & (EPOLLERR | EPOLLHUP)) != 0;
-    if (!has_run(connection) && wants_input(connection) && (broken || (events & EPOLLIN) != 0))
-        bzs_receive_enqueue(loop, connection);
-    else if (broken && !wants_input(connection))
-        connection->session.close_now = true;
-    bzs_link_append(&loop->active, &connection->active);
-}
-
-void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection) {
-    if (!has_run(connection) && wants_input(connection))
-        bzs_receive_now(loop, connection);
-    connection->stream.has_ended = true;
-    bzs_link_append(&loop->active, &connection->active);
-}
 
 /**
  * Sends so many bytes of the buffer, and the kept values among them, but not more than the share of one turn:
@@ -152,7 +118,8 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
 
 static void update_interest(struct bzs_loop *loop, struct bzs_connection *connection) {
     bool has_output = bzs_connection_sendable(connection) > 0 || connection->stream.has_unsent;
-    uint32_t interest = (wants_input(connection) ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
+    uint32_t interest =
+        (bzs_connection_wants_input(connection) ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
     if (interest == connection->stream.interest)
         return;
     struct epoll_event event = {.events = interest, .data.ptr = connection};

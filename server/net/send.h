@@ -10,12 +10,6 @@
 
 #include "net/loop.h"
 
-/** Receives what epoll has told of, or nothing if the connection has had its turn. */
-void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events);
-
-/** Receives once more what has arrived: the loop ends. */
-void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection);
-
 /** Ends the turn of all its connections: sends what may leave and decides what each waits for next. */
 void bzs_send_replies(struct bzs_loop *loop);
 
