@@ -15,7 +15,7 @@
 #include "session/shared/server.h"
 
 enum {
-    /* The connections beyond the connections have been shut down, and the library is about to close them. */
+    /* The additional connections have been shut down, and libmicrohttpd is about to close them. */
     CONNECTIONS_MAX = BZS_HTTP_CONNECTIONS_MAX + 8,
     SILENCE_S = 10,
     /* Browsers send the cookies of all ports of a host, and the library keeps two copies of them. */
@@ -27,7 +27,7 @@ _Static_assert(BZS_RELAYS_MAX <= BZS_CONSOLE_DESCRIPTORS, "the server reserves a
 
 struct bzs_admin_http {
     struct bzs_network *network;
-    struct bzs_relays *relays; /* NULL: the console is off */
+    struct bzs_relays *relays; /* NULL if the console is off. */
     struct MHD_Daemon *daemon;
     struct bzs_http_connections connections;
 };
@@ -52,7 +52,7 @@ static const char *find_trouble(struct bzs_server *server) {
     if (atomic_load(&server->loading))
         return "loading the database\n";
     if (server->raft_status != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->raft_status->fresh_until_ms)
-        return "not up to date with its group\n";
+        return "not up to date with its Raft group\n";
     if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK ||
         saves.stats.log_status != BLITZDB_OK)
         return "the log refuses writes\n";
@@ -65,9 +65,10 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
                                      const char *url, const char *method) {
     struct bzs_server *server = http->network->server;
     if (bzs_http_body_size(connection) > 0)
-        return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST, "no request has a body here\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST, "the request must not have a body\n");
     if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
-        return bzs_http_respond_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+                                     "only GET and HEAD are allowed\n");
     if (strcmp(url, "/metrics") == 0)
         return answer_metrics(connection, server);
     if (strcmp(url, "/healthz") == 0)
@@ -84,7 +85,7 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
     if (file != NULL)
         return bzs_console_http_get(connection, file);
     return bzs_http_respond_text(connection, MHD_HTTP_NOT_FOUND,
-                                 "there are /metrics, /healthz, /readyz and /leaderz\n");
+                                 "not found; the paths are /metrics, /healthz, /readyz and /leaderz\n");
 }
 
 static enum MHD_Result handle(void *user, struct MHD_Connection *connection, const char *url,
@@ -126,14 +127,14 @@ static struct bzs_admin_http *create(struct bzs_network *network) {
     http->relays = has_console ? bzs_relays_create(&network->server->jobs, BZS_CONSOLE_IDLE_MS) : NULL;
     if (!has_console || http->relays != NULL)
         return http;
-    bzs_say(network->server->messages, BZS_WARNING, "the system refused memory for the console");
+    bzs_say(network->server->messages, BZS_WARNING, "cannot start the console: out of memory");
     free(http);
     return NULL;
 }
 
 /**
- * Lets the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of other
- * connections could take the slot of a health check between its connect() and its send().
+ * Makes the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of other
+ * connections could push a health check out between its connect() and its send().
  */
 static void defer_accept(struct MHD_Daemon *daemon) {
     const union MHD_DaemonInfo *info = bzs_mhd.get_daemon_info(daemon, MHD_DAEMON_INFO_LISTEN_FD);
@@ -168,7 +169,7 @@ bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **h
     if (port == 0)
         return true;
     if (!read_address(bind, port, &address)) {
-        bzs_say(server->messages, BZS_WARNING, "http-bind '%s' is no address", bind);
+        bzs_say(server->messages, BZS_WARNING, "http-bind '%s' is not an IP address", bind);
         return false;
     }
     const char *trouble = bzs_http_library_load();
@@ -181,7 +182,7 @@ bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **h
         return false;
     start_daemon(http, &address, port);
     if (http->daemon == NULL) {
-        bzs_say(server->messages, BZS_WARNING, "%s:%u cannot be listened on for HTTP: %s", bind, port,
+        bzs_say(server->messages, BZS_WARNING, "cannot listen for HTTP on %s:%u: %s", bind, port,
                 strerror(errno));
         bzs_admin_http_stop(http);
         return false;

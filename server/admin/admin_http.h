@@ -1,16 +1,16 @@
 /**
  * @file
- * @brief The HTTP port for who watches the server: /metrics, /healthz, /readyz. Off unless `http-port` is
- * set.
+ * @brief The HTTP port for monitoring. It is off unless `http-port` is set.
  *
- * A library speaks HTTP, in one thread of its own; here is what the answers say. Nothing can be changed
- * through these paths, and no data is shown. They ask for no password, so the port listens on 127.0.0.1
- * unless `http-bind` says otherwise. A connection ends after ten seconds of silence, or when a newer one
- * needs its slot (http_slots.h). With `http-console` there are the requests of console_http.h as well.
+ * libmicrohttpd handles the protocol in a thread of its own, and this module produces the responses. The
+ * paths below change nothing and show no data. They need no password, so the port listens on 127.0.0.1 unless
+ * `http-bind` says otherwise. A connection is closed after ten idle seconds, or to make room for a newer one
+ * (http_connections.h). `http-console` adds the requests of console_http.h.
  *
- *     /metrics   numbers in the text format of Prometheus, see metrics.h
- *     /healthz   200 as long as the process lives
- *     /readyz    200 if commands are served; 503 while loading, after a failure of the log, and at the end
+ *     /metrics   the metrics in the text format of Prometheus (metrics.h)
+ *     /healthz   200 as long as the process runs
+ *     /readyz    200 if commands are served; 503 while loading or stopping, and after a failure of the log
+ *     /leaderz   like /readyz, but 503 on a member of a Raft group that is not the leader
  */
 #ifndef BLITZDB_SERVER_ADMIN_HTTP_H
 #define BLITZDB_SERVER_ADMIN_HTTP_H

@@ -5,14 +5,16 @@
 #include "admin/console/origin.h"
 #include "session/shared/shared.h"
 
-enum { BODY_MAX = 32 * 1024 }; /* of a request and of an answer */
+enum { BODY_MAX = 32 * 1024 }; /* The limit for the body of a request and of a response. */
 
-/** Why the console is not to be reached in this way; NULL: it is. Behind a proxy everybody would have the
- * proxy's address, and pass for local. */
+/**
+ * Returns the reason why this request may not use the console, or NULL if it may. Proxies are refused because
+ * every client would have the proxy's address and might count as local.
+ */
 static const char *find_refusal(struct MHD_Connection *connection) {
     static const char *const proxy_headers[] = {"Forwarded", "Via", "X-Forwarded-For", "X-Real-IP"};
     if (!bzs_origin_trusts_host(bzs_http_header(connection, MHD_HTTP_HEADER_HOST)))
-        return "open the console by its address or as localhost, not by another name\n";
+        return "the console must be opened by IP address or as localhost\n";
     for (size_t i = 0; i < sizeof(proxy_headers) / sizeof(proxy_headers[0]); i++)
         if (bzs_http_header(connection, proxy_headers[i]) != NULL)
             return "the console is not served through a proxy\n";
@@ -25,17 +27,18 @@ enum MHD_Result bzs_console_http_get(struct MHD_Connection *connection, const st
                            : bzs_http_respond(connection, MHD_HTTP_OK, file->type, file->data, file->size);
 }
 
-/** Of a request that is answered here the library tells no more. */
+/** If this function responds, libmicrohttpd makes no further callbacks for the request. */
 static enum MHD_Result check_headers(struct MHD_Connection *connection) {
     const char *refusal = find_refusal(connection);
     if (refusal != NULL)
         return bzs_http_respond_text(connection, MHD_HTTP_FORBIDDEN, refusal);
     if (!bzs_origin_is_own(bzs_http_header(connection, "Origin"),
                            bzs_http_header(connection, MHD_HTTP_HEADER_HOST)))
-        return bzs_http_respond_text(connection, MHD_HTTP_FORBIDDEN, "only for the console's own page\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_FORBIDDEN,
+                                     "only the console's own page may send this request\n");
     if (bzs_http_body_size(connection) > BODY_MAX)
         return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST,
-                                     "a body has a length, of 32 KiB at most\n");
+                                     "the body needs a Content-Length of at most 32 KiB\n");
     return MHD_YES;
 }
 
@@ -81,7 +84,8 @@ enum MHD_Result bzs_console_http_post(struct bzs_network *network, struct bzs_re
     if (strcmp(request->path, "/session/open") == 0)
         return open_session(network, relays, connection);
     if (token == NULL || strcmp(request->path, "/session/close") != 0)
-        return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST, "unknown path, or no token\n");
+        return bzs_http_respond_text(connection, MHD_HTTP_BAD_REQUEST,
+                                     "the path is unknown or the token is missing\n");
     bzs_relays_close(relays, token);
     return bzs_http_respond_text(connection, MHD_HTTP_OK, "closed\n");
 }

@@ -2,9 +2,9 @@
  * @file
  * @brief Keeps room on the HTTP port for a new connection by closing the oldest one when the port is full.
  *
- * Each connection carries one request, which is answered as soon as it has arrived. So the oldest connection
- * belongs to a client that is idle or slow, and a health check never waits for it. Only the thread of
- * libmicrohttpd uses the connections.
+ * Each connection carries one request, which gets its response as soon as it has arrived. So the oldest
+ * connection belongs to a client that is idle or slow, and a health check never waits for it. Only the thread
+ * of libmicrohttpd uses this module.
  */
 #ifndef BLITZDB_SERVER_HTTP_CONNECTIONS_H
 #define BLITZDB_SERVER_HTTP_CONNECTIONS_H

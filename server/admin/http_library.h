@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief libmicrohttpd, loaded when it is needed: with what it needs itself it takes more memory than the
- * rest of an idle server.
+ * @brief Loads libmicrohttpd on demand. With its dependencies it needs more memory than an idle server.
  */
 #ifndef BLITZDB_SERVER_HTTP_LIBRARY_H
 #define BLITZDB_SERVER_HTTP_LIBRARY_H
@@ -10,7 +9,7 @@
 
 #include <microhttpd.h>
 
-/** What is used, without `MHD_`. */
+/** The functions that the server uses, without their prefix `MHD_`. */
 #define BZS_HTTP_NAMES(X)                                                                                    \
     X(add_response_header)                                                                                   \
     X(create_response_from_buffer)                                                                           \
@@ -22,16 +21,16 @@
     X(start_daemon)                                                                                          \
     X(stop_daemon)
 
-/** Their addresses. */
+/** The addresses of those functions. */
 struct bzs_http_library {
 #define BZS_HTTP_MEMBER(name) __typeof__(MHD_##name) *(name);
     BZS_HTTP_NAMES(BZS_HTTP_MEMBER)
 };
 
-/** Theirs, once the library is loaded. */
+/** This table is valid after the library has been loaded. */
 extern struct bzs_http_library bzs_mhd;
 
-/** Loads the library for good; NULL, or why it cannot. */
+/** Loads the library, which is never unloaded. Returns NULL on success, or else an error text. */
 const char *bzs_http_library_load(void);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* All answers share the console's origin, so all of them have its guards. */
+/* All responses have the same origin as the console, so all of them carry its security headers. */
 static const char *const headers[][2] = {
     {"Content-Security-Policy",
      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -12,7 +12,8 @@ static const char *const headers[][2] = {
     {"X-Content-Type-Options", "nosniff"},
     {"Cross-Origin-Resource-Policy", "same-origin"},
     {"Cache-Control", "no-store"},
-    {"Connection", "close"}, /* browsers would keep the few places that /metrics needs, too */
+    /* Browsers would otherwise occupy the few connections that /metrics needs too. */
+    {"Connection", "close"},
 };
 
 const char *bzs_http_header(struct MHD_Connection *connection, const char *name) {

@@ -1,32 +1,32 @@
 /**
  * @file
- * @brief A request at the HTTP port, and its answer.
+ * @brief Reads the headers of an HTTP request and sends the response.
  */
 #ifndef BLITZDB_SERVER_HTTP_RESPONSE_H
 #define BLITZDB_SERVER_HTTP_RESPONSE_H
 
 #include "admin/http_library.h"
 
-/** What the library tells: first for the headers, then for each chunk of the body, then at its end. */
+/** One callback of libmicrohttpd. It calls for the headers, for each chunk of the body, and at the end. */
 struct bzs_http_request {
     struct MHD_Connection *connection;
     const char *path;
-    bool is_new; /**< the first of these times */
+    bool is_new; /**< True in the first callback for a request. */
     const char *chunk;
     size_t chunk_size;
 };
 
-/** The value of a header; NULL: there is none. */
+/** Returns the value of a request header, or NULL if it is absent. */
 const char *bzs_http_header(struct MHD_Connection *connection, const char *name);
 
-/** The size that is announced for the body; UINT64_MAX if it comes in chunks. */
+/** Returns the declared size of the body, or UINT64_MAX if the request has a transfer encoding. */
 uint64_t bzs_http_body_size(struct MHD_Connection *connection);
 
-/** Sends bytes, which are copied, and closes the connection. */
+/** Sends a response with a copy of `data` as its body, and closes the connection. */
 enum MHD_Result bzs_http_respond(struct MHD_Connection *connection, unsigned status, const char *type,
                                  const void *data, size_t size);
 
-/** The same for plain text. */
+/** Like bzs_http_respond(), for a plain text. */
 enum MHD_Result bzs_http_respond_text(struct MHD_Connection *connection, unsigned status, const char *line);
 
 #endif

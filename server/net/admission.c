@@ -8,7 +8,7 @@
 #include "session/shared/shared.h"
 
 enum {
-    ACCEPTS_MAX = 16,                   /* connections taken in one turn */
+    ACCEPTS_MAX = 16,                   /* The most connections accepted from one socket in one iteration. */
     LISTEN_AGAIN_MS = 100,              /* rest after running out of descriptors */
     EXHAUSTION_LOG_INTERVAL_MS = 10000, /* how often the log is told about that */
 };
@@ -41,12 +41,13 @@ void bzs_admission_end(struct bzs_loop *loop) {
         epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, listener->sockets[i].fd, NULL);
 }
 
-/** The log is told now and then, not each time. */
+/** Stops listening for a short time. The warning in the log is rate-limited. */
 static void rest(struct bzs_loop *loop) {
     int64_t tick_ms = loop->worker.tick_ms;
     if (loop->exhaustion_logged_ms == 0 ||
         tick_ms - loop->exhaustion_logged_ms > EXHAUSTION_LOG_INTERVAL_MS) {
-        bzs_say(loop->worker.server->messages, BZS_WARNING, "no descriptor left for a new connection");
+        bzs_say(loop->worker.server->messages, BZS_WARNING,
+                "cannot accept a connection: out of file descriptors");
         loop->exhaustion_logged_ms = tick_ms;
     }
     bzs_admission_end(loop);
@@ -59,13 +60,12 @@ void bzs_admission_retry(struct bzs_loop *loop) {
         loop->listen_again_ms = tick_ms + LISTEN_AGAIN_MS;
 }
 
-/* ---- Who may come in ---- */
+/* ---- Admission ---- */
 
-/** Refuses before there is a session. The socket does not block and is new: the text fits its buffer. */
+/** Refuses a client that has no session yet. The socket is new, so the text fits into its send buffer. */
 static void refuse(struct bzs_server *server, struct bzs_stream *stream, const char *text) {
     const struct iovec part = {(char *)text, strlen(text)};
-    if (stream
-            ->is_handshaking) { /* to tell it would take a handshake, which is what the limits are to spare */
+    if (stream->is_handshaking) { /* A reply would need the handshake that the limits are meant to avoid. */
         char why[sizeof(protected_mode)];
         snprintf(why, sizeof(why), "%.*s", (int)strcspn(text + 1, "\r"), text + 1);
         bzs_stream_note_failure(stream, &server->tls, why);

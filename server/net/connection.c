@@ -8,30 +8,30 @@
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-/* Output that may wait for a sync before the connection has to pause. */
+/* A connection with held replies pauses when it has more output than this. */
 enum { HELD_OUTPUT_MAX = 1024 * 1024 };
-/* A client that does not read its replies runs no further command from this much on, unless a setting says
- * how much may wait. One reply may be larger. What it sends meanwhile is read: it may be busy sending all of
- * a pipeline before it reads the first answer.
+/*
+ * A client that does not read its replies pauses when it has more output than this, unless
+ * client-output-buffer-limit allows more. A single reply may be larger.
  */
 enum { PENDING_OUTPUT_MAX = 256 * 1024 };
 
 static const struct bzs_held nothing_held = {UINT64_MAX, 0};
 
-/** Allocates a connection with just the room that its addresses need behind it: connections may be many. */
+/** Allocates a connection with exactly the space that its addresses need, because there may be many. */
 static struct bzs_connection *allocate(int fd) {
-    char peer[BZS_ADDRESS_SIZE];
+    char remote[BZS_ADDRESS_SIZE];
     char local[BZS_ADDRESS_SIZE];
-    bzs_stream_describe(fd, true, peer, sizeof(peer));
+    bzs_stream_describe(fd, true, remote, sizeof(remote));
     bzs_stream_describe(fd, false, local, sizeof(local));
-    size_t peer_size = strlen(peer) + 1;
+    size_t remote_size = strlen(remote) + 1;
     size_t local_size = strlen(local) + 1;
-    size_t size = offsetof(struct bzs_connection, addresses) + peer_size + local_size;
+    size_t size = offsetof(struct bzs_connection, addresses) + remote_size + local_size;
     struct bzs_connection *connection = calloc(1, size > sizeof(*connection) ? size : sizeof(*connection));
     if (connection == NULL)
         return NULL;
-    memcpy(connection->addresses, peer, peer_size);
-    memcpy(connection->addresses + peer_size, local, local_size);
+    memcpy(connection->addresses, remote, remote_size);
+    memcpy(connection->addresses + remote_size, local, local_size);
     return connection;
 }
 
@@ -80,7 +80,7 @@ bool bzs_connection_is_held(const struct bzs_connection *connection) {
     return connection->held_first.output_begin != UINT64_MAX;
 }
 
-/** Whether the setting client-output-buffer-limit allows more output, up to where it drops the client. */
+/** Returns true if client-output-buffer-limit is set and the output has not exceeded it yet. */
 static bool may_run_into_limit(const struct bzs_connection *connection, size_t pending) {
     const struct bzs_output_limit *limit =
         &connection->session.worker->server->config->output_limits[BZS_OUTPUT_NORMAL];
@@ -132,7 +132,7 @@ void bzs_connection_discard_replies(struct bzs_connection *connection) {
     connection->session.close_when_sent = true;
 }
 
-/** Notes a size that others may want to see. */
+/** Stores a size for other threads to read. */
 static void show(_Atomic uint32_t *shown, size_t size) {
     atomic_store_explicit(shown, size < UINT32_MAX ? (uint32_t)size : UINT32_MAX, memory_order_relaxed);
 }

@@ -1,22 +1,19 @@
 /**
  * @file
- * @brief One connection: the input that is not yet a command, the output that is not yet sent, and the
- * session whose commands come over it.
+ * @brief A client connection: its unparsed input, its unsent output and its session.
  *
  *     bytes --> bzs_connection_input() --> resp --> bzs_session_run() --> reply --> the loop sends
- *                      |  what is left over waits in `input`
  *
- * A connection calls neither the system nor epoll: the loop receives, hands the bytes over and sends what
- * bzs_connection_sendable() allows, over the transport of the stream. Input is parsed where it was received;
- * only an unfinished command, or commands beyond the share of one turn, are copied into the connection's own
- * buffer, which is released as soon as it is empty.
+ * A connection does no I/O itself. The event loop receives the bytes, passes them in, and sends as much
+ * output as bzs_connection_sendable() allows. Input is parsed in the buffer where it was received. Only an
+ * incomplete command, or commands beyond the limit of one iteration, are copied into `input`, whose memory is
+ * released as soon as it is empty.
  *
- * Held replies: with `appendfsync always` or CLIENT DURABILITY always the answer to a write, and all that
- * follow it, wait until the log is durable up to the position noted after the write. Two waves are enough:
- * `held_first` is the one the syncer was asked for, `held_last` gathers everything after it.
+ * A reply that depends on the log is *held*: it stays in the output buffer, with all output after it, until
+ * the log is durable (in a Raft group, committed) up to a position. Two holds are enough. `held_first` waits
+ * for the sync that has been requested, and `held_last` covers all later output.
  *
- * Ownership and threads: a connection belongs to the thread of its loop. What others may see of it stands in
- * its session.
+ * A connection belongs to the thread of its loop. Other threads read only parts of its session.
  */
 #ifndef BLITZDB_SERVER_CONNECTION_H
 #define BLITZDB_SERVER_CONNECTION_H
@@ -34,92 +31,97 @@
 
 struct bzs_resp_batch;
 
-/** Output from this point of the stream on must not leave before the log is durable up to that position. */
+/** The output from `output_begin` on must not be sent before the log is durable up to `log_position`. */
 struct bzs_held {
-    uint64_t output_begin; /**< stream offset, see bzs_reply_stream_end(); UINT64_MAX: nothing is held */
-    uint64_t log_position; /**< what blitzdb_durable_position() has to reach */
+    uint64_t output_begin; /**< An offset from bzs_reply_stream_end(), or UINT64_MAX if nothing is held. */
+    uint64_t log_position;
 };
 
-/** One connection. */
 struct bzs_connection {
     struct bzs_session session;
     struct bzs_stream stream;
-    struct bzs_input input; /**< bytes not yet run: an unfinished command, or more than one turn runs */
+    struct bzs_input input; /**< The bytes that have not been run yet. */
     struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_held held_first, held_last;
-    uint64_t iteration_begin; /**< stream offset at which the output of this turn begins */
-    struct bzs_link active;   /**< in the loop's list of connections to finish in this turn, or of runnable */
-    struct bzs_link held;     /**< in the loop's list of connections with held replies */
-    bool commands_left; /**< `input` may hold a whole command: run again without waiting for the socket */
-    char addresses[];   /**< of both sides, for the session */
+    uint64_t iteration_begin; /**< The stream offset at which the output of this iteration begins. */
+    struct bzs_link active;   /**< The link in the loop's list `active` or `runnable`. */
+    struct bzs_link held;     /**< The link in the loop's list `held`. */
+    bool commands_left;       /**< `input` may hold a complete command, which can run without new input. */
+    char addresses[];         /**< The remote and the local address, as two strings. */
 };
 
-/** The connection of a session that has one. */
+/** Returns the connection of a session. The session must belong to a connection. */
 static inline struct bzs_connection *bzs_connection_of(struct bzs_session *session) {
     return BZS_LINK_OWNER(session, struct bzs_connection, session);
 }
 
 /**
- * Creates a connection with a new session. The stream is the connection's once this succeeded.
- * @retval NULL no memory.
+ * Creates a connection with a new session, and takes over the stream. Returns NULL if memory ran out. In that
+ * case the caller keeps the stream.
  */
 struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct bzs_stream stream);
 
-/** The same for a stream that is relayed: it has the addresses of the socket that its client is at. */
+/** Like bzs_connection_create(), but takes the addresses from the socket `address_fd`, for a relay. */
 struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
                                                 int address_fd);
 
-/** Closes the stream, leaves all lists but that of all sessions and releases everything. NULL is allowed. */
+/**
+ * Closes the stream and frees the connection, which may be NULL. The caller must have removed its session
+ * from the worker's list of sessions.
+ */
 void bzs_connection_destroy(struct bzs_connection *connection);
 
 /**
- * Where the next bytes should be received because they belong to a long value, so that they are not copied
- * once more; then bzs_input_received() and bzs_connection_input() with no bytes follow.
- * @retval NULL anywhere will do.
+ * Returns the place in `input` where the rest of a long value should be received, which saves a copy, or NULL
+ * if no such value is pending. After receiving there, the caller calls bzs_input_received() and then
+ * bzs_connection_input() without bytes.
  */
 char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out);
 
 /**
- * Runs the commands in these bytes, after those already waiting, up to the share of one turn. The bytes are
- * changed (inline commands are unquoted in place). `size` 0 goes on with what is waiting. The batch is the
- * thread's, for many commands at once.
+ * Runs the buffered commands and then those in `data`, up to the limit of one iteration. `size` may be 0. The
+ * bytes may be changed, because inline commands are unquoted in place. `batch` is the thread's scratch space
+ * for parsing several commands at once.
  */
 void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_batch *batch, char *data,
                           size_t size);
 
-/** Bytes of the output that may be sent now. */
+/** Returns the number of output bytes that may be sent now. */
 size_t bzs_connection_sendable(const struct bzs_connection *connection);
 
-/** Holds everything put out since `iteration_begin` until the log is durable up to `log_position`. */
+/** Holds all output from `iteration_begin` on until the log is durable up to `log_position`. */
 void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position);
 
-/** Lets go what is durable; false while something is still held. */
+/** Ends the holds up to a log position. Returns true if no output is held any more. */
 bool bzs_connection_release(struct bzs_connection *connection, uint64_t durable_position);
 
-/** True while something is held. */
+/** Returns true while some output is held. */
 bool bzs_connection_is_held(const struct bzs_connection *connection);
 
-/** Takes back the answers that are held, or else those of this turn, which cannot be kept, and closes the
- * connection. */
+/**
+ * Discards the held replies or, if none are held, the replies of this iteration. The connection is closed
+ * after its earlier replies have been sent.
+ */
 void bzs_connection_discard_replies(struct bzs_connection *connection);
 
 /**
- * True while no command may run: so much output waits, for the syncer or for the peer to read it, or the last
- * command waits itself.
+ * Returns true while no further command may run, because too much output is held or unread, or because the
+ * session is waiting.
  */
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 
 /**
- * A client that waits for the syncer is not read. One that has many replies unread is, up to the limit of its
- * input: it may be busy sending all of a pipeline before it reads the first answer.
+ * Returns true if the loop should read from the connection. A paused connection with held replies is not
+ * read. A client with many unread replies is still read, up to its input limit, because it may send a whole
+ * pipeline before it reads the first reply.
  */
 bool bzs_connection_wants_input(const struct bzs_connection *connection);
 
-/** Refreshes the numbers that CLIENT LIST shows; more than 4 GiB are shown as that. */
+/** Updates the figures that CLIENT LIST shows. Sizes above 4 GiB are shown as 4 GiB. */
 void bzs_connection_update_stats(struct bzs_connection *connection);
 
-/** The same for the output alone: after sending, nothing else is new. */
+/** Updates only the figures of the output, which are the only ones that sending changes. */
 void bzs_connection_update_output_stats(struct bzs_connection *connection);
 
 #endif

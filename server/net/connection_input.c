@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief From the bytes of a connection to its commands.
+ * @brief Parses the input of a connection and runs its commands.
  */
 #include "net/connection.h"
 #include "session/background.h"
@@ -11,33 +11,34 @@
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-/* The share of one connection in one turn of its loop, so that a deep pipeline does not starve the others. */
+/* The limits for one connection in one iteration, so that a deep pipeline does not starve other clients. */
 enum { ITERATION_COMMANDS_MAX = 2000, ITERATION_OUTPUT_MAX = 256 * 1024 };
-/* Input of a client that has not logged in: one argument of the size allowed, and its head. */
+/* The input limit of an unauthenticated client: one argument of the largest allowed size, and its header. */
 enum { UNAUTHENTICATED_INPUT_MAX = 16 * 1024 + 256 };
 
-/* From how many missing bytes on a value is received straight into the connection's input, and how many at
- * once. */
+/*
+ * A value that lacks at least DIRECT_MIN bytes is received directly into the connection's input buffer, up to
+ * DIRECT_MAX bytes at a time.
+ */
 enum { DIRECT_MIN = 16 * 1024, DIRECT_MAX = 256 * 1024 };
 
-/** True once the connection has had its share of the turn, or must not put out more at the moment. */
+/** Returns true if the connection has reached the limits of this iteration, or is paused. */
 static bool must_yield(const struct bzs_connection *connection, unsigned commands) {
     return commands >= ITERATION_COMMANDS_MAX || bzs_connection_is_paused(connection) ||
            bzs_reply_stream_end(&connection->reply) - connection->iteration_begin > ITERATION_OUTPUT_MAX;
 }
 
 /**
- * Runs the plain commands at the beginning of these bytes together; returns how many bytes they took. They
- * were read under the limits of who has logged in: what stands behind a RESET, which takes the login back, is
- * read again.
+ * Parses the complete RESP arrays at the beginning of `data` as a batch and runs them. Returns the number of
+ * bytes consumed. The batch is parsed with the limits of an authenticated client, so the commands after a
+ * RESET, which logs the client out, are left to be parsed again.
  */
 static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch *batch, const char *data,
                         size_t size, unsigned *commands) {
     struct bzs_session *session = &connection->session;
     size_t used = 0;
     batch->count = 0;
-    if (session->authenticated &&
-        connection->parser.missing == 0) /* neither tight limits nor an unfinished command */
+    if (session->authenticated && connection->parser.missing == 0) /* No partly parsed command is pending. */
         bzs_resp_batch_read(batch, data, size, (size_t)session->worker->server->config->bulk_size_max);
     for (size_t i = 0; i < batch->count && !bzs_session_is_over(session) && session->authenticated &&
                        !must_yield(connection, *commands);) {
@@ -50,7 +51,7 @@ static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch
         used = batch->commands[i - 1].end;
         *commands += (unsigned)ran;
     }
-    bzs_account_close(session); /* the batch holds the arguments */
+    bzs_account_close(session); /* The arguments are valid only until the next batch. */
     return used;
 }
 
@@ -63,7 +64,7 @@ static void reply_malformed(struct bzs_connection *connection) {
     connection->session.close_when_sent = true;
 }
 
-/** Runs one command of any kind; returns how many bytes it took, 0: it is not complete, or malformed. */
+/** Runs one command of any form. Returns the bytes consumed, or 0 if it is incomplete or malformed. */
 static size_t run_single(struct bzs_connection *connection, char *data, size_t size, unsigned *commands) {
     struct bzs_session *session = &connection->session;
     struct bzs_resp *parser = &connection->parser;
@@ -81,13 +82,13 @@ static size_t run_single(struct bzs_connection *connection, char *data, size_t s
         session->close_now = true;
     } else if (result == BZS_RESP_COMMAND && parser->argc > 0) {
         bzs_session_run(session, parser->argv, parser->argc);
-        bzs_account_close(session); /* the parser holds the arguments */
+        bzs_account_close(session); /* The arguments are valid only until the next command. */
         (*commands)++;
     }
     return consumed;
 }
 
-/** Runs the commands at the beginning of these bytes; returns how many bytes they took. */
+/** Runs the commands at the beginning of `data`. Returns the number of bytes consumed. */
 static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_batch *batch, char *data,
                            size_t size) {
     size_t used = 0;
@@ -111,23 +112,23 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
     return used;
 }
 
-/** Bytes that may wait to become commands, by the setting client-query-buffer-limit. */
+/** Returns the most bytes of input that the connection may buffer. */
 static size_t input_max(const struct bzs_session *session) {
     return session->authenticated || bzs_session_awaits_hash(session)
                ? (size_t)session->worker->server->config->query_buffer_max
                : UNAUTHENTICATED_INPUT_MAX;
 }
 
-/** A stranger is not worth a warning: there may be many. */
+/** An unauthenticated client causes no warning in the log, because there may be many of them. */
 static void drop_for_input(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, session->authenticated ? BZS_WARNING : BZS_VERBOSE,
-            "client %llu at %s dropped: its unfinished commands need more than %zu KiB, or memory ran out",
+            "client %llu at %s dropped: its buffered commands need more than %zu KiB, or memory ran out",
             (unsigned long long)session->id, session->address, input_max(session) >> 10);
     session->worker->server->input_limit_disconnections++;
     session->close_now = true;
 }
 
-/** Keeps what is not yet a command; drops the client if that is too much. */
+/** Buffers input that cannot run yet. Drops the client if the buffer would exceed its limit. */
 static void keep_input(struct bzs_connection *connection, const char *data, size_t size) {
     size_t limit = input_max(&connection->session);
     size_t waiting = bzs_input_size(&connection->input);
@@ -135,8 +136,10 @@ static void keep_input(struct bzs_connection *connection, const char *data, size
         drop_for_input(&connection->session);
 }
 
-/** Leaves the input to the background command whose arguments stand in it, and goes on with a copy of the
- * rest. */
+/**
+ * Gives the input buffer to the background command whose arguments are in it. The connection continues with a
+ * copy of the remaining bytes.
+ */
 static void transfer_input(struct bzs_connection *connection, size_t used) {
     struct bzs_input given = connection->input;
     connection->session.background->input = given.data;
@@ -145,7 +148,7 @@ static void transfer_input(struct bzs_connection *connection, size_t used) {
     keep_input(connection, given.data + given.begin + used, bzs_input_size(&given) - used);
 }
 
-/** Runs what waits. */
+/** Runs the commands in the connection's input buffer. */
 static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batch *batch) {
     struct bzs_input *input = &connection->input;
     struct bzs_session *session = &connection->session;
@@ -154,7 +157,7 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
     session->worker->input_size = 0;
     if (session->background != NULL && session->background->wants_input)
         transfer_input(connection, used);
-    else if (used > 0) /* an unfinished command keeps the room that was made for it */
+    else if (used > 0) /* An incomplete command keeps the space that was reserved for it. */
         bzs_input_consume(input, used);
 }
 

@@ -11,7 +11,7 @@
 
 static void drop(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, BZS_WARNING,
-            "client %llu at %s dropped: it has more unread than client-output-buffer-limit allows",
+            "client %llu at %s dropped: its unread output exceeds client-output-buffer-limit",
             (unsigned long long)session->id, session->address);
     session->worker->server->output_limit_disconnections++;
     session->close_now = true;
@@ -48,7 +48,7 @@ void bzs_delivery_drop_if_over(struct bzs_connection *connection) {
         drop(session);
 }
 
-/** The connection ends with this turn of its loop. */
+/** Makes the loop close the connection at the end of this iteration. */
 static void schedule_close(struct bzs_session *session) {
     session->close_now = true;
     bzs_link_append(&bzs_loop_of(session->worker)->active, &bzs_connection_of(session)->active);
@@ -74,9 +74,10 @@ static void drop_where(struct bzs_loop *loop, bool (*is_meant)(struct bzs_sessio
     bzs_sessions_of_worker(&loop->worker, drop_if_meant, &dropping);
     loop->worker.server->output_limit_disconnections += dropping.count;
     if (dropping.count > 0)
-        bzs_say(loop->worker.server->messages, BZS_WARNING,
-                "%u clients dropped: more unread than client-output-buffer-limit allows, or memory ran out",
-                dropping.count);
+        bzs_say(
+            loop->worker.server->messages, BZS_WARNING,
+            "%u clients dropped: their unread output exceeds client-output-buffer-limit, or memory ran out",
+            dropping.count);
 }
 
 /** What stands before the keys of an invalidation; NULL: this client cannot be told. */
@@ -204,9 +205,9 @@ void bzs_delivery_finish_too(struct bzs_loop *loop) {
     while (!bzs_link_is_alone(&loop->mailed)) {
         struct bzs_peer *peer = BZS_LINK_OWNER(loop->mailed.next, struct bzs_peer, mailed);
         bzs_link_remove(&peer->mailed);
-        struct bzs_link *turn = &bzs_connection_of(peer->session)->active;
-        if (bzs_link_is_alone(turn))
-            bzs_link_append(&loop->active, turn);
+        struct bzs_link *link = &bzs_connection_of(peer->session)->active;
+        if (bzs_link_is_alone(link))
+            bzs_link_append(&loop->active, link);
     }
 }
 

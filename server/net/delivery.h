@@ -13,14 +13,16 @@
 
 #include "net/loop.h"
 
-/** Does what was asked since it was looked last: delivers the mail, marks clients to be closed, looks again
- * at those that wait. At the begin of a turn, before any command runs, and at its end. */
+/**
+ * Handles the worker's pending events: delivers mail, marks killed clients for closing and rechecks waiting
+ * sessions. The loop calls this before the first command of an iteration, and again at its end.
+ */
 void bzs_delivery_answer_calls(struct bzs_loop *loop);
 
 /** Delivers the mail at once. Between two replies of the client that is running. */
 void bzs_delivery_take_mail(struct bzs_loop *loop);
 
-/** Lets clients that got mail take part in the end of this turn. */
+/** Adds the clients that got mail to the active connections of this iteration. */
 void bzs_delivery_finish_too(struct bzs_loop *loop);
 
 /** Looks for clients that were above their soft limit for too long. */

@@ -8,14 +8,14 @@
 #include "session/shared/shared.h"
 #include "sharding/router.h"
 
-enum { BATCH_ITERATIONS_MAX = 8 }; /* turns without a pause in which writes are gathered for one sync */
+enum { BATCH_ITERATIONS_MAX = 8 }; /* The most iterations in which writes are collected for one sync. */
 
-/** True if nobody here waits for the syncer, in whichever way. */
+/** Returns true if the loop has no held replies and no waiting sessions. */
 static bool awaits_nothing(const struct bzs_loop *loop) {
     return bzs_link_is_alone(&loop->held) && bzs_link_is_alone(&loop->worker.waiting);
 }
 
-/** Before somebody begins to: older failures concern nobody here. */
+/** Must be called before a reply is held or a session waits. Earlier sync failures do not affect them. */
 static void begin_waiting(struct bzs_loop *loop) {
     if (awaits_nothing(loop))
         loop->failures_seen = atomic_load(&loop->worker.server->syncer.failures);
@@ -34,8 +34,9 @@ static bool has_lease(const struct bzs_worker *worker) {
                                     bzs_clock_ms(BZS_LEASE_CLOCK));
 }
 
-/** The second step of raft/consensus/raft_status.h. A leader whose lease is late takes it again when that is
- * renewed.
+/**
+ * Takes step 2 of raft/consensus/raft_status.h. If a leader's lease has expired, its replies are held and the
+ * step is repeated when the lease is renewed.
  */
 static void note_data_access(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_server *server = loop->worker.server;
@@ -69,8 +70,8 @@ void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *co
     }
     uint64_t log_end = session->wrote && server->logs_writes ? blitzdb_log_position(server->db) : log_begin;
     session->wrote = log_end != log_begin;
-    session->must_hold &=
-        session->wrote && log_end > loop->durable_seen; /* a background command wrote earlier */
+    /* The write of a background command may be durable already. */
+    session->must_hold &= session->wrote && log_end > loop->durable_seen;
     if (session->wrote)
         session->wrote_up_to = log_end;
     if (session->must_hold)
@@ -104,7 +105,7 @@ void bzs_durability_write_log(struct bzs_loop *loop) {
     }
 }
 
-/** Lets go the replies that are durable, and takes back those whose sync failed. */
+/** Releases the held replies whose log position is `durable` or lower. */
 static void release_held(struct bzs_loop *loop, uint64_t durable) {
     struct bzs_link *next;
     for (struct bzs_link *link = loop->held.next; link != &loop->held; link = next) {
@@ -116,8 +117,10 @@ static void release_held(struct bzs_loop *loop, uint64_t durable) {
     }
 }
 
-/** Asks for a sync once all that has arrived was run: clients that were answered together ask together again,
- * and every sync has its price. */
+/**
+ * Requests a sync or a Raft proposal once no more input is ready, or after BATCH_ITERATIONS_MAX iterations.
+ * Clients that got their replies together send their next commands together, so they can share one sync.
+ */
 static void request_sync(struct bzs_loop *loop, bool is_drained) {
     if (!is_drained && loop->batch_iterations > 0) {
         loop->batch_iterations--;
@@ -141,7 +144,9 @@ static void discard_held(struct bzs_loop *loop) {
     }
 }
 
-/** The third step. */
+/**
+ * Takes step 3 of raft/consensus/raft_status.h, and handles the end of a role epoch and the loss of slots.
+ */
 static void follow_raft(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_role_epoch *role_epoch = &worker->role_epoch;
@@ -181,8 +186,8 @@ static void update_member(struct bzs_loop *loop, bool is_drained) {
 }
 
 /**
- * The order counts: the flag is raised before the syncer is asked, or is seen to be busy, and lowered after
- * its sync, so every held reply leads to a turn that sees the new position.
+ * The loop sets `awaits_sync` before it requests a sync or finds the syncer busy, and the flag is cleared
+ * only after that sync. So for every held reply there is a later iteration that sees the new position.
  */
 void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
@@ -192,7 +197,7 @@ void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
         return;
     }
     if (awaits_nothing(loop)) {
-        loop->must_sync = false; /* who was held, or waited, is gone */
+        loop->must_sync = false; /* The clients that needed the sync have disconnected. */
         worker->wait_until_ms = INT64_MAX;
         return;
     }

@@ -1,28 +1,37 @@
 /**
  * @file
- * @brief When answers may leave: the log of a turn is handed to the system before them, and those that
- * promise more are held until the syncer has come that far. Commands that wait for the log wait here, too.
- * On a member the group stands for the syncer, and every answer about data is held
- * (raft/consensus/raft_status.h).
+ * @brief Decides when replies may be sent, depending on the log.
  *
- * Only for the loop's own thread.
+ * The log records of an iteration are written to the operating system before any of its replies is sent. With
+ * `appendfsync always` or CLIENT DURABILITY always, the reply to a write is held until the log is synced. On
+ * a Raft leader, the reply to every command that uses data is held until its log position is committed
+ * (raft/consensus/raft_status.h). Commands that wait for the log, such as WAITAOF, are polled here too.
+ *
+ * Only the loop's own thread calls these functions.
  */
 #ifndef BLITZDB_SERVER_DURABILITY_H
 #define BLITZDB_SERVER_DURABILITY_H
 
 #include "net/loop.h"
 
-/** Remembers what the commands just run have to wait for before they are answered; `log_begin` is where the
- * log ended before them. */
+/**
+ * Records what the replies to the commands that have just run must wait for. `log_begin` is the log position
+ * before those commands.
+ */
 void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *connection, uint64_t log_begin);
 
-/** Takes note of a session whose last command has begun to wait. */
+/** Adds a session to the waiting sessions of the loop if its last command has begun to wait. */
 void bzs_durability_note_wait(struct bzs_loop *loop, struct bzs_session *session);
 
-/** Hands the log of this turn to the system; what cannot be handed over is not acknowledged. */
+/**
+ * Writes the log of this iteration to the operating system. On failure, the writers' replies are discarded.
+ */
 void bzs_durability_write_log(struct bzs_loop *loop);
 
-/** Deals with held replies and with waiting sessions at the end of a turn. */
+/**
+ * Releases or discards held replies, ends the waits that are over, and requests a sync if one is needed.
+ * `is_drained` is true if this iteration found no events.
+ */
 void bzs_durability_update(struct bzs_loop *loop, bool is_drained);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the thread of a loop does: one turn after the other.
+ * @brief The thread of an event loop, and the steps of one iteration.
  */
 #include <limits.h>
 #include <sys/epoll.h>
@@ -18,9 +18,9 @@
 #include "session/shared/server.h"
 
 enum {
-    EVENTS_MAX = 256,              /* ready sockets handled in one turn */
+    EVENTS_MAX = 256,              /* The most ready sockets handled in one iteration. */
     STOP_MS = 5000,                /* what a stopping loop grants clients that do not read */
-    TRACKING_EVICTIONS_MAX = 1000, /* keys forgotten in one turn after the tracking limit was lowered */
+    TRACKING_EVICTIONS_MAX = 1000, /* The most tracked keys evicted in one iteration. */
 };
 
 static struct bzs_connection *first_of(const struct bzs_link *list) {
@@ -50,7 +50,7 @@ static void begin_stop(struct bzs_loop *loop) {
         bzs_receive_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
 }
 
-/** The earlier of two moments to wait for, as milliseconds from now. */
+/** Returns `wait_ms`, or the milliseconds until `until_ms` if that is sooner. */
 static int64_t sooner(const struct bzs_loop *loop, int64_t wait_ms, int64_t until_ms) {
     int64_t left_ms = until_ms - loop->worker.tick_ms;
     return left_ms < wait_ms ? left_ms : wait_ms;
@@ -81,7 +81,7 @@ static void follow(void *user, struct bzs_session *session) {
     bzs_session_follow(session);
 }
 
-/** Lets every session take over the loaded database, and what the settings say now. */
+/** Applies the current settings to every session, and switches the sessions to the loaded database. */
 static void follow_server(struct bzs_loop *loop) {
     struct bzs_server *server = loop->worker.server;
     loop->settings_seen = atomic_load(&server->settings_epoch);
@@ -93,22 +93,22 @@ static void follow_server(struct bzs_loop *loop) {
     }
 }
 
-/** Runs everything that has come, and what was left over from the last turn. */
+/** Runs the commands that were left from the previous iteration, and then handles the new events. */
 static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
     while (!bzs_link_is_alone(&loop->runnable))
-        bzs_receive_run_buffered(loop, first_of(&loop->runnable)); /* joins the list of the turn */
+        bzs_receive_run_buffered(loop, first_of(&loop->runnable)); /* This moves it to `active`. */
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
     bzs_receive_flush(loop);
 }
 
-/** Lets the answers of the turn go, or holds them. */
+/** Writes the log, and then sends or holds the replies of the iteration. */
 static void finish(struct bzs_loop *loop, bool is_drained) {
     bzs_durability_write_log(loop);
     bzs_worker_wake_others(&loop->worker);
     bzs_durability_update(loop, is_drained);
     bzs_broadcast_end(&loop->worker.server->hub);
-    bzs_delivery_answer_calls(loop); /* what this turn's own commands had to tell */
+    bzs_delivery_answer_calls(loop); /* This delivers the pushes of this iteration's commands. */
     bzs_delivery_finish_too(loop);
     bzs_send_replies(loop);
 }
@@ -117,7 +117,7 @@ static void iterate(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
     struct epoll_event events[EVENTS_MAX];
-    bzs_worker_wake_others(worker); /* what the end of the last turn had to tell */
+    bzs_worker_wake_others(worker); /* The end of the previous iteration may have notified them. */
     int count = epoll_wait(loop->epoll_fd, events, EVENTS_MAX, wait_ms(loop));
     bzs_counter_add(&worker->counters.iterations, 1);
     bzs_worker_read_clocks(worker);

@@ -43,7 +43,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         bzs_link_remove(&session->all);
         bzs_connection_destroy(bzs_connection_of(session));
     }
-    (void)bzs_background_collect(&loop->worker); /* nobody waits for them */
+    (void)bzs_background_collect(&loop->worker); /* This frees them, because their sessions are gone. */
     if (loop->epoll_fd >= 0)
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)
@@ -62,13 +62,13 @@ void bzs_loop_join(struct bzs_loop *loop) {
     loop->has_thread = false;
 }
 
-/** Joins a loop that still takes connections; from then on it is the loop's alone. */
+/** Adds a connection to a loop, unless the loop is stopping. From then on only that loop may use it. */
 static bool join(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
     pthread_mutex_lock(&worker->sessions_mutex);
     bool joined = !worker->closed;
     if (joined) {
-        bzs_session_follow(&connection->session); /* the loop may have done so for all others by now */
+        bzs_session_follow(&connection->session); /* The loop may have just updated its other sessions. */
         bzs_link_append(&worker->sessions, &connection->session.all);
         atomic_fetch_add(&worker->session_count, 1);
         joined = bzs_loop_watch(loop, connection->stream.fd, connection->stream.interest, connection);

@@ -1,14 +1,15 @@
 /**
  * @file
- * @brief Event loop: one thread that waits for its connections, runs their commands and sends the replies.
+ * @brief An event loop is a thread that waits for its connections, runs their commands and sends the replies.
  *
- * One turn of a loop:
+ * One iteration (iteration.c) takes these steps:
  *
- *     wait -> accept, receive, run commands of every ready connection -> hand the log to the system once
- *          -> send the replies, or hold them for the syncer -> close who is done
+ *     epoll_wait --> accept (admission.h), receive and run commands (receive.h)
+ *                --> write the log, hold or release replies (durability.h)
+ *                --> add pushes (delivery.h) --> send replies, close connections (send.h)
  *
- * So all writes of a turn share one hand-over of the log, and no reply leaves before it. Connections never
- * change their loop. What other threads may do with a loop they do through its worker.
+ * All writes of an iteration share one write of the log, and no reply is sent before it. A connection never
+ * moves to another loop. Other threads reach a loop through its worker.
  */
 #ifndef BLITZDB_SERVER_LOOP_H
 #define BLITZDB_SERVER_LOOP_H
@@ -25,13 +26,15 @@
 
 struct bzs_acceptor;
 
-/** Most that is received from one connection in one turn. */
+/** The most bytes received from one connection in one iteration. */
 #define BZS_READ_SIZE ((size_t)64 * 1024)
-/** The room for short input: a page, and a line so that not all of them meet in the same sets of the cache.
+/**
+ * The size of a buffer for short input: a page plus a cache line, so that the buffers do not all map to the
+ * same cache sets.
  */
 #define BZS_SHORT_READ_SIZE ((size_t)4096 + 64)
 
-/** Connections whose short input is received together; see net/receive.h. */
+/** The connections whose short input is received together (net/receive.h). */
 struct bzs_receive_batch {
     size_t count;
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
@@ -39,44 +42,43 @@ struct bzs_receive_batch {
 
 /** One loop. */
 struct bzs_loop {
-    struct bzs_worker worker; /**< what the commands see of the thread */
+    struct bzs_worker worker; /**< The part of the thread's state that commands use. */
 
     /* Constant after initialisation */
-    struct bzs_acceptor *acceptor; /**< where connections come in */
+    struct bzs_acceptor *acceptor;
     int epoll_fd;
     int wake_fd;           /**< eventfd */
-    char *read_buffer;     /**< where what arrives goes first: ::BZS_READ_SIZE bytes, then those of
-                              `receive_batch` */
-    struct bzs_ring *ring; /**< NULL: a system call for each socket */
+    char *read_buffer;     /**< ::BZS_READ_SIZE bytes, followed by the buffers of `receive_batch`. */
+    struct bzs_ring *ring; /**< NULL if each socket needs its own system call. */
     pthread_t thread;
     bool has_thread;
 
     /* Only for the own thread */
-    struct bzs_receive_batch receive_batch; /**< who has input that is not yet received */
-    struct bzs_resp_batch batch;            /**< the commands being run */
-    struct bzs_reply_pool buffers;          /**< of connections that have nothing to say at the moment */
-    unsigned settings_seen;                 /**< settings_epoch of the server that its sessions follow */
-    int64_t iteration_ms; /**< `tick_ms` when the turn began: what had come by then is received in it */
+    struct bzs_receive_batch receive_batch;
+    struct bzs_resp_batch batch;   /**< the commands being run */
+    struct bzs_reply_pool buffers; /**< The output buffers of connections that have no output. */
+    unsigned settings_seen;        /**< The server's `settings_epoch` that the sessions have applied. */
+    int64_t iteration_ms; /**< `tick_ms` at the start of the iteration, which receives all earlier input. */
     int64_t swept_ms;     /**< when idle clients were last looked for */
     int64_t stop_by_ms;   /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
     int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
     int64_t exhaustion_logged_ms; /**< when the log was last told that descriptors ran out */
-    struct bzs_link active;       /**< connections to finish in this turn */
-    struct bzs_link runnable;     /**< connections with commands for the next turn */
-    struct bzs_link held;         /**< connections with held replies */
-    struct bzs_link mailed;       /**< peers that got envelopes in this turn */
+    struct bzs_link active;       /**< The connections to finish in this iteration. */
+    struct bzs_link runnable;     /**< The connections with buffered commands for the next iteration. */
+    struct bzs_link held;         /**< The connections with held replies. */
+    struct bzs_link mailed;       /**< The subscribers (::bzs_peer) that got pushes in this iteration. */
     struct bzs_mail mail;         /**< the envelopes being delivered */
     bool watches_soft_limits;     /**< a client is above its soft limit of output */
-    bool must_write_out;          /**< a client wrote in this turn: hand the log over before answering */
-    unsigned newly_held;          /**< connections, since it has last asked for a sync */
+    bool must_write_out;          /**< The log must be written before this iteration's replies are sent. */
+    unsigned newly_held;          /**< The number of holds since the last request for a sync. */
     bool must_sync;               /**< replies were held, or clients wait, and the syncer was not asked */
-    unsigned batch_iterations;    /**< turns that may still pass before it is asked */
+    unsigned batch_iterations;    /**< The iterations that may still pass before the sync is requested. */
     uint64_t durable_seen;        /**< what waits for this position or less has been let go */
-    uint64_t advances_seen;       /**< of the server's group */
+    uint64_t advances_seen;       /**< The last value seen of the server's `raft_notifications`. */
     uint64_t failures_seen;       /**< failures of the syncer already dealt with */
 };
 
-/** The loop of a worker that has one. */
+/** Returns the loop of a worker. The worker must belong to a loop. */
 static inline struct bzs_loop *bzs_loop_of(struct bzs_worker *worker) {
     return BZS_LINK_OWNER(worker, struct bzs_loop, worker);
 }
@@ -85,23 +87,25 @@ static inline struct bzs_loop *bzs_loop_of(struct bzs_worker *worker) {
 bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_acceptor *acceptor,
                    const struct bzs_worker_owner *owner);
 
-/** Releases a loop whose thread has ended, and its connections. */
+/** Releases a loop and its connections after its thread has exited. */
 void bzs_loop_deinit(struct bzs_loop *loop);
 
-/** Starts the thread, which takes one turn after the other (iteration.c); false if the system refused. */
+/** Starts the loop's thread. Returns false if the thread could not be created. */
 bool bzs_loop_start(struct bzs_loop *loop);
 
-/** Waits for the end of the thread, if it was started. */
+/** Waits for the loop's thread to exit, if it was started. */
 void bzs_loop_join(struct bzs_loop *loop);
 
-/** Ends the wait of a worker's loop, or the next one. From any thread. */
+/** Makes the current or next epoll_wait() of a worker's loop return. Any thread may call this. */
 void bzs_loop_wake(struct bzs_worker *worker);
 
-/** Makes epoll tell of a descriptor, for the loop's own use or for a connection; false: it cannot. */
+/** Adds a descriptor to the loop's epoll set, with `owner` as its event data. Returns false on failure. */
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner);
 
-/** Gives a connected stream, which must not block, to the loop; false and closed if it cannot be taken. Its
- * session has the addresses of the socket `address_fd`. */
+/**
+ * Gives a connected, non-blocking stream to the loop. Its session gets the addresses of the socket
+ * `address_fd`. On failure, closes the stream and returns false.
+ */
 bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd);
 
 #endif

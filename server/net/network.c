@@ -25,7 +25,7 @@ static bool has_gone(const struct bzs_session *session) {
     return poll(&end, 1, 0) > 0;
 }
 
-/** What a worker needs of its loop. */
+/** The functions through which a worker uses its loop. */
 static const struct bzs_worker_owner loop_owner = {.session_bytes = sizeof(struct bzs_connection),
                                                    .wake = bzs_loop_wake,
                                                    .take_mail = take_mail,
@@ -40,7 +40,7 @@ static bool create_loops(struct bzs_network *network, unsigned count) {
         struct bzs_loop *loop = &network->acceptor.loops[i];
         bool ready = bzs_loop_init(loop, network->server, &network->acceptor, &loop_owner) &&
                      bzs_admission_begin(loop);
-        network->acceptor.loop_count++; /* what was begun has to be released, too */
+        network->acceptor.loop_count++; /* A loop that is only partly initialized must be released too. */
         if (!ready)
             return false;
     }
@@ -59,7 +59,8 @@ enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs
     server->port = network->acceptor.listener.port;
     if (create_loops(network, loop_count))
         return BZS_NETWORK_OK;
-    bzs_say(server->messages, BZS_WARNING, "the system refused memory or descriptors for the threads");
+    bzs_say(server->messages, BZS_WARNING,
+            "cannot create the event loops: out of memory or file descriptors");
     return BZS_NETWORK_FAILED;
 }
 

@@ -1,39 +1,43 @@
 /**
  * @file
- * @brief What connects a server with its clients: the listening sockets and the loops.
+ * @brief The listening sockets and the event loops of a server.
  *
- *     listener --> loop 0 .. loop N-1     each: a thread, an epoll set, its connections, a worker
+ *     listener --> loop 0 .. loop N-1     (each has a thread, an epoll set, connections and a worker)
  */
 #ifndef BLITZDB_SERVER_NETWORK_H
 #define BLITZDB_SERVER_NETWORK_H
 
 #include "net/admission.h"
 
-/** The network of one server; constant while its threads run. */
+/** The network of a server. It is constant while its threads run. */
 struct bzs_network {
     struct bzs_server *server;
     struct bzs_acceptor acceptor;
 };
 
-/** How an attempt to open it ended. */
+/** The result of bzs_network_open(). */
 enum bzs_network_result {
     BZS_NETWORK_OK = 0,
-    BZS_NETWORK_FAILED,      /**< memory or descriptors ran out, or the settings for TLS cannot be used */
-    BZS_NETWORK_BIND_FAILED, /**< an address could not be bound */
+    BZS_NETWORK_FAILED,      /**< Memory or descriptors ran out, or the TLS settings are invalid. */
+    BZS_NETWORK_BIND_FAILED, /**< An address could not be bound. */
 };
 
-/** Binds the addresses of the configuration and prepares the loops; says in the log why it failed. Then, too,
- * it has to be closed. */
+/**
+ * Binds the configured addresses and initializes the loops. A failure is logged. The caller must close the
+ * network after a failure too.
+ */
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server);
 
-/** Starts the threads; false if the system refused one. */
+/** Starts the threads of the loops. Returns false if a thread could not be created. */
 bool bzs_network_start(struct bzs_network *network);
 
-/** Waits for the end of the threads, once the server was stopped. */
+/** Waits for the threads to exit after the server has been stopped. */
 void bzs_network_join(struct bzs_network *network);
 
-/** Closes the connections and sockets and releases everything. The one socket that is left is the caller's to
- * close, behind the database; -1: there is none. */
+/**
+ * Closes the connections and sockets and frees the loops. Returns the socket of the client that sent
+ * SHUTDOWN, or -1. The caller closes that socket after the database.
+ */
 int bzs_network_close(struct bzs_network *network);
 
 #endif

@@ -11,11 +11,11 @@
 #include "session/shared/shared.h"
 
 enum {
-    KEYS_MIN = 4,            /* fewer are not worth a look ahead */
-    FEW_COMMANDS_SIZE = 512, /* longer input knows enough keys by itself */
+    KEYS_MIN = 4,            /* Prefetching fewer keys does not pay. */
+    FEW_COMMANDS_SIZE = 512, /* Longer input has enough keys for a prefetch of its own. */
 };
 
-/** Runs the commands that came and those left over, as many as one turn allows. */
+/** Runs the buffered commands and those in `data`, and records what their replies have to wait for. */
 static void run(struct bzs_loop *loop, struct bzs_connection *connection, char *data, size_t size) {
     struct bzs_session *session = &connection->session;
     bool is_back = session->background != NULL && !bzs_session_is_waiting(session);
@@ -35,7 +35,7 @@ static struct bzs_connection *connection_of(const struct bzs_transfer *transfer)
     return BZS_LINK_OWNER(transfer->stream, struct bzs_connection, stream);
 }
 
-/** Takes note of how a transfer went; returns whether something came. */
+/** Processes the result of a receive. Returns true if bytes have arrived. */
 static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *transfer) {
     struct bzs_session *session = &connection_of(transfer)->session;
     ssize_t size = transfer->result;
@@ -87,7 +87,7 @@ static void enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
         bzs_receive_flush(loop);
 }
 
-/** Starts loading what the first command of each connection needs, of those that use the same keyspace. */
+/** Prefetches the key of each connection's first command, if it uses the same keyspace as the first one. */
 static void prefetch_keys(const struct bzs_receive_batch *receive_batch) {
     const void *keys[BZS_TRANSFERS_MAX];
     size_t sizes[BZS_TRANSFERS_MAX];
@@ -110,7 +110,7 @@ static void prefetch_keys(const struct bzs_receive_batch *receive_batch) {
 
 void bzs_receive_flush(struct bzs_loop *loop) {
     struct bzs_receive_batch *receive_batch = &loop->receive_batch;
-    if (receive_batch->count == 1) { /* nobody to share the call with: the whole buffer is its own */
+    if (receive_batch->count == 1) { /* A single connection gets the large buffer. */
         receive_batch->count = 0;
         receive_now(loop, connection_of(&receive_batch->transfers[0]));
     }
@@ -129,13 +129,14 @@ void bzs_receive_run_buffered(struct bzs_loop *loop, struct bzs_connection *conn
     run(loop, connection, NULL, 0);
 }
 
-/** True if the connection has run in this turn: a second run would hide what the first one wrote. */
+/**
+ * Returns true if the connection has run in this iteration. A second run would reset the record of the first
+ * run's writes.
+ */
 static bool has_run(const struct bzs_connection *connection) {
     return !bzs_link_is_alone(&connection->active);
 }
 
-/** The answers of a turn leave together at its end: one after the other, each would wake a peer that has gone
- * to sleep again, which costs a twentieth of the time at pipeline 16. */
 void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events) {
     bool broken = (events & (EPOLLERR | EPOLLHUP)) != 0;
     if (!has_run(connection) && bzs_connection_wants_input(connection) && (broken || (events & EPOLLIN) != 0))

@@ -1,28 +1,31 @@
 /**
  * @file
- * @brief From the sockets to the commands: what is received in a turn of a loop, and run.
+ * @brief Receives the input of the connections that are ready, and runs their commands.
  *
- * Connections that send one command and wait for its answer come in crowds. So short input of several
- * connections is received in one system call, before any of it is run, and the memory that its keys need is
- * loaded meanwhile for all of them together.
+ * Many clients send one short command and wait for its reply. The short inputs of several connections are
+ * therefore received as a batch, in one system call. The memory for their keys is prefetched before the first
+ * command runs.
  *
- * Only for the loop's own thread.
+ * Only the loop's own thread calls these functions.
  */
 #ifndef BLITZDB_SERVER_RECEIVE_H
 #define BLITZDB_SERVER_RECEIVE_H
 
 #include "net/loop.h"
 
-/** Receives what epoll has told of, or nothing if the connection has had its turn. */
+/**
+ * Handles the epoll events of a connection. Its commands run at the latest in bzs_receive_flush(). A
+ * connection that has already run in this iteration is not read.
+ */
 void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection, uint32_t events);
 
-/** Receives once more what has arrived: the loop ends. */
+/** Receives and runs the input of a connection for the last time, when the loop stops. */
 void bzs_receive_last(struct bzs_loop *loop, struct bzs_connection *connection);
 
-/** Receives and runs what waits for that. */
+/** Receives the input of the connections in the loop's batch, and runs their commands. */
 void bzs_receive_flush(struct bzs_loop *loop);
 
-/** Goes on with commands that were left over. */
+/** Runs the commands that a connection has buffered in an earlier iteration. */
 void bzs_receive_run_buffered(struct bzs_loop *loop, struct bzs_connection *connection);
 
 #endif

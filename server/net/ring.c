@@ -6,11 +6,11 @@
 #ifdef BZS_HAS_URING
 #include <liburing.h>
 
-enum { TRANSFERS_MIN = 3 }; /* fewer are cheaper one by one */
+enum { TRANSFERS_MIN = 3 }; /* Fewer transfers are cheaper one by one. */
 
 struct bzs_ring {
     struct io_uring queues;
-    bool has_failed; /**< requests are left in it that must never be submitted */
+    bool has_failed; /**< The ring contains requests that must never be submitted. */
 };
 
 struct bzs_ring *bzs_ring_create(void) {
@@ -27,7 +27,7 @@ void bzs_ring_destroy(struct bzs_ring *ring) {
     free(ring);
 }
 
-/** MSG_DONTWAIT makes a request end with EAGAIN where the ring would wait for the socket. */
+/** MSG_DONTWAIT makes a request fail with EAGAIN instead of waiting for the socket. */
 static void prepare(struct io_uring_sqe *request, enum bzs_direction direction,
                     struct bzs_transfer *transfer) {
     int fd = transfer->stream->fd;
@@ -50,7 +50,7 @@ static void complete(struct bzs_transfer *transfer, enum bzs_direction direction
     transfer->result = result;
 }
 
-/** Returns how many of the first transfers were made. */
+/** Performs transfers through the ring, starting with the first. Returns how many it has performed. */
 static size_t submit_batch(struct bzs_ring *ring, enum bzs_direction direction,
                            struct bzs_transfer *transfers, size_t count) {
     if (ring == NULL || ring->has_failed || count < TRANSFERS_MIN)
@@ -62,7 +62,7 @@ static size_t submit_batch(struct bzs_ring *ring, enum bzs_direction direction,
     for (int i = 0; i < submitted; i++) {
         struct io_uring_cqe *completion;
         while (io_uring_wait_cqe(&ring->queues, &completion) != 0)
-            continue; /* the bytes are the kernel's until it has answered */
+            continue; /* The kernel may use the buffer until the request has completed. */
         complete(io_uring_cqe_get_data(completion), direction, completion->res);
         io_uring_cqe_seen(&ring->queues, completion);
     }

@@ -1,16 +1,16 @@
 /**
  * @file
- * @brief Receives from many sockets, or sends to them, in one system call: io_uring(7).
+ * @brief Receives from or sends to many sockets in one system call, with io_uring(7).
  *
- * Nothing stays in the ring: no transfer waits for its socket, and all are over when the call returns. So a
- * loop works the same with it and without. A ring belongs to one thread at a time.
+ * No transfer waits for its socket, and all transfers are complete when the call returns. An event loop
+ * therefore behaves the same with and without a ring. Only one thread at a time may use a ring.
  */
 #ifndef BLITZDB_SERVER_RING_H
 #define BLITZDB_SERVER_RING_H
 
 #include "transport/transport.h"
 
-/** Most transfers in one call. */
+/** The most transfers in one call. */
 enum { BZS_TRANSFERS_MAX = 64 };
 
 enum bzs_direction { BZS_RECEIVE, BZS_SEND };
@@ -19,17 +19,19 @@ enum bzs_direction { BZS_RECEIVE, BZS_SEND };
 struct bzs_transfer {
     struct bzs_stream *stream;
     struct iovec bytes;
-    ssize_t result; /**< bytes, or an errno below 0 */
+    ssize_t result; /**< The number of bytes transferred, or a negated errno. */
 };
 
 struct bzs_ring;
 
-/** NULL: the program was built without liburing, or the kernel is older than 5.18 or refuses. */
+/** Returns NULL without liburing, on a kernel older than 5.18, or if the kernel refuses to create a ring. */
 struct bzs_ring *bzs_ring_create(void);
 void bzs_ring_destroy(struct bzs_ring *ring);
 
-/** Makes all transfers; one by one if they are few, or if the ring is NULL or has failed. A stream with a
- * fragment receives alone. */
+/**
+ * Performs all transfers. They are done one by one if there are few, or if the ring is NULL or has failed. A
+ * stream with `has_fragment` must not be part of a batch that receives.
+ */
 void bzs_ring_transfer(struct bzs_ring *ring, enum bzs_direction direction, struct bzs_transfer *transfers,
                        size_t count);
 

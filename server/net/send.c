@@ -9,22 +9,22 @@
 #include "session/shared/shared.h"
 
 enum {
-    SEND_SIZE = 512 * 1024,            /* most that is sent to one client in one turn */
-    SENT_PARTS_MAX = 16,               /* pieces of output in one call */
-    LINGER_READS_MAX = 16,             /* input thrown away before a close, in reads */
-    UNAUTHENTICATED_OUTPUT_MAX = 1024, /* unread replies a client may have before it has logged in */
+    SEND_SIZE = 512 * 1024,            /* The most bytes sent to one client in one iteration. */
+    SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
+    LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
+    UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
 };
 
 /**
- * Sends so many bytes of the buffer, and the kept values among them, but not more than the share of one turn:
- * a peer that reads as fast as it is sent to would keep the loop for as long as there is something to send.
+ * Sends `sendable` bytes of the output buffer and the large values that belong between them, but at most
+ * SEND_SIZE. Without this limit, a fast reader of a huge reply would keep the loop from serving others.
  */
 static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
     const struct bzs_reply *reply = &connection->reply;
     struct iovec parts[SENT_PARTS_MAX];
     size_t count = 1;
     size_t left = SEND_SIZE;
-    if (sendable == 0) /* the transport has something of its own */
+    if (sendable == 0) /* Only the transport has bytes to send. */
         count = 0;
     else if (reply->values == NULL)
         parts[0] = (struct iovec){reply->data + reply->sent, sendable};
@@ -38,7 +38,7 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
     return sent >= 0 ? sent : -errno;
 }
 
-/** Takes note of how much was sent, or of an errno below 0. */
+/** Processes the result of a send, which is a number of bytes or a negated errno. */
 static void note_sent(struct bzs_worker *worker, struct bzs_connection *connection, ssize_t sent) {
     struct bzs_session *session = &connection->session;
     if (sent > 0) {
@@ -51,13 +51,13 @@ static void note_sent(struct bzs_worker *worker, struct bzs_connection *connecti
     }
     if (!session->authenticated && bzs_reply_pending(&connection->reply) > UNAUTHENTICATED_OUTPUT_MAX) {
         bzs_say(session->worker->server->messages, BZS_VERBOSE,
-                "client %llu at %s dropped: unread replies before login", (unsigned long long)session->id,
-                session->address);
+                "client %llu at %s dropped: too much unread output before login",
+                (unsigned long long)session->id, session->address);
         session->close_now = true;
     }
 }
 
-/** Sends what may leave: together what is in one piece, the rest one by one. */
+/** Sends the output that is not held. Contiguous output goes in one batch, and the rest one by one. */
 static void send_output(struct bzs_loop *loop, struct bzs_connection *const *connections, size_t count) {
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
     size_t together = 0;
@@ -65,7 +65,7 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
         struct bzs_connection *connection = connections[i];
         const struct bzs_reply *reply = &connection->reply;
         bzs_connection_update_stats(
-            connection); /* who has read an answer finds what it says in CLIENT LIST */
+            connection); /* A client that has its reply must find CLIENT LIST up to date. */
         size_t sendable = bzs_connection_sendable(connection);
         if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now)
             continue;
@@ -82,8 +82,8 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
 }
 
 /**
- * A close with unread input resets the connection, and the reset would overtake the last reply on its way. So
- * the end is announced first, and what has arrived is read and thrown away.
+ * Shuts down the sending side and discards the input that has arrived. Closing a socket with unread input
+ * would reset the connection, and the client could lose the last reply.
  */
 static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool is_kept) {
     if (!is_kept)
@@ -93,17 +93,23 @@ static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool 
             return;
 }
 
-/** Keeps the socket of who has ended the server open: once it closes, a script may open the directory. */
+/**
+ * Keeps the socket of the client that sent SHUTDOWN open until the database is closed. A script that sees the
+ * socket close can then open the directory at once.
+ */
 static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *stream) {
-    epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL); /* the connection it would name goes now */
-    stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd); /* of another one, or -1 */
+    /* Its events would refer to a freed connection. */
+    epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL);
+    /* The socket that was kept before, or -1. */
+    stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd);
 }
 
-/** Gives its place free before the client can see the end: who comes back at once finds it. */
+/** The client count is lowered before the socket closes, so a client that reconnects at once is admitted. */
 static void close_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
     bool is_kept = connection->session.ends_server && loop->acceptor->keeps_last;
-    bzs_session_set_authenticated(&connection->session, true); /* nobody who is out any more */
+    /* This removes it from the count of unauthenticated clients. */
+    bzs_session_set_authenticated(&connection->session, true);
     atomic_fetch_sub(&worker->server->client_count, 1);
     pthread_mutex_lock(&worker->sessions_mutex);
     bzs_link_remove(&connection->session.all);
@@ -130,7 +136,7 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
     connection->stream.interest = (uint16_t)interest;
 }
 
-/** Decides what a connection waits for next, or closes it. */
+/** Closes a connection that is done, or else decides which events it waits for next. */
 static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
     bzs_link_remove(&connection->active);

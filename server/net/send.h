@@ -1,16 +1,18 @@
 /**
  * @file
- * @brief One connection in a turn of its loop: what epoll tells of it, and at the end of the turn send or
- * close.
+ * @brief Sends the replies at the end of an event loop iteration, and closes the connections that are done.
  *
- * Only for the loop's own thread.
+ * The replies of an iteration are sent together. If they were sent one by one, each would wake a client
+ * thread that has gone back to sleep, which costs 5 % of the time at a pipeline depth of 16.
+ *
+ * Only the loop's own thread calls this function.
  */
 #ifndef BLITZDB_SERVER_SEND_H
 #define BLITZDB_SERVER_SEND_H
 
 #include "net/loop.h"
 
-/** Ends the turn of all its connections: sends what may leave and decides what each waits for next. */
+/** Sends the output of all active connections. Each is then closed or set up for its next epoll events. */
 void bzs_send_replies(struct bzs_loop *loop);
 
 #endif

@@ -51,6 +51,6 @@ void bzs_sweep(struct bzs_loop *loop) {
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
     for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
         bzs_wake_if_stream_is_gone(BZS_LINK_OWNER(link, struct bzs_session, suspension.link));
-    bzs_wake_after_host_writes(loop->worker.server); /* for keys that could not be watched */
+    bzs_wake_after_host_writes(loop->worker.server); /* This covers keys that could not be watched. */
     bzs_delivery_sweep(loop);
 }

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Looks once a second for clients that time alone brings down: idle ones, ones that do not log in,
- * ones that leave too much unread for too long, ones that wait for a stream that has expired.
+ * @brief Checks the clients of a loop for timeouts once a second.
  *
- * Only for the loop's own thread.
+ * It closes clients that are idle, do not log in, or stay above their soft output limit for too long. It also
+ * wakes clients that are blocked on a stream that has expired. Only the loop's own thread calls these
+ * functions.
  */
 #ifndef BLITZDB_SERVER_SWEEP_H
 #define BLITZDB_SERVER_SWEEP_H

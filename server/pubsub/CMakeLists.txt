@@ -1,4 +1,4 @@
-# What one client has to say to another: messages, subscriptions, invalidations.
+# Pub/sub and client-side caching: subscriptions, invalidations and the mailboxes that carry pushes between threads.
 target_sources(
     blitzdb_server_core
     PRIVATE mailbox.c

@@ -26,10 +26,10 @@ static _Thread_local struct {
 struct sending {
     const struct change *changes;
     size_t count;
-    struct bzs_slice *keys;      /* room for `count` keys */
-    struct bzs_slice prefix;     /* the prefix whose clients are being visited */
-    size_t key_count;            /* how many keys have this prefix */
-    struct bzs_message *message; /* these keys, or NULL if memory ran out */
+    struct bzs_slice *keys;      /* An array with space for `count` keys. */
+    struct bzs_slice prefix;     /* The prefix whose clients are being visited. */
+    size_t key_count;            /* The number of keys with this prefix. */
+    struct bzs_message *message; /* The message with these keys, or NULL if memory ran out. */
 };
 
 static bool has_prefix(struct bzs_slice key, struct bzs_slice prefix) {
@@ -66,7 +66,7 @@ static void send_to_client(void *user, struct bzs_peer *peer) {
 static void send_to_prefix(void *user, const struct bzs_topic *topic) {
     struct sending *sending = user;
     sending->prefix = bzs_topic_name(topic);
-    sending->key_count = select_keys(sending, UINT64_MAX); /* no client has this id */
+    sending->key_count = select_keys(sending, UINT64_MAX); /* No client has this id. */
     if (sending->key_count == 0)
         return;
     sending->message = bzs_message_of_bulks(BZS_MESSAGE_INVALIDATE, sending->keys, sending->key_count);

@@ -23,13 +23,13 @@ enum bzs_watching {
     BZS_WATCHING_TRACKING = 2, /**< a client has CLIENT TRACKING on */
     BZS_WATCHING_MONITORS = 4, /**< a client is in MONITOR */
     BZS_WATCHING_PAUSE = 8,    /**< CLIENT PAUSE may be in force */
-    BZS_WATCHING_CLAIMS = 16,  /**< a long script claims keys */
-    BZS_WATCHING_GROUP = 32,   /**< the server is a member */
+    BZS_WATCHING_CLAIMS = 16,  /**< An offloaded script has claimed keys. */
+    BZS_WATCHING_GROUP = 32,   /**< The server is a member of a Raft group. */
 };
 
 /** The tables. */
 struct bzs_hub {
-    struct bzs_config *config; /**< constant, borrowed: what the limits are */
+    struct bzs_config *config; /**< The settings with the limits. The pointer is constant and borrowed. */
     pthread_mutex_t mutex;     /**< who changes `watching` or the pause; a leaf */
     bool tells_events;         /**< guarded by mutex */
     int claim_count;           /**< guarded by mutex */
@@ -53,12 +53,12 @@ void bzs_hub_deinit(struct bzs_hub *hub);
 /** Makes `watching` true again after the tables, the pause or, with this flag, the events have changed. */
 void bzs_hub_refresh(struct bzs_hub *hub);
 void bzs_hub_watch_events(struct bzs_hub *hub, bool on);
-/** A claim of session/shared/offloaded_scripts.h begins (1) or ends (-1). */
+/** Counts a claim (session/shared/offloaded_scripts.h) that begins (1) or ends (-1). */
 void bzs_hub_count_claims(struct bzs_hub *hub, int change);
 
-/** Begins to show a peer every command that runs; false: no memory. In the thread of its worker. */
+/** Starts MONITOR for a client, in the thread of its worker. Returns false if memory ran out. */
 bool bzs_hub_add_monitor(struct bzs_hub *hub, struct bzs_peer *peer);
-/** Ends that; nothing happens if it was not begun. In the thread of its worker. */
+/** Ends MONITOR for a client if it is on, in the thread of its worker. */
 void bzs_hub_remove_monitor(struct bzs_hub *hub, struct bzs_peer *peer);
 
 /** Begins a pause, or prolongs the one that lasts at this time; it is of all commands if either is. */

@@ -65,8 +65,7 @@ struct bzs_envelope {
 
 /** The box of one loop. */
 struct bzs_mailbox {
-    /** Constant: called behind each envelope that was put in, by whoever did, with nothing of the box locked.
-     */
+    /** The thread that has put an envelope in calls this constant function, without the mutex of the box. */
     void (*ring)(struct bzs_mailbox *box);
     pthread_mutex_t mutex;
     struct bzs_envelope *envelopes; /**< guarded by mutex, as the rest */

@@ -71,11 +71,11 @@ struct bzs_peer {
     struct bzs_peer *redirect; /**< guarded by mutex: who takes the invalidations; NULL: it does itself */
 };
 
-/** Makes a peer, held once; NULL: no memory. */
+/** Creates a peer with one reference. Returns NULL if memory ran out. */
 struct bzs_peer *bzs_peer_create(struct bzs_hub *hub, struct bzs_mailbox *box, uint64_t id,
                                  struct bzs_session *session);
 
-/** The client is about to be closed: nobody reaches it any more. In the thread of its worker. */
+/** Makes a client that is about to be closed unreachable. Only the thread of its worker calls this. */
 void bzs_peer_retire(struct bzs_peer *peer);
 
 /** Ends all subscriptions. In the thread of its worker. */

@@ -10,7 +10,7 @@
 /** One publication. Its messages are made when the first receiver is found. */
 struct publication {
     struct bzs_slice channel, payload;
-    const char *kind;                /* the first word of the push; NULL: receivers are only counted */
+    const char *kind;                /* The first word of the push, or NULL to only count the receivers. */
     const struct bzs_topic *pattern; /* whose members are visited; NULL: those of the channel */
     struct bzs_message *message;
     size_t receivers;

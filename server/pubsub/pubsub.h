@@ -16,7 +16,7 @@ size_t bzs_publish(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_sli
 /** Publishes to a shard channel (SPUBLISH), for which there are no patterns. */
 size_t bzs_publish_shard(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload);
 
-/** How many clients one of the two would reach now. */
+/** Returns the number of clients that bzs_publish() or bzs_publish_shard() would reach now. */
 size_t bzs_publish_count(struct bzs_hub *hub, struct bzs_slice channel, bool is_shard);
 
 /** True if a channel matches a pattern; a pattern that would take too long does not. */

@@ -1,7 +1,7 @@
-# The console in the browser: its page, who may use it, and the way from it to a session.
+# The web console: its page, the checks of the origin, and the relays between the page and its sessions.
 target_sources(blitzdb_server_core PRIVATE origin.c page_files.c relays.c)
 
-# The files of the page become rows of the table in page_files.c, anew whenever one of them changes.
+# The files of the page become rows of the table in page_files.c. A change of a file regenerates the rows.
 set(type.html text/html)
 set(type.css text/css)
 set(type.js text/javascript)

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Tells requests of the console's own page from those that another site makes a browser send.
+ * @brief Distinguishes the console's own requests from cross-site requests.
  */
 #ifndef BLITZDB_SERVER_ORIGIN_H
 #define BLITZDB_SERVER_ORIGIN_H
@@ -8,12 +8,12 @@
 #include <stdbool.h>
 
 /**
- * True if a Host header is an address or "localhost", with any port. Whoever owns another name can point it
- * at this machine, and his page would then have the console's origin. NULL is allowed.
+ * Returns true if a Host header, which may be NULL, is an IP address or "localhost", with any port. The owner
+ * of any other name could point it at this machine (DNS rebinding) and so get the console's origin.
  */
 bool bzs_origin_trusts_host(const char *host);
 
-/** True if an Origin header, which may be NULL, names a page that came from this host. */
+/** Returns true if an Origin header, which may be NULL, names a page that was served by `host`. */
 bool bzs_origin_is_own(const char *origin, const char *host);
 
 #endif

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 
 struct relay {
-    int fd; /* the near end */
+    int fd; /* The near end of the socket pair. */
     int64_t used_ms;
     char token[BZS_RELAY_TOKEN_SIZE];
 };
@@ -22,15 +22,15 @@ struct bzs_relays {
     int64_t idle_ms;
     struct bzs_job_pool *jobs;
 
-    struct bzs_job idle_job; /* queued or running while any relay is open */
+    struct bzs_job idle_job; /* This job is queued or running while any relay is open. */
 
-    /* Guarded by the mutex, under which only the job pool's is taken */
+    /* Guarded by the mutex. The only mutex that is taken under it is that of the job pool. */
     pthread_mutex_t mutex;
     size_t count;
     struct relay open[BZS_RELAYS_MAX];
 };
 
-/** The last one takes its place. */
+/** Closes a relay, and moves the last relay of the array into its place. */
 static void drop(struct bzs_relays *relays, struct relay *relay) {
     close(relay->fd);
     *relay = relays->open[--relays->count];
@@ -72,7 +72,10 @@ void bzs_relays_destroy(struct bzs_relays *relays) {
     free(relays);
 }
 
-/** A relay whose session has ended keeps the last words for its page only until the place is needed. */
+/**
+ * Returns true if another relay can be opened. A relay whose session has ended keeps its last output for the
+ * page, but is closed here when its place is needed.
+ */
 static bool make_room(struct bzs_relays *relays) {
     for (size_t i = 0; relays->count == BZS_RELAYS_MAX && i < relays->count; i++) {
         struct pollfd end = {.fd = relays->open[i].fd, .events = POLLRDHUP};
@@ -100,7 +103,7 @@ int bzs_relays_open(struct bzs_relays *relays, char token_out[BZS_RELAY_TOKEN_SI
     return opened ? ends[1] : -1;
 }
 
-/** Finds a relay, which counts as its use. */
+/** Returns the relay with this token, or NULL, and restarts its idle time. */
 static struct relay *use(struct bzs_relays *relays, const char *token) {
     if (strlen(token) != BZS_RELAY_TOKEN_SIZE - 1)
         return NULL;
@@ -126,7 +129,7 @@ void bzs_relays_send(struct bzs_relays *relays, const char *token, const void *d
     pthread_mutex_lock(&relays->mutex);
     const struct relay *relay = use(relays, token);
     if (relay != NULL && send(relay->fd, data, size, MSG_NOSIGNAL) != (ssize_t)size)
-        shutdown(relay->fd, SHUT_RDWR); /* what has arrived can still be received, a refusal for example */
+        shutdown(relay->fd, SHUT_RDWR); /* The page can still read earlier output, such as an error. */
     pthread_mutex_unlock(&relays->mutex);
 }
 

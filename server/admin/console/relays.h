@@ -1,12 +1,13 @@
 /**
  * @file
- * @brief Socket pairs that carry RESP between pages and ordinary sessions, each known by a secret token.
+ * @brief Relays carry RESP between the console's pages and ordinary sessions.
  *
- *     page <-- HTTP requests with the token --> near end <-- socket pair --> far end, a connection of a loop
+ *     page <-- HTTP requests with a token --> near end <-- socket pair --> far end, a connection of a loop
  *
- * Nothing here understands the bytes, so a page can do what any client can and no more. No call waits for the
- * far end. A job closes the relays of pages that are gone, whose sessions might otherwise wait for a list
- * or gather messages for ever. Safe from any thread.
+ * Each relay is a socket pair that is identified by a secret token. A relay does not interpret the bytes, so
+ * a page can do exactly what any other client can. No call waits for the far end. A job closes idle relays,
+ * because the session of a closed page might otherwise stay blocked or collect messages forever. All
+ * functions are thread-safe.
  */
 #ifndef BLITZDB_SERVER_RELAYS_H
 #define BLITZDB_SERVER_RELAYS_H
@@ -17,30 +18,35 @@
 
 #include "jobs/job_pool.h"
 
-/** Most that are open at a time. */
+/** The most relays that can be open at a time. */
 #define BZS_RELAYS_MAX 64
-/** Room for a token: 256 random bits in hexadecimal, and its end. */
+/** The size of a token: 256 random bits in hexadecimal, and a terminating zero. */
 #define BZS_RELAY_TOKEN_SIZE 65
 
 struct bzs_relays;
 
-/** Relays end when they were not used for `idle_ms`. NULL: the system refused memory. */
+/** Creates an empty set of relays. A relay is closed after `idle_ms` without use. Returns NULL on failure. */
 struct bzs_relays *bzs_relays_create(struct bzs_job_pool *jobs, int64_t idle_ms);
 
-/** Closes them all. NULL is allowed. */
+/** Closes all relays and frees the set, which may be NULL. */
 void bzs_relays_destroy(struct bzs_relays *relays);
 
-/** Returns the far end, which does not block and is the caller's; -1: no place, descriptor or thread is left.
+/**
+ * Opens a relay and returns its far end, a non-blocking socket that the caller owns. Returns -1 if too many
+ * relays are open, or if no descriptor or thread is available.
  */
 int bzs_relays_open(struct bzs_relays *relays, char token_out[BZS_RELAY_TOKEN_SIZE]);
 
 /** Closes a relay, if there is one with this token. */
 void bzs_relays_close(struct bzs_relays *relays, const char *token);
 
-/** Passes bytes on. If they do not fit the relay ends: what came behind a gap would mean something else. */
+/**
+ * Sends bytes to the session. If they do not fit into the socket's buffer, the relay is shut down, because
+ * the bytes after a gap would be misread as other commands.
+ */
 void bzs_relays_send(struct bzs_relays *relays, const char *token, const void *data, size_t size);
 
-/** Takes what has arrived, which may be nothing; -1: there is no such relay, or no more. */
+/** Reads the session's output. Returns its size, which may be 0, or -1 if the relay is unknown or closed. */
 ssize_t bzs_relays_receive(struct bzs_relays *relays, const char *token, void *room, size_t size);
 
 #endif

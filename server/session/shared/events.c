@@ -97,7 +97,7 @@ void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_
         bzs_router_key_evicted(server->cluster, told.key);
     if (bzs_router_is_foreign_key(server->cluster, told.key))
         return;
-    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* another event invalidates the key */
+    if (event == BLITZDB_KEY_CREATED || event == BLITZDB_KEY_EMPTIED) /* Another event invalidates the key. */
         bzs_events_tell(server, &told);
     else
         bzs_events_changed(server, 0, &told);

@@ -1,12 +1,11 @@
 /**
  * @file
- * @brief What has happened to keys, for those who want to know: keyspace notifications and the caches of
- *        clients.
+ * @brief Reports changes of keys as keyspace notifications and as invalidations for client-side caches.
  *
- * Commands say what they did once it has taken effect (session/changes.h). Keys that expire, are evicted or
- * are made the library tells itself, with the key's shard locked, so these events come before what the
- * command says. Events of one connection keep their order; those of different connections about one key may
- * come in another order than the changes.
+ * A command reports a change after it has taken effect (session/changes.h). The library itself reports keys
+ * that expire, are evicted or are created. It does so while the key's shard is locked, so these events come
+ * before those of the command. The events of one connection keep their order. Events about one key from
+ * different connections may arrive in a different order than the changes.
  */
 #ifndef BLITZDB_SERVER_EVENTS_H
 #define BLITZDB_SERVER_EVENTS_H
@@ -26,17 +25,19 @@ struct bzs_event {
     struct bzs_slice key;
 };
 
-/** A key has changed: invalidates it in caches and tells the event. `writer` is the number of the session
- * that did it. */
+/**
+ * Invalidates a changed key in clients' caches and publishes the event. `writer` is the id of the session
+ * that changed the key, or 0.
+ */
 void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct bzs_event *event);
 
-/** Tells an event to those who subscribe to it. */
+/** Publishes an event if `notify-keyspace-events` includes its kind. */
 void bzs_events_tell(struct bzs_server *server, const struct bzs_event *event);
 
-/** All keys of one keyspace, or of all, may have changed. */
+/** Invalidates all keys in clients' caches, for example after a flush. */
 void bzs_events_flushed(struct bzs_server *server);
 
-/** A ::blitzdb_key_fn; `user` is the server. */
+/** The ::blitzdb_key_fn through which the library reports its events. `user` is the server. */
 void bzs_events_of_library(void *user, unsigned keyspace, const void *key, size_t key_size, unsigned event);
 
 #endif

@@ -1,4 +1,4 @@
-/* How relays end, and what is left when the system refuses something. */
+/* Tests how relays are closed, and how they handle a lack of memory, threads or descriptors. */
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <poll.h>
@@ -39,7 +39,7 @@ static bool has_ended(int fd, int wait_ms) {
 }
 
 /* The session of a page that is gone ends without any further request. */
-Test(relays, idle_one_ends) {
+Test(relays, an_idle_relay_is_closed) {
     struct bzs_relays *relays = bzs_relays_create(&jobs, 1);
     int far_fd = bzs_relays_open(relays, token);
 
@@ -50,8 +50,8 @@ Test(relays, idle_one_ends) {
     bzs_relays_destroy(relays);
 }
 
-/* A session that does not read neither holds up the sender nor gets a stream with a gap. */
-Test(relays, full_one_ends_behind_its_last_words) {
+/* A session that does not read never blocks the sender, and never gets a stream with a gap. */
+Test(relays, a_full_relay_is_closed_after_its_output) {
     struct bzs_relays *relays = bzs_relays_create(&jobs, HOUR_MS);
     int far_fd = bzs_relays_open(relays, token);
     cr_assert_eq(write(far_fd, "bye", 3), 3);

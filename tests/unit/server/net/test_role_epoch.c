@@ -57,7 +57,7 @@ static void close_leader(void) {
 
 TestSuite(role_epoch, .init = open_leader, .fini = close_leader);
 
-/** Takes the first step of raft/consensus/raft_status.h. */
+/** Runs commands, which is step 1 of raft/consensus/raft_status.h. */
 static void begin(const char *commands) {
     char bytes[256];
     memcpy(bytes, commands, strlen(commands));
@@ -65,7 +65,7 @@ static void begin(const char *commands) {
     bzs_connection_input(client, &loop->batch, bytes, strlen(commands));
 }
 
-/** Takes the other two steps. */
+/** Takes steps 2 and 3. */
 static void end(void) {
     bzs_durability_note_writes(loop, client, 0);
     bzs_durability_note_wait(loop, &client->session);
@@ -100,14 +100,14 @@ Test(role_epoch, a_late_read_waits_for_the_next_lease) {
     expect_sent(client, "$-1\r\n$-1\r\n$-1\r\n");
 }
 
-Test(role_epoch, a_late_read_is_never_answered_without_one) {
+Test(role_epoch, a_late_read_is_discarded_without_a_lease) {
     read_beyond_lease();
     begin_role_epoch(BZS_ROLE_NONE);
     notify();
     expect_closed_after("");
 }
 
-Test(role_epoch, a_follower_keeps_what_it_read_while_its_data_went) {
+Test(role_epoch, a_follower_discards_a_reply_if_its_epoch_ends) {
     begin_role_epoch(BZS_ROLE_FOLLOWER);
     notify();
     begin("READONLY\r\n" GET);
