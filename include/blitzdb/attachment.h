@@ -2,13 +2,14 @@
  * @file
  * @brief Attachments: a few named byte strings that a program keeps with its database, outside the keyspaces.
  *
- * They are for what describes the data, as the version of a schema does. They are in the log, in snapshots
- * and in backups. No flush, expiry or eviction removes them, no scan meets them, and the memory limit does
- * not count them. Names that begin with `blitzdb.` are the server's, and those with `blitzdb.index.` cannot
- * be set. The first one makes a directory format 4.
+ * An attachment holds metadata, such as the version of a schema. Attachments are stored in the log, in
+ * snapshots and in backups. Flushes, expiry and eviction do not remove them, scans do not return them, and
+ * they do not count against the memory limit. Names that begin with `blitzdb.` belong to the server, and
+ * names that begin with `blitzdb.index.` cannot be set. The first attachment raises the directory to format
+ * 4.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_ATTACHMENT_H
 #define BLITZDB_ATTACHMENT_H
@@ -22,15 +23,16 @@ extern "C" {
 #endif
 
 /**
- * @brief Replaces an attachment as a whole; an empty value removes it.
+ * @brief Creates or replaces an attachment. An empty value removes it.
  *
- * @param[in] db any handle of the database. A section must be `whole`; a tentative one becomes ordinary.
- * @param[in] name a text; copied.
+ * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
+ * ordinary section.
+ * @param[in] name the name; copied.
  * @param[in] value,value_size 0 to 512 MiB; copied. NULL only with 0.
- * @retval BLITZDB_OK replaced.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the value and in the number of attachments; every shard is locked meanwhile.
@@ -40,16 +42,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set(blitzdb *db,
                                                                     const void *value, size_t value_size);
 
 /**
- * @brief Gets an attachment in memory of its own.
+ * @brief Returns a newly allocated copy of an attachment.
  *
  * @param[in] db any handle of the database, or of any section.
- * @param[in] name a text; used during the call only.
+ * @param[in] name the name; used during the call only.
  * @param[out] value_out the copy, followed by one zero byte that is not counted.
  * @param[out] value_size_out its size in bytes.
- * @retval BLITZDB_OK found.
- * @retval BLITZDB_NOT_FOUND there is none of this name.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND there is no attachment of this name.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*value_out` with blitzdb_free().

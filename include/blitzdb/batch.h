@@ -28,7 +28,7 @@ typedef struct blitzdb_batch blitzdb_batch;
  * @param[out] batch_out the batch.
  * @retval BLITZDB_OK created.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_batch_destroy().
@@ -102,8 +102,8 @@ BLITZDB_API size_t blitzdb_batch_count(const blitzdb_batch *batch);
  * hold rolls the whole batch back.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -121,8 +121,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_set(blitzdb_batch *ba
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -139,8 +139,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_del(blitzdb_batch *ba
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] delta what to add, may be negative.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -157,8 +157,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_increment(blitzdb_bat
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] data,data_size what to append: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -177,8 +177,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_append(blitzdb_batch 
  * @param[in] expire_at_ms Unix time in milliseconds, 0: none any more; a past time deletes the key.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -194,8 +194,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_expire_at(blitzdb_bat
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -211,8 +211,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_present(blitzdb
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -237,9 +237,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_absent(blitzdb_
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_TOO_LARGE the batch's log record would exceed 2 GiB; nothing was changed, make two of it.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * that of the batch.

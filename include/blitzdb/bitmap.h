@@ -28,17 +28,17 @@ extern "C" {
 /**
  * @brief Sets or clears one bit (Redis SETBIT).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
- * @param[in] offset of the bit, less than 2^32.
+ * @param[in] offset the position of the bit, less than 2^32.
  * @param[in] bit 0 or 1.
  * @param[out] previous_out the bit before the call; may be NULL.
  * @param[out] changed_out 1 if the bit changed or the string grew, otherwise 0; may be NULL.
  * @retval BLITZDB_OK the bit has the value.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes by which the string grows), amortized.
@@ -51,14 +51,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_bitmap_set(blitzdb *db, con
 /**
  * @brief Reads one bit (Redis GETBIT).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] offset of the bit, less than 2^32.
  * @param[out] bit_out 0 or 1.
  * @retval BLITZDB_OK read.
- * @retval BLITZDB_NOT_FOUND no such key; `bit_out` is 0.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `bit_out` is 0.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size).
@@ -80,20 +80,20 @@ typedef struct blitzdb_bitmap_range {
     int64_t first;      /**< the first position */
     int64_t last;       /**< the last position, which is included */
     uint32_t flags;     /**< ::blitzdb_bitmap_range_flags */
-    uint32_t reserved;  /**< leave zero */
+    uint32_t reserved;  /**< must be zero */
 } blitzdb_bitmap_range;
 
 /**
  * @brief Counts the bits that are set (Redis BITCOUNT).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] range where to count; NULL means the whole string.
  * @param[out] count_out the number of bits that are 1.
- * @retval BLITZDB_OK counted.
- * @retval BLITZDB_NOT_FOUND no such key; `count_out` is 0.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `count_out` is 0.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes in the range).
@@ -109,15 +109,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_bitmap_count(blitzdb *db, c
  *
  * If the range has no end and all of its bits are 1, a search for 0 finds the first bit after the string.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] bit the value to search for, 0 or 1.
  * @param[in] range where to search; NULL means from the start and without an end.
  * @param[out] offset_out the offset of the bit from the start of the string, or -1 if there is none.
  * @retval BLITZDB_OK searched.
- * @retval BLITZDB_NOT_FOUND no such key; `offset_out` is 0 if `bit` is 0, and -1 otherwise.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `offset_out` is 0 if `bit` is 0, and -1 otherwise.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes searched).
@@ -128,7 +128,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_bitmap_find(blitzdb *db, co
                                                                  const blitzdb_bitmap_range *range,
                                                                  int64_t *offset_out);
 
-/** Says which bits are set in the result of blitzdb_bitmap_combine(). */
+/** Which bits are set in the result of blitzdb_bitmap_combine(). */
 enum blitzdb_bitmap_operation {
     BLITZDB_BITMAP_AND = 0,   /**< those that are set in all sources */
     BLITZDB_BITMAP_OR = 1,    /**< those that are set in any source */
@@ -146,7 +146,7 @@ enum blitzdb_bitmap_operation {
  * The result is as long as the longest source. It replaces whatever the target holds, and has no expiry. An
  * empty result deletes the target.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] operation a ::blitzdb_bitmap_operation.
  * @param[in] count,sources the keys to read: exactly one for NOT, at least two for DIFF, DIFF1 and ANDOR, and
  * otherwise at least one.
@@ -157,9 +157,9 @@ enum blitzdb_bitmap_operation {
  * existed; may be NULL.
  * @retval BLITZDB_OK stored.
  * @retval BLITZDB_WRONG_TYPE a source holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(count * size of the result).
@@ -189,10 +189,11 @@ enum blitzdb_bitfield_overflow {
 typedef struct blitzdb_bitfield {
     uint32_t operation; /**< ::blitzdb_bitfield_operation */
     uint32_t overflow;  /**< ::blitzdb_bitfield_overflow */
-    uint32_t width;     /**< in bits: 1 to 64 if the field is signed, otherwise 1 to 63 */
+    uint32_t width;     /**< the width in bits: 1 to 64 if the field is signed, otherwise 1 to 63 */
     uint32_t is_signed; /**< non-zero: the field is in two's complement */
-    uint64_t offset;    /**< of its first bit, less than 2^32 */
-    int64_t value;      /**< to store or to add; a negative one is too large to store in an unsigned field */
+    uint64_t offset;    /**< the position of the field's first bit, less than 2^32 */
+    /** the number to store or to add; a negative number overflows an unsigned field when stored */
+    int64_t value;
 } blitzdb_bitfield;
 
 /** The result of one ::blitzdb_bitfield. */
@@ -208,16 +209,16 @@ typedef struct blitzdb_bitfield_result {
  * Fields may overlap, and each operation sees the earlier ones. The string is extended to hold every field
  * that is set or incremented, even if that operation overflows.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] count,fields the operations; `fields` may be NULL only if `count` is 0.
  * @param[out] results_out `count` results; may be NULL.
  * @param[out] changed_out 1 if an operation changed a bit or the string grew, otherwise 0; may be NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + count * log(count) + bytes by which the string grows), amortized.
@@ -230,14 +231,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_bitmap_update_fields(
 /**
  * @brief Reads bit fields under a read lock (Redis BITFIELD_RO).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] count,fields the operations, which must all be ::BLITZDB_BITFIELD_GET.
  * @param[out] results_out `count` results. Both arrays may be NULL only if `count` is 0.
  * @retval BLITZDB_OK read.
- * @retval BLITZDB_NOT_FOUND no such key; all results are 0.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; all results are 0.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + count).

@@ -44,18 +44,18 @@
 #include <blitzdb/write.h>   /* set, del, increment, append, conditions */
 
 /* Collections. */
-#include <blitzdb/collection.h> /* what all have in common: many elements, ranges, walks */
+#include <blitzdb/collection.h> /* shared by all types: bulk calls, ranges, iteration */
 #include <blitzdb/geo.h>        /* members with a position on the earth */
-#include <blitzdb/hash.h>       /* fields with values */
-#include <blitzdb/list.h>       /* elements in a row */
-#include <blitzdb/set.h>        /* different members */
+#include <blitzdb/hash.h>       /* maps from fields to values */
+#include <blitzdb/list.h>       /* sequences of elements */
+#include <blitzdb/set.h>        /* sets of distinct members */
 #include <blitzdb/sort.h>       /* elements sorted by themselves or by other keys */
 #include <blitzdb/sorted_set.h> /* members in the order of their scores */
-#include <blitzdb/stream.h>     /* entries in the order of their ids, groups of consumers */
-#include <blitzdb/value.h>      /* frozen views, copies, unions */
+#include <blitzdb/stream.h>     /* append-only logs with consumer groups */
+#include <blitzdb/value.h>      /* read views, copies, unions */
 #include <blitzdb/wait.h>       /* blocking pops and stream reads */
 
-/* Strings as other things. */
+/* Strings with a structure. */
 #include <blitzdb/bitmap.h>        /* arrays of bits and of small integers */
 #include <blitzdb/decimal.h>       /* sums with the precision of Redis */
 #include <blitzdb/hyperloglog.h>   /* estimates of the number of distinct elements */
@@ -67,12 +67,12 @@
 #include <blitzdb/batch.h>        /* changes done together or not at all */
 #include <blitzdb/dump.h>         /* one value in the format of DUMP and RESTORE */
 #include <blitzdb/expiry.h>       /* keys that end by themselves */
-#include <blitzdb/index.h>        /* indexes over structs and hashes */
+#include <blitzdb/index.h>        /* secondary indexes over structs and hashes */
 #include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
-#include <blitzdb/optimistic.h>   /* sections that pause, and can be taken back */
+#include <blitzdb/optimistic.h>   /* optimistic transactions, with rollback */
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
-#include <blitzdb/query.h>        /* filters, orders, groups and sums */
+#include <blitzdb/query.h>        /* queries: filters, sorting and aggregates */
 #include <blitzdb/rename.h>       /* give a key another name or keyspace */
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */
 #include <blitzdb/search.h>       /* queries as text, in the language of FT.SEARCH */
@@ -81,10 +81,10 @@
 #include <blitzdb/transaction.h>  /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */
-#include <blitzdb/changes.h>    /* a copy that follows a running database */
+#include <blitzdb/changes.h>    /* asynchronous replication */
 #include <blitzdb/check.h>      /* verify and salvage a directory */
 #include <blitzdb/checksum.h>   /* CRC-32C and SipHash */
-#include <blitzdb/consensus.h>  /* a log that several machines agree on */
+#include <blitzdb/consensus.h>  /* a state machine for Raft */
 #include <blitzdb/durability.h> /* when a write is safe, sync, pump */
 #include <blitzdb/env.h>        /* your own allocator, clock or files */
 #include <blitzdb/events.h>     /* be told of created, expired and evicted keys */

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Replication: a database as a stream of bytes, and a copy that follows it.
+ * @brief Asynchronous replication: a primary produces a stream of bytes, and a replica applies it.
  *
- * The source, a database with a log, gives a snapshot and then its durable changes. You carry the bytes, in
- * their order, to a database that was opened with ::BLITZDB_OPEN_REPLICA. See docs/changes.md.
+ * The primary is a database with a write-ahead log. It produces a snapshot and then its durable changes. You
+ * transport these bytes, in order, to a database that was opened with ::BLITZDB_OPEN_REPLICA. See
+ * docs/changes.md.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
@@ -20,60 +21,66 @@ extern "C" {
 #endif
 
 /**
- * @brief Takes the next bytes of a stream. No lock is held: it may wait, and use any database.
+ * @brief Receives the next bytes of the stream. No lock is held, so it may block and may use any database.
  *
- * @param[in] user as it was given.
+ * @param[in] user the pointer that was passed with the callback.
  * @param[in] bytes,size at least one byte; valid during the call only.
- * @return 0 to go on; anything else ends the call with ::BLITZDB_CANCELED.
+ * @return 0 to continue. Any other value ends the call with ::BLITZDB_CANCELED.
  */
 typedef int (*blitzdb_changes_fn)(void *user, const void *bytes, size_t size);
 
 /**
- * @brief Gives out the whole database, as of one moment during the call. Readers and writers go on.
+ * @brief Streams a consistent snapshot of the whole database, without blocking readers or writers.
  *
- * It is paced and canceled as other snapshots are, and none of them is written meanwhile.
+ * The snapshot shows the state at one instant during the call. It is throttled and canceled like any other
+ * snapshot, and no other snapshot is written at the same time.
  *
- * @param[in] db handle of the source.
- * @param[in] fn,user takes the bytes.
- * @param[out] position_out where blitzdb_changes_read() goes on.
- * @retval BLITZDB_OK all of it was given out.
- * @retval BLITZDB_UNSUPPORTED the database has no log in files, or is a copy.
+ * @param[in] db a handle of the primary.
+ * @param[in] fn,user the callback that receives the bytes.
+ * @param[out] position_out receives the position at which blitzdb_changes_read() continues.
+ * @retval BLITZDB_OK the whole snapshot was delivered.
+ * @retval BLITZDB_UNSUPPORTED the database has no log files, or is a replica.
  * @retval BLITZDB_BUSY another snapshot is being written.
- * @retval BLITZDB_CANCELED by `fn` or blitzdb_snapshot_cancel().
+ * @retval BLITZDB_CANCELED `fn` or blitzdb_snapshot_cancel() canceled it.
  * @retval BLITZDB_LOG_FAILED repair the log with blitzdb_snapshot() first.
- * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CORRUPT it failed; the logger is told why.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CORRUPT the snapshot failed; the logger
+ * receives the reason.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
- * the log is synced before the last bytes are given out.
+ * the log is synced before the last bytes are delivered.
  * @par Complexity
- * linear in the data and the log written meanwhile; memory as of blitzdb_snapshot_to().
+ * linear in the data and in the log that is written meanwhile. It needs as much memory as
+ * blitzdb_snapshot_to().
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn,
                                                                       void *user, uint64_t *position_out);
 
 /**
- * @brief Gives out all durable changes behind a position, then the source's time.
+ * @brief Streams all durable changes after a position, followed by the primary's current time.
  *
- * @param[in] db handle of the source.
- * @param[in,out] position from blitzdb_changes_snapshot(), this call, or blitzdb_changes_position() of a
- * copy. Moves behind the changes that `fn` has taken, also if the call fails.
- * @param[in] wait_ms the longest wait for a change, if there is none; it may end earlier.
- * @param[in] fn,user takes the bytes.
- * @retval BLITZDB_OK given out, if there were any.
- * @retval BLITZDB_NOT_FOUND the position is too old, or behind the durable one: take a snapshot.
- * @retval BLITZDB_CORRUPT the log is damaged, or the position is none of those above: take a snapshot.
- * @retval BLITZDB_UNSUPPORTED the database has no log in files, or is a copy.
- * @retval BLITZDB_CANCELED by `fn`.
- * @retval BLITZDB_LOG_FAILED the log has failed, and all that is durable was given out.
- * @retval BLITZDB_IO, BLITZDB_NO_MEMORY it failed; try again.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db a handle of the primary.
+ * @param[in,out] position a position from blitzdb_changes_snapshot(), from this call, or from
+ * blitzdb_changes_position() of a replica. It advances past the changes that `fn` has accepted, even if the
+ * call fails.
+ * @param[in] wait_ms how long to wait at most if there is no change; the call may return earlier.
+ * @param[in] fn,user the callback that receives the bytes.
+ * @retval BLITZDB_OK success, even if there was no change.
+ * @retval BLITZDB_NOT_FOUND the position is too old, or is after the durable position; start again with a
+ * snapshot.
+ * @retval BLITZDB_CORRUPT the log is damaged, or the position did not come from those calls; start again with
+ * a snapshot.
+ * @retval BLITZDB_UNSUPPORTED the database has no log files, or is a replica.
+ * @retval BLITZDB_CANCELED `fn` canceled the call.
+ * @retval BLITZDB_LOG_FAILED the log has failed, and all durable changes were delivered.
+ * @retval BLITZDB_IO, BLITZDB_NO_MEMORY reading the log or an allocation failed; try again.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
- * it syncs nothing, and gives out nothing that a crash can lose.
+ * the call does not sync, and delivers nothing that a crash could lose.
  * @par Complexity
- * linear in what is given out, and in the number of files in the directory.
+ * linear in the bytes delivered, and in the number of files in the directory.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, uint64_t *position,
@@ -81,42 +88,46 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
                                                                   void *user);
 
 /**
- * @brief Applies the next bytes of a snapshot or of changes to a copy. Changes that it has are skipped.
+ * @brief Applies the next bytes of a snapshot or of changes to a replica, skipping changes that it already
+ * has.
  *
- * After a failure the rest of the bytes is dropped. Go on from blitzdb_changes_position(), or with a
- * snapshot if that is 0: a copy that cannot finish a change empties itself.
+ * After a failure the remaining bytes are discarded. Resume from blitzdb_changes_position(), or with a
+ * snapshot if that position is 0. A replica that cannot finish a change empties itself.
  *
- * @param[in] db handle of a copy, or of an agreed database that follows (consensus.h).
- * @param[in] bytes,size cut anywhere; what is incomplete is kept for the next call. NULL with 0 drops that:
- * say so when a connection has broken.
- * @retval BLITZDB_OK taken.
- * @retval BLITZDB_CONDITION_FAILED a gap, changes of another database or history, or a second snapshot.
+ * @param[in] db a handle of a replica, or of a consensus follower (consensus.h).
+ * @param[in] bytes,size the bytes, which may be split anywhere. An incomplete part is kept for the next call.
+ * Pass NULL and 0 to discard that part after a connection has broken.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_CONDITION_FAILED the stream has a gap, belongs to another database or history, or contains
+ * a second snapshot.
  * @retval BLITZDB_CORRUPT the bytes are damaged.
- * @retval BLITZDB_VERSION they are of a newer format.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_LOG_FAILED an agreed database has emptied itself; with any other status it has not.
- * @retval BLITZDB_UNSUPPORTED the database is no copy.
- * @retval BLITZDB_BUSY another thread applies or takes over; nothing was taken or dropped. Or a frame has
- * to wait for the end of blitzdb_consensus_snapshot(): this call's bytes of it, and those behind, were not
- * taken.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_VERSION the bytes have a newer format.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_LOG_FAILED a consensus follower has emptied itself. No other status means that it has.
+ * @retval BLITZDB_UNSUPPORTED the database is not a replica.
+ * @retval BLITZDB_BUSY another thread is applying changes or promoting the replica; no byte was consumed or
+ * discarded. Or a frame must wait until blitzdb_consensus_snapshot() ends; the bytes of this call were not
+ * consumed from that frame on.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * one at a time. Once the snapshot is complete, readers see each batch, transaction and section whole.
+ * one thread at a time. Once the snapshot is complete, readers see each batch, transaction and section
+ * atomically.
  * @par Durability
  * none: the changes are in memory only.
  * @par Complexity
- * linear in the bytes; every shard is locked for 64 records at a time, or for one larger change.
+ * linear in the bytes. All shards are locked for 64 records at a time, or for one larger change.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes,
                                                                    size_t size);
 
 /**
- * @brief Tells up to which position in its source's log a copy has all changes.
+ * @brief Returns the position in the primary's log up to which a replica has applied all changes.
  *
- * @param[in] db handle.
- * @return the position; 0 if it is no copy, or has no complete snapshot: what is read then means nothing.
+ * @param[in] db the database handle.
+ * @return the position. It is 0 if the database is not a replica, or has no complete snapshot yet; the data
+ * of such a replica are meaningless.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -124,19 +135,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_apply(blitzdb *db, 
 BLITZDB_API uint64_t blitzdb_changes_position(blitzdb *db);
 
 /**
- * @brief Makes a copy a database of its own, which takes writes, and changes of its source no more.
+ * @brief Promotes a replica to an independent database, which accepts writes and no longer accepts replicated
+ * changes.
  *
- * @param[in] db handle of a copy.
- * @retval BLITZDB_OK done; if it has a directory, all its data are on disk there.
- * @retval BLITZDB_CONDITION_FAILED it has no complete snapshot.
- * @retval BLITZDB_UNSUPPORTED the database is no copy.
- * @retval BLITZDB_BUSY another thread applies or takes over.
- * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CANCELED as blitzdb_snapshot(); it stays a
- * copy.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db a handle of a replica.
+ * @retval BLITZDB_OK success. If the database has a directory, all its data are now on disk.
+ * @retval BLITZDB_CONDITION_FAILED the replica has no complete snapshot.
+ * @retval BLITZDB_UNSUPPORTED the database is not a replica.
+ * @retval BLITZDB_BUSY another thread is applying changes or promoting the replica.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_CANCELED as for blitzdb_snapshot(); the
+ * database remains a replica.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * with a directory that of blitzdb_snapshot(), otherwise constant.
+ * that of blitzdb_snapshot() if the database has a directory, otherwise constant.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_changes_take_over().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_replica_promote(blitzdb *db);

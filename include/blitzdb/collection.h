@@ -1,16 +1,17 @@
 /**
  * @file
- * @brief What hashes, sets, sorted sets and lists have in common: length, ranges, walks, removal.
+ * @brief The operations that hashes, sets, sorted sets and lists share: length, ranges, iteration and
+ * removal.
  *
- * A collection comes to be with its first element and is gone with its last one; an absent key reads as an
- * empty collection. blitzdb_del(), blitzdb_exists(), the expiry of keys and blitzdb_set(), which replaces
- * it, work as on a string. Any call meant for another type answers ::BLITZDB_WRONG_TYPE.
+ * A collection is created with its first element and deleted with its last one. An absent key reads as an
+ * empty collection. blitzdb_del(), blitzdb_exists() and key expiry work as they do on a string, and
+ * blitzdb_set() replaces a collection. A call that is meant for another type returns ::BLITZDB_WRONG_TYPE.
  *
- * Every call is atomic: one that fails has changed nothing. Several become one through the handle of a
- * section, of a transaction (blitzdb_txn_handle()) or of a batch (blitzdb_batch_handle()).
+ * A call that fails has changed nothing. To make several calls atomic together, use the handle of a section,
+ * of a transaction (blitzdb_txn_handle()) or of a batch (blitzdb_batch_handle()).
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_COLLECTION_H
 #define BLITZDB_COLLECTION_H
@@ -23,81 +24,83 @@
 extern "C" {
 #endif
 
-/** One element. Of what is passed in, only the parts that the type has are looked at. */
+/** One element of a collection. As an argument, only the members that apply to the collection's type are
+ * read. */
 typedef struct blitzdb_element {
-    const void *data;     /**< a field of a hash, a member of a set or sorted set, an element of a list */
-    size_t size;          /**< its bytes, at most ::BLITZDB_SIZE_MAX */
-    const void *value;    /**< of a field */
-    size_t value_size;    /**< its bytes, at most ::BLITZDB_SIZE_MAX */
-    double score;         /**< of a member of a sorted set */
-    int64_t expire_at_ms; /**< of a field: Unix time in milliseconds, 0: never */
+    const void *data;     /**< a hash field, a member of a set or sorted set, or a list element */
+    size_t size;          /**< the size of `data`, at most ::BLITZDB_SIZE_MAX */
+    const void *value;    /**< the value of a hash field */
+    size_t value_size;    /**< the size of `value`, at most ::BLITZDB_SIZE_MAX */
+    double score;         /**< the score of a sorted set member */
+    int64_t expire_at_ms; /**< the expiry of a hash field as Unix time in milliseconds; 0 means never */
 } blitzdb_element;
 
 /**
- * Sees one element, whose bytes are valid until it returns; anything but 0 asks for no more of them. It may
- * run under the read lock of the key: it must be short and may call only through handles of values (value.h).
+ * Receives one element, whose bytes are valid until the callback returns. A result other than 0 stops the
+ * iteration. The callback may run under the key's read lock, so it must be short, and may call the library
+ * only through handles of values (value.h).
  */
 typedef int (*blitzdb_element_fn)(void *user, const blitzdb_element *element);
 
-/** What a write did. */
+/** A summary of what a write changed. */
 typedef struct blitzdb_outcome {
-    uint64_t added;   /**< new elements */
-    uint64_t updated; /**< fields and elements of lists that were written over, members whose score changed */
-    uint64_t removed; /**< elements that are gone */
-    uint64_t length;  /**< afterwards, as blitzdb_collection_length() tells it; 0: the key is absent */
+    uint64_t added;   /**< the number of new elements */
+    uint64_t updated; /**< the number of overwritten hash fields or list elements, or of changed scores */
+    uint64_t removed; /**< the number of removed elements */
+    uint64_t length; /**< the result of blitzdb_collection_length() after the write; 0 if the key is absent */
 } blitzdb_outcome;
 
-/** Conditions and options of writes, combined with `|`; each call names those that it takes. */
+/** Conditions and options of writes, combined with `|`. Each function lists the flags that it accepts. */
 enum blitzdb_element_flags {
-    BLITZDB_ONLY_NEW = 1,      /**< what is there stays as it is (NX) */
-    BLITZDB_ONLY_EXISTING = 2, /**< what is not there is not made (XX) */
-    BLITZDB_ONLY_GREATER = 4,  /**< a score changes only to a greater one (GT) */
-    BLITZDB_ONLY_LESS = 8,     /**< only to a lesser one (LT) */
-    BLITZDB_KEEP_EXPIRY = 16,  /**< a field that is there keeps its expiry */
+    BLITZDB_ONLY_NEW = 1,      /**< leaves existing elements unchanged (NX) */
+    BLITZDB_ONLY_EXISTING = 2, /**< adds no new elements (XX) */
+    BLITZDB_ONLY_GREATER = 4,  /**< changes a score only to a greater one (GT) */
+    BLITZDB_ONLY_LESS = 8,     /**< changes a score only to a smaller one (LT) */
+    BLITZDB_KEEP_EXPIRY = 16,  /**< keeps the expiry of an existing hash field */
 };
 
-/** What the ends of a range are. */
+/** Which members of a ::blitzdb_range are its bounds. */
 enum blitzdb_range_kind {
-    BLITZDB_RANGE_ALL = 0,   /**< it has none */
-    BLITZDB_RANGE_RANK = 1,  /**< `first` and `last`; lists and sorted sets */
-    BLITZDB_RANGE_SCORE = 2, /**< `min_score` and `max_score`; sorted sets */
-    BLITZDB_RANGE_BYTES = 3, /**< `min` and `max`; sorted sets whose names ascend with their ranks */
+    BLITZDB_RANGE_ALL = 0,   /**< the range has no bounds */
+    BLITZDB_RANGE_RANK = 1,  /**< `first` and `last`; for lists and sorted sets */
+    BLITZDB_RANGE_SCORE = 2, /**< `min_score` and `max_score`; for sorted sets */
+    BLITZDB_RANGE_BYTES = 3, /**< `min` and `max`; for sorted sets whose members ascend with their ranks */
 };
 
 /** Options of a range, combined with `|`. */
 enum blitzdb_range_flags {
-    BLITZDB_RANGE_REVERSE = 1,     /**< from the last element to the first; ranks count from there as well */
-    BLITZDB_RANGE_WITHOUT_MIN = 2, /**< the lower end of scores or bytes is not in it */
-    BLITZDB_RANGE_WITHOUT_MAX = 4, /**< the upper end is not */
+    BLITZDB_RANGE_REVERSE = 1, /**< runs from the last element to the first, and counts ranks from the end */
+    BLITZDB_RANGE_WITHOUT_MIN = 2, /**< excludes the lower bound of scores or bytes */
+    BLITZDB_RANGE_WITHOUT_MAX = 4, /**< excludes the upper bound */
 };
 
-/** A stretch of a collection. Ends beyond the collection are no error. */
+/** A range of a collection. Its bounds may lie outside the collection. */
 typedef struct blitzdb_range {
     size_t struct_size; /**< sizeof(blitzdb_range) */
     uint32_t kind;      /**< ::blitzdb_range_kind; default: all */
     uint32_t flags;     /**< ::blitzdb_range_flags */
-    int64_t first;      /**< rank of the first element, from 0; -1 is the last element, -2 the one before */
-    int64_t last;       /**< rank of the last one, which is in it */
-    double min_score;   /**< may be infinite */
-    double max_score;   /**< likewise */
-    const void *min;    /**< least bytes; NULL: no lower end */
-    size_t min_size;    /**< their number */
-    const void *max;    /**< greatest bytes; NULL: no upper end */
-    size_t max_size;    /**< their number */
-    uint64_t offset;    /**< so many of it are left out at its beginning */
-    uint64_t limit;     /**< at most so many of the rest; default: all */
+    int64_t first;      /**< the rank of the first element, from 0; negative ranks count from the end */
+    int64_t last;       /**< the rank of the last element, which is included */
+    double min_score;   /**< the lower bound of the scores; may be infinite */
+    double max_score;   /**< the upper bound of the scores; may be infinite */
+    const void *min;    /**< the lower bound of the members; NULL for none */
+    size_t min_size;    /**< the size of `min` */
+    const void *max;    /**< the upper bound of the members; NULL for none */
+    size_t max_size;    /**< the size of `max` */
+    uint64_t offset;    /**< the number of elements to skip at the start of the range */
+    uint64_t limit;     /**< the maximum number of elements after that; default: all */
 } blitzdb_range;
 
 /** Initializer for blitzdb_range: all elements, first to last. */
 #define BLITZDB_RANGE_INIT BLITZDB_INIT(blitzdb_range)
 
 /**
- * @brief Tells what a key holds; that does not count as a use of it.
+ * @brief Returns the type of a key. For eviction, this does not count as an access to the key.
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[out] type_out a ::blitzdb_type; ::BLITZDB_TYPE_NONE if the key is absent.
- * @retval BLITZDB_OK told.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
@@ -107,9 +110,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_type_of(blitzdb *db, const 
                                                              uint32_t *type_out);
 
 /**
- * @brief Gives the name that Redis has for a type: `none`, `string`, `hash`, `set`, `zset`, `list`, `stream`.
+ * @brief Returns Redis's name for a type: `none`, `string`, `hash`, `set`, `zset`, `list` or `stream`.
  *
- * @param[in] type any number.
+ * @param[in] type a ::blitzdb_type, or any other number.
  * @return a static string; NULL if there is no such type.
  * @par Complexity
  * constant.
@@ -120,14 +123,14 @@ BLITZDB_API const char *blitzdb_type_name(uint32_t type);
 /**
  * @brief Counts the elements.
  *
- * In a hash of more than 1024 fields, expired ones count until the upkeep has removed them.
+ * In a hash of more than 1024 fields, expired fields are counted until background maintenance removes them.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[out] length_out their number; 0 if the key is absent.
- * @retval BLITZDB_OK counted.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[out] length_out receives the number of elements; 0 if the key is absent.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
@@ -138,22 +141,23 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_length(blitzdb *
                                                                        uint64_t *length_out);
 
 /**
- * @brief Shows or counts the elements of a range, all as of one moment.
+ * @brief Reads or counts the elements of a range, atomically.
  *
- * A long range is read from a frozen view, without a lock: writers go on. A hash or set is shown in insertion
- * order if it is compact (blitzdb_set_compact_limit()) or never had more than 128 elements or 16 KiB.
+ * A long range is read from a read view without a lock, so it does not block writers. A hash or set is
+ * returned in insertion order if it is compact (blitzdb_set_compact_limit()) or never had more than 128
+ * elements or 16 KiB.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] range which; NULL: all.
- * @param[in] see,user called for each; NULL: they are only counted.
- * @param[out] count_out their number, written before the first is shown; may be NULL.
- * @retval BLITZDB_OK shown, even if there was none.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] range the range, or NULL for all elements.
+ * @param[in] see,user called for each result; with NULL the results are only counted.
+ * @param[out] count_out receives the number of results before the first callback; may be NULL.
+ * @retval BLITZDB_OK success, even if there was no result.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, and linear in what is shown.
+ * logarithmic in the length, and linear in the number of results.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key,
@@ -163,18 +167,18 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *d
                                                                       uint64_t *count_out);
 
 /**
- * @brief Shows some fields of a hash, or members of a set or sorted set, all as of one moment.
+ * @brief Looks up fields of a hash, or members of a set or sorted set, atomically.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] count,names what is looked for: `data` and `size` of each.
- * @param[in] see,user called for each in this order, with NULL for one that is absent.
- * @retval BLITZDB_OK shown.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] count,names the elements to look up; only `data` and `size` are read.
+ * @param[in] see,user called for each name in order, with NULL if the element is absent.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each.
+ * logarithmic in the length, for each item.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key,
@@ -184,22 +188,24 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
                                                                      blitzdb_element_fn see, void *user);
 
 /**
- * @brief Shows the next elements of a walk that may be resumed at any time.
+ * @brief Iterates over a collection with a cursor, like HSCAN, SSCAN and ZSCAN.
  *
- * Every field or member that is there from the first call to the last is shown exactly once. The cursor of
- * a list is an index. What `see` returns is not looked at.
+ * Every field or member that exists from the first call to the last is returned exactly once. The cursor of a
+ * list is an index. The result of `see` is ignored.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in,out] cursor 0 at first; 0 again when the walk is over. Valid until the database is closed.
- * @param[in] count about how many; it may be a hundred more, or none. A compact hash or set is shown whole.
- * @param[in] see,user called for each.
- * @retval BLITZDB_OK shown.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in,out] cursor 0 to begin; it is set to 0 when the iteration is complete. It stays valid until the
+ * database is closed.
+ * @param[in] count the approximate number of elements. The call may return a hundred more, or none. A compact
+ * hash or set is returned whole.
+ * @param[in] see,user called for each element.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, and linear in what is shown.
+ * logarithmic in the length, and linear in the number of results.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key,
@@ -208,19 +214,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_walk(blitzdb *db
                                                                      blitzdb_element_fn see, void *user);
 
 /**
- * @brief Shows elements that are drawn at random, each with the same chance.
+ * @brief Returns elements that are chosen uniformly at random.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] count so many different ones, or all there are; below 0: exactly so many, which may repeat.
- * @param[in] see,user called for each.
- * @param[out] count_out their number, written before the first is shown; may be NULL.
- * @retval BLITZDB_OK shown, even if there was none.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] count the maximum number of distinct elements. A negative count returns exactly that many
+ * elements, which may repeat.
+ * @param[in] see,user called for each element.
+ * @param[out] count_out receives the number of results before the first callback; may be NULL.
+ * @retval BLITZDB_OK success, even if there was no result.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each.
+ * logarithmic in the length, for each item.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key,
@@ -231,23 +238,24 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_sample(blitzdb *
 /**
  * @brief Sets fields of a hash, adds members to a set or sorted set, or appends to a list.
  *
- * One after the other, each if the conditions allow it. A field whose expiry is past is removed.
+ * The elements are processed in order, and each is written only if the conditions allow it. A field whose
+ * expiry is in the past is removed.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key holds, or gets.
- * @param[in] count,elements what is added; copied.
- * @param[in] flags ::blitzdb_element_flags; none for a list.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done, even if the conditions allowed nothing.
+ * @param[in] type the ::blitzdb_type that the key must hold, or with which it is created.
+ * @param[in] count,elements the elements to add; copied.
+ * @param[in] flags ::blitzdb_element_flags; must be 0 for a list.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success, even if the conditions allowed nothing.
  * @retval BLITZDB_NOT_A_NUMBER a score is NaN.
  * @retval BLITZDB_OUT_OF_RANGE an expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each.
+ * logarithmic in the length, for each item.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status
@@ -258,17 +266,17 @@ blitzdb_collection_add(blitzdb *db, const void *key, size_t key_size, uint32_t t
  * @brief Removes fields of a hash, or members of a set or sorted set.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] count,names which: `data` and `size` of each.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done, even if none was there.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] count,names the elements to remove; only `data` and `size` are read.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success, even if none of them existed.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each.
+ * logarithmic in the length, for each item.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key,
@@ -278,21 +286,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *
                                                                        blitzdb_outcome *outcome_out);
 
 /**
- * @brief Removes a range of a list or sorted set; with a `limit` and nothing else, that is a pop.
+ * @brief Removes a range of a list or sorted set. A range that has only a `limit` makes this a pop.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] range which; NULL: all.
- * @param[in] see,user called for each when they are gone, and `outcome_out` is written; may be NULL.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done, even if there was none.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] range the range, or NULL for all elements.
+ * @param[in] see,user called for each element after the removal, when `outcome_out` is already set; may be
+ * NULL.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success, even if there was no result.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length: for each member of a sorted set, once for a list.
+ * logarithmic in the length, for each member of a sorted set but only once for a list.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key,
@@ -309,12 +318,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db
  * the database is open. The limit is not stored: give it in ::blitzdb_options to keep the order when the
  * database is loaded again.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] type ::BLITZDB_TYPE_HASH or ::BLITZDB_TYPE_SET.
- * @param[in] length_max most elements; 0 selects the default, 512 for hashes and 128 for sets.
- * @param[in] size_max most bytes of each field, value or member; 0 selects the default, 64.
- * @retval BLITZDB_OK in force for the next write.
- * @retval BLITZDB_INVALID the type is another one, or `db` is NULL; fix the call.
+ * @param[in] length_max the maximum number of elements; 0 selects the default, 512 for hashes and 128 for
+ * sets.
+ * @param[in] size_max the maximum size of each field, value or member; 0 selects the default, 64.
+ * @retval BLITZDB_OK the limit applies from the next write on.
+ * @retval BLITZDB_INVALID the type is neither of these, or `db` is NULL.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant. A search in a compact collection reads one byte of each element, and the conversion copies all.
@@ -331,20 +341,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_compact_limit(blitzdb *
  * keys. Before version 0.1.2 the handle took only calls on collections.
  *
  * A call that concerns the whole database (a scan, a count, a query, a flush, a snapshot, a setting) or
- * another key returns ::BLITZDB_INVALID, and blitzdb_handle_error() says why. The memory limit and the log
- * are met at blitzdb_txn_commit(), which also chooses the durability. A call that fails stages nothing. If it
- * ran out of memory with a part of its change staged, the commit fails with the same status.
+ * another key returns ::BLITZDB_INVALID, and blitzdb_handle_error() says why. The memory limit is checked and
+ * the log is written by blitzdb_txn_commit(), which also chooses the durability. A call that fails stages
+ * nothing. If it ran out of memory with a part of its change staged, the commit fails with the same status.
  *
  * @param[in] txn the transaction.
  * @param[in] keyspace below blitzdb_keyspace_count().
  * @param[out] handle_out the handle; not to be closed.
- * @retval BLITZDB_OK found.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
- * none; the handle ends with the transaction.
+ * the transaction owns the handle, which is valid until the transaction ends.
  * @par Threads
- * that of the transaction.
+ * the thread of the transaction.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -365,13 +375,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
  *
  * @param[in] batch the batch.
  * @param[out] handle_out the handle; not to be closed.
- * @retval BLITZDB_OK found.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
- * none; the handle ends with the batch.
+ * the batch owns the handle, which is valid until the batch ends.
  * @par Threads
- * that of the batch.
+ * the thread of the batch.
  * @par Complexity
  * constant.
  * @since 0.1.1

@@ -1,11 +1,14 @@
 /**
  * @file
- * @brief A database whose log is kept by several machines that agree on it, by Raft for example.
+ * @brief A database as the state machine of a consensus protocol such as Raft.
  *
- * Opened with ::BLITZDB_OPEN_CONSENSUS it has no files, is empty at position 0, and follows. While it leads,
- * writes are visible at once, and durable when you say that they are agreed on. See docs/changes.md.
+ * A database that is opened with ::BLITZDB_OPEN_CONSENSUS has no files. It starts as an empty follower at log
+ * position 0. On the leader a write is visible at once, and becomes durable when you report that it is
+ * committed. See docs/changes.md.
  *
- * These go one at a time: leading, following, clearing, proposing, and blitzdb_changes_apply().
+ * The *exclusive calls* must not overlap each other. They are blitzdb_consensus_lead(),
+ * blitzdb_consensus_follow(), blitzdb_consensus_clear(), blitzdb_consensus_propose() and
+ * blitzdb_changes_apply().
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
@@ -19,58 +22,60 @@ extern "C" {
 #endif
 
 /**
- * @brief Takes writes from its position on; all before that counts as agreed on.
+ * @brief Makes the database the leader. It accepts writes, and everything before its position counts as
+ * committed.
  *
- * Half a frame is dropped, and a snapshot that is being given out is canceled.
+ * A partly received frame is discarded, and a running blitzdb_consensus_snapshot() is canceled.
  *
- * @param[in] db handle.
- * @retval BLITZDB_OK it leads, or did so before.
- * @retval BLITZDB_CONDITION_FAILED the snapshot that it takes is not complete.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db the database handle.
+ * @retval BLITZDB_OK the database is now the leader, or already was.
+ * @retval BLITZDB_CONDITION_FAILED the database has received only a part of a snapshot.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_BUSY another thread is in an exclusive call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * one at a time, beside readers and writers.
+ * one exclusive call at a time. Readers and writers may run concurrently.
  * @par Complexity
- * constant, once it has the lock of every shard.
+ * constant, after it has locked every shard.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_lead().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_lead(blitzdb *db);
 
 /**
- * @brief Refuses writes, and takes blitzdb_changes_apply() from blitzdb_log_position() on.
+ * @brief Makes the database a follower, which refuses writes and accepts blitzdb_changes_apply().
  *
- * Nothing else moves that position from here. Writes under way, and waits for an agreement, end with
- * ::BLITZDB_LOG_FAILED; later ones get ::BLITZDB_UNSUPPORTED as their answer. What was not proposed stays in
- * the data and is not given out any more. A snapshot that is being given out is canceled.
+ * The next frame must begin at blitzdb_log_position(), and only applied frames advance that position. Writes
+ * in progress, and calls that wait for a commit, fail with ::BLITZDB_LOG_FAILED. Later writes return
+ * ::BLITZDB_UNSUPPORTED. Changes that were not yet proposed remain in the data, but are never proposed. A
+ * running blitzdb_consensus_snapshot() is canceled.
  *
- * @param[in] db handle.
- * @retval BLITZDB_OK it follows, or did so before.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db the database handle.
+ * @retval BLITZDB_OK the database is now a follower, or already was.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_BUSY another thread is in an exclusive call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * one at a time, beside readers and writers.
+ * one exclusive call at a time. Readers and writers may run concurrently.
  * @par Complexity
- * constant, once it has the lock of every shard: it waits for transactions and sections that do not pause.
+ * constant, after it has locked every shard. It waits for transactions and sections that are not paused.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_follow().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_follow(blitzdb *db);
 
 /**
- * @brief Empties one that follows; then it takes a snapshot, or changes from position 0 on.
+ * @brief Empties a follower, which then accepts a snapshot, or changes from position 0 on.
  *
- * @param[in] db handle.
- * @retval BLITZDB_OK done.
- * @retval BLITZDB_CONDITION_FAILED it leads.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db the database handle.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_CONDITION_FAILED the database is the leader.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_BUSY another thread is in an exclusive call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * one at a time, beside readers and writers.
+ * one exclusive call at a time. Readers and writers may run concurrently.
  * @par Complexity
  * linear in the data.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_clear().
@@ -78,24 +83,25 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_follow(blitzdb *d
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_clear(blitzdb *db);
 
 /**
- * @brief Copies the next bytes for the others, of one frame at most. Never waits.
+ * @brief Copies the next bytes to replicate, at most to the end of one frame. It never waits.
  *
- * A frame holds all that was logged since the one before, also by expiry and eviction.
+ * A frame contains everything that was logged since the previous frame, including expiries and evictions.
  *
- * @param[in] db handle.
- * @param[out] buffer,size room for at least one byte.
- * @param[out] size_out bytes copied; 0 if there are none, or if it follows.
- * @param[out] position_out the position behind the frame if it ends with them, otherwise 0.
- * @retval BLITZDB_OK copied, if there were any.
+ * @param[in] db the database handle.
+ * @param[out] buffer,size a buffer of at least one byte.
+ * @param[out] size_out receives the number of bytes copied; 0 if there are none, or if the database is a
+ * follower.
+ * @param[out] position_out receives the position after the frame if these bytes complete it, otherwise 0.
+ * @retval BLITZDB_OK success, even if there were no bytes.
  * @retval BLITZDB_NO_MEMORY nothing was copied or lost; try again.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_BUSY another thread is in one of the calls that go one at a time.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_BUSY another thread is in an exclusive call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * one at a time, beside readers and writers.
+ * one exclusive call at a time. Readers and writers may run concurrently.
  * @par Complexity
- * linear in the bytes; for the first ones of a frame, in the frame.
+ * linear in the bytes copied. The first call for a frame is linear in the size of the frame.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_propose().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
@@ -103,14 +109,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *
                                                                        uint64_t *position_out);
 
 /**
- * @brief Says that all up to a position is agreed on: blitzdb_durable_position() moves, and waits end.
+ * @brief Reports that the log is committed up to a position, which advances blitzdb_durable_position() and
+ * wakes waiting writers.
  *
- * @param[in] db handle.
- * @param[in] position from blitzdb_consensus_propose(); one that is durable already changes nothing.
- * One behind every frame that was given out is ::BLITZDB_INVALID.
- * @retval BLITZDB_OK noted.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db the database handle.
+ * @param[in] position a position from blitzdb_consensus_propose(). A position that is already durable changes
+ * nothing. A position after the last proposed frame is ::BLITZDB_INVALID.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.
@@ -119,25 +126,27 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position);
 
 /**
- * @brief Gives out all data while it leads or follows, and waits for no agreement.
+ * @brief Streams a snapshot of a leader or a follower, without waiting for a commit.
  *
- * Whoever applies these bytes, and then the frames from `*begin_out` up to at least `*end_out`, has the
- * database as of there. It is paced as other snapshots are.
+ * A database that applies these bytes, and then the frames from `*begin_out` up to at least `*end_out`, has
+ * the state at the end of those frames. The snapshot is throttled like any other snapshot.
  *
- * @param[in] db handle.
- * @param[in] fn,user takes the bytes.
- * @param[out] begin_out the start of a frame.
- * @param[out] end_out may lie within a frame, and in one that is yet to be proposed.
- * @retval BLITZDB_OK all of it was given out.
- * @retval BLITZDB_BUSY try again later: it gives or takes another snapshot, has applied only a part of a
- * change, or has not proposed since the last snapshot began.
- * @retval BLITZDB_CANCELED by `fn`, blitzdb_snapshot_cancel(), a change of role, or because it was emptied.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_UNSUPPORTED it was not opened with ::BLITZDB_OPEN_CONSENSUS.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db the database handle.
+ * @param[in] fn,user the callback that receives the bytes.
+ * @param[out] begin_out receives the position at which the first of those frames starts.
+ * @param[out] end_out receives the position to reach. It may be inside a frame, even one that has not been
+ * proposed yet.
+ * @retval BLITZDB_OK the whole snapshot was delivered.
+ * @retval BLITZDB_BUSY try again later. The database is sending or receiving another snapshot, has applied
+ * only a part of a change, or has proposed nothing since the last snapshot began.
+ * @retval BLITZDB_CANCELED `fn`, blitzdb_snapshot_cancel() or a change of role canceled it, or the database
+ * was emptied.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_CONSENSUS.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in the data; memory as of blitzdb_snapshot_to().
+ * linear in the data. It needs as much memory as blitzdb_snapshot_to().
  * @since 0.1.2; in 0.1.1 it is called blitzdb_agreed_snapshot().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn,

@@ -28,7 +28,7 @@ extern "C" {
 /**
  * @brief Adds to the number in a string, and keeps its expiry (Redis INCRBYFLOAT). An absent key counts as 0.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] delta,delta_size the number to add, as text that strtold() reads completely in the C locale.
  * @param[out] sum_out NULL, or ::BLITZDB_DECIMAL_SIZE_MAX bytes that receive the stored text, which is not
@@ -38,9 +38,9 @@ extern "C" {
  * @retval BLITZDB_NOT_A_NUMBER the stored value or `delta` is not a number.
  * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + digits).
@@ -55,7 +55,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_decimal(blitzdb *
  * @brief Adds to the number in a field of a hash, and keeps its expiry (Redis HINCRBYFLOAT). An absent field
  * counts as 0.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] field,field_size the field: 0 to 512 MiB; NULL only with 0.
  * @param[in] delta,delta_size the number to add, as text that strtold() reads completely in the C locale.
@@ -66,9 +66,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_decimal(blitzdb *
  * @retval BLITZDB_NOT_A_NUMBER the stored value or `delta` is not a number.
  * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + field_size + digits + log(fields)).

@@ -6,8 +6,8 @@
  * Redis up to 8.8 and of Valkey 9 can be restored. A dump uses the oldest version that can hold the value, so
  * Redis 5 accepts it unless it has hash fields that expire or is a stream with groups or deleted entries.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_DUMP_H
 #define BLITZDB_DUMP_H
@@ -59,10 +59,10 @@ typedef struct blitzdb_dump_options {
  * @param[in] options NULL selects the defaults.
  * @param[out] payload_out,size_out the payload and its size.
  * @param[out] expire_at_ms_out the key's expiry as a Unix time in milliseconds, or 0; may be NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the key is absent.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release the payload with blitzdb_free().
@@ -79,7 +79,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_dump(blitzdb *db, const voi
 typedef struct blitzdb_restore_options {
     size_t struct_size;   /**< sizeof(blitzdb_restore_options) */
     uint32_t replace;     /**< if not 0, the key may exist already */
-    uint32_t reserved;    /**< leave zero */
+    uint32_t reserved;    /**< must be zero */
     int64_t ttl_ms;       /**< the key expires after this many milliseconds; default: never */
     int64_t expire_at_ms; /**< the key expires at this Unix time in milliseconds; default: never */
 } blitzdb_restore_options;
@@ -99,13 +99,13 @@ typedef struct blitzdb_restore_options {
  * @param[in] options NULL selects the defaults.
  * @param[out] outcome_out `added` is 1 if the value was stored. Otherwise it had expired, and `removed` is 1
  * if that has removed an old value. May be NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED the key exists, and `replace` is not set.
  * @retval BLITZDB_CORRUPT the payload is damaged, or holds an unknown type such as that of a module.
  * @retval BLITZDB_OUT_OF_RANGE an expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the size of the value.

@@ -37,7 +37,7 @@ enum blitzdb_durability {
  * @retval BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY it may not be; writing works again when there is room.
  * @retval BLITZDB_IO, BLITZDB_LOG_FAILED it may not be; writes are refused from now on until a snapshot has
  * put all data into new files (automatic, or blitzdb_snapshot()), or a reopen.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * concurrent callers share one sync.
@@ -57,7 +57,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sync(blitzdb *db);
  * @param[in] db handle.
  * @retval BLITZDB_OK handed over; at once for a database without a log.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY, BLITZDB_LOG_FAILED it was not.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * what was acknowledged before the call survives the death of the process, not a power failure.
@@ -105,7 +105,7 @@ BLITZDB_API uint64_t blitzdb_durable_position(blitzdb *db);
  * @param[out] next_ms_out after how many milliseconds to call again, 0: at once; may be NULL.
  * @retval BLITZDB_OK done.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log could not be synced.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread; a snapshot that is due is written by one of them.

@@ -19,8 +19,8 @@ enum blitzdb_key_event {
     BLITZDB_KEY_CREATED = 1, /**< a write made a key that was not there */
     BLITZDB_KEY_EXPIRED = 2, /**< an expired key was removed: by the upkeep, or because a write replaced it */
     BLITZDB_KEY_EVICTED = 3, /**< a key was removed for the memory limit */
-    BLITZDB_KEY_FIELDS_EXPIRED = 4, /**< the upkeep or a write removed expired fields of a hash */
-    BLITZDB_KEY_EMPTIED = 5,        /**< they were its last ones: the key is gone */
+    BLITZDB_KEY_FIELDS_EXPIRED = 4, /**< maintenance or a write removed expired fields of a hash */
+    BLITZDB_KEY_EMPTIED = 5,        /**< those were the last fields, so the key was removed */
 };
 
 /**
@@ -45,7 +45,7 @@ typedef void (*blitzdb_key_fn)(void *user, unsigned keyspace, const void *key, s
  * @param[in] key_fn called under the lock of the key's shard; see ::blitzdb_key_fn. NULL: nobody is told.
  * @param[in] user handed to `key_fn`; must stay valid until another choice is made or the database is closed.
  * @retval BLITZDB_OK chosen. No call of the function before is under way any more, and none will come.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * any, but not from within a ::blitzdb_key_fn. The function is called by whatever thread changes the key, by

@@ -19,11 +19,10 @@ extern "C" {
 /**
  * What to remove when `memory_limit_bytes` is reached. The names are Redis's `maxmemory-policy`.
  *
- * LRU and LFU keep no time and no counter: a hit sets one bit, if it is not set yet, and a clock hand
- * decides, with one more bit, what stays (docs/performance.md has the hit ratios). Both spare what is used
- * again and again from a scan of keys that are used once; LFU forgets more slowly. A key that was just
- * written has to be used once to stay. The policies for keys with an expiry refuse a write only if no such
- * key is left.
+ * LRU and LFU store no time and no counter. A hit sets one bit, and a CLOCK hand uses that bit and a second
+ * one to choose what to evict (docs/performance.md has the hit ratios). Both policies protect frequently used
+ * keys from a scan of keys that are used once, and LFU forgets more slowly. A newly written key must be used
+ * once to be protected. The policies for keys with an expiry refuse a write only if no such key is left.
  */
 enum blitzdb_eviction {
     BLITZDB_EVICTION_NONE = 0,            /**< refuse growing writes with ::BLITZDB_MEMORY_LIMIT */
@@ -39,11 +38,11 @@ enum blitzdb_eviction {
 /**
  * @brief Changes the memory limit of an open database.
  *
- * The limit bounds what entries, rounded to their size class, and tables take. A limit above 4 MiB also
- * covers the free space between entries and the log's buffers: from 16 MiB on, `memory_bytes` of
- * blitzdb_stats() stays within 3 % of the limit in a full database. A write that finds no room evicts first
- * what makes up for it, or is refused. So the data passes the limit by no more than one entry for each thread
- * that is writing just then; a batch or transaction counts as one entry of all its bytes.
+ * The limit covers the entries, rounded up to their size class, and the tables. A limit above 4 MiB also
+ * covers the free space between entries and the log's buffers. From 16 MiB on, `memory_bytes` of
+ * blitzdb_stats() stays within 3 % of the limit in a full database. A write that finds no room first evicts
+ * enough data, or is refused. So the data exceeds the limit by at most one entry for each thread that is
+ * writing; a batch or transaction counts as one entry with all its bytes.
  *
  * There are two exceptions. A limit may be below what there is already, set here or met by a recovery: every
  * write then evicts some 64 entries more than it needs, until the data is below. And blitzdb_expire() and its
@@ -56,9 +55,9 @@ enum blitzdb_eviction {
  * @retval BLITZDB_INVALID no such eviction, or `db` is NULL; the limit is as before, fix the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * of a write at the limit: the entries that make up for its bytes, with one or two buckets looked at for each
- * as a rule. While value sizes change, it also moves entries together in proportion to its bytes. A hit
- * writes at most one bit.
+ * a write at the limit evicts as many bytes as it adds, and usually examines one or two buckets for each
+ * evicted entry. While value sizes change, it also compacts entries in proportion to its size. A hit writes
+ * at most one bit.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes,
@@ -67,7 +66,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_memory_limit(blitzdb *d
 /** What blitzdb_inspect() tells about one key. */
 typedef struct blitzdb_key_info {
     size_t struct_size;    /**< sizeof(blitzdb_key_info) as the caller compiled it */
-    uint64_t value_size;   /**< bytes of a string, elements of a collection */
+    uint64_t value_size;   /**< the bytes of a string, or the elements of a collection */
     uint64_t memory_bytes; /**< memory of the entry as the memory limit counts it: header, key and value,
                               rounded to a block. Its place in the table, some 10 bytes, is not in it */
     int64_t expire_at_ms;  /**< Unix time in milliseconds, 0: it does not expire */

@@ -5,8 +5,8 @@
  * An expired key is absent everywhere at once. The background thread or blitzdb_pump() removes it when it is
  * due.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_EXPIRY_H
 #define BLITZDB_EXPIRY_H
@@ -32,9 +32,9 @@ extern "C" {
  * @retval BLITZDB_OK set.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
@@ -51,7 +51,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expire(blitzdb *db, const v
  * @param[out] ttl_ms_out milliseconds left (at least 0), or -1: it does not expire.
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_exists().
@@ -68,9 +68,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_ttl(blitzdb *db, const void
  * @retval BLITZDB_OK it had one and stays now.
  * @retval BLITZDB_CONDITION_FAILED it had none.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
@@ -100,9 +100,9 @@ enum blitzdb_expire_flags {
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_CONDITION_FAILED the flags did not hold.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
@@ -119,7 +119,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expire_at(blitzdb *db, cons
  * @param[out] expire_at_ms_out Unix time in milliseconds, or 0: it does not expire.
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND no such key.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_exists().

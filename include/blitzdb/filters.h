@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Short ways to write the data and filters of query.h, in C and C++.
+ * @brief Helper functions that build the values and filters of query.h, in C and C++.
  *
- * blitzdb.h does not include this header, as generators of bindings cannot read functions with bodies.
+ * blitzdb.h does not include this header, because binding generators cannot parse inline functions.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
@@ -15,7 +15,7 @@
 #include <blitzdb/question.h> /* Programs for 0.1.1 get the former names through this header. */
 
 /**
- * @brief Makes the open end of a range.
+ * @brief Returns the absent value, which stands for the open end of a range.
  * @return the datum.
  * @par Complexity
  * constant.
@@ -27,8 +27,8 @@ static inline blitzdb_datum blitzdb_datum_none(void) {
 }
 
 /**
- * @brief Makes a signed integer.
- * @param[in] number any.
+ * @brief Returns a datum for a signed integer.
+ * @param[in] number the value.
  * @return the datum.
  * @par Complexity
  * constant.
@@ -40,8 +40,8 @@ static inline blitzdb_datum blitzdb_datum_integer(int64_t number) {
 }
 
 /**
- * @brief Makes an unsigned integer.
- * @param[in] number any.
+ * @brief Returns a datum for an unsigned integer.
+ * @param[in] number the value.
  * @return the datum.
  * @par Complexity
  * constant.
@@ -55,8 +55,8 @@ static inline blitzdb_datum blitzdb_datum_unsigned(uint64_t number) {
 }
 
 /**
- * @brief Makes a double.
- * @param[in] number no query takes a NaN.
+ * @brief Returns a datum for a double.
+ * @param[in] number the value. Queries refuse NaN.
  * @return the datum.
  * @par Complexity
  * constant.
@@ -68,7 +68,7 @@ static inline blitzdb_datum blitzdb_datum_real(double number) {
 }
 
 /**
- * @brief Makes bytes.
+ * @brief Returns a datum for a byte string.
  * @param[in] data,size borrowed as long as the datum is used.
  * @return the datum.
  * @par Complexity
@@ -81,7 +81,7 @@ static inline blitzdb_datum blitzdb_datum_bytes(const void *data, size_t size) {
 }
 
 /**
- * @brief Makes the bytes of a C string.
+ * @brief Returns a datum for a C string.
  * @param[in] text borrowed as long as the datum is used.
  * @return the datum.
  * @par Complexity
@@ -93,9 +93,9 @@ static inline blitzdb_datum blitzdb_datum_text(const char *text) {
 }
 
 /**
- * @brief Makes the test that a field is in a range.
- * @param[in] field of the index; borrowed.
- * @param[in] low,high both are included.
+ * @brief Returns a filter that matches if a field is in a range.
+ * @param[in] field the name of a field of the index; borrowed.
+ * @param[in] low,high the bounds, which are both inclusive.
  * @return the filter.
  * @par Complexity
  * constant.
@@ -107,8 +107,8 @@ static inline blitzdb_filter blitzdb_filter_range(const char *field, blitzdb_dat
 }
 
 /**
- * @brief Makes the test that a field has a value.
- * @param[in] field of the index; borrowed.
+ * @brief Returns a filter that matches if a field equals a value.
+ * @param[in] field the name of a field of the index; borrowed.
  * @param[in] value a number, a word or a phrase.
  * @return the filter.
  * @par Complexity
@@ -121,7 +121,7 @@ static inline blitzdb_filter blitzdb_filter_equal(const char *field, blitzdb_dat
 }
 
 /**
- * @brief Makes one filter of several.
+ * @brief Returns a filter that combines other filters.
  * @param[in] test ::BLITZDB_TEST_AND, ::BLITZDB_TEST_OR or ::BLITZDB_TEST_NOT.
  * @param[in] parts,count borrowed as long as the filter is used.
  * @return the filter.

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Which format of the log a database writes, for as long as programs of an older version must read it.
+ * @brief Limits the log format that a database writes, so that older versions can still read its log.
  *
  * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
  * limited to format 4 gives the same results, but logs a whole value for each of these writes.
@@ -31,13 +31,13 @@ enum blitzdb_format {
  * ::BLITZDB_OPEN_CONSENSUS starts with ::BLITZDB_FORMAT_WHOLE_VALUES, because its peers may be older.
  * The limit does not affect what the database reads, or applies as a replica.
  *
- * @param[in] db handle; not that of a section.
+ * @param[in] db any handle except that of a section.
  * @param[in] format a ::blitzdb_format.
  * @retval BLITZDB_OK the limit is set. What was logged before stays as it is: see blitzdb_format_used().
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * constant, once it has the lock of every shard.
+ * constant, after it has locked every shard.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_format_limit(blitzdb *db, uint32_t format);
@@ -45,9 +45,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_format_limit(blitzdb *db, u
 /**
  * @brief Returns the newest format that a write has needed since the database was opened.
  *
- * An agreed database starts anew each time that it stops leading.
+ * A consensus database resets this value each time that it stops being the leader.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @return 1, 2, 4 or 7; 0 if the handle is not valid.
  * @par Complexity
  * constant.

@@ -6,8 +6,8 @@
  * The calls of sorted_set.h and collection.h count, list and remove the members. Scores, distances and search
  * results are the same as in Redis. Distances are measured on a sphere and may be off by up to 0.5 %.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_GEO_H
 #define BLITZDB_GEO_H
@@ -36,7 +36,7 @@ typedef struct blitzdb_geo_member {
     const void *data;        /**< the member's name */
     size_t size;             /**< its size in bytes */
     blitzdb_geo_point point; /**< its position */
-    double distance;         /**< from the center of the search, in the unit of the query */
+    double distance;         /**< the distance from the center of the search, in the unit of the query */
     double score;            /**< its score in the sorted set */
 } blitzdb_geo_member;
 
@@ -51,12 +51,12 @@ typedef int (*blitzdb_geo_member_fn)(void *user, const blitzdb_geo_member *membe
  * @param[in] count,members the members; they are copied.
  * @param[in] flags 0, ::BLITZDB_ONLY_NEW or ::BLITZDB_ONLY_EXISTING.
  * @param[out] outcome_out how many were `added` and how many were moved (`updated`); may be NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_OUT_OF_RANGE a position is beyond the limits above, or NaN; nothing was changed.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set, for each member.
@@ -73,9 +73,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_add(blitzdb *db, const 
  * @param[in] key,key_size the key.
  * @param[in] count,names the members; only `data` and `size` are read.
  * @param[out] points_out `count` positions. Both coordinates are NaN for a member that is absent.
- * @retval BLITZDB_OK done, even if the key is absent.
+ * @retval BLITZDB_OK success, even if the key is absent.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set, for each member.
@@ -94,10 +94,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_positions(blitzdb *db, 
  * @param[in] from,from_size one member.
  * @param[in] to,to_size the other member.
  * @param[out] distance_m_out the distance in metres.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the key or one of the members is absent.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set.
@@ -113,7 +113,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_distance(blitzdb *db, c
  *
  * @param[in] point the position.
  * @param[out] text_out the geohash, zero-terminated.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_OUT_OF_RANGE the position is beyond the limits above, or NaN.
  * @retval BLITZDB_INVALID an argument is NULL.
  * @par Complexity
@@ -138,8 +138,8 @@ enum blitzdb_geo_flags {
  * `cos` and `asin` if distances must equal those of a Redis server on the same machine bit for bit.
  */
 typedef struct blitzdb_geo_math {
-    double (*sine)(double);    /**< of an angle in radians */
-    double (*cosine)(double);  /**< of an angle in radians */
+    double (*sine)(double);    /**< returns the sine of an angle in radians */
+    double (*cosine)(double);  /**< returns the cosine of an angle in radians */
     double (*arcsine)(double); /**< returns radians */
 } blitzdb_geo_math;
 
@@ -149,13 +149,13 @@ typedef struct blitzdb_geo_query {
     blitzdb_geo_point center;     /**< the center of the area, unless `member` is set */
     const void *member;           /**< the member whose position is the center; default: none */
     size_t member_size;           /**< its size in bytes */
-    double radius;                /**< of a circle */
-    double width;                 /**< of a box, from west to east */
-    double height;                /**< of a box, from south to north */
+    double radius;                /**< the radius of a circle */
+    double width;                 /**< the width of a box, from west to east */
+    double height;                /**< the height of a box, from south to north */
     double unit_m;                /**< the unit of these sizes and of distances, in metres; default: 1 */
     uint64_t limit;               /**< the greatest number of results; default: no limit */
     uint32_t flags;               /**< ::blitzdb_geo_flags; default: a circle, in no particular order */
-    uint32_t reserved;            /**< leave zero */
+    uint32_t reserved;            /**< must be zero */
     const blitzdb_geo_math *math; /**< default: the library's own functions */
 } blitzdb_geo_query;
 
@@ -174,12 +174,12 @@ typedef struct blitzdb_geo_query {
  * @param[in] query what to search for.
  * @param[in] see,user called for each result, after the search; NULL only counts the results.
  * @param[out] count_out the number of results, written before the first call of `see`; may be NULL.
- * @retval BLITZDB_OK done, even if nothing was found.
+ * @retval BLITZDB_OK success, even if nothing was found.
  * @retval BLITZDB_NOT_FOUND the set does not contain the member that is the center.
  * @retval BLITZDB_OUT_OF_RANGE the center is beyond the limits above, or a size is negative or NaN.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set, and O(n log n) for n members in and near the area.
@@ -198,13 +198,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_search(blitzdb *db, con
  * @param[in] target loses its old value and its expiry. It is removed if there are no results.
  * @param[in] query what to search for. A batch copies it, but not the structure that `math` points to.
  * @param[out] outcome_out the `length` of the result; `removed` is 1 if the target existed. May be NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the set does not contain the member that is the center.
  * @retval BLITZDB_OUT_OF_RANGE the center is beyond the limits above, or a size is negative or NaN.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_geo_search().
@@ -224,11 +224,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_store(blitzdb *db, cons
  * @param[in] key,key_size the key.
  * @param[in] query the area.
  * @param[out] count_out the number of members.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the set does not contain the member that is the center.
  * @retval BLITZDB_OUT_OF_RANGE the center is beyond the limits above, or a size is negative or NaN.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set.

@@ -38,7 +38,7 @@ typedef struct blitzdb_hyperloglog_options {
 /**
  * @brief Adds elements to a HyperLogLog, and creates it if the key is absent (Redis PFADD).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] count,elements the elements, of which only `data` and `size` are read; NULL only with 0.
  * @param[in] options may be NULL.
@@ -46,9 +46,9 @@ typedef struct blitzdb_hyperloglog_options {
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes of the elements); in the sparse encoding each element also costs its size.
@@ -61,14 +61,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_add(
 /**
  * @brief Estimates how many distinct elements were added (Redis PFCOUNT). It never writes.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[out] count_out the estimate.
  * @retval BLITZDB_OK estimated.
- * @retval BLITZDB_NOT_FOUND no such key; `count_out` is 0.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `count_out` is 0.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size). It reads all registers, unless blitzdb_hyperloglog_count_and_cache() has stored the estimate
@@ -81,7 +81,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_count(blitzdb *
 /**
  * @brief Estimates the size of the union of several HyperLogLogs (Redis PFCOUNT with several keys).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] count,sources the keys; at least one.
  * @param[out] statuses_out NULL, or `count` statuses. Each source gets the status that
  * blitzdb_hyperloglog_count() would return, up to the first one that makes the call fail. The others stay as
@@ -90,8 +90,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_count(blitzdb *
  * @retval BLITZDB_OK estimated.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(count).
@@ -105,7 +105,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_count_union(bli
 /**
  * @brief Merges HyperLogLogs into a target, which keeps its own elements (Redis PFMERGE).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] count,sources the keys to read; NULL only with 0.
  * @param[in] target the key to write, which may also be a source. It is created if it is absent.
  * @param[in] options may be NULL.
@@ -113,9 +113,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_count_union(bli
  * @retval BLITZDB_OK merged.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(count).
@@ -126,20 +126,20 @@ blitzdb_hyperloglog_merge(blitzdb *db, size_t count, const blitzdb_key sources[]
                           const blitzdb_hyperloglog_options *options, blitzdb_status statuses_out[]);
 
 /**
- * @brief Does blitzdb_hyperloglog_count(), and stores the estimate in the string for later calls.
+ * @brief Works like blitzdb_hyperloglog_count(), and caches the estimate in the string for later calls.
  *
  * Storing is a write of at most 8 bytes, which watchers and replicas see. If the handle cannot write, or the
  * write fails, the call still returns the estimate.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[out] count_out the estimate.
  * @param[out] changed_out 1 if the estimate was stored by this call, otherwise 0; may be NULL.
  * @retval BLITZDB_OK estimated.
- * @retval BLITZDB_NOT_FOUND no such key; `count_out` is 0.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `count_out` is 0.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_hyperloglog_count().
@@ -153,16 +153,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_count_and_cache
 /**
  * @brief Changes a HyperLogLog to the dense encoding (Redis PFDEBUG TODENSE).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[out] changed_out 1 if it was sparse, otherwise 0; may be NULL.
  * @retval BLITZDB_OK it is dense.
- * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size).
@@ -174,27 +174,27 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_make_dense(blit
 
 /** Consecutive registers that have the same value. */
 typedef struct blitzdb_hyperloglog_run {
-    uint32_t value;  /**< of each register */
+    uint32_t value;  /**< the value of each register */
     uint32_t length; /**< the number of registers */
     uint32_t size;   /**< the bytes that encode the run: 1 or 2, or 0 in the dense encoding */
 } blitzdb_hyperloglog_run;
 
-/** Sees one run. It is called under a read lock, so it must be short and must not call the database. */
+/** Receives one run. It is called under a read lock, so it must be short and must not call the database. */
 typedef void (*blitzdb_hyperloglog_run_fn)(void *user, const blitzdb_hyperloglog_run *run);
 
 /**
- * @brief Shows the encoding and the registers of a HyperLogLog (Redis PFDEBUG ENCODING, DECODE and GETREG).
+ * @brief Reports the encoding and the registers of a HyperLogLog (Redis PFDEBUG ENCODING, DECODE and GETREG).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] see is called for each run, in order; may be NULL. The dense encoding has one run per register.
  * @param[in] user passed to `see`.
  * @param[out] is_sparse_out 1 for the sparse encoding and 0 for the dense one; may be NULL.
- * @retval BLITZDB_OK shown.
- * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_WRONG_TYPE, BLITZDB_NOT_A_HYPERLOGLOG, BLITZDB_DAMAGED_VALUE a key holds another type,
  * another string, or a damaged HyperLogLog.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + runs).
@@ -211,7 +211,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_inspect(blitzdb
  * @param[in] db handle, which is used only to allocate memory.
  * @retval BLITZDB_OK the check passed.
  * @retval BLITZDB_CONDITION_FAILED an estimate is wrong, so the library was not compiled correctly.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_INVALID `db` is NULL.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity

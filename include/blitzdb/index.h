@@ -1,17 +1,19 @@
 /**
  * @file
- * @brief Indexes: declared once, kept by every write, and made again when the database is opened.
+ * @brief Secondary indexes over hashes and structs. Every write updates them, and they are rebuilt when the
+ * database is opened.
  *
- * An index goes with its data when keyspaces are exchanged, and a flush leaves it declared. Its memory counts
- * against the limit, at which a struct in an index cannot be written over. If the system refuses an index
- * memory, the write succeeds, and the upkeep or the next query builds the index again.
+ * An index moves with its data when keyspaces are swapped, and remains declared after a flush. Its memory
+ * counts against the memory limit. At that limit, an indexed struct cannot be overwritten. If an allocation
+ * for an index fails, the write still succeeds, and background maintenance or the next query rebuilds the
+ * index.
  *
- * A unique field is checked on what a call, batch or transaction leads to; in a section, call by call. What
- * has expired does not count, and a copy refuses no change of its source. A tentative section that reaches
- * for a key under the prefixes of such an index reaches for all keys.
+ * A unique constraint is checked against the final state of a call, a batch or a transaction; in a section it
+ * is checked after each call. Expired data do not count, and a replica never refuses a change from its
+ * primary. An optimistic transaction that adds a key under the prefixes of a unique index locks all keys.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_INDEX_H
 #define BLITZDB_INDEX_H
@@ -25,144 +27,157 @@
 extern "C" {
 #endif
 
-/** Most fields of an index. */
+/** The maximum number of fields in an index. */
 #define BLITZDB_INDEX_FIELDS_MAX 64
 
-/** What a field is searched as. */
+/** How a field is indexed and searched. */
 enum blitzdb_field_kind {
-    BLITZDB_FIELD_WORD = 1,   /**< bytes as a whole, or several between separators */
-    BLITZDB_FIELD_NUMBER = 2, /**< a number; no NaN, and in a hash a finite one */
-    BLITZDB_FIELD_TEXT = 3,   /**< words between blanks and punctuation, whatever their case */
-    BLITZDB_FIELD_POINT = 4,  /**< on the earth: "longitude,latitude" in a hash, two doubles in a struct */
-    BLITZDB_FIELD_VECTOR = 5, /**< floats of 32 bits */
+    BLITZDB_FIELD_WORD = 1,   /**< an exact byte string (a tag), or several with separators between them */
+    BLITZDB_FIELD_NUMBER = 2, /**< a number other than NaN; in a hash it must be finite */
+    BLITZDB_FIELD_TEXT = 3,   /**< case-insensitive words, separated by blanks and punctuation */
+    /** a geographic point: "longitude,latitude" in a hash, two doubles in a struct */
+    BLITZDB_FIELD_POINT = 4,
+    BLITZDB_FIELD_VECTOR = 5, /**< an array of 32-bit floats */
 };
 
-/** How a number stands in a struct, in the machine's order of bytes. In a hash it is decimal text. */
+/** How a struct stores a number, in the machine's byte order. A hash stores numbers as decimal text. */
 enum blitzdb_number_format {
-    BLITZDB_NUMBER_SIGNED = 1,   /**< 1, 2, 4 or 8 bytes */
-    BLITZDB_NUMBER_UNSIGNED = 2, /**< the same */
-    BLITZDB_NUMBER_FLOATING = 3, /**< 4 or 8 bytes */
+    BLITZDB_NUMBER_SIGNED = 1,   /**< a signed integer of 1, 2, 4 or 8 bytes */
+    BLITZDB_NUMBER_UNSIGNED = 2, /**< an unsigned integer of 1, 2, 4 or 8 bytes */
+    BLITZDB_NUMBER_FLOATING = 3, /**< a float or a double */
 };
 
-/** The distance of two vectors. */
+/** How the distance between two vectors is measured. */
 enum blitzdb_metric {
-    BLITZDB_METRIC_L2 = 1,     /**< the sum of the squares of the differences */
-    BLITZDB_METRIC_INNER = 2,  /**< 1 less the inner product */
-    BLITZDB_METRIC_COSINE = 3, /**< 1 less the cosine */
+    BLITZDB_METRIC_L2 = 1,     /**< the squared Euclidean distance */
+    BLITZDB_METRIC_INNER = 2,  /**< 1 minus the inner product */
+    BLITZDB_METRIC_COSINE = 3, /**< 1 minus the cosine of their angle */
 };
 
 /** Flags of a field, combined with `|`. */
 enum blitzdb_field_flags {
-    BLITZDB_FIELD_UNIQUE = 1, /**< a write that gives two keys one word or number is ::BLITZDB_DUPLICATE */
-    BLITZDB_FIELD_IGNORE_CASE = 2, /**< of a word */
-    BLITZDB_FIELD_UNSORTED = 4,    /**< costs no memory and no write; queries read it from the values */
+    /** A write that gives two keys the same word or number fails with ::BLITZDB_DUPLICATE. */
+    BLITZDB_FIELD_UNIQUE = 1,
+    BLITZDB_FIELD_IGNORE_CASE = 2, /**< Words are compared case-insensitively. */
+    /** The field costs no memory and no work on writes; queries read it from the values. */
+    BLITZDB_FIELD_UNSORTED = 4,
 };
 
-/** A field. A value in which it is missing, or is not what it should be, is in the index without it. */
+/** An indexed field. A key whose field is missing or malformed is indexed without that field. */
 typedef struct blitzdb_field {
-    const char *name;   /**< by which queries know it */
-    uint32_t kind;      /**< ::blitzdb_field_kind */
-    uint32_t format;    /**< ::blitzdb_number_format in a struct, or ::blitzdb_metric */
-    uint32_t offset;    /**< in a struct */
-    uint32_t size;      /**< bytes in a struct, where words and text end at a zero; bytes of any vector */
-    uint32_t flags;     /**< ::blitzdb_field_flags */
-    uint32_t separator; /**< the byte between words, which lose blanks at their ends; 0: one word */
-    const char *source; /**< the field of the hash; NULL: as `name` */
+    const char *name; /**< the name that queries use */
+    uint32_t kind;    /**< ::blitzdb_field_kind */
+    /** a ::blitzdb_number_format for a number in a struct, or the ::blitzdb_metric of a vector */
+    uint32_t format;
+    uint32_t offset; /**< the offset of the field in a struct */
+    /** The size in bytes of a struct member, or of a vector in a struct or hash. Words and text in a struct
+     * end at the first zero byte. */
+    uint32_t size;
+    uint32_t flags; /**< ::blitzdb_field_flags */
+    /** The byte that separates words, or 0 for a single word. Separated words are trimmed of blanks. */
+    uint32_t separator;
+    const char *source; /**< the name of the hash field; NULL means the same as `name` */
 } blitzdb_field;
 
-/** In the initializer of a blitzdb_field in C: name, offset and size of a member of a struct. */
+/** Sets the name, offset and size of a struct member in the C initializer of a blitzdb_field. */
 #define BLITZDB_MEMBER(type, member)                                                                         \
     .name = #member, .offset = offsetof(type, member), .size = sizeof(((type *)0)->member)
 
-/** Bytes. */
+/** A byte string that is not owned. */
 typedef struct blitzdb_bytes {
-    const void *data; /**< may be NULL if there are none */
-    size_t size;      /**< their number */
+    const void *data; /**< the bytes; may be NULL if `size` is 0 */
+    size_t size;      /**< the number of bytes */
 } blitzdb_bytes;
 
-/** Flags of a declaration. */
+/** Flags of an index declaration. */
 enum blitzdb_index_flags {
-    BLITZDB_INDEX_BACKGROUND = 1, /**< the upkeep builds it, after the call; not with unique fields */
-    BLITZDB_INDEX_REPLACE = 2,    /**< takes the place of the index of this name, if there is one */
+    /** Background maintenance builds the index after the call. It is not allowed with unique fields. */
+    BLITZDB_INDEX_BACKGROUND = 1,
+    BLITZDB_INDEX_REPLACE = 2, /**< The index replaces an existing index of the same name. */
 };
 
 /** The declaration of an index. */
 typedef struct blitzdb_index {
-    size_t struct_size;            /**< sizeof(blitzdb_index) */
-    const char *name;              /**< in its keyspace */
-    uint32_t type;                 /**< ::BLITZDB_TYPE_HASH, or ::BLITZDB_TYPE_STRING for structs */
-    uint32_t flags;                /**< ::blitzdb_index_flags */
-    const blitzdb_bytes *prefixes; /**< a key of that type belongs to it if it begins with one of them */
-    size_t prefix_count;           /**< up to 1024; 0: every key does */
-    const blitzdb_field *fields;   /**< at least one */
-    size_t field_count;            /**< their number */
-    blitzdb_bytes note;            /**< yours, up to 1 MiB; kept with it */
+    size_t struct_size; /**< sizeof(blitzdb_index) */
+    const char *name;   /**< the name, which is unique in its keyspace */
+    uint32_t type;      /**< ::BLITZDB_TYPE_HASH, or ::BLITZDB_TYPE_STRING for structs */
+    uint32_t flags;     /**< ::blitzdb_index_flags */
+    /** The index covers the keys of its type that begin with one of these prefixes. */
+    const blitzdb_bytes *prefixes;
+    size_t prefix_count;         /**< the number of prefixes, at most 1024; 0 covers every key */
+    const blitzdb_field *fields; /**< the fields, at least one */
+    size_t field_count;          /**< the number of fields */
+    blitzdb_bytes note;          /**< up to 1 MiB of your own data, stored with the declaration */
 } blitzdb_index;
 
 /** Initializer for blitzdb_index. */
 #define BLITZDB_INDEX_INIT BLITZDB_INIT(blitzdb_index)
 
-/** An index as it is. */
+/** The current state of an index. */
 typedef struct blitzdb_index_info {
-    const blitzdb_index *index; /**< as declared, without `flags` */
-    uint64_t keys;              /**< in it, with expired ones that were not reclaimed */
-    uint64_t entries;           /**< words and numbers of these */
-    uint64_t memory_bytes;      /**< counted against the memory limit */
-    uint32_t percent;           /**< that is built; 100 only when all is */
+    const blitzdb_index *index; /**< the declaration, without its `flags` */
+    uint64_t keys;         /**< the number of indexed keys, including expired keys that are not yet removed */
+    uint64_t entries;      /**< the number of indexed words and numbers */
+    uint64_t memory_bytes; /**< its memory, which counts against the memory limit */
+    uint32_t percent;      /**< the progress of the build; 100 only when it is complete */
 } blitzdb_index_info;
 
-/** Sees an index. No lock is held, so it may use the database; `info` is valid until it returns. */
+/** Receives the state of an index. No lock is held, so it may use the database. `info` is valid until it
+ * returns. */
 typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
 
 /**
- * @brief Declares an index of the handle's keyspace, and builds it beside readers and writers.
+ * @brief Creates an index in the handle's keyspace, and builds it without blocking readers or writers.
  *
- * It is seen, and replaces another, only when it is built; with ::BLITZDB_INDEX_BACKGROUND at once.
+ * The index becomes visible, and replaces an older one, only when it is complete. With
+ * ::BLITZDB_INDEX_BACKGROUND both happen at once.
  *
- * @param[in] db any handle of the database. A section must be `whole`; a tentative one becomes ordinary.
- * @param[in] index copied with all that it points to.
- * @param[out] error says what is wrong, and with which field; may be NULL.
- * @retval BLITZDB_OK declared.
- * @retval BLITZDB_CONDITION_FAILED the name is taken.
+ * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
+ * ordinary section.
+ * @param[in] index the declaration. It is copied with everything it points to.
+ * @param[out] error receives the reason for a failure, and the field concerned; may be NULL.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_CONDITION_FAILED an index of this name exists.
  * @retval BLITZDB_DUPLICATE two keys have the same value in a unique field.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * n log n for the n keys of the database, in pieces of about a hundred.
+ * O(n log n) for the n keys of the database, in steps of about a hundred keys.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index,
                                                                   blitzdb_error *error);
 
 /**
- * @brief Drops an index. Its keys stay, and queries that have begun are answered.
+ * @brief Drops an index. Its keys remain, and queries that have already begun run to completion.
  *
- * @param[in] db any handle of the database. A section must be `whole`; a tentative one becomes ordinary.
- * @param[in] name a text; used during the call only.
+ * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
+ * ordinary section.
+ * @param[in] name the name of the index; used during the call only.
  * @retval BLITZDB_OK dropped.
- * @retval BLITZDB_NOT_FOUND the keyspace has none of this name.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NOT_FOUND the keyspace has no index of this name.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * a block is freed for some fifty entries; every shard is locked meanwhile.
+ * one block is freed for about every fifty entries. All shards are locked meanwhile.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name);
 
 /**
- * @brief Shows one index of the keyspace, or all of them.
+ * @brief Reports the state of one index of the keyspace, or of all of them.
  *
  * @param[in] db any handle of the database, or of any section.
- * @param[in] name a text; NULL: all, of which there may be none.
- * @param[in] fn called for each.
- * @param[in] user handed to it.
- * @retval BLITZDB_OK shown.
- * @retval BLITZDB_NOT_FOUND the keyspace has none of this name.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] name the name of the index, or NULL for all indexes, of which there may be none.
+ * @param[in] fn called for each index.
+ * @param[in] user the argument of `fn`.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the keyspace has no index of this name.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the number of indexes and fields.

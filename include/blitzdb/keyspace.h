@@ -5,8 +5,8 @@
  * Each keyspace has tables of its own, so these calls, scans and random keys cost only what their own
  * keyspace holds. blitzdb_options::keyspaces sets how many keyspaces there are.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_KEYSPACE_H
 #define BLITZDB_KEYSPACE_H
@@ -26,7 +26,7 @@ extern "C" {
  * @param[out] keys_out number of keys.
  * @param[out] keys_with_expiry_out how many of them have an expiry; may be NULL.
  * @retval BLITZDB_OK counted, without any lock: concurrent writes may or may not be in it.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards.
@@ -40,9 +40,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_count(blitzdb *db, uint64_t
  *
  * @param[in] db handle.
  * @retval BLITZDB_OK removed.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the keys of the keyspace. Other threads wait only while its tables are detached.
@@ -55,9 +55,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_flush_keyspace(blitzdb *db)
  *
  * @param[in] db handle.
  * @retval BLITZDB_OK removed.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the keys. Other threads wait only while the tables are detached.
@@ -81,9 +81,9 @@ enum blitzdb_flush_flags {
  * @param[in] db handle.
  * @param[in] flags ::blitzdb_flush_flags.
  * @retval BLITZDB_OK removed.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards with ::BLITZDB_FLUSH_ASYNC, and otherwise in the keys that are removed.
@@ -98,7 +98,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_flush(blitzdb *db, uint32_t
  * @param[in] first,second below blitzdb_keyspace_count(); the same twice changes nothing.
  * @retval BLITZDB_OK exchanged.
  * @retval BLITZDB_INVALID no such keyspace, or `db` is NULL; nothing was changed, fix the call.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
@@ -140,7 +140,7 @@ BLITZDB_API unsigned blitzdb_slot_of(const void *key, size_t key_size);
  * @param[out] keys_out number of keys.
  * @retval BLITZDB_OK counted, without any lock: concurrent writes may or may not be in it.
  * @retval BLITZDB_UNSUPPORTED the database was not opened with ::BLITZDB_OPEN_COUNT_SLOTS.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.

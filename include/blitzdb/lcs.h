@@ -23,9 +23,9 @@ typedef struct blitzdb_lcs_options {
 
 /** Consecutive bytes of the subsequence that are also consecutive in both strings. */
 typedef struct blitzdb_lcs_match {
-    size_t first_offset;  /**< in the first string */
-    size_t second_offset; /**< in the second string */
-    size_t size;          /**< in bytes */
+    size_t first_offset;  /**< where the match begins in the first string */
+    size_t second_offset; /**< where it begins in the second string */
+    size_t size;          /**< its length in bytes */
 } blitzdb_lcs_match;
 
 /** A longest common subsequence. It is one block of memory, with all that it points to. */
@@ -52,8 +52,8 @@ typedef struct blitzdb_lcs_result {
  * @retval BLITZDB_OK found; the subsequence may be empty.
  * @retval BLITZDB_WRONG_TYPE a key holds another type.
  * @retval BLITZDB_TOO_LARGE the strings are too long for `work_max`, or a key is larger than 512 MiB.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID an argument is not valid.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument is invalid.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release the result with blitzdb_free().

@@ -1,11 +1,11 @@
 /**
  * @file
- * @brief Lists: elements in a row under one key, with both ends and every index in reach.
+ * @brief Lists, which are sequences of elements with fast access to both ends and to every index.
  *
- * Ranges, the length, and pops of many or without a copy are in collection.h.
+ * collection.h has the calls for ranges, the length, and pops of several elements or without a copy.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_LIST_H
 #define BLITZDB_LIST_H
@@ -18,8 +18,8 @@ extern "C" {
 
 /** The ends of a list. */
 enum blitzdb_list_end {
-    BLITZDB_LIST_HEAD = 0, /**< index 0, the left one */
-    BLITZDB_LIST_TAIL = 1, /**< index -1, the right one */
+    BLITZDB_LIST_HEAD = 0, /**< the left end, at index 0 */
+    BLITZDB_LIST_TAIL = 1, /**< the right end, at index -1 */
 };
 
 /**
@@ -30,9 +30,9 @@ enum blitzdb_list_end {
  * @param[in] data,size the element; copied.
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -42,20 +42,21 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_push(blitzdb *db, cons
                                                                unsigned end, const void *data, size_t size);
 
 /**
- * @brief Takes the element at one end out, and copies it.
+ * @brief Removes the element at one end, and copies it to a buffer.
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[out] buffer receives the bytes; may be NULL if its size is 0.
- * @param[in] buffer_size its size.
- * @param[out] size_out the whole size of what was asked for; may be NULL.
- * @retval BLITZDB_OK taken.
- * @retval BLITZDB_NOT_FOUND no such key.
- * @retval BLITZDB_BUFFER_TOO_SMALL it stays in the list; ask again with the size.
+ * @param[in] buffer_size the size of the buffer.
+ * @param[out] size_out receives the full size, even if the buffer is too small; may be NULL.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
+ * @retval BLITZDB_BUFFER_TOO_SMALL the element remains in the list; call again with a buffer of `*size_out`
+ * bytes.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -72,15 +73,15 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const
  * @param[in] end a ::blitzdb_list_end.
  * @param[in] count,elements what is added; copied.
  * @param[in] flags 0, or ::BLITZDB_ONLY_EXISTING: nothing is added to an absent key.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each.
+ * logarithmic in the length, for each item.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status
@@ -93,13 +94,14 @@ blitzdb_list_push_many(blitzdb *db, const void *key, size_t key_size, unsigned e
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] index from 0; -1 is the last element.
  * @param[out] buffer receives the bytes; may be NULL if its size is 0.
- * @param[in] buffer_size its size.
- * @param[out] size_out the whole size of what was asked for; may be NULL.
+ * @param[in] buffer_size the size of the buffer.
+ * @param[out] size_out receives the full size, even if the buffer is too small; may be NULL.
  * @retval BLITZDB_OK copied.
- * @retval BLITZDB_NOT_FOUND no such key or index.
- * @retval BLITZDB_BUFFER_TOO_SMALL the first bytes were copied; ask again with the size.
+ * @retval BLITZDB_NOT_FOUND the key or the index does not exist.
+ * @retval BLITZDB_BUFFER_TOO_SMALL only the first bytes were copied; call again with a buffer of `*size_out`
+ * bytes.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -116,12 +118,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_get(blitzdb *db, const
  * @param[in] index from 0; -1 is the last element.
  * @param[in] data,size the element; copied.
  * @retval BLITZDB_OK replaced.
- * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_OUT_OF_RANGE no such index.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -131,21 +133,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_set(blitzdb *db, const
                                                               int64_t index, const void *data, size_t size);
 
 /**
- * @brief Puts elements in the place of a stretch, either of which may be empty.
+ * @brief Replaces a range of a list with other elements. The range and the replacement may be empty.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] start,stop the first index of the stretch, and the one behind it; below 0 they count from the
- * end. One that is beyond an end means that end, and a `stop` before `start` means `start`.
- * @param[in] count,elements what is put there; copied.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done.
+ * @param[in] start,stop the first index of the range, and the index after its last element. Negative indexes
+ * count from the end. Indexes outside the list are clamped, and a `stop` before `start` is treated as
+ * `start`.
+ * @param[in] count,elements the replacement; copied.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each that is put there.
+ * logarithmic in the length, for each inserted element.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key,
@@ -155,20 +158,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_splice(blitzdb *db, co
                                                                  blitzdb_outcome *outcome_out);
 
 /**
- * @brief Puts an element beside the first one that is equal to a pivot.
+ * @brief Inserts an element next to the first element that equals a pivot.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] side a ::blitzdb_list_end: towards the head, or towards the tail.
- * @param[in] pivot,pivot_size what is looked for.
+ * @param[in] side ::BLITZDB_LIST_HEAD inserts before the pivot, and ::BLITZDB_LIST_TAIL after it.
+ * @param[in] pivot,pivot_size the element to search for.
  * @param[in] data,size the element; copied.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK put there.
- * @retval BLITZDB_NOT_FOUND no such key.
- * @retval BLITZDB_CONDITION_FAILED no such pivot.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
+ * @retval BLITZDB_CONDITION_FAILED the list does not contain the pivot.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the elements before the pivot.
@@ -181,20 +184,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_insert(blitzdb *db, co
                                                                  blitzdb_outcome *outcome_out);
 
 /**
- * @brief Removes elements that are equal to one.
+ * @brief Removes the elements that equal a value.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] count the first so many; below 0: the last so many; 0: all.
- * @param[in] data,size what is looked for.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done, even if there was none.
+ * @param[in] count how many matches to remove from the head, or from the tail if negative; 0 removes all.
+ * @param[in] data,size the value.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success, even if there was no result.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in the elements that are passed.
+ * linear in the number of elements that are compared.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key,
@@ -203,16 +206,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_remove(blitzdb *db, co
                                                                  blitzdb_outcome *outcome_out);
 
 /**
- * @brief Removes all but a range.
+ * @brief Removes all elements outside a range.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] first,last the indexes of what stays, both included; -1 is the last element.
- * @param[out] outcome_out what was done; may be NULL.
- * @retval BLITZDB_OK done, even if the key is absent.
+ * @param[in] first,last the first and the last index to keep; -1 is the last element.
+ * @param[out] outcome_out receives a summary of the changes; may be NULL.
+ * @retval BLITZDB_OK success, even if the key is absent.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -223,20 +226,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_trim(blitzdb *db, cons
                                                                blitzdb_outcome *outcome_out);
 
 /**
- * @brief Takes the element at one end out and adds it to another list, or to the same, in one step.
+ * @brief Atomically moves the element at one end to another list, or to an end of the same list.
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
- * @param[in] to,to_size the key of that list.
- * @param[in] to_end where it is added.
- * @param[in] see,user called for it when it has moved; may be NULL.
- * @param[out] outcome_out its `length` is that of the list it came from; may be NULL.
+ * @param[in] to,to_size the key of the target list.
+ * @param[in] to_end the ::blitzdb_list_end at which the element is added.
+ * @param[in] see,user called with the element after the move; may be NULL.
+ * @param[out] outcome_out its `length` is that of the source list; may be NULL.
  * @retval BLITZDB_OK moved.
- * @retval BLITZDB_NOT_FOUND there is nothing to take.
+ * @retval BLITZDB_NOT_FOUND the source list does not exist.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length.
@@ -259,9 +262,9 @@ typedef int (*blitzdb_list_index_fn)(void *user, uint64_t index);
  * negative rank searches from the tail. It must not be 0.
  * @param[in] scan_max the greatest number of elements to compare; 0 compares all.
  * @param[in] see,user called for each match. Indexes always count from the head.
- * @retval BLITZDB_OK done, even if nothing was found.
+ * @retval BLITZDB_OK success, even if nothing was found.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the number of elements that are compared.

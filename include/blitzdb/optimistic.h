@@ -1,16 +1,18 @@
 /**
  * @file
- * @brief Tentative sections: steps that learn their keys on the way, may take long, and can be taken back.
+ * @brief Optimistic transactions, which discover their keys as they run and can be paused or rolled back.
  *
- * A tentative section (see section.h) remembers what it changes. It reaches for each key
- * before it uses it, and it may pause: then it holds no lock, and everybody sees the data as if it had never
- * begun. If somebody changes one of its keys meanwhile it has *lost*, and its caller begins again. It takes
- * place at one moment all the same, and is one log record. The scripts of the server are such sections.
+ * An optimistic transaction is a section (see section.h) that records its changes so that it can undo them.
+ * It adds each key with blitzdb_section_add_keys() before using it. While it is paused it holds no lock, and
+ * other threads see none of its changes. If another thread changes one of its keys during a pause, the
+ * transaction has a *conflict*, and the caller must roll it back and retry. A transaction that commits is
+ * atomic and is one log record. The server runs its scripts in such transactions.
  *
  * @snippet optimistic.c follow
  *
- * The function of blitzdb_watch_keys() hears of its changes when they are made, also of those that are taken
- * back. Flushing or exchanging keyspaces cannot be taken back: it makes the section an ordinary one.
+ * A callback of blitzdb_watch_keys() is notified of each change when it is made, even if the change is rolled
+ * back later. A flush or a swap of keyspaces cannot be undone, so it turns the transaction into an ordinary
+ * section.
  */
 #ifndef BLITZDB_OPTIMISTIC_H
 #define BLITZDB_OPTIMISTIC_H
@@ -22,45 +24,47 @@ extern "C" {
 #endif
 
 /**
- * @brief Begins a tentative section; all else as blitzdb_section_begin().
+ * @brief Begins an optimistic transaction. In all other respects it works like blitzdb_section_begin().
  *
- * blitzdb_section_end() ends it. If it has ever paused, that may answer ::BLITZDB_CONDITION_FAILED, as it has
- * lost, or ::BLITZDB_NO_MEMORY, and nothing has happened. Without memory for either way it tries until there
- * is some. It locks for writing, whatever its kind.
+ * blitzdb_section_end() commits and releases the transaction. If the transaction has ever paused, that call
+ * may return ::BLITZDB_CONDITION_FAILED for a conflict, or ::BLITZDB_NO_MEMORY; in both cases nothing has
+ * changed. If there is not enough memory either to commit or to roll back, that call retries until there is.
+ * The transaction always takes write locks, even if the options ask for reading only.
  *
- * @param[in] db handle; says which database.
- * @param[in] options the keys that it reaches for at once, which may be none; borrowed for the call.
- * @param[out] section_out the section.
- * @retval BLITZDB_OK begun. The failures are those of blitzdb_section_begin().
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] db any handle of the database.
+ * @param[in] options the keys to add at once, which may be none; borrowed for the call.
+ * @param[out] section_out receives the transaction.
+ * @retval BLITZDB_OK success. The possible failures are those of blitzdb_section_begin().
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_section_end() or blitzdb_section_rollback() releases it, before the database is closed.
  * @par Threads
  * as blitzdb_section_begin(), until it pauses.
  * @par Complexity
- * linear in the keys named and watched. The first write to a string copies its old value.
+ * linear in the number of named and watched keys. The first write to a string copies its old value.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_begin_tentative().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
     blitzdb *db, const blitzdb_section_options *options, blitzdb_section **section_out);
 
 /**
- * @brief Makes keys available to the calls of a tentative section, until the next call of this header.
+ * @brief Locks keys for an optimistic transaction, which may use them until the next call of this header.
  *
- * A lock that cannot be had in order is waited for in a pause, so no two sections wait for each other.
+ * If a lock cannot be taken in the lock order, the transaction pauses while it waits. Therefore two
+ * transactions never deadlock.
  *
- * @param[in] section the section. For an ordinary one nothing is done.
- * @param[in] keys,count the keys; borrowed for the call. NULL: any key, and calls on whole keyspaces; from
- * then on every write during a pause makes it lose.
- * @retval BLITZDB_OK they are locked, and all that the section has seen so far is still true.
- * @retval BLITZDB_CONDITION_FAILED it has lost; abort it.
- * @retval BLITZDB_NO_MEMORY the keys are not available; what it has done stands.
- * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] section the transaction. The call does nothing for an ordinary section.
+ * @param[in] keys,count the keys; borrowed for the call. NULL allows every key, and calls on whole keyspaces;
+ * from then on every write during a pause is a conflict.
+ * @retval BLITZDB_OK the keys are locked, and everything that the transaction has read is still current.
+ * @retval BLITZDB_CONDITION_FAILED the transaction has a conflict; roll it back.
+ * @retval BLITZDB_NO_MEMORY the keys were not added; the earlier changes of the transaction remain.
+ * @retval BLITZDB_TOO_LARGE a key is larger than 512 MiB.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * that of the section; after a pause any, which becomes that of the section.
+ * the thread of the transaction. After a pause any thread may call it, and then owns the transaction.
  * @par Complexity
  * linear in `count`.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_reach().
@@ -69,18 +73,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
                                                                       const blitzdb_key *keys, size_t count);
 
 /**
- * @brief Puts the changes of a tentative section aside and gives its locks back.
+ * @brief Pauses an optimistic transaction: hides its changes and releases its locks.
  *
- * It goes on with blitzdb_section_add_keys(), blitzdb_section_end() or blitzdb_section_rollback(). Beside a
- * change or the expiry of one of its keys, an exchange of keyspaces makes it lose, and a snapshot may.
+ * Continue with blitzdb_section_add_keys(), blitzdb_section_end() or blitzdb_section_rollback(). During the
+ * pause, a change or expiry of one of its keys is a conflict. So is a swap of keyspaces, and a snapshot can
+ * be one too.
  *
- * @param[in] section the section, with no transaction or iterator open. It may be paused already.
- * @retval BLITZDB_OK paused; the thread may use other handles.
- * @retval BLITZDB_NO_MEMORY it goes on with its locks.
- * @retval BLITZDB_INVALID it is not tentative, or no longer.
- * @retval BLITZDB_FORKED it belongs to the parent process.
+ * @param[in] section the transaction, which may already be paused. No ::blitzdb_txn or iterator may be open
+ * in it.
+ * @retval BLITZDB_OK the transaction is paused, and the thread may use other handles.
+ * @retval BLITZDB_NO_MEMORY the transaction is not paused, and still holds its locks.
+ * @retval BLITZDB_INVALID the section is not an optimistic transaction, or has become an ordinary section.
+ * @retval BLITZDB_FORKED the section belongs to the parent process.
  * @par Threads
- * that of the section.
+ * the thread of the transaction.
  * @par Complexity
  * linear in the keys and edits since the last pause. Changed strings are copied, collections are not.
  * @since 0.1.1
@@ -88,45 +94,51 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_section *section);
 
 /**
- * @brief Makes a tentative section an ordinary one, which can no longer lose; it still has to be ended.
+ * @brief Commits an optimistic transaction, which becomes an ordinary section that must still be ended.
  *
- * If it has changed something it holds its locks then: this is the moment to tell others of the changes.
+ * After this call the section can neither conflict nor be rolled back. If it has changed anything, it holds
+ * its locks until blitzdb_section_end(), which also waits for durability. This is the right time to notify
+ * others of the changes.
  *
- * @param[in] section the section. For an ordinary one nothing is done.
- * @retval BLITZDB_OK confirmed.
- * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NO_MEMORY it has lost, or could not go on; abort it.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @param[in] section the transaction. The call does nothing for an ordinary section.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_CONDITION_FAILED, BLITZDB_NO_MEMORY the transaction has a conflict, or an allocation
+ * failed; roll it back.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * as blitzdb_section_add_keys().
  * @par Complexity
- * linear in its keys.
+ * linear in the keys of the transaction.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_confirm().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_commit(blitzdb_section *section);
 
 /**
- * @brief Takes back all that a tentative section did, and releases it.
+ * @brief Undoes all changes of an optimistic transaction, and releases it.
  *
- * @param[in] section the section.
- * @retval BLITZDB_OK nothing has happened. Always the answer for one that has paused or lost.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_INVALID, BLITZDB_FORKED as blitzdb_section_pause(): it has not ended.
+ * @param[in] section the transaction.
+ * @retval BLITZDB_OK the changes are undone. A transaction that is paused or has a conflict always returns
+ * this.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_INVALID, BLITZDB_FORKED as for blitzdb_section_pause(); the section has
+ * not ended.
  * @par Threads
  * as blitzdb_section_add_keys().
  * @par Complexity
- * linear in its keys and edits.
+ * linear in the keys and edits of the transaction.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_abort().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_rollback(blitzdb_section *section);
 
 /**
- * @brief Tells how much memory a section holds that the size of the database does not bound.
+ * @brief Returns the part of a section's memory that is not bounded by the size of the database.
  *
- * That is its records for the log, and its notes of the absent keys that it has reached for since its first
- * pause. Who runs the code of others in a section aborts it when this grows too large.
+ * This memory holds the log records of the section, and the absent keys that it has added since its first
+ * pause. A program that runs untrusted code in a transaction should roll it back when this number grows too
+ * large.
  *
- * @param[in] section the section, tentative or not.
- * @return bytes; 0 for NULL.
+ * @param[in] section an optimistic transaction or an ordinary section.
+ * @return the number of bytes; 0 for NULL.
  * @par Threads
  * as blitzdb_section_add_keys().
  * @par Complexity

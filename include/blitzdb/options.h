@@ -21,24 +21,25 @@ extern "C" {
 
 /** How a database is opened; flags, combined with `|`. */
 enum blitzdb_open_flags {
-    BLITZDB_OPEN_MUST_EXIST = 1,   /**< ::BLITZDB_NOT_FOUND instead of creating a database */
-    BLITZDB_OPEN_MUST_CREATE = 2,  /**< ::BLITZDB_CONDITION_FAILED if there is a database already */
-    BLITZDB_OPEN_NO_LOG = 4,       /**< no log: only snapshots reach the disk, the rest is lost at exit */
-    BLITZDB_OPEN_DETACHED = 8,     /**< loads the database and changes nothing in its directory, which may be
-                                        read-only, then or later: no file is made, cut or removed. What is
-                                        written stays in memory, as in a database without a directory. The
-                                        directory is locked while it is loaded, and others may open it after
-                                        that. There must be a database; not with MUST_CREATE */
-    BLITZDB_OPEN_WITH_THREAD = 16, /**< the end of the thread that opens the database closes it, if nobody has
-                                       before. For languages that can end a thread anywhere, so that no code
-                                       of yours runs any more. A transaction that this thread is in is
-                                       aborted, a section ended; other threads must be done */
-    /** Follows another database (changes.h): writes and snapshots are ::BLITZDB_UNSUPPORTED until it takes
-     * over. A directory gets the data only then; ::BLITZDB_CONDITION_FAILED if it has any before. Not with
-     * NO_LOG or DETACHED. */
+    BLITZDB_OPEN_MUST_EXIST = 1,  /**< ::BLITZDB_NOT_FOUND instead of creating a database */
+    BLITZDB_OPEN_MUST_CREATE = 2, /**< ::BLITZDB_CONDITION_FAILED if there is a database already */
+    BLITZDB_OPEN_NO_LOG = 4,      /**< no log: only snapshots reach the disk, the rest is lost at exit */
+    BLITZDB_OPEN_DETACHED = 8,    /**< loads the database and changes nothing in its directory, which may be
+                                       read-only, then or later: no file is made, cut or removed. What is
+                                       written stays in memory, as in a database without a directory. The
+                                       directory is locked while it is loaded, and others may open it after
+                                       that. There must be a database; not with MUST_CREATE */
+    /** Closes the database when the thread that opened it ends, if it is still open. This is for languages
+     * that can end a thread at any point without running your code. That thread's transaction is aborted and
+     * its section is ended. Other threads must have finished using the database. */
+    BLITZDB_OPEN_WITH_THREAD = 16,
+    /** Opens a replica of another database (changes.h). Writes and snapshots return ::BLITZDB_UNSUPPORTED
+     * until it is promoted, and only then are its data written to the directory. The open fails with
+     * ::BLITZDB_CONDITION_FAILED if the directory already has data. It cannot be combined with NO_LOG or
+     * DETACHED. Since 0.1.2 */
     BLITZDB_OPEN_REPLICA = 32,
-    /** Its log is kept by several machines (consensus.h). Without a path; not with NO_LOG, DETACHED or COPY.
-     */
+    /** Opens a database whose log a consensus protocol replicates (consensus.h). It takes no path, and cannot
+     * be combined with NO_LOG, DETACHED or REPLICA. Since 0.1.2 */
     BLITZDB_OPEN_CONSENSUS = 64,
     /** Counts the keys of each hash slot, for blitzdb_count_slot(). That takes 64 KiB for each keyspace in
      * use, and a checksum of each key that is added or removed. Since 0.1.2 */
@@ -104,8 +105,8 @@ typedef struct blitzdb_options {
     uint32_t sync_interval_ms; /**< longest time without a sync in mode interval, if there is a thread or
                                     somebody pumps; default 1000 */
     uint32_t eviction;         /**< ::blitzdb_eviction at the memory limit; default none */
-    /** Bound on the memory of the database; default 0: none. What it promises is said
-     * at blitzdb_set_memory_limit(). */
+    /** The memory limit of the database; the default, 0, means none. blitzdb_set_memory_limit() describes
+     * what it covers. */
     uint64_t memory_limit_bytes;
     uint32_t background;           /**< ::blitzdb_background; default the caller's blitzdb_pump() */
     uint32_t snapshot_interval_s;  /**< automatic snapshot after this time with changes; default 0: off */
@@ -139,10 +140,10 @@ typedef struct blitzdb_options {
     uint32_t reserved3;           /**< leave zero */
 
     /* The limits of blitzdb_set_compact_limit(), which then apply to the loaded data too. Since 0.1.2 */
-    uint32_t compact_hash_length; /**< most fields of a compact hash; default 512 */
-    uint32_t compact_hash_size;   /**< most bytes of each field and of each value; default 64 */
-    uint32_t compact_set_length;  /**< most members of a compact set; default 128 */
-    uint32_t compact_set_size;    /**< most bytes of each member; default 64 */
+    uint32_t compact_hash_length; /**< the maximum number of fields in a compact hash; default 512 */
+    uint32_t compact_hash_size;   /**< the maximum size of each field and each value; default 64 */
+    uint32_t compact_set_length;  /**< the maximum number of members in a compact set; default 128 */
+    uint32_t compact_set_size;    /**< the maximum size of each member; default 64 */
 
     /** The number of keyspaces, from 1 to ::BLITZDB_KEYSPACES_MAX; default ::BLITZDB_KEYSPACES. It may differ
      * from one open to the next, but blitzdb_open() refuses a number that would hide keys. Since 0.1.2 */

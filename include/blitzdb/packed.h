@@ -51,7 +51,7 @@ extern "C" {
  * @retval BLITZDB_OK all keys were looked up.
  * @retval BLITZDB_BUFFER_TOO_SMALL only the sizes were filled in; call again with at least `*size_out` bytes.
  * @retval BLITZDB_NO_MEMORY no room for a list of the keys (only with more than 64 keys).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_mget().
@@ -73,8 +73,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_mget_packed(blitzdb *db, si
  * @param[in] options for each of the sets; NULL: plain. As for blitzdb_batch_set().
  * @retval BLITZDB_OK added.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -92,8 +92,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_set_packed(
  * @param[in] count number of keys.
  * @param[in] keys,key_sizes the packed keys; copied.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
  * that of the batch.
  * @par Complexity
@@ -144,7 +144,7 @@ typedef struct blitzdb_scan_options {
  * @param[out] size_out bytes filled, 0 if nothing was found this time.
  * @retval BLITZDB_OK go on while `*cursor` is not 0.
  * @retval BLITZDB_BUFFER_TOO_SMALL not even the next step fits: call again with at least `*size_out` bytes.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_scan(), and the copies.
@@ -155,31 +155,33 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_scan_packed(blitzdb *db, ui
                                                                  void *buffer, size_t buffer_size,
                                                                  size_t *size_out);
 
-/** The head of a packed element. Its bytes and its value follow; the next begins at a multiple of 8. */
+/** The header of a packed element. The element's bytes and its value follow, and the next header begins at a
+ * multiple of 8. */
 typedef struct blitzdb_packed_element {
-    uint32_t size;        /**< of its bytes; ::BLITZDB_PACKED_ABSENT, and none: the element was NULL */
-    uint32_t value_size;  /**< of its value */
+    uint32_t size;        /**< the size of the bytes, or ::BLITZDB_PACKED_ABSENT for a NULL element */
+    uint32_t value_size;  /**< the size of the value */
     double score;         /**< as in ::blitzdb_element */
-    int64_t expire_at_ms; /**< likewise */
+    int64_t expire_at_ms; /**< as in ::blitzdb_element */
 } blitzdb_packed_element;
 
-/** Elements in one piece of memory that grows. Begin with `db`, and zero for the rest. */
+/** A growing buffer of packed elements. Initialize `db`, and set the other members to zero. */
 typedef struct blitzdb_packed_elements {
-    blitzdb *db;           /**< handle of any kind; its allocator is used */
-    void *data;            /**< release with blitzdb_free() */
+    blitzdb *db;           /**< any kind of handle; its allocator is used */
+    void *data;            /**< the buffer; release it with blitzdb_free() */
     size_t size;           /**< bytes in use */
-    size_t room;           /**< bytes that are allocated */
-    blitzdb_status status; /**< ::BLITZDB_NO_MEMORY as soon as an element is missing */
+    size_t room;           /**< the capacity of the buffer */
+    blitzdb_status status; /**< ::BLITZDB_NO_MEMORY once an element could not be appended */
 } blitzdb_packed_elements;
 
 /**
- * @brief Appends an element to packed ones: a ::blitzdb_element_fn, so that no interpreter runs under a lock.
+ * @brief Appends an element to the buffer. Use it as a ::blitzdb_element_fn, so that no interpreter runs
+ * under a lock.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in] element what is appended; may be NULL.
- * @return its `status`.
+ * @param[in] element the element; may be NULL.
+ * @return the `status` of the buffer.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.1
@@ -187,16 +189,16 @@ typedef struct blitzdb_packed_elements {
 BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element);
 
 /**
- * @brief The same for an entry of a stream: a ::blitzdb_stream_entry_fn.
+ * @brief Appends a stream entry to the buffer. It is a ::blitzdb_stream_entry_fn.
  *
- * It appends an element whose bytes are the ::blitzdb_stream_id and whose score is the number of fields, and
- * then these.
+ * The first element has the ::blitzdb_stream_id as its bytes and the number of fields as its score. One
+ * element follows for each field.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in,out] entry what is appended.
- * @return its `status`.
+ * @param[in,out] entry the stream entry.
+ * @return the `status` of the buffer.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.1
@@ -204,14 +206,14 @@ BLITZDB_API int blitzdb_pack_element(void *user, const blitzdb_element *element)
 BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entry);
 
 /**
- * @brief The same for a key: a ::blitzdb_scan_fn.
+ * @brief Appends a key to the buffer. It is a ::blitzdb_scan_fn.
  *
  * It appends an element with the key, its value and its expiry.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in] entry what is appended.
+ * @param[in] entry the key with its value.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.1
@@ -219,16 +221,17 @@ BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entr
 BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 
 /**
- * @brief The same for a row of an answer: a ::blitzdb_row_fn.
+ * @brief Appends a result row of a query to the buffer. It is a ::blitzdb_row_fn.
  *
- * It appends an element whose bytes are the key and whose score is the number of columns, and then one for
- * each ::blitzdb_datum: its `bytes`, `integer` as the value, `real` as the score and `kind` as the expiry.
+ * The first element has the key as its bytes and the number of columns as its score. One element follows for
+ * each ::blitzdb_datum, with `bytes` as its bytes, `integer` as its value, `real` as its score and `kind` as
+ * its expiry.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in] row what is appended.
- * @return its `status`.
+ * @param[in] row the row.
+ * @return the `status` of the buffer.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.1
@@ -236,16 +239,16 @@ BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *e
 BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
 
 /**
- * @brief The same for an index: a ::blitzdb_index_fn.
+ * @brief Appends the state of an index to the buffer. It is a ::blitzdb_index_fn.
  *
- * It appends an element whose bytes are the name, whose value is `keys`, `entries`, `memory_bytes` and
- * `percent` in 64 bits each and whose score is the number of fields, and then their names, with the kind as
- * the score.
+ * The first element has the name as its bytes and the number of fields as its score. Its value holds `keys`,
+ * `entries`, `memory_bytes` and `percent`, in 64 bits each. One element follows for each field, with the name
+ * as its bytes and the kind as its score.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in] info what is appended.
+ * @param[in] info the state of the index.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.1
@@ -259,10 +262,10 @@ BLITZDB_API void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
  * the distance.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
- * @param[in] member what is appended.
- * @return its `status`.
+ * @param[in] member the member.
+ * @return the `status` of the buffer.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.2
@@ -274,10 +277,10 @@ BLITZDB_API int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *me
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
  * @param[in] cursor_index is ignored. The `count` of each cursor says how many entries belong to its stream.
- * @param[in,out] entry what is appended.
- * @return its `status`.
+ * @param[in,out] entry the stream entry.
+ * @return the `status` of the buffer.
  * @par Threads
- * one at a time for one `user`.
+ * one thread at a time for each buffer.
  * @par Complexity
  * linear in the bytes, amortised.
  * @since 0.1.2

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Queries to an index: which keys, in which order, and what they add up to, as of one moment.
+ * @brief Queries on a secondary index, with filters, sorting, grouping and aggregates.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */
@@ -13,140 +13,163 @@
 extern "C" {
 #endif
 
-/** What a datum is. */
+/** The type of a ::blitzdb_datum. */
 enum blitzdb_datum_kind {
-    BLITZDB_DATUM_NONE = 0,     /**< absent; as an end of a range: open */
-    BLITZDB_DATUM_INTEGER = 1,  /**< `integer` */
-    BLITZDB_DATUM_UNSIGNED = 2, /**< the bits of `integer`; given out only above INT64_MAX */
-    BLITZDB_DATUM_REAL = 3,     /**< `real` */
-    BLITZDB_DATUM_BYTES = 4,    /**< `bytes` */
+    BLITZDB_DATUM_NONE = 0,    /**< no value; as the bound of a range, it leaves that end open */
+    BLITZDB_DATUM_INTEGER = 1, /**< a signed integer in `integer` */
+    /** an unsigned integer in the bits of `integer`; results use it only above INT64_MAX */
+    BLITZDB_DATUM_UNSIGNED = 2,
+    BLITZDB_DATUM_REAL = 3,  /**< a floating-point number in `real` */
+    BLITZDB_DATUM_BYTES = 4, /**< a byte string in `bytes` */
 };
 
-/** What a field holds, or is compared with. Numbers of all kinds compare exactly. */
+/** A typed value in a filter or in a result row. Numbers of different kinds are compared without rounding. */
 typedef struct blitzdb_datum {
-    uint32_t kind;       /**< ::blitzdb_datum_kind */
-    int64_t integer;     /**< see there */
-    double real;         /**< given out for every number, rounded if need be */
-    blitzdb_bytes bytes; /**< given out for a number in a hash too, which is REAL; never need be aligned */
+    uint32_t kind;   /**< ::blitzdb_datum_kind */
+    int64_t integer; /**< the value of an INTEGER or UNSIGNED datum */
+    double real;     /**< the value of a REAL datum; results set it for every number, rounded if necessary */
+    /** The value of a BYTES datum, which need not be aligned. A number from a hash is returned as REAL, with
+     * its text here. */
+    blitzdb_bytes bytes;
 } blitzdb_datum;
 
-/** What a filter asks. Of several words in a field one has to pass. */
+/** The operator of a filter. If a field has several words, one matching word is enough. */
 enum blitzdb_test {
-    BLITZDB_TEST_EQUAL = 1,   /**< is `value`; a text has the words of `value` in a row */
-    BLITZDB_TEST_RANGE = 2,   /**< a number or word from `value` to `upper` */
-    BLITZDB_TEST_PREFIX = 3,  /**< a word begins with `value` */
-    BLITZDB_TEST_WITHIN = 4,  /**< at most `upper` from `value`: a vector, or two doubles and metres */
-    BLITZDB_TEST_PRESENT = 5, /**< the field is there */
-    BLITZDB_TEST_AND = 6,     /**< all parts pass; true of no parts */
-    BLITZDB_TEST_OR = 7,      /**< one does; false of no parts */
-    BLITZDB_TEST_NOT = 8,     /**< none does */
+    /** The field equals `value`. A text field must contain the words of `value` as a phrase. */
+    BLITZDB_TEST_EQUAL = 1,
+    BLITZDB_TEST_RANGE = 2,  /**< The number or word is between `value` and `upper`. */
+    BLITZDB_TEST_PREFIX = 3, /**< A word begins with `value`. */
+    /** The field is at most `upper` away from `value`, which is a vector or a point. A point is two doubles,
+     * and its distance is in metres. */
+    BLITZDB_TEST_WITHIN = 4,
+    BLITZDB_TEST_PRESENT = 5, /**< The field exists. */
+    BLITZDB_TEST_AND = 6,     /**< All parts match; true if there are no parts. */
+    BLITZDB_TEST_OR = 7,      /**< At least one part matches; false if there are no parts. */
+    BLITZDB_TEST_NOT = 8,     /**< No part matches. */
 };
 
-/** Flags of a range. */
+/** Flags that make the bounds of a range exclusive. */
 enum blitzdb_filter_flags {
-    BLITZDB_FILTER_ABOVE = 1, /**< without `value` itself */
-    BLITZDB_FILTER_BELOW = 2, /**< without `upper` itself */
+    BLITZDB_FILTER_ABOVE = 1, /**< excludes `value` */
+    BLITZDB_FILTER_BELOW = 2, /**< excludes `upper` */
 };
 
-/** Which keys are meant; 64 levels deep at most. filters.h has short ways to write one. */
+/** A predicate that selects keys. Filters nest at most 64 levels deep. filters.h has helpers that build
+ * them. */
 typedef struct blitzdb_filter {
     uint32_t test;                      /**< ::blitzdb_test */
     uint32_t flags;                     /**< ::blitzdb_filter_flags */
-    const char *field;                  /**< of the index */
-    blitzdb_datum value;                /**< see the test */
-    blitzdb_datum upper;                /**< the same */
-    const struct blitzdb_filter *parts; /**< of AND, OR and NOT */
-    size_t part_count;                  /**< their number */
+    const char *field;                  /**< the name of a field of the index */
+    blitzdb_datum value;                /**< the operand, or the lower bound of a range */
+    blitzdb_datum upper;                /**< the upper bound of RANGE, or the radius of WITHIN */
+    const struct blitzdb_filter *parts; /**< the operands of AND, OR and NOT */
+    size_t part_count;                  /**< the number of parts */
 } blitzdb_filter;
 
-/** What a column holds. With one from GROUP on, all are such, and a row is a group. */
+/** The content of a result column. GROUP and the kinds after it make a query an aggregate query, which
+ * returns one row for each group and cannot have columns of the first three kinds. */
 enum blitzdb_column_kind {
-    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or else any of the hash */
+    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or any other field of the hash */
     BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct */
-    BLITZDB_COLUMN_DISTANCE = 2, /**< of the field from the query's `near` */
-    BLITZDB_COLUMN_GROUP =
-        3, /**< keys in which these fields are equal are a group; without any there is one row */
-    BLITZDB_COLUMN_COUNT = 4,                  /**< keys of the group; with a field, those that have it */
-    BLITZDB_COLUMN_SUM = 5,                    /**< exact for integers while it fits 64 bits; 0 of no keys */
-    BLITZDB_COLUMN_MIN = 6,                    /**< none if no key has the field */
-    BLITZDB_COLUMN_MAX = 7,                    /**< the same */
-    BLITZDB_COLUMN_AVG = 8,                    /**< the same */
-    BLITZDB_COLUMN_LEAST = BLITZDB_COLUMN_MIN, /**< the former name of MIN */
-    BLITZDB_COLUMN_GREATEST = BLITZDB_COLUMN_MAX, /**< the former name of MAX */
-    BLITZDB_COLUMN_MEAN = BLITZDB_COLUMN_AVG,     /**< the former name of AVG */
+    BLITZDB_COLUMN_DISTANCE = 2, /**< the distance between the field and the query's `near` */
+    /** Groups the keys by this field (GROUP BY). An aggregate query without such a column returns one
+     * row. */
+    BLITZDB_COLUMN_GROUP = 3,
+    BLITZDB_COLUMN_COUNT = 4, /**< the number of keys in the group, or of those that have the given field */
+    BLITZDB_COLUMN_SUM = 5, /**< the sum, or 0 without keys; exact for integers as long as it fits 64 bits */
+    BLITZDB_COLUMN_MIN = 6, /**< the minimum; NONE if no key has the field */
+    BLITZDB_COLUMN_MAX = 7, /**< the maximum; NONE if no key has the field */
+    BLITZDB_COLUMN_AVG = 8, /**< the arithmetic mean; NONE if no key has the field */
+    BLITZDB_COLUMN_LEAST = BLITZDB_COLUMN_MIN,    /**< the name of MIN in 0.1.1 */
+    BLITZDB_COLUMN_GREATEST = BLITZDB_COLUMN_MAX, /**< the name of MAX in 0.1.1 */
+    BLITZDB_COLUMN_MEAN = BLITZDB_COLUMN_AVG,     /**< the name of AVG in 0.1.1 */
 };
 
-/** A column of the answer. */
+/** A column of the result. */
 typedef struct blitzdb_column {
-    const char *field; /**< what it is made of */
+    const char *field; /**< the name of the field that is read */
     uint32_t kind;     /**< ::blitzdb_column_kind */
-    int32_t order; /**< 1: rows rise by it, -1: they fall; 2 and -2 decide ties, and so on. Absent is last */
+    /** Makes the column a sort key: 1 is ascending and -1 descending. Ties are broken by the column with 2 or
+     * -2, and so on. Missing values sort last. */
+    int32_t order;
 } blitzdb_column;
 
 /** Flags of a query. */
 enum blitzdb_query_flags {
-    BLITZDB_QUERY_WHOLE_HASH = 1, /**< behind the columns come name and value of each field of the hash */
+    BLITZDB_QUERY_WHOLE_HASH = 1, /**< appends the name and value of every hash field to the columns */
 };
 
-/** Asked by the thread of a query every few hundred keys; anything but 0 ends it. No lock is held. */
+/** Cancels a query by returning a value other than 0. The thread that executes the query calls it every few
+ * hundred keys, with no lock held. */
 typedef int (*blitzdb_cancel_fn)(void *user);
 
-/** A query; zero is the default everywhere. */
-typedef struct blitzdb_question {  /* The tag is that of 0.1.1, because C++ symbol names contain it. */
+/** A query. Zero selects the default of every field. The struct tag stays that of 0.1.1, because the symbols
+ * of C++ programs contain it. */
+typedef struct blitzdb_question {
     size_t struct_size;            /**< sizeof(blitzdb_query) */
-    const char *index;             /**< its name */
-    const blitzdb_filter *filter;  /**< NULL: all keys of the index */
-    const blitzdb_column *columns; /**< none: only keys */
-    size_t column_count;           /**< their number */
-    uint64_t offset;               /**< rows to pass over */
-    uint64_t limit;                /**< most rows; 0: all */
-    blitzdb_bytes near;            /**< a vector, or two doubles */
-    const char *near_field;        /**< with `nearest` */
-    uint64_t nearest;     /**< only so many keys count, the nearest that pass the filter, in this order */
-    uint32_t timeout_ms;  /**< then ::BLITZDB_CANCELED; 0: never */
-    uint32_t flags;       /**< ::blitzdb_query_flags */
-    uint64_t effort;      /**< most keys to look at, or else ::BLITZDB_TOO_LARGE before any row; 0: any */
-    uint64_t *total_out;  /**< gets the number of rows without offset and limit; NULL saves counting */
-    blitzdb_error *error; /**< says what is wrong with the query; may be NULL */
-    uint64_t max_memory_bytes; /**< most that it allocates, or else ::BLITZDB_TOO_LARGE; 0: any */
-    blitzdb_cancel_fn cancel;  /**< may end it with ::BLITZDB_CANCELED; may be NULL */
-    void *cancel_user;         /**< for `cancel` */
+    const char *index;             /**< the name of the index */
+    const blitzdb_filter *filter;  /**< the predicate; NULL selects all keys of the index */
+    const blitzdb_column *columns; /**< the columns; without any, the rows contain only keys */
+    size_t column_count;           /**< the number of columns */
+    uint64_t offset;               /**< the number of rows to skip */
+    uint64_t limit;                /**< the maximum number of rows; 0 means no limit */
+    blitzdb_bytes near;            /**< the vector or point (two doubles) from which distances are measured */
+    const char *near_field;        /**< the field that `nearest` compares with `near` */
+    /** Limits the query to this many matching keys, those nearest to `near`, in the order of their
+     * distance. */
+    uint64_t nearest;
+    uint32_t timeout_ms; /**< the time after which the query is canceled; 0 means no limit */
+    uint32_t flags;      /**< ::blitzdb_query_flags */
+    /** The maximum number of keys to examine, or 0 for no limit. A query that needs more fails with
+     * ::BLITZDB_TOO_LARGE before it returns a row. */
+    uint64_t effort;
+    /** Receives the number of rows before `offset` and `limit` are applied. With NULL they are not counted,
+     * which is faster. */
+    uint64_t *total_out;
+    blitzdb_error *error; /**< receives the reason why the query failed; may be NULL */
+    /** The maximum memory that the query allocates, or 0 for no limit. A query that needs more fails with
+     * ::BLITZDB_TOO_LARGE. */
+    uint64_t max_memory_bytes;
+    blitzdb_cancel_fn cancel; /**< can end the query with ::BLITZDB_CANCELED; may be NULL */
+    void *cancel_user;        /**< the argument of `cancel` */
 } blitzdb_query;
 
 /** Initializer for blitzdb_query. */
 #define BLITZDB_QUERY_INIT BLITZDB_INIT(blitzdb_query)
 
-/** A row of the answer; valid during the callback. */
+/** A row of the result. It is valid only during the callback. */
 typedef struct blitzdb_row {
-    blitzdb_bytes key;            /**< a group has none */
-    const blitzdb_datum *columns; /**< as asked */
-    size_t column_count;          /**< their number */
+    blitzdb_bytes key;            /**< the key; empty in an aggregate query */
+    const blitzdb_datum *columns; /**< the values of the requested columns */
+    size_t column_count;          /**< the number of columns */
 } blitzdb_row;
 
-/** Takes a row; anything but 0 wants no more. No lock is held: it may use the database. */
+/** Receives a row, and returns 0 to continue or another value to stop. No lock is held, so it may use the
+ * database. */
 typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
 
 /**
- * @brief Answers a query as of one moment, while writers go on.
+ * @brief Executes a query on a consistent read view, without blocking writers.
  *
- * Rows come in the order of the columns. Ties are decided by the bytes of the key, or of the columns GROUP,
- * rising. Without an order, keys come as they are found. `*total_out` is set before the first row. An index
- * that is being built is finished first, with this thread's help.
+ * Rows are sorted by the columns that have an `order`. Ties are broken by the bytes of the key, or by the
+ * GROUP columns, in ascending order. Without sort keys, the order of the rows is unspecified. `*total_out` is
+ * set before the first row. If the index is still being built, the calling thread first helps to finish it.
  *
- * @param[in] db the keyspace of the index; a section must be `whole`
- * @param[in] query borrowed, with all that it points to, until the call returns
- * @param[in] fn gets each row; NULL: only check the query, and count
- * @param[in] user for `fn`
- * @retval BLITZDB_OK also if there is no row, or `fn` wanted no more
+ * @param[in] db a handle of the index's keyspace. A section must be `whole`.
+ * @param[in] query the query. It and everything it points to are borrowed until the call returns.
+ * @param[in] fn called for each row. With NULL, the query is only validated and its rows are counted.
+ * @param[in] user the argument of `fn`.
+ * @retval BLITZDB_OK success, even if there was no row or `fn` stopped the query.
  * @retval BLITZDB_NOT_FOUND there is no such index
- * @retval BLITZDB_TOO_LARGE `effort` does not suffice, or is set while the index is built; no row was shown.
- * Or `max_memory_bytes` do not; the first rows may have been shown
- * @retval BLITZDB_CANCELED `timeout_ms` have passed, or `cancel` said so; the first rows may have been shown
- * @retval BLITZDB_NO_MEMORY the first rows may have been shown
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_TOO_LARGE the query needs more than `effort`, or `effort` is set while the index is being
+ * built; no row was returned. Or it needs more than `max_memory_bytes`; some rows may have been returned.
+ * @retval BLITZDB_CANCELED the timeout has passed, or `cancel` ended the query; some rows may have been
+ * returned.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; some rows may have been returned.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic for each test, then linear in the keys that are looked at; docs/queries.md says which.
+ * logarithmic for each predicate, plus linear in the keys that are examined (see docs/queries.md).
  * @since 0.1.2; in 0.1.1 it is called blitzdb_ask().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query,

@@ -27,7 +27,7 @@ typedef struct blitzdb_rdb_value {
     const void *data;  /**< where it begins */
     size_t size;       /**< the bytes that are available there */
     uint32_t encoding; /**< the byte that gives its type and layout */
-    uint32_t version;  /**< of the payload or the file */
+    uint32_t version;  /**< the RDB version of the payload or the file */
 } blitzdb_rdb_value;
 
 /**
@@ -66,13 +66,13 @@ BLITZDB_API uint32_t blitzdb_rdb_type(uint32_t encoding, uint32_t version);
  * @param[in] value the value; other bytes may follow it.
  * @param[in] see,user called for each element, possibly before an error is found; may be NULL.
  * @param[out] size_out the size of the value, or after a failure the offset that was reached.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_CORRUPT the value is malformed.
  * @retval BLITZDB_BUFFER_TOO_SMALL the bytes end before the value does.
  * @retval BLITZDB_VERSION the encoding is not supported.
  * @retval BLITZDB_CANCELED `see` returned something other than 0.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID an argument is not valid.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument is invalid.
  * @par Complexity
  * linear in the size of the value.
  * @since 0.1.2
@@ -88,11 +88,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_decode(const blitzdb_en
  * @param[in] db any handle of the database.
  * @param[in] value the serialized collection; no other bytes may follow it.
  * @param[out] value_out the collection, without fields that have expired.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_CORRUPT the value is malformed, or its encoding is not supported.
  * @retval BLITZDB_WRONG_TYPE the value is a string.
  * @retval BLITZDB_OUT_OF_RANGE the expiry of a field is later than ::BLITZDB_EXPIRE_MAX_MS.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_INVALID an argument is NULL.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
@@ -112,9 +112,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_load(blitzdb *db, const
  * @param[in] count,elements at least one; exactly one for a string. Duplicate names are not detected.
  * @param[in] flags 0 or ::BLITZDB_DUMP_FOR_VALKEY.
  * @param[out] payload_out,size_out the payload and its size.
- * @retval BLITZDB_OK done.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Ownership
  * release the payload with the `free` of the environment, by default free().
  * @par Complexity

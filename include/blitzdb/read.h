@@ -29,7 +29,7 @@ extern "C" {
  * @retval BLITZDB_BUFFER_TOO_SMALL a part was copied; call again with at least `*value_size_out` bytes.
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * two dependent memory accesses and the copy.
@@ -46,7 +46,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get(blitzdb *db, const void
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @retval BLITZDB_OK it does.
  * @retval BLITZDB_NOT_FOUND it does not.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of blitzdb_get(), without a copy.
@@ -65,7 +65,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_exists(blitzdb *db, const v
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*value_out` with blitzdb_free().
@@ -89,7 +89,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_alloc(blitzdb *db, cons
  * ::BLITZDB_WRONG_TYPE.
  * @retval BLITZDB_OK all keys were looked up; see `statuses_out`.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in count; the memory of up to 64 keys is waited for at once, so a key costs less than a
@@ -129,7 +129,7 @@ typedef void (*blitzdb_view_fn)(void *user, const blitzdb_view_entry *entry);
  * @retval BLITZDB_OK every key was shown.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys); nothing was
  * shown.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread. `view` is called by the calling thread, under read locks: it must be short, must not
@@ -163,7 +163,7 @@ typedef struct blitzdb_pinned blitzdb_pinned;
  * @retval BLITZDB_NOT_FOUND no such key.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*pinned_out` with blitzdb_unpin() before the database is closed; from any thread.
@@ -181,17 +181,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
 /**
  * @brief Keeps the large string that a view is showing readable after the callback has returned.
  *
- * This is blitzdb_get_pinned() for calls that show several keys as of one moment, or that also change the
- * key. It never copies. Call it only inside a ::blitzdb_view_fn, with the entry of a whole string that this
- * has received.
+ * This is the equivalent of blitzdb_get_pinned() for calls that read several keys atomically, or that also
+ * change the key. It never copies. Call it only inside a ::blitzdb_view_fn, with an entry that the callback
+ * has received for a whole string.
  *
  * @param[in] db the handle through which the view was made; not that of a section or a transaction.
  * @param[in] entry as the callback has received it. Its `value` stays valid until blitzdb_unpin().
  * @param[out] pinned_out what keeps the value; release it with blitzdb_unpin() before the database is closed.
  * @retval BLITZDB_OK pinned.
  * @retval BLITZDB_CONDITION_FAILED the entry has no string of more than 512 KiB: copy the value instead.
- * @retval BLITZDB_NO_MEMORY memory was refused.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*pinned_out` with blitzdb_unpin().
@@ -203,7 +203,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_view_pin(blitzdb *db, const
                                                               blitzdb_pinned **pinned_out);
 
 /**
- * @brief Gives up a pinned value; its bytes may be gone at once.
+ * @brief Releases a pinned value, whose bytes may be freed at once.
  *
  * @param[in] pinned what keeps the value; NULL is allowed.
  * @par Threads
@@ -250,7 +250,7 @@ BLITZDB_API void blitzdb_prefetch(blitzdb *db, size_t count, const void *const k
  * @retval BLITZDB_OK the keys were shown.
  * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys); nothing was
  * shown.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread; of `view` the same is asked as by blitzdb_view().

@@ -26,7 +26,7 @@ typedef struct blitzdb_iterator blitzdb_iterator;
 typedef struct blitzdb_scan_entry {
     const void *key;      /**< key bytes */
     size_t key_size;      /**< their number */
-    const void *value;    /**< value bytes; a collection has none, and blitzdb_type_of() tells it */
+    const void *value;    /**< the value of a string; empty for a collection (see blitzdb_type_of()) */
     size_t value_size;    /**< their number */
     int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
 } blitzdb_scan_entry;
@@ -39,7 +39,7 @@ typedef struct blitzdb_scan_entry {
  * @param[out] iterator_out the iterator, before the first entry.
  * @retval BLITZDB_OK created.
  * @retval BLITZDB_NO_MEMORY no room for it.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_iterator_destroy() before the database is closed.
@@ -61,7 +61,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_iterator_create(blitzdb *db
  * @retval BLITZDB_OK there is one.
  * @retval BLITZDB_NOT_FOUND the walk is over.
  * @retval BLITZDB_NO_MEMORY no room for the copies; call again to go on.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * the bytes stay the iterator's.
@@ -100,7 +100,7 @@ typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
  * @param[in] scan called for each match.
  * @param[in] user handed to `scan`.
  * @retval BLITZDB_OK go on while `*cursor` is not 0.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
  * safe from any thread. `scan` is called by the calling thread, under a read lock: it must be short, must not
@@ -152,7 +152,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_glob_match(const void *patt
  * @retval BLITZDB_OK found.
  * @retval BLITZDB_NOT_FOUND the keyspace is empty.
  * @retval BLITZDB_NO_MEMORY the copy could not be allocated.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*key_out` with blitzdb_free().

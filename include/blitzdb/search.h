@@ -6,7 +6,8 @@
  * declared it. TAG is ::BLITZDB_FIELD_WORD, NUMERIC is ::BLITZDB_FIELD_NUMBER, and GEO is
  * ::BLITZDB_FIELD_POINT. Numbers are read in the same way in every locale.
  *
- * A query has at most 1 MiB, including a parameter each time it is used, 16,384 terms and 60 levels.
+ * A query text is limited to 1 MiB, 16,384 terms and 60 levels of nesting. A parameter counts towards the
+ * size each time it is used.
  */
 #ifndef BLITZDB_SEARCH_H
 #define BLITZDB_SEARCH_H
@@ -20,7 +21,7 @@ extern "C" {
 /** The value of `$name` in a query. A value is never read as syntax, so it may come from an untrusted user.
  */
 typedef struct blitzdb_search_parameter {
-    blitzdb_bytes name;  /**< without the dollar sign */
+    blitzdb_bytes name;  /**< the name, without the dollar sign */
     blitzdb_bytes value; /**< a word, a tag, a number as text, or the floats of a vector */
 } blitzdb_search_parameter;
 
@@ -28,40 +29,42 @@ typedef struct blitzdb_search_parameter {
 typedef struct blitzdb_search_condition {
     blitzdb_bytes field;    /**< the name of a number or point field */
     blitzdb_bytes words[4]; /**< as text: minimum and maximum, or longitude, latitude, radius and unit */
-    size_t word_count;      /**< 2 or 4 */
+    size_t word_count;      /**< the number of words, 2 or 4 */
 } blitzdb_search_condition;
 
-/** Flags of a query, combined with `|`. */
+/** Flags for parsing a query text, combined with `|`. */
 enum blitzdb_search_flags {
     BLITZDB_SEARCH_KEEP_STOP_WORDS = 1, /**< stop words are searched for too (NOSTOPWORDS) */
     BLITZDB_SEARCH_SHORT_ERRORS = 2,    /**< messages have the wording of FT.SEARCH, without added hints */
 };
 
-/** How a query text is read. Zero is the default everywhere. */
+/** How a query text is parsed. Zero selects the default of every field. */
 typedef struct blitzdb_search_options {
     size_t struct_size;                         /**< sizeof(blitzdb_search_options) */
-    const blitzdb_search_parameter *parameters; /**< they need dialect 2 or later */
-    size_t parameter_count;                     /**< their number */
+    const blitzdb_search_parameter *parameters; /**< the parameters, which need dialect 2 or later */
+    size_t parameter_count;                     /**< the number of parameters */
     uint32_t dialect;                           /**< 1 to 4; default: 2, whereas that of FT.SEARCH is 1 */
     uint32_t flags;                             /**< ::blitzdb_search_flags */
-    size_t *error_offset_out;       /**< gets the byte offset at which the text was refused; may be NULL */
-    const char *const *text_fields; /**< where words without a field are searched (INFIELDS) */
-    size_t text_field_count;        /**< their number; default: all sorted text fields */
-    const blitzdb_search_condition *conditions; /**< a key has to meet these as well */
-    size_t condition_count;                     /**< their number */
-    const blitzdb_index *declaration;           /**< is used instead of looking the index up; may be NULL */
+    size_t *error_offset_out; /**< receives the byte offset of an error in the text; may be NULL */
+    /** the fields that are searched for words that name no field (INFIELDS) */
+    const char *const *text_fields;
+    size_t text_field_count; /**< the number of text fields; default: all sorted text fields */
+    const blitzdb_search_condition *conditions; /**< further conditions that a key must meet */
+    size_t condition_count;                     /**< the number of conditions */
+    /** a declaration to use instead of looking up the index; may be NULL */
+    const blitzdb_index *declaration;
 } blitzdb_search_options;
 
 /** Initializer for blitzdb_search_options. */
 #define BLITZDB_SEARCH_OPTIONS_INIT BLITZDB_INIT(blitzdb_search_options)
 
-/** A parsed query. Copy `filter`, `near`, `near_field` and `nearest` into a ::blitzdb_query. */
+/** A parsed query text. Copy `filter`, `near`, `near_field` and `nearest` into a ::blitzdb_query. */
 typedef struct blitzdb_search {
-    const blitzdb_filter *filter; /**< NULL: all keys of the index */
+    const blitzdb_filter *filter; /**< the filter; NULL selects all keys of the index */
     blitzdb_bytes near;           /**< the vector of KNN, or of a VECTOR_RANGE that yields its distance */
-    const char *near_field;       /**< the field that it is compared with; NULL: there is no such vector */
-    uint64_t nearest;             /**< the count of KNN; 0: there is none */
-    const char *distance_name;    /**< the name that the query gives to the distance; NULL likewise */
+    const char *near_field;    /**< the field that `near` is compared with; NULL if the text has no vector */
+    uint64_t nearest;          /**< the count of KNN; 0 if the text has no KNN clause */
+    const char *distance_name; /**< the name that the text gives to the distance; NULL if it has no vector */
 } blitzdb_search;
 
 /**
@@ -71,17 +74,18 @@ typedef struct blitzdb_search {
  * has to pass both that filter and the text. A column whose field is the name that the text gives to a
  * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance.
  *
- * @param[in] db the keyspace of the index; a section must be `whole`.
- * @param[in] query borrowed for the call. Its `error` also gets the errors of the text.
- * @param[in] text,text_size the query.
- * @param[in] options NULL: the defaults.
+ * @param[in] db a handle of the index's keyspace. A section must be `whole`.
+ * @param[in] query the query; borrowed for the call. Its `error` also receives the errors in the text.
+ * @param[in] text,text_size the query text.
+ * @param[in] options the options, or NULL for the defaults.
  * @param[in] fn,user called for each row; NULL: the rows are only counted.
  * @retval BLITZDB_OK the query was run, also if there was no row.
  * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
  * NULL or out of range.
  * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
  * @retval BLITZDB_NOT_FOUND there is no such index.
- * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header, or the query those of the query.
+ * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header, or the execution exceeds those of
+ * `query`.
  * @retval BLITZDB_CANCELED, BLITZDB_NO_MEMORY as for blitzdb_query_execute().
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
@@ -98,12 +102,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_run(blitzdb *db, con
 /**
  * @brief Turns a query text into a filter.
  *
- * @param[in] db the keyspace of the index.
+ * @param[in] db a handle of the index's keyspace.
  * @param[in] index the name of the index; it may be NULL if the options have a `declaration`.
- * @param[in] text,text_size the query.
- * @param[in] options NULL: the defaults.
- * @param[out] query_out the query. It has its own copies of the text, the parameters and the field names.
- * @param[out] error says what is wrong, and at which offset; may be NULL.
+ * @param[in] text,text_size the query text.
+ * @param[in] options the options, or NULL for the defaults.
+ * @param[out] search_out receives the parsed text, with its own copies of the text, the parameters and the
+ * field names.
+ * @param[out] error receives the reason for a failure and its offset; may be NULL.
  * @retval BLITZDB_OK the text was parsed.
  * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
  * NULL or out of range.
@@ -113,9 +118,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_run(blitzdb *db, con
  * @retval BLITZDB_NO_MEMORY try again later.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
- * release the query with blitzdb_search_destroy(), before or after the database is closed.
+ * release the result with blitzdb_search_destroy(), before or after the database is closed.
  * @par Threads
- * safe from any thread. Several threads may use one query at the same time.
+ * safe from any thread. Several threads may use one result at the same time.
  * @par Complexity
  * linear in the text; a field or parameter is searched for in a list each time the text names it.
  * @since 0.1.2
@@ -127,11 +132,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_parse(blitzdb *db, c
                                                                   blitzdb_error *error);
 
 /**
- * @brief Releases a query and its filter.
+ * @brief Releases a parsed query text and its filter.
  *
- * @param[in] query a result of blitzdb_search_parse(); NULL is allowed.
+ * @param[in] search a result of blitzdb_search_parse(); NULL is allowed.
  * @par Threads
- * any thread, when no other thread uses the query.
+ * any thread, when no other thread uses `search`.
  * @par Complexity
  * linear in the text.
  * @since 0.1.2

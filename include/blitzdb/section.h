@@ -33,7 +33,7 @@ typedef struct blitzdb_watch blitzdb_watch;
  * @retval BLITZDB_OK watched.
  * @retval BLITZDB_NO_MEMORY no room for it.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_watch_destroy() before the database is closed.
@@ -58,24 +58,25 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_create(blitzdb *db, c
  */
 BLITZDB_API void blitzdb_watch_destroy(blitzdb_watch *watch);
 
-/** Hears that a watched key is written. Called while the lock of the key's shard is held: it may wake another
- * thread, and must neither call BlitzDB nor wait for anybody who does. */
+/** Is notified that a watched key was written. It runs under the lock of the key's shard. It may wake another
+ * thread, but must neither call BlitzDB nor wait for a thread that does. */
 typedef void (*blitzdb_watch_fn)(void *user);
 
 /**
- * @brief Has a function called once, when a watched key is written: to wait for a key without polling.
+ * @brief Registers a function that is called once when a watched key is written, to wait for a key without
+ * polling.
  *
- * If the key was written since the watch began, the function is called at once. An exchange of the key's
- * keyspace counts as a write; that the key goes need not. To wait again, make a new watch.
+ * If the key was written since the watch began, the function is called at once. A swap of the key's keyspace
+ * counts as a write, but the removal of the key need not. To wait again, create a new watch.
  *
  * @param[in] watch a watch.
- * @param[in] watch_fn takes the place of an earlier one; NULL: none.
- * @param[in] user handed to `watch_fn`, which is not called after blitzdb_watch_destroy().
- * @retval BLITZDB_OK arranged.
- * @retval BLITZDB_INVALID no watch; fix the call.
+ * @param[in] watch_fn replaces any earlier function; NULL removes it.
+ * @param[in] user the argument of `watch_fn`, which is never called after blitzdb_watch_destroy().
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_INVALID `watch` is NULL.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * any that is in no section. The function is called by the thread that writes.
+ * any thread that is not in a section. `watch_fn` is called by the thread that writes.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -130,7 +131,7 @@ typedef struct blitzdb_section_options {
  * @retval BLITZDB_LOG_FAILED, BLITZDB_IO, BLITZDB_NO_SPACE it may write, and the log takes no records.
  * @retval BLITZDB_NO_MEMORY no room for it; nothing began.
  * @retval BLITZDB_TOO_LARGE a key above 512 MiB.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_section_end() releases it.
@@ -168,9 +169,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_handle(blitzdb_sect
                                                                     unsigned keyspace, blitzdb **handle_out);
 
 /**
- * @brief Lets the further writes of a section pass the memory limit, so that it does not stop half-way.
+ * @brief Lets the remaining writes of a section exceed the memory limit, so that the section does not fail
+ * halfway.
  *
- * Whole values (value.h), the results of set operations among them, still have to fit.
+ * The limit still applies to whole values (value.h), including the results of set operations.
  *
  * @param[in] section the section; NULL is allowed.
  * @par Threads

@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Lets clients of Redis into a database that your program has open.
+ * @brief Serves a database that your program has open to Redis clients.
  *
- * These functions are in a library of their own, libblitzdb-serve, and blitzdb.h does not include them.
+ * These functions are in a separate library, libblitzdb-serve. blitzdb.h does not include this header.
  *
  * @snippet serve.c serve
  *
@@ -26,34 +26,35 @@ typedef struct blitzdb_server blitzdb_server;
 
 /** Flags of ::blitzdb_serve_options. */
 enum blitzdb_serve_flags {
-    BLITZDB_SERVE_READ_ONLY = 1, /**< no client changes data, functions, settings or users */
+    BLITZDB_SERVE_READ_ONLY = 1, /**< clients cannot change data, functions, settings or users */
 };
 
-/** What the text of the settings cannot say. Zero means default for every field. */
+/** The options that cannot be written in the settings text. Zero selects the default of every field. */
 typedef struct blitzdb_serve_options {
     size_t struct_size;   /**< sizeof(blitzdb_serve_options) as the caller compiled it */
     uint64_t flags;       /**< ::blitzdb_serve_flags */
-    blitzdb_error *error; /**< filled if the start fails; may be NULL */
-    blitzdb_log_fn log;   /**< hears the messages that `loglevel` lets through, from the server's threads, and
-                               must not call BlitzDB; default: nobody does */
-    void *log_user;       /**< handed to `log` */
+    blitzdb_error *error; /**< receives the reason if the start fails; may be NULL */
+    /** Receives the log messages that `loglevel` allows. It is called from the server's threads and must not
+     * call BlitzDB. By default nothing is logged. */
+    blitzdb_log_fn log;
+    void *log_user; /**< the argument of `log` */
 } blitzdb_serve_options;
 
 /** Initializer for blitzdb_serve_options. */
 #define BLITZDB_SERVE_OPTIONS_INIT BLITZDB_INIT(blitzdb_serve_options)
 
 /**
- * @brief Serves a database on a Unix socket, a TCP port or both, and returns once clients are answered.
+ * @brief Serves a database on a Unix socket, a TCP port or both. It returns once the server accepts clients.
  *
- * The server has threads of its own. Signals, locale, standard streams and limits of the process stay as they
- * are, and so do the settings of the database unless `settings` names them.
+ * The server runs on its own threads. It does not change the signals, locale, standard streams or limits of
+ * the process. It changes only those settings of the database that `settings` names.
  *
- * @param[in] db handle, not that of a section. Clients see all keyspaces, and begin in number 0.
- * @param[in] settings lines as in the configuration file of blitzdb-server, such as `port 0` or
- * `unixsocket app.sock`; copied. NULL or empty: port 6379 of 127.0.0.1.
+ * @param[in] db any handle except that of a section. Clients see all keyspaces, and start in keyspace 0.
+ * @param[in] settings lines in the format of blitzdb-server's configuration file, such as `port 0` or
+ * `unixsocket app.sock`; copied. NULL or an empty text selects port 6379 of 127.0.0.1.
  * @param[in] options may be NULL.
  * @param[out] server_out the server.
- * @retval BLITZDB_OK it runs.
+ * @retval BLITZDB_OK the server is running.
  * @retval BLITZDB_INVALID an argument or a setting is wrong; the text of `error` says which.
  * @retval BLITZDB_IO an address or a file that the settings name cannot be used; the text says why.
  * @retval BLITZDB_NO_MEMORY the system refused memory, a descriptor or a thread.
@@ -71,10 +72,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_serve(blitzdb *db, const ch
                                                            blitzdb_server **server_out);
 
 /**
- * @brief Tells the TCP port of a server: with `port 0` the one that the system chose.
+ * @brief Returns the TCP port of a server. With `port 0` this is the port that the system chose.
  *
  * @param[in] server may be NULL.
- * @return the port without TLS; 0 if there is none.
+ * @return the port for connections without TLS; 0 if there is none.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -82,15 +83,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_serve(blitzdb *db, const ch
 BLITZDB_API int blitzdb_serve_port(const blitzdb_server *server);
 
 /**
- * @brief Answers what has arrived, ends connections and threads, and removes the Unix socket.
+ * @brief Stops a server: replies to the received commands, closes the connections and removes the Unix
+ * socket.
  *
- * The database stays open. In the child of a fork nothing happens: the server is the parent's.
+ * The server's threads end, and the database stays open. In the child of a fork the call does nothing,
+ * because the server belongs to the parent.
  *
- * @param[in] server is freed; may be NULL.
+ * @param[in] server the server, which is freed; may be NULL.
  * @par Threads
- * any that is in no section, transaction or callback; once.
+ * any thread that is not in a section, a transaction or a callback. Call it only once.
  * @par Complexity
- * waits for commands that run, and up to 5 seconds for clients that do not read their answers.
+ * waits for running commands, and up to 5 seconds for clients that do not read their replies.
  * @since 0.1.1
  */
 BLITZDB_API void blitzdb_serve_stop(blitzdb_server *server);

@@ -27,7 +27,7 @@ extern "C" {
  * @retval BLITZDB_CANCELED blitzdb_snapshot_cancel() was called; the old snapshot and log stay valid.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY it failed; the old snapshot and log stay valid, and
  * a log that has failed stays so.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * everything acknowledged before the call is on disk when it returns ::BLITZDB_OK.
@@ -79,7 +79,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_snapshot_to(blitzdb *db, co
  *
  * @param[in] db handle.
  * @retval BLITZDB_OK it was asked, or none is being written.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.

@@ -6,8 +6,8 @@
  * the key of a string: `weight:*`. If `->field` follows the `*`, the key holds a hash and the field is read:
  * `user:*->age`. These keys are in the keyspace of the handle. The pattern `#` means the element itself.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_SORT_H
 #define BLITZDB_SORT_H
@@ -28,21 +28,21 @@ enum blitzdb_sort_flags {
     BLITZDB_SORT_REPEATABLE = 8,
 };
 
-/** Is told of a key that a pattern has named. It runs under locks and must not call the database. */
+/** Receives a key that a pattern has named. It runs under locks and must not call the database. */
 typedef void (*blitzdb_sort_key_fn)(void *user, const void *key, size_t key_size, int exists);
 
 /** How blitzdb_sort() sorts, and what it returns. */
 typedef struct blitzdb_sort_options {
     size_t struct_size; /**< sizeof(blitzdb_sort_options) */
     uint32_t flags;     /**< ::blitzdb_sort_flags; default: ascending numbers */
-    uint32_t reserved;  /**< leave zero */
+    uint32_t reserved;  /**< must be zero */
     /** The pattern of the weights; default: each element is its own weight. A missing weight counts as 0, or
      * with ::BLITZDB_SORT_ALPHA as the least. A pattern without `*` means ::BLITZDB_SORT_NOSORT. */
     const void *by;
     size_t by_size; /**< its size in bytes */
     /** The patterns (`data` and `size`) of what is returned for each element; default: the element. */
     const blitzdb_element *get;
-    size_t get_count;          /**< their number */
+    size_t get_count;          /**< the number of patterns */
     uint64_t offset;           /**< this many of the sorted elements are skipped */
     uint64_t limit;            /**< at most this many of the others are used; default: all */
     const blitzdb_key *target; /**< receives the results as a list; default: they are passed to `see` */
@@ -70,12 +70,12 @@ typedef struct blitzdb_sort_options {
  * NULL. It gets NULL where a pattern finds nothing; a `target` gets an empty element there.
  * @param[out] outcome_out `length` is the number of results; `removed` is 1 if the target existed. May be
  * NULL.
- * @retval BLITZDB_OK done.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_A_NUMBER a weight is not a number; use ::BLITZDB_SORT_ALPHA.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(n log n) for n elements.

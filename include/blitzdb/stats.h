@@ -69,7 +69,7 @@ typedef struct blitzdb_stats_info {
  * @param[in] db handle.
  * @param[in,out] stats `struct_size` must be set; the rest is filled.
  * @retval BLITZDB_OK filled; the numbers are not taken at one moment.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards; takes none of their locks, but that of the log's buffer for a moment.
@@ -87,7 +87,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_
  * none. It is up to 256 ms too low.
  * @param[out] hashes_out the number of hashes in which at least one field has an expiry.
  * @retval BLITZDB_OK both numbers were written; they are not taken at one moment.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the shards; takes no lock.
@@ -99,8 +99,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expiry_stats(blitzdb *db, u
 /** What blitzdb_settings() reports. */
 typedef struct blitzdb_settings_info {
     size_t struct_size;          /**< sizeof(blitzdb_settings_info) as the caller compiled it */
-    const char *path;            /**< of the directory, valid until the database is closed; NULL: none */
-    uint64_t memory_limit_bytes; /**< 0: none */
+    const char *path;            /**< the directory, or NULL; valid until the database is closed */
+    uint64_t memory_limit_bytes; /**< the memory limit; 0 means none */
     uint32_t eviction;           /**< ::blitzdb_eviction */
     uint32_t durability; /**< ::blitzdb_durability of writes through this handle; 0: there is no log */
 } blitzdb_settings_info;
@@ -109,12 +109,12 @@ typedef struct blitzdb_settings_info {
 #define BLITZDB_SETTINGS_INFO_INIT BLITZDB_INIT(blitzdb_settings_info)
 
 /**
- * @brief Reports the settings in force, for code that is handed a database that it has not opened.
+ * @brief Reports the current settings, for code that uses a database that it did not open.
  *
  * @param[in] db handle.
  * @param[in,out] settings `struct_size` must be set; the rest is filled.
  * @retval BLITZDB_OK filled.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant.

@@ -10,7 +10,7 @@
  *   transaction or a batch cannot take the call. In the last case blitzdb_handle_error() says why.
  * - ::BLITZDB_TOO_LARGE: a key or a value is larger than 512 MiB.
  * - ::BLITZDB_FORKED: the handle belongs to the parent process. Open the database again.
- * - ::BLITZDB_NO_MEMORY: memory, or a descriptor for a log file, was refused. Try again later.
+ * - ::BLITZDB_NO_MEMORY: the system refused memory, or a descriptor for a log file. Try again later.
  * - ::BLITZDB_MEMORY_LIMIT: delete something, allow eviction or raise the limit.
  * - ::BLITZDB_NO_SPACE and ::BLITZDB_IO: the log could not be written. After the first, writing works again
  *   when the disk has room.

@@ -25,15 +25,15 @@ extern "C" {
 /**
  * @brief Copies a part of a string into a buffer.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
- * @param[in] offset of the first byte to read.
+ * @param[in] offset the position of the first byte to read.
  * @param[out] buffer,buffer_size receives at most `buffer_size` bytes; NULL only with 0.
  * @param[out] size_out the bytes copied: fewer than `buffer_size`, or 0, if the string ends earlier.
  * @retval BLITZDB_OK copied.
- * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + bytes copied).
@@ -49,17 +49,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_range(blitzdb *db, cons
  * An absent key counts as an empty string. A gap between the end of the string and the offset is filled with
  * zero bytes. Writing no bytes changes nothing and creates no key.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
- * @param[in] offset of the first byte to write. If the bytes would end beyond 512 MiB, the call returns
- * ::BLITZDB_TOO_LARGE and changes nothing.
+ * @param[in] offset the position of the first byte to write. If the bytes would end beyond 512 MiB, the call
+ * returns ::BLITZDB_TOO_LARGE and changes nothing.
  * @param[in] data,data_size the bytes; copied; NULL only with 0.
  * @param[out] value_size_out the size of the string afterwards; may be NULL.
  * @retval BLITZDB_OK written.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
  * that of the handle.
@@ -72,23 +72,24 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_range(blitzdb *db, cons
                                                                size_t data_size, size_t *value_size_out);
 
 /**
- * @brief Does blitzdb_set_range() in a transaction. An abort restores the bytes.
+ * @brief Works like blitzdb_set_range() in a transaction. An abort restores the bytes.
  *
- * What blitzdb_txn_get() has shown of this key may be passed as `data`, and is not valid after the call.
+ * A value that blitzdb_txn_get() has returned for this key may be passed as `data`. It is invalid after the
+ * call.
  *
  * @param[in] txn the transaction.
- * @param[in] index which of its keys.
- * @param[in] offset of the first byte to write.
+ * @param[in] index the index of the key among those of the transaction.
+ * @param[in] offset the position of the first byte to write.
  * @param[in] data,data_size the bytes; copied; NULL only with 0.
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_TOO_LARGE the bytes would end beyond 512 MiB; nothing was staged.
  * @retval BLITZDB_MEMORY_LIMIT the string would outgrow the memory limit; nothing was staged.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was staged.
  * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
  * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
- * that of the transaction.
+ * the thread of the transaction.
  * @par Durability
  * none yet: blitzdb_txn_commit() logs it.
  * @par Complexity
@@ -104,14 +105,14 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set_range(blitzdb_txn *
  *
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
- * @param[in] offset of the first byte to write. If the bytes would end beyond 512 MiB, the call returns
- * ::BLITZDB_TOO_LARGE and adds nothing.
+ * @param[in] offset the position of the first byte to write. If the bytes would end beyond 512 MiB, the call
+ * returns ::BLITZDB_TOO_LARGE and adds nothing.
  * @param[in] data,data_size the bytes; copied; NULL only with 0.
  * @retval BLITZDB_OK added.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was added.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was added.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @par Threads
- * that of the batch.
+ * the thread of the batch.
  * @par Complexity
  * O(key_size + data_size).
  * @since 0.1.2

@@ -26,17 +26,17 @@ extern "C" {
  *
  * This is how the holder of a lock releases it without releasing the lock of somebody else.
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] condition ::BLITZDB_IF_EQUAL or ::BLITZDB_IF_NOT_EQUAL.
  * @param[in] expected,expected_size the value to compare with; NULL only with 0.
  * @retval BLITZDB_OK deleted.
- * @retval BLITZDB_NOT_FOUND no such key.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_CONDITION_FAILED the condition is false.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + expected_size).
@@ -47,20 +47,20 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_del_if(blitzdb *db, const v
                                                             size_t expected_size);
 
 /**
- * @brief Shows a string and deletes it (Redis GETDEL).
+ * @brief Reads a string and deletes it (Redis GETDEL).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] view sees the string and its expiry before the change; may be NULL. It is called under the write
  * lock, so it must be short and must not call the database. If the call fails afterwards, the key is
  * unchanged.
  * @param[in] user passed to `view`.
  * @retval BLITZDB_OK deleted.
- * @retval BLITZDB_NOT_FOUND no such key; `view` was not called.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `view` was not called.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size).
@@ -71,9 +71,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_and_del(blitzdb *db, co
                                                                  void *user);
 
 /**
- * @brief Shows a string and sets or removes its expiry (Redis GETEX).
+ * @brief Reads a string and sets or removes its expiry (Redis GETEX).
  *
- * @param[in] db handle.
+ * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] expire_at_ms Unix time in milliseconds. A past time deletes the key. 0 without a flag removes
  * the expiry.
@@ -82,13 +82,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_and_del(blitzdb *db, co
  * lock, so it must be short and must not call the database. If the call fails afterwards, the key is
  * unchanged.
  * @param[in] user passed to `view`.
- * @retval BLITZDB_OK done.
- * @retval BLITZDB_NOT_FOUND no such key; `view` was not called.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the key does not exist; `view` was not called.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size).

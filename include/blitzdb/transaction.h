@@ -29,7 +29,7 @@ typedef struct blitzdb_txn blitzdb_txn;
  * @retval BLITZDB_OK locked; end it soon with blitzdb_txn_commit() or blitzdb_txn_abort().
  * @retval BLITZDB_NO_MEMORY no room for it; nothing is locked.
  * @retval BLITZDB_LOG_FAILED, BLITZDB_IO, BLITZDB_NO_SPACE the log takes no records; nothing is locked.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * blitzdb_txn_commit() or blitzdb_txn_abort() releases it.
@@ -80,7 +80,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, s
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_TOO_LARGE a value above 512 MiB; nothing was staged.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was staged.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was staged.
  * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
  * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
@@ -104,7 +104,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, s
  * @retval BLITZDB_OK staged.
  * @retval BLITZDB_NOT_FOUND the key is absent; nothing was staged.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS; nothing was staged.
- * @retval BLITZDB_NO_MEMORY memory was refused; nothing was staged.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; nothing was staged.
  * @retval BLITZDB_INVALID there is no such index, or a pointer is NULL.
  * @retval BLITZDB_FORKED the transaction belongs to the parent process.
  * @par Threads
@@ -147,7 +147,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, s
  * @retval BLITZDB_MEMORY_LIMIT the changes would pass the limit, nothing may be evicted, and they take more
  * memory than they free; nothing was changed.
  * @retval BLITZDB_TOO_LARGE the log record would exceed 2 GiB; nothing was changed.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID there is no such durability, or a pointer is NULL; nothing was changed.
  * @retval BLITZDB_FORKED it belongs to the parent process; nothing was released.

@@ -25,16 +25,16 @@ typedef struct blitzdb blitzdb;
  * from 0; see blitzdb_keyspace(). */
 #define BLITZDB_KEYSPACES 16
 
-/** The most keyspaces that a database can have. @since 0.1.2 */
+/** The maximum number of keyspaces in a database. @since 0.1.2 */
 #define BLITZDB_KEYSPACES_MAX 1024
 
 /** The number of hash slots, as in Redis Cluster; see blitzdb_slot_of(). @since 0.1.2 */
 #define BLITZDB_SLOTS 16384
 
-/** What a key holds. The numbers stand in files as well. */
+/** The type of a key. These numbers are also stored in files. */
 enum blitzdb_type {
-    BLITZDB_TYPE_NONE = 0,       /**< nothing: it is absent */
-    BLITZDB_TYPE_STRING = 1,     /**< bytes */
+    BLITZDB_TYPE_NONE = 0,       /**< the key does not exist */
+    BLITZDB_TYPE_STRING = 1,     /**< a byte string */
     BLITZDB_TYPE_HASH = 2,       /**< see hash.h */
     BLITZDB_TYPE_SET = 3,        /**< see set.h */
     BLITZDB_TYPE_SORTED_SET = 4, /**< see sorted_set.h */

@@ -1,14 +1,14 @@
 /**
  * @file
- * @brief Whole values: frozen views, copies, and collections that are made of others.
+ * @brief Operations on whole values: read views, copies, unions, intersections and differences.
  *
- * A ::blitzdb_value is a collection without a key. Freezing one costs the same whatever its size: it shares
- * its pages with the key, and whoever changes a shared page copies it. So a value is read, or built, for as
- * long as it takes, while nobody waits. Its memory counts towards the limit; adding to it is refused once
- * there could be no room to store it.
+ * A ::blitzdb_value is a collection without a key. blitzdb_value_freeze() makes a *read view* of a key in
+ * constant time: the value shares its pages with the key, and a shared page is copied on write. A value can
+ * therefore be read or built for any length of time without blocking other threads. Its memory counts against
+ * the memory limit, and adding to it fails once there might be no room to store it.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_VALUE_H
 #define BLITZDB_VALUE_H
@@ -24,23 +24,23 @@ typedef struct blitzdb_value blitzdb_value;
 
 /** Options of blitzdb_copy() and blitzdb_value_store(), combined with `|`. */
 enum blitzdb_copy_flags {
-    BLITZDB_COPY_REPLACE = 1, /**< what the target holds is replaced */
+    BLITZDB_COPY_REPLACE = 1, /**< overwrites an existing target */
     BLITZDB_COPY_MOVE = 2,    /**< blitzdb_copy() only: the source is removed */
 };
 
 /**
  * @brief Copies or renames a key of any type, with its expiry.
  *
- * @param[in] db handle; says which database.
+ * @param[in] db any handle of the database.
  * @param[in] from,to the keys; if they are the same, nothing changes.
  * @param[in] flags ::blitzdb_copy_flags.
- * @retval BLITZDB_OK done.
- * @retval BLITZDB_NOT_FOUND there is no source.
- * @retval BLITZDB_CONDITION_FAILED the target is there and may not be replaced.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the source does not exist.
+ * @retval BLITZDB_CONDITION_FAILED the target exists, and ::BLITZDB_COPY_REPLACE was not given.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * constant for a collection and for a string above 4 KiB, which the two keys share until one is changed.
@@ -50,13 +50,13 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const bli
                                                           const blitzdb_key *to, unsigned flags);
 
 /**
- * @brief Makes an empty value; it gets its type with its first element.
+ * @brief Creates an empty value. Its first element determines its type.
  *
- * @param[in] db handle of any kind; says which database.
+ * @param[in] db any kind of handle of the database.
  * @param[out] value_out the value.
- * @retval BLITZDB_OK made.
- * @retval BLITZDB_NO_MEMORY no room for it.
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_value_destroy() before the database is closed.
@@ -67,17 +67,17 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_copy(blitzdb *db, const bli
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out);
 
 /**
- * @brief Makes a value of what a key holds now; an empty one if it is absent.
+ * @brief Creates a copy-on-write read view of a collection. The value is empty if the key is absent.
  *
- * Time stands still in it: no more of its fields expire.
+ * Hash fields do not expire in the value after this call.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key has to hold, or ::BLITZDB_TYPE_NONE for any collection.
+ * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[out] value_out the value.
- * @retval BLITZDB_OK made.
- * @retval BLITZDB_NO_MEMORY no room for it.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release with blitzdb_value_destroy() before the database is closed.
@@ -90,15 +90,16 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_freeze(blitzdb *db, c
                                                                   blitzdb_value **value_out);
 
 /**
- * @brief Gives the handle through which a value is read and changed.
+ * @brief Returns the handle through which a value is read and changed.
  *
- * It takes the calls on one key of collection.h, hash.h, set.h, sorted_set.h, list.h and stream.h, and
- * blitzdb_value_freeze(). Their key is not looked at: pass NULL and 0. All else answers ::BLITZDB_INVALID.
+ * The handle supports blitzdb_value_freeze(), and the single-key calls of collection.h, hash.h, set.h,
+ * sorted_set.h, list.h and stream.h. Their key is ignored, so pass NULL and 0. All other calls return
+ * ::BLITZDB_INVALID.
  *
  * @param[in] value the value.
- * @return the handle, which ends with the value; NULL for NULL.
+ * @return the handle, which is valid as long as the value; NULL if `value` is NULL.
  * @par Threads
- * any number may read through it, or one may write. No lock of a key is taken.
+ * any number of threads may read through the handle, or one thread may write. No key is locked.
  * @par Complexity
  * constant.
  * @since 0.1.1
@@ -106,22 +107,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_freeze(blitzdb *db, c
 BLITZDB_API blitzdb *blitzdb_value_handle(blitzdb_value *value);
 
 /**
- * @brief Gives a key what a value holds now; an empty one removes the key.
+ * @brief Stores the current contents of a value under a key. An empty value removes the key.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] value of the same database; stays the caller's.
- * @param[in] expire_at_ms Unix time in milliseconds, 0: never.
+ * @param[in] value a value of the same database; the caller still owns it afterwards.
+ * @param[in] expire_at_ms a Unix time in milliseconds, or 0 for never.
  * @param[in] flags 0 or ::BLITZDB_COPY_REPLACE.
  * @retval BLITZDB_OK stored.
- * @retval BLITZDB_CONDITION_FAILED the key is there and may not be replaced.
+ * @retval BLITZDB_CONDITION_FAILED the key exists, and ::BLITZDB_COPY_REPLACE was not given.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * constant without a log; with one linear, before the key is locked.
+ * constant without a log. With a log it is linear, but that work is done before the key is locked.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_store(blitzdb *db, const void *key,
@@ -133,40 +134,40 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_value_store(blitzdb *db, co
  *
  * @param[in] value the value; NULL is allowed.
  * @par Threads
- * any, when no other uses it.
+ * any thread, when no other thread uses the value.
  * @par Complexity
- * bounded: of a large one the upkeep and later writes free the rest.
+ * bounded. Background maintenance and later writes free the rest of a large value.
  * @since 0.1.1
  */
 BLITZDB_API void blitzdb_value_destroy(blitzdb_value *value);
 
 /**
- * Fills `result` from `sources`, all of which are handles of values. It may run under the locks of the keys,
- * so it calls only through handles of values. A source that is a string answers ::BLITZDB_WRONG_TYPE to every
- * read.
+ * Fills `result` from `sources`, all of which are handles of values. The callback may run under the locks of
+ * the keys, so it may call the library only through handles of values. Every read of a source that is a
+ * string returns ::BLITZDB_WRONG_TYPE.
  */
 typedef blitzdb_status (*blitzdb_derive_fn)(void *user, size_t count, blitzdb *const sources[],
                                             blitzdb *result);
 
 /**
- * @brief Makes a collection of others and gives it a key, all as at one moment.
+ * @brief Computes a collection from other collections and stores it under a key, atomically.
  *
- * Large sources are frozen, and the result is made and logged without a lock. If a source has changed by
- * then, `derive` is called once more, with the keys locked. In a transaction it is called once, under its
- * locks and with what it has staged.
+ * Large sources are read through read views, and the result is computed and logged without a lock. If a
+ * source has changed in the meantime, `derive` is called a second time with the keys locked. In a transaction
+ * it is called once, under the transaction's locks, and sees the staged changes.
  *
- * @param[in] db handle; says which database.
+ * @param[in] db any handle of the database.
  * @param[in] count,sources the keys that are read; at least one.
- * @param[in] target loses what it had, and its expiry; an empty result removes it. NULL: nothing is
- * written, and `derive` is called once, without a lock.
- * @param[in] derive,user makes the result; what it answers, but for ::BLITZDB_OK, is the answer of the
- * call.
- * @param[out] outcome_out the `length` of the result; `removed` is 1 if the target was there. May be NULL.
- * @retval BLITZDB_OK done.
+ * @param[in] target the key that receives the result and loses its old value and expiry. An empty result
+ * removes the key. With NULL nothing is written, and `derive` is called once, without a lock.
+ * @param[in] derive,user computes the result. If it returns a status other than ::BLITZDB_OK, this call
+ * returns that status.
+ * @param[out] outcome_out the `length` of the result; `removed` is 1 if the target existed. May be NULL.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * that of `derive`; with a log also linear in the result.
@@ -180,48 +181,51 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_derive(blitzdb *db, size_t 
 
 /** How sets are combined. */
 enum blitzdb_combine_kind {
-    BLITZDB_UNION = 0,        /**< the members of any */
-    BLITZDB_INTERSECTION = 1, /**< the members of all */
-    BLITZDB_DIFFERENCE = 2,   /**< the members of the first that no other has, with their scores */
+    BLITZDB_UNION = 0,        /**< the members of any source */
+    BLITZDB_INTERSECTION = 1, /**< the members that are in all sources */
+    BLITZDB_DIFFERENCE = 2,   /**< the members that only the first source has, with their scores */
 };
 
-/** What becomes of several scores of one member. */
+/** How the scores that one member has in several sources are combined. */
 enum blitzdb_aggregate {
-    BLITZDB_AGGREGATE_SUM = 0,   /**< their sum; one that is NaN counts as 0 */
-    BLITZDB_AGGREGATE_MIN = 1,   /**< the least */
-    BLITZDB_AGGREGATE_MAX = 2,   /**< the greatest */
+    BLITZDB_AGGREGATE_SUM = 0,   /**< their sum; NaN counts as 0 */
+    BLITZDB_AGGREGATE_MIN = 1,   /**< their minimum */
+    BLITZDB_AGGREGATE_MAX = 2,   /**< their maximum */
     BLITZDB_AGGREGATE_COUNT = 3, /**< the number of sources with the member, or the sum of their weights.
                                     Since 0.1.2 */
 };
 
-/** What blitzdb_combine() makes. */
+/** The options of blitzdb_combine(). */
 typedef struct blitzdb_combine_options {
     size_t struct_size; /**< sizeof(blitzdb_combine_options) */
     uint32_t kind;      /**< ::blitzdb_combine_kind; default: the union */
-    uint32_t type; /**< default: a set, of sets. ::BLITZDB_TYPE_SORTED_SET: of both, a set's scores are 1 */
-    uint32_t aggregate;        /**< ::blitzdb_aggregate; default: the sum */
-    uint32_t reserved;         /**< leave zero */
-    const double *weights;     /**< what the scores of each source are multiplied by; default: 1 */
-    uint64_t limit;            /**< an intersection or difference ends with so many members; default: all */
-    const blitzdb_key *target; /**< gets the result, as of blitzdb_derive(); default: none does */
+    /** The type of the result. By default it is a set, and so are the sources. With ::BLITZDB_TYPE_SORTED_SET
+     * the sources may have either type, and members of a set have the score 1. */
+    uint32_t type;
+    uint32_t aggregate;    /**< ::blitzdb_aggregate; default: the sum */
+    uint32_t reserved;     /**< must be zero */
+    const double *weights; /**< a factor for the scores of each source; default: 1 */
+    uint64_t limit;        /**< the maximum size of an intersection or difference; default: no limit */
+    /** the key that receives the result, as for blitzdb_derive(); default: none */
+    const blitzdb_key *target;
 } blitzdb_combine_options;
 
 /** Initializer for blitzdb_combine_options: the union of sets. */
 #define BLITZDB_COMBINE_OPTIONS_INIT BLITZDB_INIT(blitzdb_combine_options)
 
 /**
- * @brief Shows or stores the union, intersection or difference of sets or sorted sets.
+ * @brief Returns or stores the union, intersection or difference of sets or sorted sets.
  *
- * @param[in] db handle; says which database.
- * @param[in] count,sources their keys; at least one.
- * @param[in] options what is made; NULL: the defaults.
- * @param[in] see,user without a target, called for each member when `outcome_out` is written; may be NULL.
- * @param[out] outcome_out as of blitzdb_derive(); may be NULL.
- * @retval BLITZDB_OK done.
+ * @param[in] db any handle of the database.
+ * @param[in] count,sources the keys of the sources; at least one.
+ * @param[in] options the options, or NULL for the defaults.
+ * @param[in] see,user if there is no target, called for each member after `outcome_out` is set; may be NULL.
+ * @param[out] outcome_out as for blitzdb_derive(); may be NULL.
+ * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.

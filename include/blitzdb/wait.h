@@ -45,7 +45,7 @@ typedef struct blitzdb_wait {
     uint64_t timeout_ms;         /**< on the monotonic clock, or ::BLITZDB_WAIT_FOREVER; 0: do not wait */
     blitzdb_cancel_token *token; /**< may be NULL; many calls may share a token */
     uint32_t flags;              /**< ::blitzdb_wait_flags */
-    uint32_t reserved;           /**< leave zero */
+    uint32_t reserved;           /**< must be zero */
 } blitzdb_wait;
 
 /** Initializer for blitzdb_wait: the call does not wait. */
@@ -73,8 +73,8 @@ typedef struct blitzdb_pop_outcome {
  * @param[in] db any handle.
  * @param[in] key_count,keys at least one key of the handle's keyspace; borrowed for the call.
  * @param[in] end a ::blitzdb_list_end.
- * @param[in] count the most elements to take, at least 1.
- * @param[in] wait how long to wait; NULL: not at all.
+ * @param[in] count the maximum number of elements to take, at least 1.
+ * @param[in] wait how long to wait; with NULL the call does not wait.
  * @param[in] see,user called for each element, after `outcome_out` is written; may be NULL.
  * @param[out] outcome_out what was taken; may be NULL.
  * @retval BLITZDB_OK at least one element was taken.
@@ -107,8 +107,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop_any(blitzdb *db, s
  * @param[in] db any handle.
  * @param[in] key_count,keys at least one key of the handle's keyspace; borrowed for the call.
  * @param[in] end a ::blitzdb_sorted_set_end.
- * @param[in] count the most members to take, at least 1.
- * @param[in] wait how long to wait; NULL: not at all.
+ * @param[in] count the maximum number of members to take, at least 1.
+ * @param[in] wait how long to wait; with NULL the call does not wait.
  * @param[in] see,user called for each member with its score, after `outcome_out` is written; may be NULL.
  * @param[out] outcome_out what was taken; may be NULL.
  * @retval BLITZDB_OK at least one member was taken.
@@ -139,7 +139,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sorted_set_pop_any(
  * @param[in] end the ::blitzdb_list_end from which the element is taken.
  * @param[in] to,to_size the destination list.
  * @param[in] to_end the end at which the element is added.
- * @param[in] wait how long to wait; NULL: not at all.
+ * @param[in] wait how long to wait; with NULL the call does not wait.
  * @param[in] see,user called for the element when it has moved; may be NULL.
  * @param[out] outcome_out its `length` is that of the source; may be NULL.
  * @retval BLITZDB_OK the element was moved.
@@ -186,27 +186,27 @@ typedef struct blitzdb_stream_cursor {
     uint32_t start;          /**< ::blitzdb_stream_start */
     blitzdb_status status;   /**< output: OK, NOT_FOUND (no such stream or group) or this stream's error */
     blitzdb_stream_id after; /**< see `start` */
-    uint64_t count;          /**< output: the number of entries, written before the first one is shown */
+    uint64_t count;          /**< output: the number of entries, set before the first callback */
     uint64_t new_consumers;  /**< output: 1 if the call created the consumer in this stream */
 } blitzdb_stream_cursor;
 
 /** How streams are read. */
 typedef struct blitzdb_stream_read_options {
     size_t struct_size;                  /**< sizeof(blitzdb_stream_read_options) */
-    uint64_t limit;                      /**< the most entries of each stream; default: all */
+    uint64_t limit;                      /**< the maximum number of entries from each stream; default: all */
     const blitzdb_stream_reader *reader; /**< the consumer group and the consumer; default: no group */
     uint32_t flags;                      /**< 0, or ::BLITZDB_STREAM_NO_ACK in a consumer group */
-    uint32_t reserved;                   /**< leave zero */
+    uint32_t reserved;                   /**< must be zero */
 } blitzdb_stream_read_options;
 
 /** Initializer for blitzdb_stream_read_options. */
 #define BLITZDB_STREAM_READ_OPTIONS_INIT BLITZDB_INIT(blitzdb_stream_read_options)
 
-/** Sees an entry of the stream with this cursor. A result other than 0 skips the rest of that stream. */
+/** Receives an entry of the stream with this cursor. A result other than 0 skips the rest of that stream. */
 typedef int (*blitzdb_stream_read_fn)(void *user, size_t cursor_index, blitzdb_stream_entry *entry);
 
 /**
- * @brief Reads several streams as of one moment, or waits until one has entries (XREAD, XREADGROUP).
+ * @brief Reads several streams atomically, or waits until one has entries (XREAD, XREADGROUP).
  *
  * Without a consumer group, an absent stream is read as an empty one, and the call keeps waiting if a stream
  * is deleted. In a consumer group, the call ends when one of its streams or groups is deleted. A call that
@@ -216,8 +216,8 @@ typedef int (*blitzdb_stream_read_fn)(void *user, size_t cursor_index, blitzdb_s
  * @param[in] db any handle except that of a batch, which cannot return entries.
  * @param[in] cursor_count the number of streams, at least 1.
  * @param[in,out] cursors the streams, which are in the handle's keyspace, and the position in each.
- * @param[in] options NULL: the defaults.
- * @param[in] wait how long to wait; NULL: not at all.
+ * @param[in] options the options, or NULL for the defaults.
+ * @param[in] wait how long to wait; with NULL the call does not wait.
  * @param[in] see,user called for each entry, in the order of the cursors; may be NULL.
  * @retval BLITZDB_OK at least one entry was read, or a cursor asked for pending entries.
  * @retval BLITZDB_TIMED_OUT there was no entry in time.

@@ -2,8 +2,8 @@
  * @file
  * @brief Change one key: set, delete, count, append.
  *
- * Unless a function says otherwise, any thread may call it, and each call is atomic.
- * A write is as durable as its handle (see durability.h), and status.h says what a failed write leaves.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and status.h describes the state after a failed write.
  */
 #ifndef BLITZDB_WRITE_H
 #define BLITZDB_WRITE_H
@@ -24,9 +24,9 @@ extern "C" {
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] value,value_size the value: 0 to 512 MiB, copied; NULL only with 0.
  * @retval BLITZDB_OK set.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * O(key_size + value_size).
@@ -42,9 +42,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set(blitzdb *db, const void
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @retval BLITZDB_OK deleted.
  * @retval BLITZDB_NOT_FOUND there was none; nothing was logged.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in key_size.
@@ -63,9 +63,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_del(blitzdb *db, const void
  * @retval BLITZDB_NOT_A_NUMBER the value is not a decimal integer of 64 bits.
  * @retval BLITZDB_OUT_OF_RANGE the sum does not fit 64 bits.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in key_size.
@@ -85,9 +85,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment(blitzdb *db, cons
  * @retval BLITZDB_NOT_A_NUMBER the value, or `delta`, is not a finite number.
  * @retval BLITZDB_OUT_OF_RANGE the sum is not finite.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in key_size.
@@ -108,9 +108,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_double(blitzdb *d
  * @retval BLITZDB_TOO_LARGE key or data above 512 MiB, or the value would exceed that; nothing was changed.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID an argument is not valid, or this handle does not take the call.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the new size: the value is written anew, in memory and in the log.
@@ -161,9 +161,9 @@ typedef struct blitzdb_set_options {
  * @retval BLITZDB_CONDITION_FAILED the condition did not hold; `old_value_out` is filled all the same.
  * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS; fix the call.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT memory was refused, or the memory limit is reached.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * what `old_value_out` receives is yours: release it with blitzdb_free().
@@ -186,9 +186,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_with(blitzdb *db, const
  * no meaning after a failure.
  * @param[out] count_out the number of keys that were deleted; may be NULL.
  * @retval BLITZDB_OK done, even if no key was there.
- * @retval BLITZDB_NO_MEMORY memory was refused.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is not valid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the size of the keys.
